@@ -1,4 +1,4 @@
-import { PACE, type Pace } from "../engines/compiled/kernel/pace.ts";
+import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/pace.ts";
 import type { WorkerPool } from "../engines/compiled/threads/crew.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -16,7 +16,7 @@ export interface Engine {
 
 /** The key of an internal option of `check`, which overrides parts of the pace of a search in one thread. */
 export const PACE_OPTION: unique symbol = Symbol("pace");
-export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Pace> };
+export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Tuning> };
 
 /** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */
 export const createSearch = async (
@@ -24,13 +24,13 @@ export const createSearch = async (
   model: Model,
   crew?: WorkerPool,
   isCompressed = false,
-  pace: Partial<Pace> = {},
+  pace: Partial<Tuning> = {},
 ): Promise<Search> => {
   if (engine === "reference") return createReferenceSearch(model);
   const { createCompiledSearch: compiledSearch } = await import(
     "../engines/compiled/search/compiled-search.ts"
   );
-  return compiledSearch(model, { ...PACE, ...pace, isCompressed }, crew);
+  return compiledSearch(model, { ...DEFAULT_TUNING, ...pace, isCompressed }, crew);
 };
 
 /** The same, by as many threads as are asked for where they can be had. */

@@ -1,5 +1,5 @@
 // A list of steps taken again, as far as they are offered.
-import { SharedStep } from "../engines/compiled/memo/shared-step.ts";
+import { InternedStep } from "../engines/compiled/memo/shared-step.ts";
 import type { Model } from "../model/definition/model.ts";
 import { formatStep } from "../model/semantics/step-text.ts";
 import type { EnabledStep } from "./offered-step.ts";
@@ -24,7 +24,7 @@ export const createStepComparer = (
   };
   return (one, other) => {
     if (one === other) return true;
-    const areShared = one instanceof SharedStep && other instanceof SharedStep;
+    const areShared = one instanceof InternedStep && other instanceof InternedStep;
     return !areShared && one.name === other.name && textOf(one) === textOf(other);
   };
 };

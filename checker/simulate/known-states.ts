@@ -1,5 +1,5 @@
 // The states that runs have met, each with the steps from it: many runs begin alike. Beyond a limit all of it is forgotten.
-import { hashOfWords } from "../engines/compiled/state/encoding/hash-of-words.ts";
+import { hashWords } from "../engines/compiled/state/encoding/hash-of-words.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { EnabledStep } from "./offered-step.ts";
 
@@ -55,7 +55,7 @@ export class StateCache {
   /** The number of the state at hand; a new one is the last. */
   internCurrent(): number {
     const mask = this.#slots.length - 1;
-    let slot = hashOfWords(CURRENT, 0, this.#words) & mask;
+    let slot = hashWords(CURRENT, 0, this.#words) & mask;
     for (let entry = this.#slots[slot]; entry !== 0; entry = this.#slots[slot]) {
       if (this.#isAtHand(entry - 1)) return entry - 1;
       slot = (slot + 1) & mask;
@@ -160,11 +160,11 @@ export class StateCache {
 
   /** A hash of the state to which a step leads, the same whatever was forgotten. */
   hashOfTarget(step: number): number {
-    return hashOfWords(this.#steps, step * this.#stride + STEP_HEADER_INTS, this.#words);
+    return hashWords(this.#steps, step * this.#stride + STEP_HEADER_INTS, this.#words);
   }
 
   hashOf(state: number): number {
-    return hashOfWords(this.#states, state * this.#size, this.#words);
+    return hashWords(this.#states, state * this.#size, this.#words);
   }
 
   #keep(state: number): void {
@@ -188,7 +188,7 @@ export class StateCache {
     this.#slots = new Int32Array(this.#slots.length * 4);
     const mask = this.#slots.length - 1;
     for (let state = 0; state < this.size; state++) {
-      let slot = hashOfWords(this.#states, state * this.#size, this.#words) & mask;
+      let slot = hashWords(this.#states, state * this.#size, this.#words) & mask;
       while (this.#slots[slot] !== 0) slot = (slot + 1) & mask;
       this.#slots[slot] = state + 1;
     }

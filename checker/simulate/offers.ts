@@ -1,10 +1,14 @@
 // The steps that a state offers, by the recipes as the compiled engine remembers them.
 
-import { CODED_AGAIN, PACE, WORTH_CODING } from "../engines/compiled/kernel/pace.ts";
-import { TracedActions, type Verify } from "../engines/compiled/memo/traced-actions.ts";
+import {
+  DEFAULT_TUNING,
+  MIN_RECOMPILE_GROWTH,
+  RECOMPILE_FACTOR,
+} from "../engines/compiled/kernel/pace.ts";
+import { MemoizedActions, type StepVerifier } from "../engines/compiled/memo/traced-actions.ts";
 import { compileOrInterpret } from "../engines/compiled/search/coding.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
-import { lossCounter } from "../engines/compiled/state/encoding/losses.ts";
+import { createLossCounter } from "../engines/compiled/state/encoding/losses.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import { listLossyNetworks } from "../model/definition/lossy-networks.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -16,19 +20,19 @@ export type StepVisitor = (action: number, step: EnabledStep) => void;
 
 export class SuccessorGenerator {
   readonly #words: number;
-  readonly #traced: TracedActions;
+  readonly #traced: MemoizedActions;
   readonly #walked = () => this.#traced.steps();
   #steps = this.#walked;
   #visit: StepVisitor = () => {};
   #expanded = 0;
-  #next = PACE.codedFirst;
+  #next = DEFAULT_TUNING.compileFrom;
   #codedRuns = 0;
   /** The action whose recipe ran last. */
   lastAction = -1;
   /** For each lossy network, how many steps lost a message because it was full. */
   readonly losses: Float64Array;
 
-  constructor(model: Model, layout: Layout, verify: Verify) {
+  constructor(model: Model, layout: Layout, verify: StepVerifier) {
     this.#words = layout.words;
     const offers = this;
     const done = model.actions.map(
@@ -39,7 +43,7 @@ export class SuccessorGenerator {
         },
     );
     this.losses = new Float64Array(listLossyNetworks(model.variables).length);
-    const countLosses = lossCounter(model, this.losses, 0);
+    const countLosses = createLossCounter(model, this.losses, 0);
     const countedDone = done.map((finish) => (step: EnabledStep) => {
       countLosses();
       finish(step);
@@ -51,23 +55,23 @@ export class SuccessorGenerator {
     const firstCondition = model.actions.map(
       (action) => (conditions += action.conditions.length) - action.conditions.length,
     );
-    this.#traced = new TracedActions(
+    this.#traced = new MemoizedActions(
       model,
       layout,
       {
-        done,
+        finishStep: done,
         countLosses,
-        untraced,
+        runUnmemoized: untraced,
         firstCondition,
         evaluated: new Uint8Array(conditions),
         falsified: new Uint8Array(conditions),
         // Without parameters it is never called: each step is shown, not only its state.
         stage: () => {},
-        tookSteps: () => {},
-        get at() {
+        countSteps: () => {},
+        get currentAction() {
           return offers.lastAction;
         },
-        set at(action) {
+        set currentAction(action) {
           offers.lastAction = action;
         },
       },
@@ -77,7 +81,7 @@ export class SuccessorGenerator {
 
   /** Whether each way in which a recipe behaves was verified when it was learnt. */
   get areAllTraced(): boolean {
-    return this.#traced.areAllTraced;
+    return this.#traced.areAllMemoized;
   }
 
   /** Shows all steps from the state at hand, which is at hand again afterwards. */
@@ -100,8 +104,8 @@ export class SuccessorGenerator {
   }
 
   #code(): void {
-    while (this.#next <= this.#expanded) this.#next *= CODED_AGAIN;
-    if (this.#traced.runs < this.#codedRuns * WORTH_CODING && !this.#traced.isStale) return;
+    while (this.#next <= this.#expanded) this.#next *= RECOMPILE_FACTOR;
+    if (this.#traced.runs < this.#codedRuns * MIN_RECOMPILE_GROWTH && !this.#traced.isStale) return;
     this.#codedRuns = this.#traced.runs;
     this.#steps = compileOrInterpret(this.#traced, this.#walked);
   }

@@ -2,15 +2,15 @@
 
 import { RefinedStep } from "../engines/compiled/memo/refinement/refined-by-steps.ts";
 import {
-  decided,
-  type Remembered,
-  rememberedStep,
-  tracedPredicate,
+  type MemoizedPredicate,
+  memoizeStatePredicate,
+  memoizeStepProperty,
+  requireBooleanResult,
 } from "../engines/compiled/memo/traced-predicate.ts";
-import { facesOf } from "../engines/compiled/state/accessors/faces.ts";
+import { getAccessors } from "../engines/compiled/state/accessors/faces.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
-import { before, current } from "../engines/compiled/state/encoding/words.ts";
-import { tracing, tracingBefore } from "../engines/compiled/state/tracer.ts";
+import { beforeStore, currentStore } from "../engines/compiled/state/encoding/words.ts";
+import { tracingBeforeStore, tracingStore } from "../engines/compiled/state/tracer.ts";
 import type { Model, StateProperty, StepProperty } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PropertyKind } from "../result.ts";
@@ -41,7 +41,7 @@ const toRefinementViolation = (
 export class MemoizedProperties {
   readonly #model: Model;
   readonly #view: Readonly<Record<string, unknown>>;
-  readonly #remembered: Remembered<unknown>[] = [];
+  readonly #remembered: MemoizedPredicate<unknown>[] = [];
   readonly #invariants: readonly StateCheck[];
   readonly #steps: readonly StepCheck[];
   readonly #within: readonly StateCheck[];
@@ -51,21 +51,23 @@ export class MemoizedProperties {
   #refined: readonly RefinementChecker[];
 
   constructor(model: Model, layout: Layout) {
-    const { view } = facesOf(layout.root, current);
-    const { view: viewBefore } = facesOf(layout.root, before);
-    const { view: tracingView } = facesOf(layout.root, tracing);
-    const { view: tracingViewBefore } = facesOf(layout.root, tracingBefore);
-    const remember = <P>(remembered: Remembered<P>): P => {
+    const { view } = getAccessors(layout.root, currentStore);
+    const { view: viewBefore } = getAccessors(layout.root, beforeStore);
+    const { view: tracingView } = getAccessors(layout.root, tracingStore);
+    const { view: tracingViewBefore } = getAccessors(layout.root, tracingBeforeStore);
+    const remember = <P>(remembered: MemoizedPredicate<P>): P => {
       this.#remembered.push(remembered);
       return remembered.holds;
     };
     const ofState = ({ name, holds }: Pick<StateProperty, "name" | "holds">): StateCheck => {
-      const asked = remember(tracedPredicate(`${model.spec.name}: ${name}`, holds, tracingView));
+      const asked = remember(
+        memoizeStatePredicate(`${model.spec.name}: ${name}`, holds, tracingView),
+      );
       return () => asked(view);
     };
     const ofStep = (property: StepProperty): StepCheck => {
       const asked = remember(
-        rememberedStep(model.spec.name, property, tracingViewBefore, tracingView),
+        memoizeStepProperty(model.spec.name, property, tracingViewBefore, tracingView),
       );
       return (step) => asked(viewBefore, view, step);
     };
@@ -87,7 +89,7 @@ export class MemoizedProperties {
 
   /** Makes code of what is known by now. */
   compile(): void {
-    for (const remembered of this.#remembered) remembered.code();
+    for (const remembered of this.#remembered) remembered.compile();
   }
 
   /** The first promise that the initial state at hand breaks. */
@@ -118,7 +120,8 @@ export class MemoizedProperties {
   /** Whether it is no mistake that the protocol can do nothing in the state at hand. */
   checkDeadlock(): ViolatedProperty | undefined {
     const { deadlock, terminal } = this.#model;
-    if (!deadlock || (terminal !== undefined && decided(terminal(this.#view)))) return undefined;
+    if (!deadlock || (terminal !== undefined && requireBooleanResult(terminal(this.#view))))
+      return undefined;
     return { kind: "deadlock", property: DEADLOCK };
   }
 

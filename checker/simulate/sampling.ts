@@ -5,9 +5,9 @@ import {
 } from "../engines/compiled/cross-check/differential.ts";
 import {
   CHOICES_PER_STEP,
-  PACE,
-  type Pace,
-  TRACED_PER_STEP,
+  DEFAULT_TUNING,
+  MEMOIZED_COMPARISON_DIVISOR,
+  type Tuning,
 } from "../engines/compiled/kernel/pace.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";
@@ -16,7 +16,7 @@ import type { EnabledStep } from "./offered-step.ts";
 
 export class DifferentialSampler {
   readonly differential: DifferentialCheck;
-  readonly #pace: Pace;
+  readonly #pace: Tuning;
   readonly #words: number;
   readonly #recorded: RecordedStep[] = [];
   #compared = 0;
@@ -25,7 +25,7 @@ export class DifferentialSampler {
   /** How many states were compared. */
   states = 0;
 
-  constructor(model: Model, layout: Layout, pace: Pace = PACE) {
+  constructor(model: Model, layout: Layout, pace: Tuning = DEFAULT_TUNING) {
     this.differential = new DifferentialCheck(model, layout);
     this.#pace = pace;
     this.#words = layout.words;
@@ -34,7 +34,7 @@ export class DifferentialSampler {
   /** Before a state is expanded. Fewer are compared when each way in which a recipe behaves was compared as it was learnt. */
   begin(areAllTraced: boolean): void {
     const { comparedSteps, comparedStates } = this.#pace;
-    const enough = areAllTraced ? comparedSteps / TRACED_PER_STEP : comparedSteps;
+    const enough = areAllTraced ? comparedSteps / MEMOIZED_COMPARISON_DIVISOR : comparedSteps;
     this.#isSampled = this.#compared < enough || this.#expanded++ % comparedStates === 0;
     this.#recorded.length = 0;
   }

@@ -1,9 +1,9 @@
 // Random runs of one model, one after the other, over packed words.
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Pace } from "../engines/compiled/kernel/pace.ts";
-import { forget } from "../engines/compiled/state/accessors/array-faces.ts";
+import type { Tuning } from "../engines/compiled/kernel/pace.ts";
+import { discardArrays } from "../engines/compiled/state/accessors/array-faces.ts";
 import { encode } from "../engines/compiled/state/encoding/encode.ts";
-import { type Layout, layoutOf } from "../engines/compiled/state/encoding/layout.ts";
+import { buildLayout, type Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
@@ -57,10 +57,10 @@ export class Simulator {
   readonly #visits = new VisitCounts();
   #isWalking = false;
 
-  constructor(model: Model, plan: SimulationPlan, pace?: Pace) {
+  constructor(model: Model, plan: SimulationPlan, pace?: Tuning) {
     this.plan = plan;
     this.#model = model;
-    this.layout = layoutOf(model.variables);
+    this.layout = buildLayout(model.variables);
     const { words, root } = this.layout;
     this.sampler = new DifferentialSampler(model, this.layout, pace);
     this.successors = new SuccessorGenerator(model, this.layout, (...learned) =>
@@ -95,7 +95,7 @@ export class Simulator {
 
   /** What to say when it did not come back; it is over then. */
   createHangError({ message }: Error): SpecError {
-    forget();
+    discardArrays();
     const { lastAction: at } = this.successors;
     const { spec, actions } = this.#model;
     return new SpecError(`${at >= 0 ? `${spec.name}.${actions[at].name}` : spec.name} ${message}`);

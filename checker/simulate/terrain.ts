@@ -1,7 +1,7 @@
 // What lies around a state: the steps from it are found once, and each is held against all that was promised.
 
-import { CODED_AGAIN, PACE } from "../engines/compiled/kernel/pace.ts";
-import { forget } from "../engines/compiled/state/accessors/array-faces.ts";
+import { DEFAULT_TUNING, RECOMPILE_FACTOR } from "../engines/compiled/kernel/pace.ts";
+import { discardArrays } from "../engines/compiled/state/accessors/array-faces.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -58,7 +58,7 @@ export class StateSpace {
   /** Of each action, whether it was ever offered, and whether it then ever led on. */
   readonly actionStatus: Uint8Array;
   #expanded = 0;
-  #next = PACE.codedFirst;
+  #next = DEFAULT_TUNING.compileFrom;
   #isLive = false;
   #isCut = false;
   failure: RunFailure | undefined;
@@ -152,7 +152,7 @@ export class StateSpace {
       if (this.#questions.findStateBound() >= 0) return [];
       return this.#witnesses.flatMap((_, i) => (this.#questions.isWitness(i) ? [i] : []));
     } catch {
-      forget();
+      discardArrays();
       return [];
     }
   }
@@ -169,7 +169,7 @@ export class StateSpace {
       this.#arrived(0, state);
     }
     if (++this.#expanded >= this.#next) {
-      this.#next *= CODED_AGAIN;
+      this.#next *= RECOMPILE_FACTOR;
       this.#questions.compile();
     }
     known.beginExpansion(state);
@@ -198,7 +198,7 @@ export class StateSpace {
       this.#offers.lastAction = -1;
       return run();
     } catch (thrown) {
-      forget();
+      discardArrays();
       const words = state < 0 ? given : this.cache.wordsOf(state);
       this.failure = {
         kind: "error",

@@ -1,13 +1,20 @@
 // Actions whose recipes cannot be remembered: their guards and effects are run, every time.
 
-import { drawn, offeredBy } from "../engines/compiled/kernel/arguments-at.ts";
-import { checkedActions } from "../engines/compiled/memo/checked-actions.ts";
-import { LOADED, writeBack } from "../engines/compiled/state/accessors/array-faces.ts";
-import { facesOf } from "../engines/compiled/state/accessors/faces.ts";
+import {
+  createArgumentLister,
+  createMessageLister,
+} from "../engines/compiled/kernel/arguments-at.ts";
+import { createCheckedActions } from "../engines/compiled/memo/checked-actions.ts";
+import { LOADED_ARRAYS, writeBackArrays } from "../engines/compiled/state/accessors/array-faces.ts";
+import { getAccessors } from "../engines/compiled/state/accessors/faces.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { clearLosses } from "../engines/compiled/state/encoding/losses.ts";
-import { rethrowingCaught } from "../engines/compiled/state/encoding/uncatchable.ts";
-import { current, Refusal, refuseReturned } from "../engines/compiled/state/encoding/words.ts";
+import { runAndRethrowCaught } from "../engines/compiled/state/encoding/uncatchable.ts";
+import {
+  currentStore,
+  rejectEffectResult,
+  SpecRuleError,
+} from "../engines/compiled/state/encoding/words.ts";
 import type { Model, ModelAction, Parameter } from "../model/definition/model.ts";
 import type { EnabledStep } from "./offered-step.ts";
 
@@ -21,28 +28,28 @@ export const createUntracedActions = (
   done: readonly StepCallback[],
   isAt: (action: number) => void,
 ): (() => void)[] => {
-  const { seen: view, draft } = facesOf(layout.root, current);
-  const offered = offeredBy(model);
+  const { guardView: view, draft } = getAccessors(layout.root, currentStore);
+  const offered = createArgumentLister(model);
 
   const take = (action: ModelAction, args: Args): void => {
     const seen = action.upon === undefined ? view : view[action.upon];
     for (const { holds } of action.conditions) {
-      const answer: unknown = rethrowingCaught(() => holds(seen, args));
+      const answer: unknown = runAndRethrowCaught(() => holds(seen, args));
       if (answer !== true && answer !== false)
-        throw new Refusal(`the guard gave ${String(answer)} instead of true or false`);
+        throw new SpecRuleError(`the guard gave ${String(answer)} instead of true or false`);
       if (!answer) return;
     }
     clearLosses();
-    const returned = rethrowingCaught(() =>
+    const returned = runAndRethrowCaught(() =>
       action.effect(action.upon === undefined ? draft : draft[action.upon], args),
     );
-    if (returned !== undefined) refuseReturned(returned);
-    if (LOADED.length !== 0) writeBack();
+    if (returned !== undefined) rejectEffectResult(returned);
+    if (LOADED_ARRAYS.length !== 0) writeBackArrays();
     done[action.index]({ name: action.name, args: Object.freeze(args) });
   };
 
-  return checkedActions(model, layout, current).map((action) => {
-    const draws = action.parameters.map((parameter) => drawn(parameter, view));
+  return createCheckedActions(model, layout, currentStore).map((action) => {
+    const draws = action.parameters.map((parameter) => createMessageLister(parameter, view));
     const valuesOf = (
       { source }: Parameter,
       i: number,
@@ -52,7 +59,7 @@ export const createUntracedActions = (
       if (source.kind === "domain") return source.values;
       return source.kind === "drawn"
         ? messages[i]
-        : rethrowingCaught(() => offered(action.index, i, view, { ...earlier }));
+        : runAndRethrowCaught(() => offered(action.index, i, view, { ...earlier }));
     };
     const choose = (i: number, earlier: Args, messages: readonly unknown[][]): void => {
       const parameter = action.parameters[i];

@@ -4,9 +4,12 @@ import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/patience.ts";
 import { SLICE_MS } from "../../search/run-search.ts";
-import { PACE, type Pace } from "../compiled/kernel/pace.ts";
-import { constantMappings } from "../compiled/memo/refinement/constant-mappings.ts";
-import { RefinedStep, refinedBySteps } from "../compiled/memo/refinement/refined-by-steps.ts";
+import { DEFAULT_TUNING, type Tuning } from "../compiled/kernel/pace.ts";
+import { findConstantMappings } from "../compiled/memo/refinement/constant-mappings.ts";
+import {
+  convertRefinementsToSteps,
+  RefinedStep,
+} from "../compiled/memo/refinement/refined-by-steps.ts";
 import { InitialStates, type ViolationHandler } from "../compiled/search/beginning.ts";
 import { explainError } from "../compiled/search/blame.ts";
 import { countActions, countCuts } from "../compiled/search/counted.ts";
@@ -16,7 +19,7 @@ import { locateFailure } from "../compiled/search/halted.ts";
 import { createListener } from "../compiled/search/listening.ts";
 import { TraceReader } from "../compiled/search/runs.ts";
 import { Stepper } from "../compiled/search/stepper.ts";
-import { forget } from "../compiled/state/accessors/array-faces.ts";
+import { discardArrays } from "../compiled/state/accessors/array-faces.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { BatchReport, StateBatch, SuccessorBatch, TraceEnd } from "./jobs.ts";
 
@@ -29,8 +32,8 @@ export class Expander {
   /** Of the batch at hand, whose states are the first in the kernel. */
   #ids: Float64Array = new Float64Array(0);
 
-  constructor(declared: Model, pace: Pace = PACE) {
-    const model = refinedBySteps(declared);
+  constructor(declared: Model, pace: Tuning = DEFAULT_TUNING) {
+    const model = convertRefinementsToSteps(declared);
     const heard = { found: this.#found, findings: this.#findings, witnessed: this.#witnessed };
     this.stepper = new Stepper(
       model,
@@ -68,7 +71,7 @@ export class Expander {
     kernel.clear(witnessed);
     for (let state = 0; state < ids.length; state++) {
       for (let word = 0; word < width; word++) CURRENT[word] = words[state * width + word];
-      if (!kernel.start().isNew) throw new Error("a state is twice in one depth");
+      if (!kernel.addInitial().isNew) throw new Error("a state is twice in one depth");
     }
     // What these states violate was reported when they were found.
     this.#findings.restore({ told: 0, found: [] });
@@ -99,7 +102,7 @@ export class Expander {
       work();
       return undefined;
     } catch (error) {
-      forget();
+      discardArrays();
       if (error instanceof Suspended) throw error;
       const { model, kernel } = this.stepper;
       const isExpanded = this.#ids.length > 0;
@@ -145,7 +148,7 @@ export class Expander {
     };
     if (failure !== undefined) return { ...report, failure };
     if (kernel.count === 0) return report;
-    const mappingsNeverChanged = constantMappings(this.#refined, kernel, view);
+    const mappingsNeverChanged = findConstantMappings(this.#refined, kernel, view);
     return {
       ...report,
       coverage: { ...computeCoverage(model, layout, kernel), mappingsNeverChanged },

@@ -17,8 +17,8 @@ import {
 import type { Model } from "../../model/definition/model.ts";
 import { buildModel } from "../../model/definition/model-of.ts";
 import type { CheckOptions } from "../../result.ts";
-import { layoutOf } from "../compiled/state/encoding/layout.ts";
-import { fingerprintOf } from "../compiled/state/fingerprint.ts";
+import { buildLayout } from "../compiled/state/encoding/layout.ts";
+import { computeFingerprint } from "../compiled/state/fingerprint.ts";
 
 export interface ClusterPlan {
   readonly where: InstanceLocator;
@@ -35,7 +35,7 @@ export interface ClusterPlan {
 
 /** Of the model's outline, and of the text of its module and of the engine, with what these import by relative paths. */
 const computeDigest = (model: Model, module: string): string => {
-  const hash = createHash("sha256").update(fingerprintOf(model, layoutOf(model.variables)));
+  const hash = createHash("sha256").update(computeFingerprint(model, buildLayout(model.variables)));
   const engine = import.meta.url.replace(/plan(\.\w+)$/, "cluster-search$1");
   for (const url of [module, engine])
     for (const { text } of readModuleSources(url, Number.POSITIVE_INFINITY)) hash.update(text);
@@ -54,7 +54,7 @@ export const createPlan = (model: Model, { properties, symmetry }: CheckOptions)
     );
   const path = relative(process.cwd(), fileURLToPath(where.module));
   const stamp = stampSpec(model);
-  const width = layoutOf(model.variables).words;
+  const width = buildLayout(model.variables).words;
   return {
     where,
     path,

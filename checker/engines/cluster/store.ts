@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, open, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { hashOfWords } from "../compiled/state/encoding/hash-of-words.ts";
+import { hashWords } from "../compiled/state/encoding/hash-of-words.ts";
 import type { Column, Database } from "./database.ts";
 import {
   BUCKETS,
@@ -148,7 +148,7 @@ export class ParquetStore {
   }
 
   #bucketOf(words: Int32Array, row: number): number {
-    return hashOfWords(words, row * this.#words.length, this.#words.length) & (BUCKETS - 1);
+    return hashWords(words, row * this.#words.length, this.#words.length) & (BUCKETS - 1);
   }
 
   #expect(written: number, read: number): void {

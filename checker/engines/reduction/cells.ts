@@ -1,9 +1,9 @@
 // A state as cells, the units that are read and written: a value, a possible member of a small set, a list, a queue, a bag.
 
-import type { Field } from "../compiled/state/encoding/allocator.ts";
-import type { Layout, Place } from "../compiled/state/encoding/layout.ts";
-import { MOST_WORDS } from "../compiled/state/encoding/words.ts";
-import type { Bits } from "../compiled/state/tracer.ts";
+import type { BitField } from "../compiled/state/encoding/allocator.ts";
+import type { Layout, PartLayout } from "../compiled/state/encoding/layout.ts";
+import { MAX_WORDS } from "../compiled/state/encoding/words.ts";
+import type { BitAccess } from "../compiled/state/tracer.ts";
 import { Unproven } from "./unproven.ts";
 
 /** Past this a proof hardly ever ends, so it is given up early. */
@@ -11,11 +11,11 @@ const MAX_CELL_VALUES = 4_096;
 
 /** Its values are numbered in the order in which they are found. */
 export class Cell {
-  readonly parts: readonly Pick<Bits, "word" | "mask">[];
+  readonly parts: readonly Pick<BitAccess, "word" | "mask">[];
   readonly #values: (readonly number[])[] = [];
   readonly #numbers = new Map<number | string, number>();
 
-  constructor(fields: readonly Field[]) {
+  constructor(fields: readonly BitField[]) {
     const masks = new Map<number, number>();
     for (const { word, shift, width } of fields)
       if (width > 0) masks.set(word, (masks.get(word) ?? 0) | ((2 ** width - 1) << shift));
@@ -53,7 +53,7 @@ export class Cell {
   }
 }
 
-const splitIntoCells = (place: Place): (readonly Field[])[] => {
+const splitIntoCells = (place: PartLayout): (readonly BitField[])[] => {
   switch (place.kind) {
     case "value":
       return [place.fields];
@@ -105,12 +105,12 @@ export class Cells {
   }
 
   /** The cells that decide what was read in the words of both states, in the order of reading. */
-  findDeciding(reads: readonly Bits[], words: Int32Array): number[] {
+  findDeciding(reads: readonly BitAccess[], words: Int32Array): number[] {
     const cells: number[] = [];
     for (const { word, mask, isTest } of reads) {
-      for (const part of this.#byWord[word % MOST_WORDS]) {
+      for (const part of this.#byWord[word % MAX_WORDS]) {
         if ((part.mask & mask) === 0) continue;
-        cells.push(word < MOST_WORDS ? part.cell : part.cell + this.all.length);
+        cells.push(word < MAX_WORDS ? part.cell : part.cell + this.all.length);
         // That not all bits are zero is decided by the first that is set.
         if (isTest && (words[word] & part.mask & mask) !== 0) break;
       }

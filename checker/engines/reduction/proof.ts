@@ -5,7 +5,7 @@
 
 import type { Model } from "../../model/definition/model.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
-import { layoutOf } from "../compiled/state/encoding/layout.ts";
+import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../compiled/state/encoding/words.ts";
 import { CaseTree, type ProofBudget } from "./cases.ts";
 import { Cells } from "./cells.ts";
@@ -25,7 +25,7 @@ export interface Proof {
 
 /** Takes its runs from the budget. Throws Unproven if that does not suffice. */
 export const buildProof = (model: Model, budget: ProofBudget): Proof => {
-  const layout = layoutOf(model.variables);
+  const layout = buildLayout(model.variables);
   const cells = new Cells(layout);
   const runs = new CellEvaluator(model, layout, cells);
   for (const initial of model.initials) {

@@ -3,10 +3,10 @@ import type { Model } from "../../model/definition/model.ts";
 import type { CheckOptions, ReductionReport } from "../../result.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/patience.ts";
 import type { Search } from "../../search/search.ts";
-import { PACE } from "../compiled/kernel/pace.ts";
+import { DEFAULT_TUNING } from "../compiled/kernel/pace.ts";
 import { createCompiledSearch } from "../compiled/search/compiled-search.ts";
-import { forget } from "../compiled/state/accessors/array-faces.ts";
-import { Refusal } from "../compiled/state/encoding/words.ts";
+import { discardArrays } from "../compiled/state/accessors/array-faces.ts";
+import { SpecRuleError } from "../compiled/state/encoding/words.ts";
 import type { ProofBudget } from "./cases.ts";
 import { buildProof, type Proof } from "./proof.ts";
 import { ReducedStepper } from "./reduced-stepper.ts";
@@ -47,10 +47,15 @@ export const createReducedSearch = (
       reduction: () => ({ skipped: 0, unused: proof }),
     };
   const steppers: ReducedStepper[] = [];
-  const search = createCompiledSearch(model, PACE, undefined, (searched, pace, listener) => {
-    steppers.push(new ReducedStepper(proof, searched, pace, listener));
-    return steppers.at(-1)!;
-  });
+  const search = createCompiledSearch(
+    model,
+    DEFAULT_TUNING,
+    undefined,
+    (searched, pace, listener) => {
+      steppers.push(new ReducedStepper(proof, searched, pace, listener));
+      return steppers.at(-1)!;
+    },
+  );
   return {
     search,
     ofProof,
@@ -64,11 +69,11 @@ const tryProof = (model: Model, budget: ProofBudget): Proof | string => {
   try {
     return runWithWatchdog(() => buildProof(model, budget));
   } catch (error) {
-    forget();
+    discardArrays();
     // A recipe may loop in a state that is not reachable. What is wrong with an initial state the search tells better.
     if (error instanceof WatchdogTimeout || error instanceof Suspended)
       return "the proof took too long";
-    if (error instanceof Unproven || error instanceof Refusal || error instanceof RangeError)
+    if (error instanceof Unproven || error instanceof SpecRuleError || error instanceof RangeError)
       return error.message;
     throw error;
   }

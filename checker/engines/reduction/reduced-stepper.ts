@@ -2,8 +2,8 @@
 
 import type { Model } from "../../model/definition/model.ts";
 import { DifferentialCheck } from "../compiled/cross-check/differential.ts";
-import type { Listener } from "../compiled/kernel/listener.ts";
-import { type Pace, STATES_BETWEEN_CLOCKS } from "../compiled/kernel/pace.ts";
+import type { KernelListener } from "../compiled/kernel/listener.ts";
+import { STATES_PER_CLOCK_CHECK, type Tuning } from "../compiled/kernel/pace.ts";
 import { Stepper } from "../compiled/search/stepper.ts";
 import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
@@ -22,13 +22,13 @@ export class ReducedStepper extends Stepper {
   /** Enabled steps that were not taken. */
   skipped = 0;
 
-  constructor(proof: Proof, model: Model, pace: Pace, listener: Listener) {
+  constructor(proof: Proof, model: Model, pace: Tuning, listener: KernelListener) {
     super(model, pace, listener);
     this.#proof = proof;
     this.#stubborn = new StubbornSets(proof, model.deadlock);
     this.#differential = new DifferentialCheck(model, this.layout);
     this.#betweenCompared = pace.comparedStates;
-    this.kernel.takeStepsBy(() => this.#steps());
+    this.kernel.setStepFunctions(() => this.#steps());
     // A premise may hold in a state that is left out, so none is reported as never held.
     this.kernel.premisesHeld.fill(1);
   }
@@ -39,7 +39,7 @@ export class ReducedStepper extends Stepper {
       this.#compare(head);
       this.#nextCompared = head + (head < FULLY_COMPARED_STATES ? 1 : this.#betweenCompared);
     }
-    this.kernel.run(Math.min(STATES_BETWEEN_CLOCKS, this.#nextCompared - head), end);
+    this.kernel.run(Math.min(STATES_PER_CLOCK_CHECK, this.#nextCompared - head), end);
   }
 
   #steps(): void {
@@ -49,13 +49,13 @@ export class ReducedStepper extends Stepper {
     for (const transition of taken) {
       const { action, step } = this.#proof.transitions[transition];
       const { failure, losses } = this.#stubborn.outcomes[transition];
-      this.kernel.at = action.index;
+      this.kernel.currentAction = action.index;
       if (failure !== undefined) throw failure.error;
       this.#apply(transition, CURRENT);
       clearLosses();
       for (const network of losses ?? []) LOSSES.add(network);
       this.kernel.countLosses();
-      this.kernel.done[action.index](step);
+      this.kernel.finishStep[action.index](step);
     }
   }
 

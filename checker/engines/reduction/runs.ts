@@ -2,28 +2,32 @@
 
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { indexInDomain } from "../../model/definition/positions.ts";
-import { checkedActions } from "../compiled/memo/checked-actions.ts";
-import type { Root } from "../compiled/memo/roots.ts";
-import { decided } from "../compiled/memo/traced-predicate.ts";
-import { forget, LOADED, writeBack } from "../compiled/state/accessors/array-faces.ts";
-import { facesOf } from "../compiled/state/accessors/faces.ts";
-import { type Slots, slotsAt } from "../compiled/state/accessors/slots.ts";
-import type { Layout, SlotsPlace } from "../compiled/state/encoding/layout.ts";
-import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
-import { rethrowingCaught, UNCATCHABLE } from "../compiled/state/encoding/uncatchable.ts";
+import { createCheckedActions } from "../compiled/memo/checked-actions.ts";
+import type { ActionInstance } from "../compiled/memo/roots.ts";
+import { requireBooleanResult } from "../compiled/memo/traced-predicate.ts";
 import {
+  discardArrays,
+  LOADED_ARRAYS,
+  writeBackArrays,
+} from "../compiled/state/accessors/array-faces.ts";
+import { getAccessors } from "../compiled/state/accessors/faces.ts";
+import { createSlots, type Slots } from "../compiled/state/accessors/slots.ts";
+import type { Layout, SlotsLayout } from "../compiled/state/encoding/layout.ts";
+import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
+import { runAndRethrowCaught, UNCATCHABLE } from "../compiled/state/encoding/uncatchable.ts";
+import {
+  BOTH_STATES,
   CURRENT,
-  current,
-  Refusal,
-  refuseReturned,
-  WORDS,
+  currentStore,
+  rejectEffectResult,
+  SpecRuleError,
 } from "../compiled/state/encoding/words.ts";
 import {
-  type Bits,
+  type BitAccess,
+  runTraced,
   type SlotsOperation,
-  traced,
-  tracing,
-  tracingBefore,
+  tracingBeforeStore,
+  tracingStore,
   Untraceable,
 } from "../compiled/state/tracer.ts";
 import {
@@ -45,9 +49,9 @@ export interface MessageGate {
 /** An error is an outcome like any other: it counts only if the search reaches it. */
 const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
   try {
-    return rethrowingCaught(isActive) ? ACTIVE : INACTIVE;
+    return runAndRethrowCaught(isActive) ? ACTIVE : INACTIVE;
   } catch (error) {
-    forget();
+    discardArrays();
     UNCATCHABLE.error = undefined;
     if (error instanceof Untraceable)
       throw new Unproven(`${name} reads a set or a network after it has changed it`);
@@ -58,18 +62,18 @@ const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
 export class CellEvaluator {
   readonly #cells: Cells;
   readonly #width: number;
-  readonly #faces: ReturnType<typeof facesOf>;
+  readonly #faces: ReturnType<typeof getAccessors>;
   readonly #actions: readonly ModelAction[];
   readonly #before: unknown;
-  readonly #slots = new Map<SlotsPlace, Slots>();
+  readonly #slots = new Map<SlotsLayout, Slots>();
 
   constructor(model: Model, layout: Layout, cells: Cells) {
     const { root, words } = layout;
-    this.#actions = checkedActions(model, layout, tracing);
+    this.#actions = createCheckedActions(model, layout, tracingStore);
     this.#cells = cells;
     this.#width = words;
-    this.#faces = facesOf(root, tracing);
-    this.#before = facesOf(root, tracingBefore).view;
+    this.#faces = getAccessors(root, tracingStore);
+    this.#before = getAccessors(root, tracingBeforeStore).view;
   }
 
   /** Active where the predicate gives that answer. */
@@ -79,26 +83,33 @@ export class CellEvaluator {
     holds: (state: unknown, before: unknown) => boolean,
   ): CaseEvaluation {
     return () => {
-      const { result, reads } = traced(undefined, () =>
-        captureOutcome(name, () => decided(holds(this.#faces.view, this.#before)) === answer),
+      const { result, reads } = runTraced(undefined, () =>
+        captureOutcome(
+          name,
+          () => requireBooleanResult(holds(this.#faces.view, this.#before)) === answer,
+        ),
       );
-      return { reads: this.#cells.findDeciding(reads, WORDS), outcome: result };
+      return { reads: this.#cells.findDeciding(reads, BOTH_STATES), outcome: result };
     };
   }
 
-  forStep(action: ModelAction, root: Root, gates: readonly MessageGate[]): CaseEvaluation {
+  forStep(
+    action: ModelAction,
+    root: ActionInstance,
+    gates: readonly MessageGate[],
+  ): CaseEvaluation {
     const gated = gates.map(({ cell }) => cell);
     return () => {
       const closed = gates.findIndex((gate) => !gate.isOpen());
       if (closed >= 0) return { reads: gated.slice(0, closed + 1), outcome: INACTIVE };
       const words = CURRENT.slice(0, this.#width);
       clearLosses();
-      const trace = traced(root.drawn, () =>
+      const trace = runTraced(root.received, () =>
         captureOutcome(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
       );
       const written = [
         ...trace.writes.flatMap(({ word, mask }) => this.#cells.at(word, mask)),
-        ...trace.operations.flatMap(({ place }) =>
+        ...trace.operations.flatMap(({ part: place }) =>
           place.slots.slice(0, 1).flatMap(([{ word, shift }]) => this.#cells.at(word, 1 << shift)),
         ),
       ].sort((one, other) => one - other);
@@ -124,14 +135,14 @@ export class CellEvaluator {
     };
   }
 
-  #isReplaced(cell: number, writes: readonly Bits[]): boolean {
+  #isReplaced(cell: number, writes: readonly BitAccess[]): boolean {
     return this.#cells.all[cell].parts.every((part) =>
       writes.some(({ word, mask }) => word === part.word && (part.mask & ~mask) === 0),
     );
   }
 
   #take({ upon, parameters, conditions, effect }: ModelAction, args: Arguments): boolean {
-    const { seen: view, draft } = this.#faces;
+    const { guardView: view, draft } = this.#faces;
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
@@ -139,27 +150,29 @@ export class CellEvaluator {
           indexInDomain(source.of, value),
         );
         if (offered.includes(-1))
-          throw new Refusal(`parameter ${name} was offered a value outside its domain`);
+          throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
         if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
     }
     if (
-      !conditions.every(({ holds }) => decided(holds(upon === undefined ? view : view[upon], args)))
+      !conditions.every(({ holds }) =>
+        requireBooleanResult(holds(upon === undefined ? view : view[upon], args)),
+      )
     )
       return false;
     const returned = effect(upon === undefined ? draft : draft[upon], args);
-    if (returned !== undefined) refuseReturned(returned);
-    if (LOADED.length !== 0) writeBack();
+    if (returned !== undefined) rejectEffectResult(returned);
+    if (LOADED_ARRAYS.length !== 0) writeBackArrays();
     return true;
   }
 
   #operate(operations: readonly SlotsOperation[]): true {
-    for (const { place, verb, value } of operations) {
-      if (!this.#slots.has(place)) this.#slots.set(place, slotsAt(place, current).slots);
+    for (const { part: place, verb, value } of operations) {
+      if (!this.#slots.has(place)) this.#slots.set(place, createSlots(place, currentStore).slots);
       const mayLose = place.schema.kind === "network" && place.schema.whenFull === "loseNewest";
       if (this.#slots.get(place)![verb](value) || verb === "take") continue;
-      if (!mayLose) throw new Refusal("full");
+      if (!mayLose) throw new SpecRuleError("full");
       LOSSES.add(place.schema);
     }
     return true;

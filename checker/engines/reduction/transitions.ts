@@ -1,11 +1,16 @@
 // A transition is an action with its arguments. Those that receive from a bag or a queue are found as their messages are.
 
 import type { ModelAction } from "../../model/definition/model.ts";
-import { type DrawnRoots, drawnRoots, listedRoots, type Root } from "../compiled/memo/roots.ts";
-import { slotsAt } from "../compiled/state/accessors/slots.ts";
+import {
+  type ActionInstance,
+  createReceivingInstances,
+  listInstances,
+  type ReceivingInstances,
+} from "../compiled/memo/roots.ts";
+import { createSlots } from "../compiled/state/accessors/slots.ts";
 import { readField } from "../compiled/state/encoding/fields.ts";
 import type { Layout } from "../compiled/state/encoding/layout.ts";
-import { CURRENT, current } from "../compiled/state/encoding/words.ts";
+import { CURRENT, currentStore } from "../compiled/state/encoding/words.ts";
 import { CaseTree } from "./cases.ts";
 import type { Cells } from "./cells.ts";
 import type { CellEvaluator, MessageGate } from "./runs.ts";
@@ -13,7 +18,7 @@ import { Unproven } from "./unproven.ts";
 
 export interface AnalyzedTransition {
   readonly action: ModelAction;
-  readonly step: Root["step"];
+  readonly step: ActionInstance["step"];
   readonly cases: CaseTree;
 }
 
@@ -23,17 +28,17 @@ interface Channel {
   ranks(): number[];
 }
 
-const listChannels = ({ place }: DrawnRoots, cells: Cells): Channel[] => {
+const listChannels = ({ part: place }: ReceivingInstances, cells: Cells): Channel[] => {
   if (place.kind === "queues") {
     return place.queues.map(({ length, items }, queue) => ({
       cell: cells.at(length.word, 1 << length.shift)[0],
       ranks: () =>
         readField(CURRENT, length) > 0
-          ? [place.queued.rankOf(queue, readField(CURRENT, items[0][0]))]
+          ? [place.encoding.toRank(queue, readField(CURRENT, items[0][0]))]
           : [],
     }));
   }
-  const { slots } = slotsAt(place, current);
+  const { slots } = createSlots(place, currentStore);
   const [[{ word, shift }]] = place.slots;
   return [
     {
@@ -50,8 +55,8 @@ export const createTransitionSource = (
   cells: Cells,
   runs: CellEvaluator,
 ): (() => readonly AnalyzedTransition[]) => {
-  const made = new Map<Root, AnalyzedTransition>();
-  const transition = (root: Root, gates: readonly MessageGate[]): AnalyzedTransition => {
+  const made = new Map<ActionInstance, AnalyzedTransition>();
+  const transition = (root: ActionInstance, gates: readonly MessageGate[]): AnalyzedTransition => {
     if (!made.has(root))
       made.set(root, {
         action,
@@ -61,16 +66,16 @@ export const createTransitionSource = (
     return made.get(root)!;
   };
 
-  const gateOf = ({ word, bit }: Root["present"][number]): MessageGate => ({
+  const gateOf = ({ word, bit }: ActionInstance["present"][number]): MessageGate => ({
     cell: cells.at(word, bit)[0],
     isOpen: () => (CURRENT[word] & bit) !== 0,
   });
-  const listed = listedRoots(action, layout)?.map((root) =>
+  const listed = listInstances(action, layout)?.map((root) =>
     transition(root, root.present.map(gateOf)),
   );
   if (listed !== undefined) return () => listed;
 
-  const drawn = drawnRoots(action, layout);
+  const drawn = createReceivingInstances(action, layout);
   if (drawn === undefined) throw new Unproven(`${action.name} has too many choices of arguments`);
   const channels = listChannels(drawn, cells);
   const messagesIn = ({ cell, ranks }: Channel) => {
@@ -82,7 +87,7 @@ export const createTransitionSource = (
     return [...offered]
       .sort((a, b) => a - b)
       .map((rank) => ({
-        roots: drawn.of(rank),
+        roots: drawn.forMessage(rank),
         gate: { cell, isOpen: () => ranks().includes(rank) },
       }));
   };

@@ -3,7 +3,7 @@
 import type { Model, Refinement, StepProperty } from "../../model/definition/model.ts";
 import { buildVariables } from "../../model/definition/variables.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
-import { layoutOf } from "../compiled/state/encoding/layout.ts";
+import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import type { CaseTree } from "./cases.ts";
 import type { Cells } from "./cells.ts";
 import type { AnalyzedTransition } from "./transitions.ts";
@@ -50,7 +50,7 @@ export const computeVisibility = (
 
 /** A mapping may return parts of the state that it has not read. */
 const createMappingReader = ({ of, mapping }: Refinement): ((state: unknown) => boolean) => {
-  const { root, words } = layoutOf(buildVariables(of.spec));
+  const { root, words } = buildLayout(buildVariables(of.spec));
   const image = new Int32Array(words);
   return (state) => {
     encode(root, mapping(state), image, words, "init");

@@ -5,7 +5,7 @@ import type { PlainState } from "../../../model/semantics/plain.ts";
 import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
 import { formatStep } from "../../../model/semantics/step-text.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
-import { decoded } from "../state/encoding/decoded.ts";
+import { createStateDecoder } from "../state/encoding/decoded.ts";
 import { encodeChanges } from "../state/encoding/encode-changes.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { type AttemptedStep, GhostCheck } from "./ghost-check.ts";
@@ -44,7 +44,7 @@ export class DifferentialCheck {
     this.#model = model;
     this.#layout = layout;
     this.#words = new Int32Array(layout.words);
-    this.#decoded = decoded(layout);
+    this.#decoded = createStateDecoder(layout);
   }
 
   /** Throws a SpecError that names the action when the engines disagree. Tells how many choices of arguments it tried. */

@@ -8,7 +8,7 @@ import { createPlainMap } from "../../../model/semantics/plain-map.ts";
 import { createPlainRecord } from "../../../model/semantics/plain-record.ts";
 import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
 import { formatStep } from "../../../model/semantics/step-text.ts";
-import { dependsOnGhost } from "../memo/checked-actions.ts";
+import { createGhostError } from "../memo/checked-actions.ts";
 
 /** A step of a state as it is: the state after it, and undefined where its action is disabled. */
 export interface AttemptedStep {
@@ -135,6 +135,6 @@ export class GhostCheck {
   }
 
   #depends(what: string): never {
-    throw dependsOnGhost(what);
+    throw createGhostError(what);
   }
 }

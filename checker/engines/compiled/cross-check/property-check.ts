@@ -11,10 +11,10 @@ import type { PlainState } from "../../../model/semantics/plain.ts";
 import { formatStep } from "../../../model/semantics/step-text.ts";
 import { createNondeterministicPropertyError } from "../../../model/semantics/unsteady.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
-import { facesOf } from "../state/accessors/faces.ts";
+import { getAccessors } from "../state/accessors/faces.ts";
 import { encode } from "../state/encoding/encode.ts";
-import { type Layout, layoutOf } from "../state/encoding/layout.ts";
-import { BEFORE, before, CURRENT, current } from "../state/encoding/words.ts";
+import { buildLayout, type Layout } from "../state/encoding/layout.ts";
+import { BEFORE, beforeStore, CURRENT, currentStore } from "../state/encoding/words.ts";
 
 /** A step with the plain state after it, and its words. */
 export interface ComparedStep extends EnabledStep {
@@ -27,7 +27,7 @@ const SAMPLE_INTERVAL = 8;
 
 /** What a state stands for in the spec that is refined, in words. */
 const createMappingKey = ({ of, mapping }: Refinement): ((seen: unknown) => string) => {
-  const { root, words } = layoutOf(buildVariables(of.spec));
+  const { root, words } = buildLayout(buildVariables(of.spec));
   const image = new Int32Array(words);
   return (seen) => {
     encode(root, mapping(seen), image, words, "init");
@@ -53,8 +53,8 @@ export class PropertyCheck {
       name: refinement.name,
       of: createMappingKey(refinement),
     }));
-    this.#view = facesOf(layout.root, current).view;
-    this.#viewBefore = facesOf(layout.root, before).view;
+    this.#view = getAccessors(layout.root, currentStore).view;
+    this.#viewBefore = getAccessors(layout.root, beforeStore).view;
   }
 
   /** Throws a SpecError that names the property. The words at hand are as they were, afterwards. */

@@ -1,8 +1,8 @@
 // The text of how the kernel stores what is expanded for it in batches.
-import type { SharedStep } from "../memo/shared-step.ts";
+import type { InternedStep } from "../memo/shared-step.ts";
 
 /** Expands states at which there is nothing to report, counts their steps, and checks the properties of their successors. */
-export interface Batches {
+export interface BatchExpander {
   /**
    * Returns how many of these states it has expanded; their successors are at most `room`. If it has not expanded all, the caller
    * must expand the next one itself. Filtered, it leaves out successors that it has met a little before.
@@ -12,7 +12,7 @@ export interface Batches {
   expandAgain(from: number, to: number): number;
   readonly tags: Int32Array;
   /** By tag. It only grows, until another list takes its place. */
-  readonly steps: readonly SharedStep[];
+  readonly steps: readonly InternedStep[];
   /** How many successors there are, their words, and their parents' places in the batch. */
   readonly returned: number;
   readonly successors: Int32Array;

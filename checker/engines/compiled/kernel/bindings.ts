@@ -1,59 +1,59 @@
 // What the text of a kernel refers to by name: the author's functions over the words at hand, and what is remembered of them.
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Model, ModelAction, StepProperty } from "../../../model/definition/model.ts";
-import { checkedActions } from "../memo/checked-actions.ts";
+import { createCheckedActions } from "../memo/checked-actions.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
-import { Frames } from "../memo/frames.ts";
-import type { SharedStep } from "../memo/shared-step.ts";
+import { PropertyDependencies } from "../memo/frames.ts";
+import type { InternedStep } from "../memo/shared-step.ts";
 import {
-  decided,
-  type Remembered,
-  rememberedStep,
-  tracedPredicate,
+  type MemoizedPredicate,
+  memoizeStatePredicate,
+  memoizeStepProperty,
+  requireBooleanResult,
 } from "../memo/traced-predicate.ts";
-import { LOADED, writeBack } from "../state/accessors/array-faces.ts";
-import { facesOf } from "../state/accessors/faces.ts";
+import { LOADED_ARRAYS, writeBackArrays } from "../state/accessors/array-faces.ts";
+import { getAccessors } from "../state/accessors/faces.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { clearLosses, lossCounter } from "../state/encoding/losses.ts";
-import { rethrowingCaught, UNCATCHABLE } from "../state/encoding/uncatchable.ts";
+import { clearLosses, createLossCounter } from "../state/encoding/losses.ts";
+import { runAndRethrowCaught, UNCATCHABLE } from "../state/encoding/uncatchable.ts";
 import {
   BEFORE,
-  before,
+  beforeStore,
   CURRENT,
-  current,
-  Refusal,
-  refuseReturned,
+  currentStore,
+  rejectEffectResult,
+  SpecRuleError,
 } from "../state/encoding/words.ts";
-import { tracing, tracingBefore } from "../state/tracer.ts";
-import { drawn, offeredBy } from "./arguments-at.ts";
-import type { Framed } from "./framed.ts";
-import type { Listener } from "./listener.ts";
-import { type ByKind, questionsOf } from "./questions.ts";
+import { tracingBeforeStore, tracingStore } from "../state/tracer.ts";
+import { createArgumentLister, createMessageLister } from "./arguments-at.ts";
+import type { PropertyBits } from "./framed.ts";
+import type { KernelListener } from "./listener.ts";
+import { buildQueries, type QueriesByKind } from "./questions.ts";
 
 /** Names bound for the text, with their values. */
-export const bindingsOf = (
+export const createBindings = (
   model: Model,
   layout: Layout,
-  listener: Listener,
+  listener: KernelListener,
   equivariance?: Equivariance,
-): { readonly bindings: Readonly<Record<string, unknown>>; readonly framed: Framed } => {
-  const frames = new Frames();
+): { readonly bindings: Readonly<Record<string, unknown>>; readonly framed: PropertyBits } => {
+  const frames = new PropertyDependencies();
   const framed = {
     step: [] as number[],
     within: [] as number[],
     invariant: [] as number[],
     witness: [] as number[],
   };
-  const { view, draft, seen } = facesOf(layout.root, current);
-  const { view: viewBefore } = facesOf(layout.root, before);
+  const { view, draft, guardView: seen } = getAccessors(layout.root, currentStore);
+  const { view: viewBefore } = getAccessors(layout.root, beforeStore);
   const upon = (action: ModelAction, face: Readonly<Record<string, unknown>>) =>
     action.upon === undefined ? face : face[action.upon];
   const name = (action: number) => `${model.spec.name}.${model.actions[action].name}`;
-  const predicates: Remembered<unknown>[] = [];
-  const questions: ByKind = { allow: [], steps: [], within: [], invariant: [], witness: [] };
+  const predicates: MemoizedPredicate<unknown>[] = [];
+  const questions: QueriesByKind = { allow: [], steps: [], within: [], invariant: [], witness: [] };
   const bindings: Record<string, unknown> = {
     codePredicates: () => {
-      for (const predicate of predicates) predicate.code();
+      for (const predicate of predicates) predicate.compile();
     },
     predicateMeters: () => predicates.flatMap(({ meter }) => meter ?? []),
     W: CURRENT,
@@ -62,31 +62,31 @@ export const bindingsOf = (
     SEEN: seen,
     UNCATCHABLE,
     clearLosses,
-    lossCounter: (counts: Float64Array) => lossCounter(model, counts, model.within.length),
+    lossCounter: (counts: Float64Array) => createLossCounter(model, counts, model.within.length),
     VIEW_BEFORE: viewBefore,
-    LOADED,
-    writeBack,
+    LOADED: LOADED_ARRAYS,
+    writeBack: writeBackArrays,
     listener,
     DOMAINS: model.actions.map(({ parameters }) =>
       parameters.map(({ source }) => (source.kind === "domain" ? source.values : [])),
     ),
     DRAWS: model.actions.map(({ parameters }) =>
-      parameters.map((parameter) => drawn(parameter, view)),
+      parameters.map((parameter) => createMessageLister(parameter, view)),
     ),
-    offered: offeredBy(model),
+    offered: createArgumentLister(model),
     notBoolean: (action: number, value: unknown) => {
-      throw new Refusal(
+      throw new SpecRuleError(
         `${name(action)}: the guard gave ${String(value)} instead of true or false`,
       );
     },
-    refuseReturned,
+    refuseReturned: rejectEffectResult,
     disagree: () => {
       throw new Error(
         `${model.spec.name}: the code made of its recipes takes other steps than the recipes; this is a mistake of the checker`,
       );
     },
   };
-  for (const action of checkedActions(model, layout, current)) {
+  for (const action of createCheckedActions(model, layout, currentStore)) {
     bindings[`EFFECT${action.index}`] = action.effect;
     bindings[`SEEN${action.index}`] = upon(action, seen);
     bindings[`DRAFT${action.index}`] = upon(action, draft);
@@ -94,10 +94,10 @@ export const bindingsOf = (
       bindings[`GUARD${action.index}_${c}`] = holds;
     });
   }
-  const { view: tracingView } = facesOf(layout.root, tracing);
+  const { view: tracingView } = getAccessors(layout.root, tracingStore);
   const { terminal } = model;
   const terminalName = `${model.spec.name}: terminal`;
-  const isTerminal = tracedPredicate(
+  const isTerminal = memoizeStatePredicate(
     terminalName,
     terminal ?? (() => false),
     tracingView,
@@ -106,27 +106,27 @@ export const bindingsOf = (
   );
   bindings.TERMINAL = equivariance
     ? isTerminal.holds
-    : (state: unknown) => decided(rethrowingCaught(() => terminal!(state)));
+    : (state: unknown) => requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
   const ofState = { within: model.within, invariant: model.invariants, witness: model.witnesses };
   for (const kind of ["within", "invariant", "witness"] as const) {
     ofState[kind].forEach(({ name, holds }, i) => {
       const bit = frames.add(() => remembered);
-      const remembered = tracedPredicate(
+      const remembered = memoizeStatePredicate(
         `${model.spec.name}: ${name}`,
         holds,
         tracingView,
-        () => frames.learnt(bit),
+        () => frames.onNewPath(bit),
         equivariance,
       );
       framed[kind].push(bit);
-      questions[kind].push(remembered.question);
+      questions[kind].push(remembered.query);
       predicates.push(remembered);
       bindings[`${kind.toUpperCase()}${i}`] = remembered.holds;
     });
   }
-  const { view: tracingViewBefore } = facesOf(layout.root, tracingBefore);
+  const { view: tracingViewBefore } = getAccessors(layout.root, tracingBeforeStore);
   const ofStep = (step: StepProperty, learnt?: () => void) => {
-    const remembered = rememberedStep(
+    const remembered = memoizeStepProperty(
       model.spec.name,
       step,
       tracingViewBefore,
@@ -135,20 +135,23 @@ export const bindingsOf = (
       equivariance,
     );
     predicates.push(remembered);
-    const untraced = (taken: SharedStep) => remembered.holds(viewBefore, view, taken);
-    return Object.assign(remembered, { question: { ...remembered.question, untraced } });
+    const untraced = (taken: InternedStep) => remembered.holds(viewBefore, view, taken);
+    return Object.assign(remembered, { question: { ...remembered.query, untraced } });
   };
   model.steps.forEach((step, i) => {
     const bit = frames.add(() => remembered);
-    const remembered = ofStep(step, () => frames.learnt(bit));
+    const remembered = ofStep(step, () => frames.onNewPath(bit));
     framed.step.push(bit);
-    questions.steps.push(remembered.question);
-    frames.ofSteps = bit === 0 || frames.ofSteps === undefined ? undefined : frames.ofSteps | bit;
+    questions.steps.push(remembered.query);
+    frames.stepPropertyBits =
+      bit === 0 || frames.stepPropertyBits === undefined
+        ? undefined
+        : frames.stepPropertyBits | bit;
     bindings[`STEP${i}`] = remembered.holds;
-    bindings[`STEP${i}_STILL`] = remembered.holdsStill;
+    bindings[`STEP${i}_STILL`] = remembered.holdsOnStutter;
   });
   model.allow.forEach((allow, i) => {
-    const { holds, question } = ofStep(allow);
+    const { holds, query: question } = ofStep(allow);
     bindings[`ALLOW${i}`] = holds;
     questions.allow.push(question);
   });
@@ -156,6 +159,6 @@ export const bindingsOf = (
     bindings[`PREMISE${i}`] =
       premise && ((seen: unknown) => requireSync(premise(seen), "the premise"));
   });
-  bindings.questions = questionsOf(model, questions, isTerminal.question, view);
-  return { bindings: { ...bindings, FRAMES: frames, UNSURE: frames.unsure }, framed };
+  bindings.questions = buildQueries(model, questions, isTerminal.query, view);
+  return { bindings: { ...bindings, FRAMES: frames, UNSURE: frames.alwaysDirty }, framed };
 };

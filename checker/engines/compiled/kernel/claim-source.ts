@@ -1,10 +1,10 @@
 // The text of what a thread does with its part of the index: it puts candidates there, many at a time, so that it waits for memory once.
 
 import type { Layout } from "../state/encoding/layout.ts";
-import { isInlined, nextSource, REGIONS } from "../state/store/table-source.ts";
-import { UNROLLED_WORDS } from "../state/store/words-source.ts";
+import { canInlineStates, nextSlotSource, REGIONS } from "../state/store/table-source.ts";
+import { MAX_UNROLLED_WORDS } from "../state/store/words-source.ts";
 
-interface Ways {
+interface SharedIndexFragments {
   /** Puts the candidate `CW[o..]`, whose hash is `h`, into a `slot` of the index. Goes on with the next one if it is known. */
   readonly claim: string;
   /** Gives the state that was put there its place in the arena. */
@@ -20,13 +20,13 @@ interface Ways {
 
 /** Whether words of one array are those of another, an expression. */
 const sameSource = (words: number, one: string, i: string, other: string, j: string): string =>
-  words <= UNROLLED_WORDS
+  words <= MAX_UNROLLED_WORDS
     ? Array.from({ length: words }, (_, k) => `${one}[${i} + ${k}] === ${other}[${j} + ${k}]`).join(
         " && ",
       )
     : `same(${one}, ${i}, ${other}, ${j})`;
 
-const inlined = (words: number): Ways => {
+const inlineIndexFragments = (words: number): SharedIndexFragments => {
   const last = words - 1;
   const home = words === 2 ? "(h & mask) << 1" : "h & mask";
   const isThere = words === 2 ? "x === marked && T[slot] === CW[o]" : "x === marked";
@@ -36,14 +36,14 @@ const inlined = (words: number): Ways => {
     let slot = ${home}, passed = 0;
     for (let x = T[slot + ${last}]; x !== 0; x = T[slot + ${last}]) {
       if (${isThere}) continue candidates;
-      slot = ${nextSource(words)};
+      slot = ${nextSlotSource(words)};
     }
     ${words === 2 ? "T[slot] = CW[o];" : ""} T[slot + ${last}] = marked;`,
     settle: () => "",
     clear: (slot) => `T[${slot} + ${last}] = 0;`,
     locate: `
     let slot = ${home}, passed = 0;
-    while (T[slot + ${last}] !== (A[a + ${last}] | 0x80000000)${words === 2 ? " || T[slot] !== A[a]" : ""}) slot = ${nextSource(words)};`,
+    while (T[slot + ${last}] !== (A[a + ${last}] | 0x80000000)${words === 2 ? " || T[slot] !== A[a]" : ""}) slot = ${nextSlotSource(words)};`,
     fill: `const size = former / ${REGIONS};
       for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) split(region * size, (region + 1) * size, former);`,
   };
@@ -53,8 +53,8 @@ const inlined = (words: number): Ways => {
  * Until it is settled, a new state's place is one beyond those stored; from there `won` leads to it among the candidates. Threads
  * number what they win each for itself, since none looks into another's regions.
  */
-const indexed = (words: number): Ways => {
-  const next = nextSource(1);
+const pointerIndexFragments = (words: number): SharedIndexFragments => {
+  const next = nextSlotSource(1);
   return {
     claim: `
     const tag = h & ~mask;
@@ -92,14 +92,19 @@ const indexed = (words: number): Ways => {
 };
 
 /** How it is done with states that lie in the index themselves, and with such that the index leads to. */
-export const waysOf = (layout: Layout, isIndexed: boolean): Ways =>
-  isInlined(layout, isIndexed) ? inlined(layout.words) : indexed(layout.words);
+export const sharedIndexFragments = (layout: Layout, isIndexed: boolean): SharedIndexFragments =>
+  canInlineStates(layout, isIndexed)
+    ? inlineIndexFragments(layout.words)
+    : pointerIndexFragments(layout.words);
 
 /**
  * `listOwn` lists which of a chunk's candidates are this thread's and says how many; `claimOwn` claims so many. What does not change
  * meanwhile is given to loops as arguments: a variable of the kernel would be read in every round.
  */
-export const claimSource = (words: number, { claim, declared = "" }: Ways): string => `
+export const claimSource = (
+  words: number,
+  { claim, declared = "" }: SharedIndexFragments,
+): string => `
   /** The candidates of a chunk that are this thread's, and their hashes. */
   let own = new Int32Array(0), ownHashes = new Int32Array(0);
   ${declared}

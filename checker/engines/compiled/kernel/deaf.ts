@@ -1,13 +1,13 @@
-import type { Listener } from "./listener.ts";
+import type { KernelListener } from "./listener.ts";
 
-const nothing = () => {};
+const ignore = () => {};
 
 /** For who takes a kernel's steps and asks nothing of them. */
-export const DEAF: Listener = {
-  invariantViolated: nothing,
-  stepViolated: nothing,
-  outsideViolated: nothing,
-  deadlocked: nothing,
-  witnessed: nothing,
-  record: nothing,
+export const NO_OP_LISTENER: KernelListener = {
+  invariantViolated: ignore,
+  stepViolated: ignore,
+  outsideViolated: ignore,
+  deadlocked: ignore,
+  witnessed: ignore,
+  record: ignore,
 };

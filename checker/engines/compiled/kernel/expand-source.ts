@@ -1,10 +1,10 @@
 // The text of one action: loops over its arguments around the author's own guard and effect.
 import type { Model, ModelAction, Parameter } from "../../../model/definition/model.ts";
 import { differsSource } from "../state/store/words-source.ts";
-import type { Framed } from "./framed.ts";
+import type { PropertyBits } from "./framed.ts";
 
 /** A loop over a parameter's values; drawn ones are drawn before any step is taken, since a step edits the state at hand. */
-const loopOver = (
+const loopSource = (
   parameter: Parameter,
   action: number,
   i: number,
@@ -28,7 +28,7 @@ const argumentsSource = (parameters: readonly Parameter[]): string =>
   parameters.map(({ name }, i) => `${JSON.stringify(name)}: v${i}`).join(", ");
 
 /** The arguments as a guard sees them, which tells the last of the parameters that it asked for. */
-const seenSource = (parameters: readonly Parameter[]): string => {
+const guardArgumentsSource = (parameters: readonly Parameter[]): string => {
   const getters = parameters.map(
     ({ name }, i) =>
       `get ${JSON.stringify(name)}() { if (asked < ${i}) asked = ${i}; return v${i}; }`,
@@ -37,7 +37,7 @@ const seenSource = (parameters: readonly Parameter[]): string => {
 };
 
 /** What a guard refuses without asking for the later parameters it refuses whatever these are: none of their values is tried. */
-const refusedSource = (parameters: readonly Parameter[]): string => {
+const skipSource = (parameters: readonly Parameter[]): string => {
   const cases = parameters.map((_, i) => `case ${i}: continue l${i};`).slice(0, -1);
   return parameters.length === 0
     ? "continue;"
@@ -50,7 +50,7 @@ const guardSource = (action: ModelAction, firstCondition: number): string =>
       const place = firstCondition + c;
       return `{
         const g = GUARD${action.index}_${c}(SEEN${action.index}, seen);
-        if (g === false) { F[${place}] = 1; ${refusedSource(action.parameters)} }
+        if (g === false) { F[${place}] = 1; ${skipSource(action.parameters)} }
         if (g !== true) notBoolean(${action.index}, g);
         E[${place}] = 1;
       }`;
@@ -58,23 +58,24 @@ const guardSource = (action: ModelAction, firstCondition: number): string =>
     .join("\n");
 
 /** The condition that a property is asked after a step, if there are any after which it is not. */
-export const ifAsked = (bit: number): string => (bit === 0 ? "" : `(asked & ${bit}) !== 0 && `);
+export const ifDirtySource = (bit: number): string =>
+  bit === 0 ? "" : `(asked & ${bit}) !== 0 && `;
 
 /** What is asked of a step, and of a state beyond the bounds; what is asked of new states waits until they are inserted. */
-const stepSource = (model: Model, framed: Framed): string => {
+const stepSource = (model: Model, framed: PropertyBits): string => {
   const allow = model.allow
     .map((_, i) => `if (!ALLOW${i}(VIEW_BEFORE, VIEW, step)) { allowCut[${i}]++; stays = false; }`)
     .join(" else ");
   const steps = model.steps
     .map(
       (_, i) =>
-        `if (${ifAsked(framed.step[i])}!STEP${i}(VIEW_BEFORE, VIEW, step)) stepViolated(${i});`,
+        `if (${ifDirtySource(framed.step[i])}!STEP${i}(VIEW_BEFORE, VIEW, step)) stepViolated(${i});`,
     )
     .join("\n");
   const within = model.within
     .map(
       (_, i) =>
-        `if (${ifAsked(framed.within[i])}!WITHIN${i}(VIEW)) { withinCut[${i}]++; stays = false; }`,
+        `if (${ifDirtySource(framed.within[i])}!WITHIN${i}(VIEW)) { withinCut[${i}]++; stays = false; }`,
     )
     .join(" else ");
   const outside = model.invariants
@@ -97,11 +98,11 @@ export const actionSource = (
 ): string => {
   const { index, parameters } = action;
   const loops = parameters.map((parameter, i) =>
-    loopOver(parameter, index, i, argumentsSource(parameters.slice(0, i))),
+    loopSource(parameter, index, i, argumentsSource(parameters.slice(0, i))),
   );
   return `
   function a${index}() {
-    ${parameters.map((_, i) => `let v${i};`).join(" ")} ${seenSource(parameters)}
+    ${parameters.map((_, i) => `let v${i};`).join(" ")} ${guardArgumentsSource(parameters)}
     ${loops.map(({ before }) => before).join(" ")}
     at = ${index};
     UNCATCHABLE.error = undefined;
@@ -122,11 +123,11 @@ export const actionSource = (
 };
 
 /** What follows a step that leads to the state at hand: it is counted, asked, staged, and undone. */
-export const doneSource = (
+export const finishStepSource = (
   model: Model,
   action: ModelAction,
   words: number,
-  framed: Framed,
+  framed: PropertyBits,
 ): string => {
   const { index } = action;
   return `

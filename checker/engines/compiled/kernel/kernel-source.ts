@@ -5,12 +5,12 @@ import type { Layout } from "../state/encoding/layout.ts";
 import { tableSource } from "../state/store/table-source.ts";
 import { wordParameters } from "../state/store/words-source.ts";
 import { batchSource } from "./batch-source.ts";
-import { actionSource, doneSource, ifAsked } from "./expand-source.ts";
-import type { Framed } from "./framed.ts";
+import { actionSource, finishStepSource, ifDirtySource } from "./expand-source.ts";
+import type { PropertyBits } from "./framed.ts";
 import { windowSource } from "./window-source.ts";
 
 /** How states are kept. */
-export interface Table {
+export interface TableOptions {
   /** Whether the place of a known state matters, and not only that it is known. */
   readonly isIndexed: boolean;
   /** Puts the representative of a state in its place. */
@@ -23,43 +23,43 @@ export interface Table {
   readonly siftedFrom?: number;
 }
 
-const propertySource = (model: Model, framed: Framed): string => {
+const propertySource = (model: Model, framed: PropertyBits): string => {
   const invariants = model.invariants.map(
     ({ premise }, i) =>
-      `${premise ? `if (!premisesHeld[${i}] && ${ifAsked(framed.invariant[i])}PREMISE${i}(VIEW)) premisesHeld[${i}] = 1;` : ""} if (${ifAsked(framed.invariant[i])}!INVARIANT${i}(VIEW)) listener.invariantViolated(${i}, index, ordinal);`,
+      `${premise ? `if (!premisesHeld[${i}] && ${ifDirtySource(framed.invariant[i])}PREMISE${i}(VIEW)) premisesHeld[${i}] = 1;` : ""} if (${ifDirtySource(framed.invariant[i])}!INVARIANT${i}(VIEW)) listener.invariantViolated(${i}, index, ordinal);`,
   );
   const witnesses = model.witnesses.map(
     (_, i) =>
-      `if (!seen${i} && ${ifAsked(framed.witness[i])}WITNESS${i}(VIEW)) { seen${i} = true; listener.witnessed(${i}, index); }`,
+      `if (!seen${i} && ${ifDirtySource(framed.witness[i])}WITNESS${i}(VIEW)) { seen${i} = true; listener.witnessed(${i}, index); }`,
   );
   return [...invariants, ...witnesses].join("\n");
 };
 
 /** What is told of in a window, and to whom, changes. */
-const hearingSource = ({ witnesses }: Model): string => `
+const windowSettersSource = ({ witnesses }: Model): string => `
   window.sees = (witnessed) => { ${witnesses.map((_, i) => `seen${i} = witnessed[${i}] === 1;`).join(" ")} };
   window.listenTo = (other) => { listener = other; };`;
 
 /** Which properties of steps are not known to hold of a step that changes nothing. */
-const stillSource = (model: Model, framed: Framed): string => {
+const stutterSource = (model: Model, framed: PropertyBits): string => {
   const asked = model.steps.map((_, i) => `if (!STEP${i}_STILL()) unstill |= ${framed.step[i]};`);
   return `unstill = together; at = -1; ${asked.join(" ")} UNSURE[1] = unstill;`;
 };
 
-const ofStates = ({ within, invariant, witness }: Framed): number =>
+const unionStatePropertyBits = ({ within, invariant, witness }: PropertyBits): number =>
   [...within, ...invariant, ...witness].reduce((bits, bit) => bits | bit, 0);
 
 export const kernelSource = (
   model: Model,
   layout: Layout,
-  framed: Framed,
+  framed: PropertyBits,
   {
     isIndexed,
     canonical,
     isShared = false,
     isCompressed = false,
     siftedFrom = Number.POSITIVE_INFINITY,
-  }: Table,
+  }: TableOptions,
 ): string => {
   const { words } = layout;
   const lossy = listLossyNetworks(model.variables).length;
@@ -70,7 +70,7 @@ export const kernelSource = (
     conditions += action.conditions.length;
   }
   const actions = model.actions.flatMap((action) => [
-    doneSource(model, action, words, framed),
+    finishStepSource(model, action, words, framed),
     actionSource(action, firstCondition[action.index], lossy > 0),
   ]);
   const all = model.actions.map(({ index }) => `a${index}();`).join(" ");
@@ -82,7 +82,7 @@ export const kernelSource = (
   const needsBefore = model.steps.length + model.allow.length > 0;
   return `"use strict";
   /** Properties of states that are asked after every step: other threads have asked of the state before, or, where states are symmetric, of one like it, and read what is not known here. */
-  let together = ${canonical === undefined ? 0 : ofStates(framed)};
+  let together = ${canonical === undefined ? 0 : unionStatePropertyBits(framed)};
   let unstill = -1, head = 0, settled = 0, at = -1, ordinal = 0, live = false, recording = false, recorder = null;
   const taken = new Float64Array(${model.actions.length}), withinCut = new Float64Array(${model.within.length + lossy}), allowCut = new Float64Array(${model.allow.length});
   const countLosses = lossCounter(withinCut);
@@ -124,7 +124,7 @@ export const kernelSource = (
     keep();
     ${needsBefore ? "loadBefore(head);" : ""}
     staged = 0; settled = 0; ordinal = 0; live = false;
-    ${stillSource(model, framed)}
+    ${stutterSource(model, framed)}
     if (recording) stepsTwice();
     else { sift(areSifted); steps(); sift(false); }
     ${deadlock}
@@ -142,8 +142,8 @@ export const kernelSource = (
       if (batches !== undefined || count + batch > capacity || count + batch > mostInTable) return;
     }
   }
-  ${isShared ? windowSource(layout, { isIndexed, isAsked: asked !== "", ofStates: ofStates(framed) }) : "const window = undefined;"}
-  ${isShared ? hearingSource(model) : ""}
+  ${isShared ? windowSource(layout, { isIndexed, hasStateProperties: asked !== "", statePropertyBits: unionStatePropertyBits(framed) }) : "const window = undefined;"}
+  ${isShared ? windowSettersSource(model) : ""}
   return {
     start(ordinal = 0) {
       staged = 0; stageCurrent();
@@ -205,7 +205,7 @@ export const kernelSource = (
     set at(action) { at = action; },
     takeStepsBy(quick, recorded = quick) { steps = quick; recordedSteps = recorded; },
     stage: (${[...stageParameters, "asked = -1"].join(", ")}) => { ordinal++; stage(${[...stageParameters, "asked"].join(", ")}); },
-    takeBatchesBy(given) { batches = given; if (given !== undefined) together = ${ofStates(framed)}; },
+    takeBatchesBy(given) { batches = given; if (given !== undefined) together = ${unionStatePropertyBits(framed)}; },
     witnessed() { return [${model.witnesses.map((_, i) => `seen${i}`).join(", ")}]; },
     codePredicates, predicateMeters, questions, countLosses,
     tookSteps(action, n, isLive) { taken[action] += n; if (isLive) live = true; },

@@ -1,23 +1,23 @@
 // The compiled search of one model: generated loops around the author's recipes, over packed words.
 import type { Model } from "../../../model/definition/model.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
-import type { Frames } from "../memo/frames.ts";
-import type { Meter } from "../memo/meter.ts";
-import type { StepTaker } from "../memo/traced-actions.ts";
-import { growingIntegers, integers, lengthened } from "../state/encoding/arrays.ts";
+import type { PropertyDependencies } from "../memo/frames.ts";
+import type { CostMeter } from "../memo/meter.ts";
+import type { StepSink } from "../memo/traced-actions.ts";
+import { allocateGrowableInts, allocateInts, growInts } from "../state/encoding/arrays.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { grownCapacity } from "../state/store/arena-source.ts";
+import { nextCapacity } from "../state/store/arena-source.ts";
 import { CompressedArena } from "../state/store/compressed-arena.ts";
-import type { Batches } from "./batch-source.ts";
-import { bindingsOf } from "./bindings.ts";
-import { kernelSource, type Table } from "./kernel-source.ts";
-import type { Listener } from "./listener.ts";
-import type { Questions } from "./questions.ts";
+import type { BatchExpander } from "./batch-source.ts";
+import { createBindings } from "./bindings.ts";
+import { kernelSource, type TableOptions } from "./kernel-source.ts";
+import type { KernelListener } from "./listener.ts";
+import type { KernelQueries } from "./questions.ts";
 import type { WindowKernel } from "./window-kernel.ts";
 
-export interface Kernel extends StepTaker {
+export interface Kernel extends StepSink {
   /** Inserts the state in CURRENT as an initial one, which has its place among those; the index, and whether it is new. */
-  start(ordinal?: number): { readonly index: number; readonly isNew: boolean };
+  addInitial(ordinal?: number): { readonly index: number; readonly isNew: boolean };
   /** Expands up to so many states before `end`, and stops early when a table is about to grow. */
   run(states: number, end: number): void;
   /** Expands one state with every step recorded. */
@@ -25,9 +25,9 @@ export interface Kernel extends StepTaker {
   /** The successors of a state other than itself, inserted, repeats included; CURRENT is the state afterwards. */
   successors(index: number): number[];
   /** The same, each with the action that leads there and its arguments. Counts what it does as if it had been done again. */
-  steps(index: number, step: (target: number, action: number, args: object) => void): void;
+  forEachStep(index: number, step: (target: number, action: number, args: object) => void): void;
   /** Stores the first states of another kernel, in their order, as if those before `head` had been expanded. */
-  adopt(from: Pick<Kernel, "load" | "parentOf">, states: number, head: number): void;
+  copyStatesFrom(from: Pick<Kernel, "load" | "parentOf">, states: number, head: number): void;
   /** Forgets all states and counts, and keeps what is known of the recipes. The witnesses that are marked are not asked again. */
   clear(witnessed: readonly boolean[]): void;
   load(index: number): void;
@@ -36,32 +36,32 @@ export interface Kernel extends StepTaker {
   /** The words of these stored states, one after another. They are not to be kept or changed. */
   arena(from?: number, to?: number): Int32Array;
   /** Notes where so many states are stored, or -1. Only for a table that is indexed, and not while a state is half expanded. */
-  placesOf(states: Int32Array, many: number, places: Int32Array): void;
+  findIndexes(states: Int32Array, many: number, places: Int32Array): void;
   /** The words of the state at hand. */
   words(): Int32Array;
   /** At most so many states are stored from now on; `isFull` once there was one more, and what it came from is then half expanded. */
-  store(states: number): void;
+  setMaxStates(states: number): void;
   readonly isFull: boolean;
   /** Whether the next expansion goes on with the state of the last, which found no room for all of its successors. */
   readonly isHalfExpanded: boolean;
   readonly count: number;
   readonly head: number;
   /** Puts other ways of taking all steps from the state at hand in place of running the recipes. The recorded ones call `done`. */
-  takeStepsBy(steps: () => void, recorded?: () => void): void;
+  setStepFunctions(steps: () => void, recorded?: () => void): void;
   /** Has states expanded in batches from now on, or no longer. */
-  takeBatchesBy(batches: Batches | undefined): void;
-  readonly questions: Questions;
+  setBatchExpander(batches: BatchExpander | undefined): void;
+  readonly queries: KernelQueries;
   /** Of each witness, whether it was reached. */
   witnessed(): readonly boolean[];
   /** Makes code of what is known of the properties by now. */
-  codePredicates(): void;
+  compilePredicates(): void;
   /** What the properties and bounds took. */
-  predicateMeters(): readonly Meter[];
+  predicateMeters(): readonly CostMeter[];
   /** Which properties are asked after a step. */
-  readonly frames: Frames;
+  readonly dependencies: PropertyDependencies;
   /** All that is allocated, once so many states are stored in what there is. */
   bytes(stored?: number): number;
-  bytesGrown(): number;
+  bytesAfterGrowth(): number;
   readonly taken: Float64Array;
   /** The steps cut by each `within`, and then those that lost a message in each lossy network. */
   readonly withinCut: Float64Array;
@@ -71,21 +71,21 @@ export interface Kernel extends StepTaker {
   readonly window: WindowKernel | undefined;
 }
 
-export const kernelOf = (
+export const createKernel = (
   model: Model,
   layout: Layout,
-  listener: Listener,
-  table: Table,
+  listener: KernelListener,
+  table: TableOptions,
   equivariance?: Equivariance,
 ): Kernel => {
-  const { bindings: named, framed } = bindingsOf(model, layout, listener, equivariance);
-  const space = table.isShared ? growingIntegers : integers;
+  const { bindings: named, framed } = createBindings(model, layout, listener, equivariance);
+  const space = table.isShared ? allocateGrowableInts : allocateInts;
   const bindings = {
     ...named,
     canonical: table.canonical,
     space,
-    lengthened,
-    grownCapacity,
+    lengthened: growInts,
+    grownCapacity: nextCapacity,
     CompressedArena,
   };
   return new Function(...Object.keys(bindings), kernelSource(model, layout, framed, table))(

@@ -1,5 +1,5 @@
 /** What the kernel tells of as it runs; ordinals count the steps taken from the state being expanded. */
-export interface Listener {
+export interface KernelListener {
   invariantViolated(invariant: number, state: number, ordinal: number): void;
   stepViolated(step: number, parent: number, ordinal: number): void;
   outsideViolated(invariant: number, parent: number, ordinal: number): void;

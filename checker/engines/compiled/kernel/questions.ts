@@ -1,29 +1,29 @@
 import type { Model } from "../../../model/definition/model.ts";
-import type { Question } from "../memo/question.ts";
+import type { PredicateQuery } from "../memo/question.ts";
 
 /** What is asked as a state is expanded. Unless it is a bound, a question holds if there is nothing to report. */
-export interface Questions {
-  readonly allow: readonly Question[];
-  readonly steps: readonly Question[];
-  readonly within: readonly Question[];
+export interface KernelQueries {
+  readonly allow: readonly PredicateQuery[];
+  readonly steps: readonly PredicateQuery[];
+  readonly within: readonly PredicateQuery[];
   /** Of a successor beyond the bounds. */
-  readonly outside: readonly Question[];
+  readonly outside: readonly PredicateQuery[];
   /** Of a successor within them, given which witnesses were reached and which premises have held. */
-  inside(witnessed: readonly boolean[], premisesHeld: Uint8Array): readonly Question[];
+  inside(witnessed: readonly boolean[], premisesHeld: Uint8Array): readonly PredicateQuery[];
   /** Of a state in which the protocol can do nothing. */
-  readonly terminal: Question;
+  readonly terminal: PredicateQuery;
 }
 
-export type ByKind = Readonly<
-  Record<"allow" | "steps" | "within" | "invariant" | "witness", Question[]>
+export type QueriesByKind = Readonly<
+  Record<"allow" | "steps" | "within" | "invariant" | "witness", PredicateQuery[]>
 >;
 
-export const questionsOf = (
+export const buildQueries = (
   { invariants }: Model,
-  { allow, steps, within, invariant, witness }: ByKind,
-  terminal: Question,
+  { allow, steps, within, invariant, witness }: QueriesByKind,
+  terminal: PredicateQuery,
   view: unknown,
-): Questions => ({
+): KernelQueries => ({
   allow,
   steps,
   within,

@@ -1,29 +1,29 @@
 // The text of what a thread does in a window, beside the text of the search: it shares its arena and its index.
 
 import type { Layout } from "../state/encoding/layout.ts";
-import { FULL, isInlined } from "../state/store/table-source.ts";
+import { canInlineStates, MAX_LOAD } from "../state/store/table-source.ts";
 import { copySource, hashSource } from "../state/store/words-source.ts";
-import { claimSource, waysOf } from "./claim-source.ts";
+import { claimSource, sharedIndexFragments } from "./claim-source.ts";
 
 /** So full may an index become before a window is stored: nobody may ever look for a free slot in vain. */
-const FULLEST = 0.85;
+const MAX_WINDOW_LOAD = 0.85;
 
-export interface WindowSource {
+export interface WindowConfig {
   readonly isIndexed: boolean;
   /** What is asked of a new state that is at hand and stored at `index`, with ordinal 0. */
-  readonly isAsked: boolean;
+  readonly hasStateProperties: boolean;
   /** The bits of all properties of states. */
-  readonly ofStates: number;
+  readonly statePropertyBits: number;
 }
 
 /** A `window` to be returned by the kernel; `WindowKernel` in window-kernel.ts says what each part of it does. */
 export const windowSource = (
   layout: Layout,
-  { isIndexed, isAsked, ofStates }: WindowSource,
+  { isIndexed, hasStateProperties: isAsked, statePropertyBits: ofStates }: WindowConfig,
 ): string => {
   const { words } = layout;
-  const ways = waysOf(layout, isIndexed);
-  const perSlot = isInlined(layout, isIndexed) ? words : 1;
+  const ways = sharedIndexFragments(layout, isIndexed);
+  const perSlot = canInlineStates(layout, isIndexed) ? words : 1;
   return `
   let CW = new Int32Array(0), CH = CW, CP = CW, won = CW, slots = CW, wonBefore = CW;
   let thread = 0, threads = 1, regions = 0;
@@ -72,7 +72,7 @@ export const windowSource = (
       capacity = P.length;
       mask = T.length / ${perSlot} - 1;
       bits = 32 - Math.clz32(mask);
-      mostInTable = Math.floor(mask * ${FULL});
+      mostInTable = Math.floor(mask * ${MAX_LOAD});
     },
     shares(candidates, share) {
       ({ words: CW, hashes: CH, parents: CP, won, slots, wonBefore } = candidates);
@@ -134,7 +134,7 @@ export const windowSource = (
       makeRoom(to - from);
       const n = listOwn(from, to, CH, mask, regions, own, ownHashes);
       claimed = wonBefore[chunk * threads + thread];
-      const hasRoom = claimed + n <= won.length / threads && count + (claimed + n) * threads <= mask * ${FULLEST};
+      const hasRoom = claimed + n <= won.length / threads && count + (claimed + n) * threads <= mask * ${MAX_WINDOW_LOAD};
       if (hasRoom) claimOwn(n);
       wonBefore[(chunk + 1) * threads + thread] = claimed;
       return hasRoom;
@@ -145,7 +145,7 @@ export const windowSource = (
       makeRoom(to - from);
       let n = 0;
       for (let t = 0; t < threads; t++) n = listWon(wonFrom(chunk, t), wonFrom(chunk + 1, t), won, slots, from, settling, own, n);
-      ${isInlined(layout, isIndexed) ? "" : "touched ^= readHomes(n, own, T, mask);"}
+      ${canInlineStates(layout, isIndexed) ? "" : "touched ^= readHomes(n, own, T, mask);"}
       for (let c = from; c < to; c++) {
         const slot = settling[c - from];
         if (slot < 0) continue;

@@ -7,23 +7,23 @@ import { formatStep } from "../../../model/semantics/step-text.ts";
 import { GHOST_ACCESS } from "../state/accessors/ghost-stores.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { ghostBitsOf } from "../state/encoding/masks.ts";
-import type { Store } from "../state/encoding/words.ts";
-import { hasRead, tracing } from "../state/tracer.ts";
+import { computeGhostBits } from "../state/encoding/masks.ts";
+import type { WordStore } from "../state/encoding/words.ts";
+import { hasRead, tracingStore } from "../state/tracer.ts";
 import { EffectRunner } from "./effect-runner.ts";
 
 /** The model's actions, to be run on the faces over this store. */
-export const checkedActions = (
+export const createCheckedActions = (
   model: Model,
   layout: Layout,
-  store: Store,
+  store: WordStore,
 ): readonly ModelAction[] => {
-  const ghostBits = ghostBitsOf(layout);
+  const ghostBits = computeGhostBits(layout);
   return model.actions.map((action) => {
     const checked = withIdentityCheck(
       model,
       action,
-      new EffectRunner(layout.words, store === tracing),
+      new EffectRunner(layout.words, store === tracingStore),
     );
     return ghostBits === undefined
       ? checked
@@ -42,10 +42,10 @@ const withGhostCheck = (
   model: Model,
   action: ModelAction,
   layout: Layout,
-  store: Store,
+  store: WordStore,
   ghostBits: Int32Array,
 ): ModelAction => {
-  const runner = new EffectRunner(layout.words, store === tracing);
+  const runner = new EffectRunner(layout.words, store === tracingStore);
   const histories: Int32Array[] = [];
   const load = (history: Int32Array) => {
     for (let word = 0; word < ghostBits.length; word++)
@@ -55,8 +55,8 @@ const withGhostCheck = (
   const effect: ModelAction["effect"] = (draft, args) => {
     GHOST_ACCESS.wasRead = false;
     runner.run(action.effect, draft, args);
-    if (!(store === tracing ? hasRead(ghostBits) : GHOST_ACCESS.wasRead)) return;
-    if (histories.length === 0) histories.push(initialWords(model, layout));
+    if (!(store === tracingStore ? hasRead(ghostBits) : GHOST_ACCESS.wasRead)) return;
+    if (histories.length === 0) histories.push(encodeInitialState(model, layout));
     for (const history of histories) {
       // The bare effect, because a rerun within a rerun would trace the other history as if it were the state's.
       const other = runner.rerun(model.actions[action.index].effect, draft, args, () =>
@@ -64,20 +64,20 @@ const withGhostCheck = (
       );
       if (other === undefined) continue;
       if (runner.agree(runner.outcome(), other, ghostBits)) return;
-      throw dependsOnGhost(`${formatStep(model, action, args)}: what it does`);
+      throw createGhostError(`${formatStep(model, action, args)}: what it does`);
     }
     if (histories.length < MAX_HISTORIES) histories.push(runner.before.slice());
   };
   return { ...action, effect };
 };
 
-const initialWords = ({ initials }: Model, { root, words }: Layout): Int32Array => {
+const encodeInitialState = ({ initials }: Model, { root, words }: Layout): Int32Array => {
   const initial = new Int32Array(words);
   encode(root, initials[0], initial, words, "init");
   return initial;
 };
 
-export const dependsOnGhost = (what: string): SpecError =>
+export const createGhostError = (what: string): SpecError =>
   new SpecError(
     `${what} depends on a ghost. With the history of another state it would be otherwise: effects write ghosts and properties read them, and nothing that the protocol does may depend on them.`,
   );

@@ -1,19 +1,19 @@
 // What was found of clusters: for the bits that each reads, which of its recipes take a step, and at which leaf.
 import { CURRENT } from "../state/encoding/words.ts";
-import type { Cluster } from "./clusters.ts";
-import type { Leaf } from "./decision-tree.ts";
-import type { Root } from "./roots.ts";
+import type { InstanceCluster } from "./clusters.ts";
+import type { DecisionLeaf } from "./decision-tree.ts";
+import type { ActionInstance } from "./roots.ts";
 
 /** Clusters that are met with more values than this depend on too much to be looked up. */
-const MOST_ENTRIES = 1 << 14;
+const MAX_ENTRIES = 1 << 14;
 /** Beyond this many words a key is compared in loops. */
-const UNROLLED_WORDS = 12;
+const MAX_UNROLLED_WORDS = 12;
 
 /** Of each recipe, the numbers that its leaves have in its code. */
-export type Numbers<R> = ReadonlyMap<R, ReadonlyMap<Leaf, number>>;
+export type LeafNumbers<R> = ReadonlyMap<R, ReadonlyMap<DecisionLeaf, number>>;
 
 /** At what leaf the tree of a recipe must be walked: it is not known, or there is no code of it. */
-const WALKED = -1;
+const WALK_TREE = -1;
 
 const findSource = (words: readonly number[]): string => {
   const n = words.length;
@@ -27,7 +27,7 @@ const findSource = (words: readonly number[]): string => {
       slot = (slot + 1) & t.mask;
     }
     return t.remember(cluster, slot, spare);`;
-  if (n <= UNROLLED_WORDS) {
+  if (n <= MAX_UNROLLED_WORDS) {
     return `(cluster, spare) => {
       const m = cluster * ${n};
       ${each((i) => `const k${i} = W[${words[i]}] & M[m + ${i}];`, " ")}
@@ -54,12 +54,12 @@ const findSource = (words: readonly number[]): string => {
  * a step, and the number of its leaf. A leaf that was reached over bits of the key alone is the
  * same in every state that has them; any other is looked for each time.
  */
-export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
-  readonly #clusters: readonly Cluster<R>[];
+export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstance> {
+  readonly #clusters: readonly InstanceCluster<R>[];
   readonly #words: readonly number[];
   readonly #masks: Int32Array;
-  readonly #numbers: Numbers<R>;
-  readonly #onFull: (cluster: Cluster<R>) => void;
+  readonly #numbers: LeafNumbers<R>;
+  readonly #onFull: (cluster: InstanceCluster<R>) => void;
   readonly #most: number;
   readonly #state: Int32Array;
   /** How many leaves an entry has. */
@@ -75,12 +75,12 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
 
   /** Entries 1 to `spares` are never kept; 0 is none. The words that are looked at are those of the state at hand, or others. */
   constructor(
-    clusters: readonly Cluster<R>[],
+    clusters: readonly InstanceCluster<R>[],
     spares: number,
-    numbers: Numbers<R>,
-    onFull: (cluster: Cluster<R>) => void,
+    numbers: LeafNumbers<R>,
+    onFull: (cluster: InstanceCluster<R>) => void,
     {
-      most = MOST_ENTRIES,
+      most = MAX_ENTRIES,
       state = CURRENT,
     }: { readonly most?: number; readonly state?: Int32Array } = {},
   ) {
@@ -95,7 +95,8 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
     this.#masks = Int32Array.from(
       clusters.flatMap(({ reads }) => this.#words.map((word) => reads.get(word) ?? 0)),
     );
-    this.stride = clusters.reduce((most, { roots }) => Math.max(most, ...roots.values()), 0) + 1;
+    this.stride =
+      clusters.reduce((most, { members: roots }) => Math.max(most, ...roots.values()), 0) + 1;
     this.#count = 1 + spares;
     const capacity = 1 << Math.ceil(Math.log2(this.#count + 64));
     this.keys = new Int32Array(capacity * (this.#words.length + 1));
@@ -111,7 +112,7 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
   }
 
   /** Asks the recipes one by one, and keeps what they say in the free slot if it can be kept. */
-  remember(cluster: number, slot: number, spare: number): number {
+  addEntry(cluster: number, slot: number, spare: number): number {
     const entry = this.#count;
     if (entry === this.bits.length) this.#grow();
     const isKept = this.#fill(entry, cluster);
@@ -133,7 +134,7 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
   }
 
   #fill(entry: number, cluster: number): boolean {
-    const { roots, reads } = this.#clusters[cluster];
+    const { members: roots, reads } = this.#clusters[cluster];
     let isKept = true;
     let bits = 0;
     for (const [root, bit] of roots) {
@@ -144,7 +145,7 @@ export class ClusterTable<R extends Pick<Root, "tree"> = Root> {
       if (leaf?.isEnabled === false) continue;
       bits |= 1 << bit;
       this.leaves[entry * this.stride + bit] =
-        (leaf && this.#numbers.get(root)?.get(leaf)) ?? WALKED;
+        (leaf && this.#numbers.get(root)?.get(leaf)) ?? WALK_TREE;
     }
     this.bits[entry] = bits;
     return isKept;

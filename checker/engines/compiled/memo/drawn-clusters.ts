@@ -1,71 +1,78 @@
 // Recipes whose message is drawn, looked up by message: one look-up tells what all actions do with it.
-import type { Receivable } from "../state/accessors/queue-heads.ts";
+import type { ReceivableMessages } from "../state/accessors/queue-heads.ts";
 import { ClusterTable } from "./cluster-table.ts";
-import { type Cluster, clusterOf, FEWEST_ROOTS, MOST_ROOTS } from "./clusters.ts";
-import { functionOf, type NumbersOf } from "./listed-clusters.ts";
-import { type RankTable, rankTable } from "./rank-table.ts";
-import type { Text } from "./root-source.ts";
-import type { DrawnRoots, Root } from "./roots.ts";
-import type { DrawnWays, TracedActions } from "./traced-actions.ts";
+import {
+  createCluster,
+  type InstanceCluster,
+  MAX_CLUSTER_SIZE,
+  MIN_CLUSTER_SIZE,
+} from "./clusters.ts";
+import { type InstanceLeafNumbers, leafFunctionSource } from "./listed-clusters.ts";
+import { type RankTableSource, rankTableSource } from "./rank-table.ts";
+import type { InstanceSource } from "./root-source.ts";
+import type { ActionInstance, ReceivingInstances } from "./roots.ts";
+import type { MemoizedActions, ReceivingAction } from "./traced-actions.ts";
 
 /** An action that draws its message, and the first of its bits: one for each choice of its other parameters. */
-interface Drawing {
+interface Receiver {
   readonly action: number;
-  readonly drawn: DrawnRoots;
+  readonly receiving: ReceivingInstances;
   readonly firstBit: number;
 }
 
-const choices = ({ before, after }: DrawnRoots): number => before * after;
+const countChoices = ({ before, after }: ReceivingInstances): number => before * after;
 
 /** The actions that draw from one network. */
-export class DrawnClusters {
+export class MessageClusters {
   /** What its variables are called in the code. */
   readonly name: string;
-  readonly from: Receivable;
-  readonly most: number;
-  readonly #drawings: readonly Drawing[];
-  readonly #clusters = new Map<number, Cluster>();
-  readonly #numbers: NumbersOf = new Map();
+  readonly messages: ReceivableMessages;
+  readonly maxMessages: number;
+  readonly #drawings: readonly Receiver[];
+  readonly #clusters = new Map<number, InstanceCluster>();
+  readonly #numbers: InstanceLeafNumbers = new Map();
 
-  constructor(name: string, from: Receivable, drawings: readonly Drawing[]) {
+  constructor(name: string, from: ReceivableMessages, drawings: readonly Receiver[]) {
     this.name = name;
-    this.from = from;
+    this.messages = from;
     this.#drawings = drawings;
-    this.most = drawings[0].drawn.most;
-    for (const rank of new Set(drawings.flatMap(({ drawn }) => [...drawn.known.keys()]))) {
+    this.maxMessages = drawings[0].receiving.maxMessages;
+    for (const rank of new Set(
+      drawings.flatMap(({ receiving: drawn }) => [...drawn.known.keys()]),
+    )) {
       const roots = this.#rootsOf(rank);
-      if (roots) this.#clusters.set(rank, clusterOf(roots));
+      if (roots) this.#clusters.set(rank, createCluster(roots));
     }
   }
 
   /** One for each network that enough actions draw from. */
-  static of(traced: TracedActions): readonly DrawnClusters[] {
-    const byNetwork = new Map<Receivable, Drawing[]>();
-    traced.ways.forEach((ways, action) => {
+  static of(traced: MemoizedActions): readonly MessageClusters[] {
+    const byNetwork = new Map<ReceivableMessages, Receiver[]>();
+    traced.instances.forEach((ways, action) => {
       if (ways === undefined || !("drawn" in ways)) return;
-      const { from, drawn } = ways;
+      const { messages: from, receiving: drawn } = ways;
       const drawings = byNetwork.get(from) ?? [];
       const last = drawings.at(-1);
-      const firstBit = last === undefined ? 0 : last.firstBit + choices(last.drawn);
-      if (firstBit + choices(drawn) <= MOST_ROOTS)
-        byNetwork.set(from, [...drawings, { action, drawn, firstBit }]);
+      const firstBit = last === undefined ? 0 : last.firstBit + countChoices(last.receiving);
+      if (firstBit + countChoices(drawn) <= MAX_CLUSTER_SIZE)
+        byNetwork.set(from, [...drawings, { action, receiving: drawn, firstBit }]);
     });
     return [...byNetwork]
-      .filter(([, drawings]) => drawings.length >= FEWEST_ROOTS)
-      .map(([from, drawings], i) => new DrawnClusters(`n${i}`, from, drawings))
+      .filter(([, drawings]) => drawings.length >= MIN_CLUSTER_SIZE)
+      .map(([from, drawings], i) => new MessageClusters(`n${i}`, from, drawings))
       .filter((network) => network.#clusters.size > 0 && !network.#isScattered(traced));
   }
 
-  #isScattered(traced: TracedActions): boolean {
-    return [...this.#clusters.values()].some(({ roots }) =>
-      [...roots.keys()].some((root) => traced.scattered.has(root)),
+  #isScattered(traced: MemoizedActions): boolean {
+    return [...this.#clusters.values()].some(({ members: roots }) =>
+      [...roots.keys()].some((root) => traced.unclustered.has(root)),
     );
   }
 
   /** The recipes for a message with their bits; undefined unless each action that can draw it has met it. */
-  #rootsOf(rank: number): ReadonlyMap<Root, number> | undefined {
-    const roots = new Map<Root, number>();
-    for (const { drawn, firstBit } of this.#drawings) {
+  #rootsOf(rank: number): ReadonlyMap<ActionInstance, number> | undefined {
+    const roots = new Map<ActionInstance, number>();
+    for (const { receiving: drawn, firstBit } of this.#drawings) {
       if (rank < drawn.first || rank >= drawn.end) continue;
       const known = drawn.known.get(rank);
       if (known === undefined) return undefined;
@@ -80,24 +87,28 @@ export class DrawnClusters {
 
   /** The functions of an action, by message, and the call of what was found for it. */
   steps(
-    { drawn }: DrawnWays,
+    { receiving: drawn }: ReceivingAction,
     action: number,
-    text: Text,
+    text: InstanceSource,
     isEnvironment: boolean,
   ): { readonly functions: string; readonly calls: string } {
     const { name } = this;
     const { firstBit } = this.#drawings.find((drawing) => drawing.action === action)!;
-    const at = text.drawn.push(drawn) - 1;
-    const bits = Array.from({ length: choices(drawn) }, (_, i) => firstBit + i);
-    const functions = [...this.#clusters.values()].flatMap(({ roots }, c) =>
+    const at = text.receivers.push(drawn) - 1;
+    const bits = Array.from({ length: countChoices(drawn) }, (_, i) => firstBit + i);
+    const functions = [...this.#clusters.values()].flatMap(({ members: roots }, c) =>
       [...roots]
         .filter(([root]) => root.action === action)
         .map(([root, bit]) =>
-          functionOf(`${name}_${bit}_${c}`, root, { text, numbers: this.#numbers, isEnvironment }),
+          leafFunctionSource(`${name}_${bit}_${c}`, root, {
+            text,
+            numbers: this.#numbers,
+            isEnvironment,
+          }),
         ),
     );
     const tables = bits.map((bit) => {
-      const entries = [...this.#clusters.values()].map(({ roots }, c) =>
+      const entries = [...this.#clusters.values()].map(({ members: roots }, c) =>
         [...roots.values()].includes(bit) ? `${name}_${bit}_${c}` : "undefined",
       );
       return `const ${name}_${bit} = [${entries.join(", ")}];`;
@@ -126,14 +137,14 @@ export class DrawnClusters {
   get declared(): string {
     const { name } = this;
     const arrays = ["r", "c", "e", "b"].map(
-      (kind) => `${name}${kind} = new Int32Array(${this.most})`,
+      (kind) => `${name}${kind} = new Int32Array(${this.maxMessages})`,
     );
     return `const ${arrays.join(", ")}; ${this.#clusterOf.declared} let ${name}n = 0, ${name}a = 0, ${name}L;`;
   }
 
   /** The clusters by rank. */
-  get #clusterOf(): RankTable {
-    return rankTable(
+  get #clusterOf(): RankTableSource {
+    return rankTableSource(
       `${this.name}o`,
       [...this.#clusters.keys()].map((rank, c) => [rank, String(c)]),
       "-1",
@@ -153,9 +164,12 @@ export class DrawnClusters {
     for (let i = 0; i < ${name}n; i++) ${name}a |= ${name}b[i] = ${name}e[i] === 0 ? -1 : ${name}T.bits[${name}e[i]];`;
   }
 
-  table(traced: TracedActions): ClusterTable {
-    return new ClusterTable([...this.#clusters.values()], this.most, this.#numbers, ({ roots }) =>
-      traced.scatter(roots.keys()),
+  table(traced: MemoizedActions): ClusterTable {
+    return new ClusterTable(
+      [...this.#clusters.values()],
+      this.maxMessages,
+      this.#numbers,
+      ({ members: roots }) => traced.uncluster(roots.keys()),
     );
   }
 }

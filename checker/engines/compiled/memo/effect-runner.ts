@@ -1,12 +1,12 @@
 // Runs an effect again from the same state with something changed, to find out whether it depends on that.
 import type { Arguments, ModelAction } from "../../../model/definition/model.ts";
-import { forget, writeBack } from "../state/accessors/array-faces.ts";
+import { discardArrays, writeBackArrays } from "../state/accessors/array-faces.ts";
 import { LOSSES } from "../state/encoding/losses.ts";
 import { UNCATCHABLE } from "../state/encoding/uncatchable.ts";
-import { CURRENT, refuseReturned } from "../state/encoding/words.ts";
+import { CURRENT, rejectEffectResult } from "../state/encoding/words.ts";
 import {
-  changesSoFar,
-  noteRead,
+  getTracedChanges,
+  recordRead,
   type SlotsOperation,
   traceAlternative,
   Untraceable,
@@ -41,7 +41,7 @@ export class EffectRunner {
 
   /** What that run did. */
   outcome(): EffectOutcome {
-    return { words: CURRENT, ...(this.#isTraced ? changesSoFar() : UNTRACED) };
+    return { words: CURRENT, ...(this.#isTraced ? getTracedChanges() : UNTRACED) };
   }
 
   /** Runs it again after `prepare`, and undoes that. What it reads is added to the trace. Returns undefined if it throws. */
@@ -64,7 +64,7 @@ export class EffectRunner {
     try {
       return this.#isTraced ? traceAlternative(run) : run();
     } catch (error) {
-      forget();
+      discardArrays();
       if (error instanceof Untraceable) throw error;
       return undefined;
     } finally {
@@ -82,13 +82,13 @@ export class EffectRunner {
       if (((a.words[word] ^ b.words[word]) & compared) !== 0) return false;
       // Where only one run wrote, they agree only because of what was there before.
       if (this.#isTraced)
-        noteRead(
+        recordRead(
           word,
           ((a.writes.get(word) ?? 0) ^ (b.writes.get(word) ?? 0)) & compared,
           this.before,
         );
     }
-    const isCompared = ({ place }: SlotsOperation) => {
+    const isCompared = ({ part: place }: SlotsOperation) => {
       const [{ word, shift }] = place.slots[0];
       return (((ignored?.[word] ?? 0) >>> shift) & 1) === 0;
     };
@@ -98,15 +98,15 @@ export class EffectRunner {
 
 const runToEnd = (effect: ModelAction["effect"], draft: unknown, args: Arguments): void => {
   const returned = effect(draft, args);
-  if (returned !== undefined) refuseReturned(returned);
-  writeBack();
+  if (returned !== undefined) rejectEffectResult(returned);
+  writeBackArrays();
 };
 
 /** Operations on different members may come in any order. */
 const areSameOperations = (a: readonly SlotsOperation[], b: readonly SlotsOperation[]): boolean => {
-  const verbsOf = (all: readonly SlotsOperation[], { place, value }: SlotsOperation) =>
+  const verbsOf = (all: readonly SlotsOperation[], { part: place, value }: SlotsOperation) =>
     all
-      .flatMap((other) => (other.place === place && other.value === value ? [other.verb] : []))
+      .flatMap((other) => (other.part === place && other.value === value ? [other.verb] : []))
       .join();
   return (
     a.length === b.length && a.every((operation) => verbsOf(a, operation) === verbsOf(b, operation))

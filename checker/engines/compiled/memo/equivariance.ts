@@ -1,28 +1,28 @@
-import type { Bits, Trace } from "../state/tracer.ts";
-import type { Leaf } from "./decision-tree.ts";
-import type { Root } from "./roots.ts";
+import type { AccessTrace, BitAccess } from "../state/tracer.ts";
+import type { DecisionLeaf } from "./decision-tree.ts";
+import type { ActionInstance } from "./roots.ts";
 
 /** An answer about the states at hand, and the bits that it depends on. */
-export type Asked<T = boolean> = Pick<Trace<T>, "result" | "reads">;
+export type TracedResult<T = boolean> = Pick<AccessTrace<T>, "result" | "reads">;
 
 /** A step as properties see it. */
-export type Step = { readonly name: string; readonly args: object };
+export type StepLabel = { readonly name: string; readonly args: object };
 
 /** An answer about a step, and whether it was asked which step that is. */
-export type AskedOfStep = Asked & { readonly isStepAsked: boolean };
+export type TracedStepResult = TracedResult & { readonly readsStep: boolean };
 
 /** What a recipe did to the state at hand, and the bits that this depends on. */
-export interface Tried {
-  readonly leaf: Leaf;
-  readonly reads: readonly Bits[];
+export interface TracedAction {
+  readonly leaf: DecisionLeaf;
+  readonly reads: readonly BitAccess[];
 }
 
 /** Runs recipes. */
-export interface Recipes {
+export interface ActionRunner {
   /** The state at hand is afterwards as it was. */
-  tried(root: Root): Tried;
+  trace(root: ActionInstance): TracedAction;
   /** Does to the state at hand what was found. */
-  put(leaf: Leaf, action: number): void;
+  applyLeaf(leaf: DecisionLeaf, action: number): void;
 }
 
 /**
@@ -30,8 +30,11 @@ export interface Recipes {
  * order, and comes back with all bits that these depend on: an answer that is remembered by them is right for every order.
  */
 export interface Equivariance {
-  ofState(name: string, ask: () => Asked): () => Asked;
-  ofStep(name: string, ask: (step: Step) => AskedOfStep): (step: Step) => AskedOfStep;
+  ofState(name: string, ask: () => TracedResult): () => TracedResult;
+  ofStep(
+    name: string,
+    ask: (step: StepLabel) => TracedStepResult,
+  ): (step: StepLabel) => TracedStepResult;
   /**
    * Of a mapping to a refined spec, by its name: the number of the state there; the words of the state here begin at `at`. What
    * comes of the other orders is told as well, each while its state is at hand.
@@ -39,14 +42,14 @@ export interface Equivariance {
   ofMapping(
     name: string,
     at: number,
-    ask: () => Asked<number>,
-    tell: (asked: Asked<number>) => void,
-  ): () => Asked<number>;
-  ofAction(root: Root, recipes: Recipes): Tried;
+    ask: () => TracedResult<number>,
+    tell: (asked: TracedResult<number>) => void,
+  ): () => TracedResult<number>;
+  ofAction(root: ActionInstance, recipes: ActionRunner): TracedAction;
 }
 
 /** Stands for a step that is not taken: whoever asks which it is gets no answer. */
-export const anyStep: Step = {
+export const STUTTER_STEP: StepLabel = {
   get name(): string {
     throw new TypeError("no step is taken");
   },

@@ -1,47 +1,51 @@
 // Recipes whose arguments are listed, looked up in clusters, as code: first all look-ups, then what they found.
 import { ClusterTable } from "./cluster-table.ts";
-import { type Cluster, clustersOf } from "./clusters.ts";
-import type { Leaf } from "./decision-tree.ts";
-import type { Text } from "./root-source.ts";
-import type { Root } from "./roots.ts";
-import type { TracedActions } from "./traced-actions.ts";
+import { buildClusters, type InstanceCluster } from "./clusters.ts";
+import type { DecisionLeaf } from "./decision-tree.ts";
+import type { InstanceSource } from "./root-source.ts";
+import type { ActionInstance } from "./roots.ts";
+import type { MemoizedActions } from "./traced-actions.ts";
 
-export type NumbersOf = Map<Root, ReadonlyMap<Leaf, number>>;
+export type InstanceLeafNumbers = Map<ActionInstance, ReadonlyMap<DecisionLeaf, number>>;
 
 /** The text of a recipe as a function of the number of its leaf. */
-export const functionOf = (
+export const leafFunctionSource = (
   name: string,
-  root: Root,
-  { text, numbers, isEnvironment }: { text: Text; numbers: NumbersOf; isEnvironment: boolean },
+  root: ActionInstance,
+  {
+    text,
+    numbers,
+    isEnvironment,
+  }: { text: InstanceSource; numbers: InstanceLeafNumbers; isEnvironment: boolean },
 ): string => {
-  const taken = text.taken(root);
+  const taken = text.leafSwitchSource(root);
   numbers.set(root, taken.numbers);
-  return `function ${name}(leaf) { ${text.body(taken.text, root.action, isEnvironment)} }`;
+  return `function ${name}(leaf) { ${text.functionBody(taken.text, root.action, isEnvironment)} }`;
 };
 
 /** Recipes whose arguments are listed. */
 export class ListedClusters {
-  readonly #clusters: readonly Cluster[];
-  readonly #places = new Map<Root, { readonly cluster: number; readonly bit: number }>();
-  readonly #numbers: NumbersOf = new Map();
+  readonly #clusters: readonly InstanceCluster[];
+  readonly #places = new Map<ActionInstance, { readonly cluster: number; readonly bit: number }>();
+  readonly #numbers: InstanceLeafNumbers = new Map();
 
-  constructor(traced: TracedActions) {
-    const roots = traced.ways.flatMap((ways) => (ways && "listed" in ways ? ways.listed : []));
-    this.#clusters = clustersOf(roots.filter((root) => !traced.scattered.has(root)));
+  constructor(traced: MemoizedActions) {
+    const roots = traced.instances.flatMap((ways) => (ways && "listed" in ways ? ways.listed : []));
+    this.#clusters = buildClusters(roots.filter((root) => !traced.unclustered.has(root)));
     this.#clusters.forEach((cluster, c) => {
-      for (const [root, bit] of cluster.roots) this.#places.set(root, { cluster: c, bit });
+      for (const [root, bit] of cluster.members) this.#places.set(root, { cluster: c, bit });
     });
   }
 
-  has(root: Root): boolean {
+  has(root: ActionInstance): boolean {
     return this.#places.has(root);
   }
 
   /** The functions of some roots of an action, and the call of them. */
   steps(
     name: string,
-    roots: readonly Root[],
-    text: Text,
+    roots: readonly ActionInstance[],
+    text: InstanceSource,
     isEnvironment: boolean,
   ): { readonly functions: string; readonly calls: string } {
     const parts = roots.map((root, i) => {
@@ -49,7 +53,11 @@ export class ListedClusters {
       return {
         cluster,
         bit,
-        step: functionOf(`${name}_${i}`, root, { text, numbers: this.#numbers, isEnvironment }),
+        step: leafFunctionSource(`${name}_${i}`, root, {
+          text,
+          numbers: this.#numbers,
+          isEnvironment,
+        }),
         call: `if ((b${cluster} & ${1 << bit}) !== 0) ${name}_${i}(LL[e${cluster} * LT.stride + ${bit}]);`,
       };
     });
@@ -74,9 +82,9 @@ export class ListedClusters {
     return `${found.join(" ")} const LB = LT.bits; LL = LT.leaves; ${read.join(" ")}`;
   }
 
-  table(traced: TracedActions): ClusterTable {
+  table(traced: MemoizedActions): ClusterTable {
     return new ClusterTable(this.#clusters, this.#clusters.length, this.#numbers, (cluster) =>
-      traced.scatter(cluster.roots.keys()),
+      traced.uncluster(cluster.members.keys()),
     );
   }
 }

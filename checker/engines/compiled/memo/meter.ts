@@ -1,8 +1,8 @@
 /** What is run as it is is timed once in so many times. */
-const ONE_IN = 64;
+const TIME_ONE_IN = 64;
 
 /** How long the recipe of an action took, or a property: to be learnt, and to be run where it is not remembered. */
-export class Meter {
+export class CostMeter {
   readonly of: string;
   milliseconds = 0;
   /** In how many ways it was learnt to behave. */
@@ -13,17 +13,17 @@ export class Meter {
     this.of = of;
   }
 
-  get isRemembered(): boolean {
+  get isMemoized(): boolean {
     return this.#runs === 0;
   }
 
-  learns<T>(run: () => T): T {
+  timeTracedRun<T>(run: () => T): T {
     this.learnt++;
     return this.#timed(run, 1);
   }
 
-  runs<T>(run: () => T): T {
-    return ++this.#runs % ONE_IN === 0 ? this.#timed(run, ONE_IN) : run();
+  timeDirectRun<T>(run: () => T): T {
+    return ++this.#runs % TIME_ONE_IN === 0 ? this.#timed(run, TIME_ONE_IN) : run();
   }
 
   #timed<T>(run: () => T, times: number): T {

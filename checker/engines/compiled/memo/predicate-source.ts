@@ -1,24 +1,24 @@
 // The decision tree of a predicate as code: functions of a size that is optimised, which hand over to one another.
 
-import { WORDS } from "../state/encoding/words.ts";
-import type { Branch, DecisionTree, Leaf } from "./decision-tree.ts";
+import { BOTH_STATES } from "../state/encoding/words.ts";
+import type { DecisionBranch, DecisionLeaf, DecisionTree } from "./decision-tree.ts";
 
 /** A subtree of more nodes is a function of its own. */
 const NODES_PER_FUNCTION = 250;
 /** Beyond this much, code costs more to make than it saves. */
-const MOST_NODES = 4_000;
+const MAX_COMPILED_NODES = 4_000;
 
 /** What the tree says: 1 when the predicate holds, 0 when it does not, -1 when it was never asked of the like. */
-export type Coded = () => number;
+export type CompiledPredicate = () => number;
 
-class Source {
+class PredicateSource {
   readonly functions: string[] = [];
 
   /** The text of a subtree, and how many nodes of it are not in functions of their own. */
-  node(node: Branch | Leaf): { text: string; nodes: number } {
+  node(node: DecisionBranch | DecisionLeaf): { text: string; nodes: number } {
     if (node.kind === "leaf") return { text: `return ${node.isEnabled ? 1 : 0};`, nodes: 1 };
     let nodes = 1;
-    const cases = [...node.known()].map(([value, to]) => {
+    const cases = [...node.children()].map(([value, to]) => {
       const below = this.node(to);
       nodes += below.nodes;
       return `case ${value}: ${below.text}`;
@@ -35,12 +35,12 @@ class Source {
   }
 }
 
-export const codeOf = (tree: DecisionTree): Coded | undefined => {
-  if (tree.top === undefined || tree.size > MOST_NODES) return undefined;
-  const source = new Source();
-  const { text } = source.node(tree.top);
+export const compileTree = (tree: DecisionTree): CompiledPredicate | undefined => {
+  if (tree.root === undefined || tree.size > MAX_COMPILED_NODES) return undefined;
+  const source = new PredicateSource();
+  const { text } = source.node(tree.root);
   return new Function(
     "W",
     `"use strict"; ${source.functions.join("\n")} return () => { ${text} };`,
-  )(WORDS);
+  )(BOTH_STATES);
 };

@@ -1,20 +1,20 @@
-import { MOST_WORDS } from "../state/encoding/words.ts";
-import type { Bits } from "../state/tracer.ts";
-import type { SharedStep } from "./shared-step.ts";
+import { MAX_WORDS } from "../state/encoding/words.ts";
+import type { BitAccess } from "../state/tracer.ts";
+import type { InternedStep } from "./shared-step.ts";
 
 /** Among what a predicate reads, these words stand for the action's name, and for the action with its arguments. */
-export const NAME_WORD = 2 * MOST_WORDS;
+export const NAME_WORD = 2 * MAX_WORDS;
 export const STEP_WORD = NAME_WORD + 1;
 
 /** A predicate of the state or the step at hand that keeps track of what it reads, even if it is too broad for a decision tree. */
-export interface Question {
-  holds(step: SharedStep | undefined): boolean;
+export interface PredicateQuery {
+  holds(step: InternedStep | undefined): boolean;
   /** All bits that any answer so far depended on: masks by word. Words from MOST_WORDS on are of the state before the step. */
   readonly reads: ReadonlyMap<number, number>;
   /** What the last answer depended on, in order; undefined if there is no tree. */
-  path?(step: SharedStep | undefined): readonly Omit<Bits, "value">[] | undefined;
+  path?(step: InternedStep | undefined): readonly Omit<BitAccess, "value">[] | undefined;
   /** Whether each answer takes a run of the predicate. */
   isBroad?(): boolean;
   /** Of a predicate of steps: the same answer, faster if it is broad, and without keeping track. */
-  untraced?(step: SharedStep): boolean;
+  holdsUntraced?(step: InternedStep): boolean;
 }

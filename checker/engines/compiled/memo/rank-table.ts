@@ -1,9 +1,9 @@
 // The text of a table by the ranks of messages, of which there may be few that are far apart.
 
 /** Ranks below this one are places in an array. */
-const MOST_DENSE = 2 ** 14;
+const MAX_DENSE_RANK = 2 ** 14;
 
-export interface RankTable {
+export interface RankTableSource {
   /** The statement that declares it. */
   readonly declared: string;
   /** What stands there for a rank, an expression. */
@@ -11,13 +11,13 @@ export interface RankTable {
 }
 
 /** What is no entry is `none`; both are texts. */
-export const rankTable = (
+export const rankTableSource = (
   name: string,
   entries: readonly (readonly [rank: number, value: string])[],
   none: string,
-): RankTable => {
+): RankTableSource => {
   const most = entries.reduce((most, [rank]) => Math.max(most, rank), -1);
-  if (most >= MOST_DENSE)
+  if (most >= MAX_DENSE_RANK)
     return {
       declared: `const ${name} = new Map([${entries.map((entry) => `[${entry}]`).join(", ")}]);`,
       at: (rank) => `(${name}.get(${rank}) ?? ${none})`,

@@ -1,33 +1,33 @@
 // The text of what one recipe does, as far as it is known: tests and assignments of words, without a call.
 
-import type { Receivable } from "../state/accessors/queue-heads.ts";
+import type { ReceivableMessages } from "../state/accessors/queue-heads.ts";
 import type { Slots } from "../state/accessors/slots.ts";
-import type { Branch, Leaf, Operation } from "./decision-tree.ts";
-import type { Frames } from "./frames.ts";
-import type { DrawnRoots, Root } from "./roots.ts";
+import type { DecisionBranch, DecisionLeaf, LeafOperation } from "./decision-tree.ts";
+import type { PropertyDependencies } from "./frames.ts";
+import type { ActionInstance, ReceivingInstances } from "./roots.ts";
 
 /** A tree of more nodes is walked instead: code of its size would not be optimised. */
-const MOST_NODES = 300;
+const MAX_INLINED_NODES = 300;
 /** Likewise a step that is taken in more ways than this. */
-const MOST_LEAVES = 100;
+const MAX_INLINED_LEAVES = 100;
 
-export class Text {
+export class InstanceSource {
   readonly #plainWords: number | undefined;
-  readonly #frames: Frames | undefined;
+  readonly #frames: PropertyDependencies | undefined;
   /** The bits of the properties of steps. */
   readonly #ofSteps: number;
 
-  constructor(plainWords: number | undefined, frames: Frames | undefined) {
-    const ofSteps = frames === undefined ? 0 : frames.ofSteps;
+  constructor(plainWords: number | undefined, frames: PropertyDependencies | undefined) {
+    const ofSteps = frames === undefined ? 0 : frames.stepPropertyBits;
     this.#plainWords = ofSteps === undefined ? undefined : plainWords;
     this.#frames = frames;
     this.#ofSteps = ofSteps ?? 0;
   }
 
-  readonly roots: Root[] = [];
-  readonly leaves: Leaf[] = [];
-  readonly slots: (Slots | Receivable)[] = [];
-  readonly drawn: DrawnRoots[] = [];
+  readonly instances: ActionInstance[] = [];
+  readonly leaves: DecisionLeaf[] = [];
+  readonly slots: (Slots | ReceivableMessages)[] = [];
+  readonly receivers: ReceivingInstances[] = [];
   readonly words = new Set<number>();
 
   #word(word: number): string {
@@ -36,16 +36,16 @@ export class Text {
   }
 
   /** The name of slots, or of queues' heads, in the code. */
-  slotsOf(slots: Slots | Receivable): string {
+  nameSlots(slots: Slots | ReceivableMessages): string {
     if (!this.slots.includes(slots)) this.slots.push(slots);
     return `S${this.slots.indexOf(slots)}`;
   }
 
-  root(root: Root): string {
-    const { top, size } = root.tree;
-    const at = this.roots.push(root) - 1;
+  treeSource(root: ActionInstance): string {
+    const { root: top, size } = root.tree;
+    const at = this.instances.push(root) - 1;
     const met =
-      top === undefined || size > MOST_NODES ? `step(R[${at}]);` : this.#node(top, at, root);
+      top === undefined || size > MAX_INLINED_NODES ? `step(R[${at}]);` : this.#node(top, at, root);
     return root.present.reduceRight(
       (text, { word, bit }) => `if ((${this.#word(word)} & ${bit}) !== 0) { ${text} }`,
       met,
@@ -53,24 +53,27 @@ export class Text {
   }
 
   /** What the root does at each of its leaves that takes a step, by a number for each; at others the tree is walked. */
-  taken(root: Root): { readonly text: string; readonly numbers: ReadonlyMap<Leaf, number> } {
-    const at = this.roots.push(root) - 1;
+  leafSwitchSource(root: ActionInstance): {
+    readonly text: string;
+    readonly numbers: ReadonlyMap<DecisionLeaf, number>;
+  } {
+    const at = this.instances.push(root) - 1;
     const numbers = new Map(
       [...root.tree.leaves()].filter(({ isEnabled }) => isEnabled).map((leaf, i) => [leaf, i]),
     );
-    for (const [leaf, number] of numbers) if (number >= MOST_LEAVES) numbers.delete(leaf);
+    for (const [leaf, number] of numbers) if (number >= MAX_INLINED_LEAVES) numbers.delete(leaf);
     const cases = [...numbers].map(
       ([leaf, number]) => `case ${number}: ${this.#leaf(leaf, at, root)} break;`,
     );
     return { text: `switch (leaf) { ${cases.join("\n")} default: step(R[${at}]); }`, numbers };
   }
 
-  #node(node: Branch | Leaf, at: number, root: Root): string {
+  #node(node: DecisionBranch | DecisionLeaf, at: number, root: ActionInstance): string {
     if (node.kind === "leaf") return node.isEnabled ? this.#leaf(node, at, root) : "";
     const bits = `${this.#word(node.word)} & ${node.mask}`;
     const tested = node.isTest ? `(${bits}) === 0 ? 0 : ${1 << node.shift}` : bits;
-    const known = [...node.known()];
-    const isTotal = known.length === node.values;
+    const known = [...node.children()];
+    const isTotal = known.length === node.valueCount;
     if (isTotal && known.length === 2) {
       const [[, zero], [, one]] = known;
       const [no, yes] = [this.#node(zero, at, root), this.#node(one, at, root)];
@@ -81,7 +84,7 @@ export class Text {
     return `switch (${tested}) { ${cases.join("\n")} ${isTotal ? "" : `default: step(R[${at}]);`} }`;
   }
 
-  #leaf(leaf: Leaf, at: number, root: Root): string {
+  #leaf(leaf: DecisionLeaf, at: number, root: ActionInstance): string {
     const mayLose =
       leaf.losses !== undefined ||
       leaf.operations.some(({ verb, losesNewest }) => losesNewest && verb === "put");
@@ -100,7 +103,7 @@ export class Text {
    * The successor's words are handed on without being written: only those that are changed can differ. Properties of steps hold of
    * a step that changes nothing, or nothing that they read; of any other they are asked, with its words written.
    */
-  #plainLeaf(leaf: Leaf, root: Root, at: number, words: number): string {
+  #plainLeaf(leaf: DecisionLeaf, root: ActionInstance, at: number, words: number): string {
     const changed = new Map(
       leaf.writes.map(({ word, mask, value }) => [
         word,
@@ -126,7 +129,7 @@ export class Text {
   }
 
   /** The properties that are asked after the step, a bit each. */
-  #asked({ writes, operations }: Leaf): number {
+  #asked({ writes, operations }: DecisionLeaf): number {
     if (this.#frames === undefined) return -1;
     const bits = new Map<number, number>();
     for (const { word, mask } of [
@@ -134,16 +137,16 @@ export class Text {
       ...operations.flatMap((operation) => operation.writes),
     ])
       bits.set(word, (bits.get(word) ?? 0) | mask);
-    return this.#frames.asked(bits);
+    return this.#frames.dirtiedBy(bits);
   }
 
-  #operation({ slots, verb, rank }: Operation): string {
-    const call = `${this.slotsOf(slots)}.${verb}Rank(${rank})`;
+  #operation({ slots, verb, rank }: LeafOperation): string {
+    const call = `${this.nameSlots(slots)}.${verb}Rank(${rank})`;
     return verb === "take" ? `${call};` : `if (!${call}) full();`;
   }
 
   /** A function of these steps. Each step is undone before the next, so that the words are read once. */
-  body(steps: string, action: number, isEnvironment: boolean): string {
+  functionBody(steps: string, action: number, isEnvironment: boolean): string {
     const words = [...this.words].map((word) => `w${word} = W[${word}]`);
     this.words.clear();
     const declared = words.length > 0 ? `const ${words.join(", ")};` : "";

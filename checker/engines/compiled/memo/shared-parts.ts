@@ -4,27 +4,27 @@
 import type { Untyped } from "../../../model/definition/model.ts";
 import { memoizeByObject } from "../../../model/definition/once-per.ts";
 import { tryPredicate } from "../../../model/semantics/answered.ts";
-import { rootPlaceOf } from "../state/accessors/faces.ts";
-import type { Place } from "../state/encoding/layout.ts";
-import { masksOf } from "../state/encoding/masks.ts";
-import { BEFORE, CURRENT, MOST_WORDS } from "../state/encoding/words.ts";
-import { traced } from "../state/tracer.ts";
-import type { Asked } from "./equivariance.ts";
+import { getViewLayout } from "../state/accessors/faces.ts";
+import type { PartLayout } from "../state/encoding/layout.ts";
+import { computeMasks } from "../state/encoding/masks.ts";
+import { BEFORE, CURRENT, MAX_WORDS } from "../state/encoding/words.ts";
+import { runTraced } from "../state/tracer.ts";
+import type { TracedResult } from "./equivariance.ts";
 
-const masksOfPlace = memoizeByObject(masksOf);
+const getMasks = memoizeByObject(computeMasks);
 
 /** Whether the property, which has just given this answer over these tracing views, gives another one when they share parts. */
 export const dependsOnSharing = (
   holds: (before: unknown, after: unknown) => unknown,
   before: unknown,
   after: unknown,
-  { result, reads }: Asked,
+  { result, reads }: TracedResult,
 ): boolean => {
   const readBefore = new Map<number, number>();
   const readAfter = new Map<number, number>();
   for (const { word, mask } of reads) {
-    const masks = word < MOST_WORDS ? readAfter : readBefore;
-    masks.set(word % MOST_WORDS, (masks.get(word % MOST_WORDS) ?? 0) | mask);
+    const masks = word < MAX_WORDS ? readAfter : readBefore;
+    masks.set(word % MAX_WORDS, (masks.get(word % MAX_WORDS) ?? 0) | mask);
   }
   // The current words are changed to answer for both states, except in the bits that were read in both and differ.
   const conflicts = new Map<number, number>();
@@ -36,9 +36,9 @@ export const dependsOnSharing = (
     saved.set(word, CURRENT[word]);
     CURRENT[word] ^= differing & ~conflict;
   }
-  const canShare = (place: Place) =>
-    masksOfPlace(place).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
-  const share = (place: Place, old: Untyped, now: Untyped): unknown => {
+  const canShare = (place: PartLayout) =>
+    getMasks(place).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
+  const share = (place: PartLayout, old: Untyped, now: Untyped): unknown => {
     if (canShare(place)) return now;
     if (place.kind !== "record" && place.kind !== "map") return old;
     const names = place.kind === "record" ? place.names : place.keys.values.map(String);
@@ -51,7 +51,8 @@ export const dependsOnSharing = (
   };
   try {
     const answer = tryPredicate(
-      () => traced(undefined, () => holds(share(rootPlaceOf(after), before, after), after)).result,
+      () =>
+        runTraced(undefined, () => holds(share(getViewLayout(after), before, after), after)).result,
     );
     return answer === !result;
   } finally {

@@ -5,39 +5,49 @@ import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { indexInDomain } from "../../../model/definition/positions.ts";
 import { formatStep } from "../../../model/semantics/step-text.ts";
-import { forget, LOADED, writeBack } from "../state/accessors/array-faces.ts";
-import { facesOf } from "../state/accessors/faces.ts";
-import { QueueHeads, type Receivable } from "../state/accessors/queue-heads.ts";
-import { type Slots, slotsAt } from "../state/accessors/slots.ts";
-import type { Layout, QueuesPlace, SlotsPlace } from "../state/encoding/layout.ts";
+import { discardArrays, LOADED_ARRAYS, writeBackArrays } from "../state/accessors/array-faces.ts";
+import { getAccessors } from "../state/accessors/faces.ts";
+import { QueueHeads, type ReceivableMessages } from "../state/accessors/queue-heads.ts";
+import { createSlots, type Slots } from "../state/accessors/slots.ts";
+import type { Layout, QueuesLayout, SlotsLayout } from "../state/encoding/layout.ts";
 import { clearLosses, LOSSES } from "../state/encoding/losses.ts";
-import { rethrowingCaught } from "../state/encoding/uncatchable.ts";
-import { CURRENT, current, Refusal, refuseReturned } from "../state/encoding/words.ts";
-import { type SlotsOperation, traced, tracing, Untraceable } from "../state/tracer.ts";
-import { checkedActions } from "./checked-actions.ts";
-import type { Leaf, Operation } from "./decision-tree.ts";
-import type { Equivariance, Recipes, Tried } from "./equivariance.ts";
-import type { Frames } from "./frames.ts";
-import { Meter } from "./meter.ts";
-import { type DrawnRoots, drawnRoots, listedRoots, type Root } from "./roots.ts";
-import { isWasted } from "./trial.ts";
+import { runAndRethrowCaught } from "../state/encoding/uncatchable.ts";
+import {
+  CURRENT,
+  currentStore,
+  rejectEffectResult,
+  SpecRuleError,
+} from "../state/encoding/words.ts";
+import { runTraced, type SlotsOperation, tracingStore, Untraceable } from "../state/tracer.ts";
+import { createCheckedActions } from "./checked-actions.ts";
+import type { DecisionLeaf, LeafOperation } from "./decision-tree.ts";
+import type { ActionRunner, Equivariance, TracedAction } from "./equivariance.ts";
+import type { PropertyDependencies } from "./frames.ts";
+import { CostMeter } from "./meter.ts";
+import {
+  type ActionInstance,
+  createReceivingInstances,
+  listInstances,
+  type ReceivingInstances,
+} from "./roots.ts";
+import { isMemoWasted } from "./trial.ts";
 
 /** Beyond this many nodes, an action's recipe is cheaper run than remembered. */
-const MOST_NODES = 50_000;
+const MAX_NODES = 50_000;
 
 /** Of an action that behaves in ever new ways so many are verified, and then one in so many: to verify one takes longer than to learn it. */
-const ALL_VERIFIED = 1_000;
-const ONE_IN = 16;
+const ALWAYS_VERIFIED_PATHS = 1_000;
+const VERIFY_ONE_IN = 16;
 
-export interface DrawnWays {
-  readonly drawn: DrawnRoots;
-  readonly from: Receivable;
+export interface ReceivingAction {
+  readonly receiving: ReceivingInstances;
+  readonly messages: ReceivableMessages;
 }
-type Ways = { readonly listed: readonly Root[] } | DrawnWays | undefined;
+type ActionInstances = { readonly listed: readonly ActionInstance[] } | ReceivingAction | undefined;
 /** The faces over one store, and the actions to run on them. */
-type Faces = ReturnType<typeof facesOf> & { readonly actions: readonly ModelAction[] };
+type RunContext = ReturnType<typeof getAccessors> & { readonly actions: readonly ModelAction[] };
 /** Is told of a step whose recipe ran for the first time on the like of a state: its words before and, if it is enabled, after. */
-export type Verify = (
+export type StepVerifier = (
   action: ModelAction,
   args: Arguments,
   before: Int32Array,
@@ -45,20 +55,23 @@ export type Verify = (
 ) => void;
 
 /** Receives the steps that memoized actions take. The kernel is one; the simulator has its own. */
-export interface StepTaker {
+export interface StepSink {
   /** Index of the action that ran last, or -1 if a property did. Errors are attributed to it. */
-  at: number;
+  currentAction: number;
   /** For each action, a function that runs its guard and effect for all arguments, with no memo. */
-  readonly untraced: readonly (() => void)[];
+  readonly runUnmemoized: readonly (() => void)[];
   /** For each action, a function that counts, checks, stages and undoes the step just applied. */
-  readonly done: readonly ((step: { readonly name: string; readonly args: object }) => void)[];
+  readonly finishStep: readonly ((step: {
+    readonly name: string;
+    readonly args: object;
+  }) => void)[];
   /**
    * Queues a successor for insertion. The arguments are its words, if a state has few, and then a
    * bit mask of the properties to evaluate on it, which defaults to all.
    */
   readonly stage: (...wordsAndDirty: number[]) => void;
   /** Counts steps that were passed straight to `stage`. */
-  tookSteps(action: number, count: number, isLive: boolean): void;
+  countSteps(action: number, count: number, isLive: boolean): void;
   /** Counts the current step for each network that dropped a message. Call it before finishing. */
   countLosses(): void;
   /** For each action, the index of its first guard condition in `falsified` and `evaluated`. */
@@ -68,41 +81,41 @@ export interface StepTaker {
   /** For each guard condition, 1 if it was ever true. */
   readonly evaluated: Uint8Array;
   /** Tells which properties a step can affect. Without it, every step affects all of them. */
-  readonly frames?: Frames;
+  readonly dependencies?: PropertyDependencies;
   /** The number of states expanded so far, which is used to decide whether memoizing pays. */
   readonly head?: number;
 }
 
-export class TracedActions implements Recipes {
+export class MemoizedActions implements ActionRunner {
   readonly #model: Model;
-  readonly #verify: Verify;
+  readonly #verify: StepVerifier;
   readonly #equivariance: Equivariance | undefined;
   /** What was verified. */
-  readonly #verified = new WeakSet<Leaf>();
+  readonly #verified = new WeakSet<DecisionLeaf>();
   /** Of each action, how many ways to behave were learnt. */
   readonly #learnt: number[];
-  readonly #kernel: StepTaker;
+  readonly #kernel: StepSink;
   readonly #words: Int32Array;
-  readonly #tracing: Faces;
-  readonly #current: Faces;
-  readonly #slots = new Map<SlotsPlace, Slots>();
-  readonly #heads = new Map<QueuesPlace, QueueHeads>();
+  readonly #tracing: RunContext;
+  readonly #current: RunContext;
+  readonly #slots = new Map<SlotsLayout, Slots>();
+  readonly #heads = new Map<QueuesLayout, QueueHeads>();
   /** By action; undefined of one that is run as it is. */
-  readonly ways: Ways[];
+  readonly instances: ActionInstances[];
   readonly #nodes: number[];
-  readonly meters: readonly Meter[];
+  readonly meters: readonly CostMeter[];
   /** How often a recipe was run. */
   runs = 0;
   /** Recipes that are not looked up in clusters: what those read takes too many values. */
-  readonly scattered = new Set<Root>();
+  readonly unclustered = new Set<ActionInstance>();
   /** Whether an action was given up since code was last made: its code would go on trying. */
   isStale = false;
 
   constructor(
     model: Model,
     layout: Layout,
-    kernel: StepTaker,
-    verify: Verify = () => {},
+    kernel: StepSink,
+    verify: StepVerifier = () => {},
     equivariance?: Equivariance,
   ) {
     this.#equivariance = equivariance;
@@ -111,58 +124,58 @@ export class TracedActions implements Recipes {
     this.#kernel = kernel;
     this.#words = new Int32Array(layout.words);
     this.#tracing = {
-      ...facesOf(layout.root, tracing),
-      actions: checkedActions(model, layout, tracing),
+      ...getAccessors(layout.root, tracingStore),
+      actions: createCheckedActions(model, layout, tracingStore),
     };
     this.#current = {
-      ...facesOf(layout.root, current),
-      actions: checkedActions(model, layout, current),
+      ...getAccessors(layout.root, currentStore),
+      actions: createCheckedActions(model, layout, currentStore),
     };
     this.#nodes = model.actions.map(() => 0);
-    this.meters = model.actions.map(({ name }) => new Meter(name));
+    this.meters = model.actions.map(({ name }) => new CostMeter(name));
     this.#learnt = model.actions.map(() => 0);
-    this.ways = model.actions.map((action) => this.#waysOf(action, layout));
+    this.instances = model.actions.map((action) => this.#waysOf(action, layout));
   }
 
-  #waysOf(action: ModelAction, layout: Layout): Ways {
-    const listed = listedRoots(action, layout);
+  #waysOf(action: ModelAction, layout: Layout): ActionInstances {
+    const listed = listInstances(action, layout);
     if (listed) return { listed };
-    const drawn = drawnRoots(action, layout);
-    return drawn && { drawn, from: this.#receivable(drawn.place) };
+    const drawn = createReceivingInstances(action, layout);
+    return drawn && { receiving: drawn, messages: this.#receivable(drawn.part) };
   }
 
   /** One for each network. */
-  #receivable(place: DrawnRoots["place"]): Receivable {
-    if (place.kind === "slots") return this.#slotsOf(place) as Receivable;
+  #receivable(place: ReceivingInstances["part"]): ReceivableMessages {
+    if (place.kind === "slots") return this.#slotsOf(place) as ReceivableMessages;
     const heads = this.#heads.get(place) ?? new QueueHeads(place);
     this.#heads.set(place, heads);
     return heads;
   }
 
-  #slotsOf(place: SlotsPlace): Slots {
-    if (!this.#slots.has(place)) this.#slots.set(place, slotsAt(place, current).slots);
+  #slotsOf(place: SlotsLayout): Slots {
+    if (!this.#slots.has(place)) this.#slots.set(place, createSlots(place, currentStore).slots);
     return this.#slots.get(place)!;
   }
 
-  get kernel(): StepTaker {
+  get sink(): StepSink {
     return this.#kernel;
   }
 
   /** The words of a state, if a step of which nothing is asked needs no more than to be counted and staged. */
-  get plainWords(): number | undefined {
+  get fastPathWords(): number | undefined {
     const { allow, within } = this.#model;
     const isBounded = allow.length + within.length > 0;
     return isBounded || this.#kernel.stage.length === 0 ? undefined : this.#kernel.stage.length;
   }
 
   /** Whether every recipe is remembered, so that each way in which one behaves was verified when it was learnt. */
-  get areAllTraced(): boolean {
-    return !this.ways.includes(undefined);
+  get areAllMemoized(): boolean {
+    return !this.instances.includes(undefined);
   }
 
   /** Gives up a cluster of recipes: each is looked up by itself from now on. */
-  scatter(roots: Iterable<Root>): void {
-    for (const root of roots) this.scattered.add(root);
+  uncluster(roots: Iterable<ActionInstance>): void {
+    for (const root of roots) this.unclustered.add(root);
     this.isStale = true;
   }
 
@@ -172,48 +185,48 @@ export class TracedActions implements Recipes {
 
   /** Takes every step from the state at hand. */
   steps(): void {
-    for (let action = 0; action < this.ways.length; action++) this.take(action);
+    for (let action = 0; action < this.instances.length; action++) this.take(action);
   }
 
   take(action: number): void {
-    const ways = this.ways[action];
-    if (ways === undefined) this.meters[action].runs(this.#kernel.untraced[action]);
+    const ways = this.instances[action];
+    if (ways === undefined) this.meters[action].timeDirectRun(this.#kernel.runUnmemoized[action]);
     else if ("listed" in ways)
       for (let i = 0; i < ways.listed.length; i++) this.step(ways.listed[i]);
     else {
-      const { drawn, from } = ways;
+      const { receiving: drawn, messages: from } = ways;
       for (let before = 0; before < drawn.before; before++) {
         for (let i = 0, rank = from.rankAt(0); rank >= 0; rank = from.rankAt(++i)) {
-          if (rank >= drawn.first && rank < drawn.end) this.takeDrawn(drawn, before, rank);
+          if (rank >= drawn.first && rank < drawn.end) this.takeReceiving(drawn, before, rank);
         }
       }
     }
   }
 
   /** The steps for one choice of the parameters before a message, and the message. */
-  takeDrawn({ after, of }: DrawnRoots, before: number, rank: number): void {
+  takeReceiving({ after, forMessage: of }: ReceivingInstances, before: number, rank: number): void {
     const roots = of(rank);
     for (let a = 0; a < after; a++) this.step(roots[before * after + a]);
   }
 
   /** Takes one step, if its message is there and its guard holds. */
-  step(root: Root): void {
+  step(root: ActionInstance): void {
     for (let i = 0; i < root.present.length; i++)
       if ((CURRENT[root.present[i].word] & root.present[i].bit) === 0) return;
     const leaf =
-      root.tree.find(CURRENT) ?? this.meters[root.action].learns(() => this.#learn(root));
+      root.tree.find(CURRENT) ?? this.meters[root.action].timeTracedRun(() => this.#learn(root));
     if (leaf === undefined) this.#stepUntraced(root);
     else if (leaf.isEnabled) this.apply(leaf, root);
   }
 
   /** Does what a leaf says to the state at hand, which is then counted, staged and restored. */
-  apply(leaf: Leaf, root: Root): void {
-    this.put(leaf, root.action);
+  apply(leaf: DecisionLeaf, root: ActionInstance): void {
+    this.applyLeaf(leaf, root.action);
     this.#kernel.countLosses();
-    this.#kernel.done[root.action](root.step);
+    this.#kernel.finishStep[root.action](root.step);
   }
 
-  put({ writes, operations, losses }: Leaf, action: number): void {
+  applyLeaf({ writes, operations, losses }: DecisionLeaf, action: number): void {
     clearLosses();
     if (losses !== undefined) for (const network of losses) LOSSES.add(network);
     for (let i = 0; i < writes.length; i++) {
@@ -223,24 +236,27 @@ export class TracedActions implements Recipes {
     for (const operation of operations) this.#operate(operation, action);
   }
 
-  #operate({ place, slots, verb, value, rank, losesNewest }: Operation, action: number): void {
+  #operate(
+    { part: place, slots, verb, value, rank, losesNewest }: LeafOperation,
+    action: number,
+  ): void {
     if (verb === "take") {
       if (rank === undefined) slots.take(value);
       else slots.takeRank!(rank);
     } else if (!(rank === undefined ? slots.put(value) : slots.putRank!(rank))) {
-      this.#kernel.at = action;
-      if (!losesNewest) throw new Refusal("full");
+      this.#kernel.currentAction = action;
+      if (!losesNewest) throw new SpecRuleError("full");
       LOSSES.add(place.schema);
     }
   }
 
   /** Runs the recipe once, and remembers what it did; undefined when that cannot be. */
-  #learn(root: Root): Leaf | undefined {
-    let found: Tried;
+  #learn(root: ActionInstance): DecisionLeaf | undefined {
+    let found: TracedAction;
     try {
       found =
         this.#equivariance === undefined
-          ? this.tried(root)
+          ? this.trace(root)
           : this.#equivariance.ofAction(root, this);
     } catch (error) {
       if (!(error instanceof Untraceable)) throw error;
@@ -250,13 +266,13 @@ export class TracedActions implements Recipes {
     this.runs++;
     const { leaf, reads } = found;
     const before = root.tree.size;
-    if (!root.tree.graft(reads, leaf)) {
+    if (!root.tree.addPath(reads, leaf)) {
       throw new SpecError(
         `${formatStep(this.#model, this.#model.actions[root.action], root.step.args)}: run again on the same values, it reads others. A recipe may depend on its arguments and on the state alone.`,
       );
     }
     this.#nodes[root.action] += root.tree.size - before;
-    if (this.#nodes[root.action] > MOST_NODES || this.#isWasted(root.action))
+    if (this.#nodes[root.action] > MAX_NODES || this.#isWasted(root.action))
       this.#giveUp(root.action);
     this.#hold(leaf, root);
     return leaf;
@@ -265,23 +281,23 @@ export class TracedActions implements Recipes {
   /** Up to symmetry, what is remembered is also what is certain of an action. */
   #isWasted(action: number): boolean {
     const { head: expanded } = this.#kernel;
-    const ways = this.ways[action];
+    const ways = this.instances[action];
     if (expanded === undefined || ways === undefined || this.#equivariance !== undefined)
       return false;
     const each =
       "listed" in ways
         ? ways.listed.length
-        : ways.drawn.before * ways.drawn.after * ways.drawn.most;
-    return isWasted(this.#learnt[action], expanded * each);
+        : ways.receiving.before * ways.receiving.after * ways.receiving.maxMessages;
+    return isMemoWasted(this.#learnt[action], expanded * each);
   }
 
-  tried(root: Root): Tried {
-    this.#kernel.at = root.action;
+  trace(root: ActionInstance): TracedAction {
+    this.#kernel.currentAction = root.action;
     this.#words.set(CURRENT.subarray(0, this.#words.length));
     try {
-      const trace = traced(root.drawn, () => this.#run(root, this.#tracing));
+      const trace = runTraced(root.received, () => this.#run(root, this.#tracing));
       const operations = trace.operations.map((operation) => this.#operation(operation));
-      const leaf: Leaf = {
+      const leaf: DecisionLeaf = {
         kind: "leaf",
         isEnabled: trace.result,
         writes: trace.writes,
@@ -292,7 +308,7 @@ export class TracedActions implements Recipes {
         reads: trace.reads,
       };
     } catch (error) {
-      forget();
+      discardArrays();
       throw error;
     } finally {
       CURRENT.set(this.#words);
@@ -300,24 +316,24 @@ export class TracedActions implements Recipes {
   }
 
   /** Holds what was learnt against whoever verifies it, before it is relied on. */
-  #hold(leaf: Leaf, root: Root): void {
+  #hold(leaf: DecisionLeaf, root: ActionInstance): void {
     if (this.#verified.has(leaf)) return;
     this.#verified.add(leaf);
     const learnt = this.#learnt[root.action]++;
-    if (learnt >= ALL_VERIFIED && learnt % ONE_IN !== 0) return;
+    if (learnt >= ALWAYS_VERIFIED_PATHS && learnt % VERIFY_ONE_IN !== 0) return;
     this.#words.set(CURRENT.subarray(0, this.#words.length));
-    if (leaf.isEnabled) this.put(leaf, root.action);
+    if (leaf.isEnabled) this.applyLeaf(leaf, root.action);
     const after = leaf.isEnabled ? CURRENT.slice(0, this.#words.length) : undefined;
     CURRENT.set(this.#words);
     this.#verify(this.#model.actions[root.action], root.step.args, this.#words, after);
   }
 
   #giveUp(action: number): void {
-    this.ways[action] = undefined;
+    this.instances[action] = undefined;
     this.isStale = true;
   }
 
-  #operation({ place, verb, value }: SlotsOperation): Operation {
+  #operation({ part: place, verb, value }: SlotsOperation): LeafOperation {
     const { schema, codec } = place;
     const slots = this.#slotsOf(place);
     const rank = slots.putRank === undefined ? undefined : codec.rank(value);
@@ -326,11 +342,14 @@ export class TracedActions implements Recipes {
       word,
       mask: width === 32 ? -1 : (2 ** width - 1) << shift,
     }));
-    return { place, slots, verb, value, rank, losesNewest, writes };
+    return { part: place, slots, verb, value, rank, losesNewest, writes };
   }
 
   /** Guard and effect over the given faces; false when the guard does not hold. */
-  #run({ action: index, step: { args } }: Root, { seen, draft, actions }: Faces): boolean {
+  #run(
+    { action: index, step: { args } }: ActionInstance,
+    { guardView: seen, draft, actions }: RunContext,
+  ): boolean {
     const action = actions[index];
     clearLosses();
     const face = (whole: Readonly<Record<string, unknown>>) =>
@@ -340,20 +359,24 @@ export class TracedActions implements Recipes {
     for (let c = 0; c < action.conditions.length; c++) {
       const holds: unknown = action.conditions[c].holds(face(seen), args);
       if (holds !== true && holds !== false)
-        throw new Refusal(
+        throw new SpecRuleError(
           `the guard gave ${String(requireSync(holds, "the guard"))} instead of true or false`,
         );
       (holds ? this.#kernel.evaluated : this.#kernel.falsified)[first + c] = 1;
       if (!holds) return false;
     }
     const returned = action.effect(face(draft), args);
-    if (returned !== undefined) refuseReturned(returned);
-    if (LOADED.length !== 0) writeBack();
+    if (returned !== undefined) rejectEffectResult(returned);
+    if (LOADED_ARRAYS.length !== 0) writeBackArrays();
     return true;
   }
 
   /** What the state offers for a parameter may depend on the earlier ones, and on no later one. */
-  #areOffered({ parameters }: ModelAction, args: Root["step"]["args"], view: unknown): boolean {
+  #areOffered(
+    { parameters }: ModelAction,
+    args: ActionInstance["step"]["args"],
+    view: unknown,
+  ): boolean {
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
@@ -362,7 +385,7 @@ export class TracedActions implements Recipes {
           (value) => indexInDomain(source.of, value),
         );
         if (offered.includes(-1))
-          throw new Refusal(`parameter ${name} was offered a value outside its domain`);
+          throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
         if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
@@ -371,10 +394,10 @@ export class TracedActions implements Recipes {
   }
 
   /** The rest of this state's steps, once an action has turned out untraceable in the middle of them. */
-  #stepUntraced(root: Root): void {
-    if (rethrowingCaught(() => this.#run(root, this.#current))) {
+  #stepUntraced(root: ActionInstance): void {
+    if (runAndRethrowCaught(() => this.#run(root, this.#current))) {
       this.#kernel.countLosses();
-      this.#kernel.done[root.action](root.step);
+      this.#kernel.finishStep[root.action](root.step);
     } else {
       CURRENT.set(this.#words);
     }

@@ -2,41 +2,41 @@
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../../specs/language/synchronous.ts";
-import { rethrowingCaught } from "../state/encoding/uncatchable.ts";
-import { WORDS } from "../state/encoding/words.ts";
-import { traced } from "../state/tracer.ts";
+import { runAndRethrowCaught } from "../state/encoding/uncatchable.ts";
+import { BOTH_STATES } from "../state/encoding/words.ts";
+import { runTraced } from "../state/tracer.ts";
 import type { DecisionTree } from "./decision-tree.ts";
 import {
-  type Asked,
-  type AskedOfStep,
-  anyStep,
   type Equivariance,
-  type Step,
+  STUTTER_STEP,
+  type StepLabel,
+  type TracedResult,
+  type TracedStepResult,
 } from "./equivariance.ts";
-import { FAILS, HOLDS, Memory } from "./memory.ts";
-import { Meter } from "./meter.ts";
-import { NAME_WORD, type Question, STEP_WORD } from "./question.ts";
+import { FAILS, HOLDS, PredicateMemo } from "./memory.ts";
+import { CostMeter } from "./meter.ts";
+import { NAME_WORD, type PredicateQuery, STEP_WORD } from "./question.ts";
 import { dependsOnSharing } from "./shared-parts.ts";
-import { SharedStep } from "./shared-step.ts";
+import { InternedStep } from "./shared-step.ts";
 
 type Predicate = (state: unknown) => boolean;
-type StepPredicate = (before: unknown, after: unknown, step: Step) => boolean;
+type StepPredicate = (before: unknown, after: unknown, step: StepLabel) => boolean;
 
 /** A predicate that leads to more nodes than this depends on too much to be remembered. */
-const MOST_NODES = 50_000;
+const MAX_NODES = 50_000;
 /** Likewise one that asks for the action, when that was taken with more arguments than this. */
-const MOST_STEPS = 4_096;
+const MAX_STEP_MEMOS = 4_096;
 
 /** What a predicate said; one must mean what it says. */
-export const decided = (answer: unknown): boolean => {
+export const requireBooleanResult = (answer: unknown): boolean => {
   if (answer === true || answer === false) return answer;
   throw new TypeError(
     `the predicate returned ${String(requireSync(answer, "the predicate"))} instead of true or false`,
   );
 };
 
-const learn = (name: string, tree: DecisionTree, { result, reads }: Asked): boolean => {
-  if (!tree.graft(reads, result ? HOLDS : FAILS)) {
+const addPath = (name: string, tree: DecisionTree, { result, reads }: TracedResult): boolean => {
+  if (!tree.addPath(reads, result ? HOLDS : FAILS)) {
     throw new SpecError(
       `${name}: evaluated again on the same values, it reads others. A predicate may depend on what it is given alone.`,
     );
@@ -45,89 +45,90 @@ const learn = (name: string, tree: DecisionTree, { result, reads }: Asked): bool
 };
 
 /** Adds what was read to all that was read before. */
-const noted = <A extends Asked>(all: Map<number, number>, asked: A): A => {
+const accumulateReads = <A extends TracedResult>(all: Map<number, number>, asked: A): A => {
   for (const { word, mask } of asked.reads) all.set(word, (all.get(word) ?? 0) | mask);
   return asked;
 };
 
 /** A predicate that may be asked, and told to make code of what it knows by now. */
-export interface Remembered<P> {
+export interface MemoizedPredicate<P> {
   readonly holds: P;
   /** Of a predicate of steps: whether it is known to hold of a step that leaves the state at hand as it is. */
-  holdsStill?(): boolean;
+  holdsOnStutter?(): boolean;
   /** The bits of the state at hand that it was ever seen to read, masks by word; undefined when it may read any. */
   readonly reads: ReadonlyMap<number, number> | undefined;
-  readonly question: Question;
-  code(): void;
-  readonly meter?: Meter;
+  readonly query: PredicateQuery;
+  compile(): void;
+  readonly meter?: CostMeter;
 }
 
 /** The predicate of the state at hand. */
-export const tracedPredicate = (
+export const memoizeStatePredicate = (
   name: string,
   holds: Predicate,
   tracingView: unknown,
   learnt: () => void = () => {},
   equivariance?: Equivariance,
-): Remembered<Predicate> => {
-  let memory: Memory | undefined = new Memory();
-  const meter = new Meter(name);
-  const alone = () => traced(undefined, () => decided(holds(tracingView)));
+): MemoizedPredicate<Predicate> => {
+  let memory: PredicateMemo | undefined = new PredicateMemo();
+  const meter = new CostMeter(name);
+  const alone = () => runTraced(undefined, () => requireBooleanResult(holds(tracingView)));
   const alike = equivariance?.ofState(name, alone);
   const reads = new Map<number, number>();
-  const ask = () => noted(reads, (alike ?? alone)());
-  const remembered: Remembered<Predicate> = {
-    question: {
+  const ask = () => accumulateReads(reads, (alike ?? alone)());
+  const remembered: MemoizedPredicate<Predicate> = {
+    query: {
       reads,
-      holds: () => (memory === undefined ? meter.learns(ask).result : remembered.holds(undefined)),
-      path: () => memory?.tree.path(WORDS),
+      holds: () =>
+        memory === undefined ? meter.timeTracedRun(ask).result : remembered.holds(undefined),
+      path: () => memory?.tree.path(BOTH_STATES),
       isBroad: () => memory === undefined,
     },
     holds: (view) => {
       if (memory === undefined)
         return alike
           ? alike().result
-          : meter.runs(() => decided(rethrowingCaught(() => holds(view))));
+          : meter.timeDirectRun(() => requireBooleanResult(runAndRethrowCaught(() => holds(view))));
       const { tree } = memory;
-      const known = memory.recall();
+      const known = memory.lookUp();
       if (known >= 0) return known === 1;
-      const result = meter.learns(() => learn(name, tree, ask()));
-      if (memory.tree.size > MOST_NODES) memory = undefined;
+      const result = meter.timeTracedRun(() => addPath(name, tree, ask()));
+      if (memory.tree.size > MAX_NODES) memory = undefined;
       learnt();
       return result;
     },
     get reads() {
       return memory?.tree.reads;
     },
-    code: () => memory?.code(),
+    compile: () => memory?.compile(),
     meter,
   };
   return remembered;
 };
 
 /** A property of steps, which may have a way of its own to remember what it says. */
-export interface RememberableStep {
+export interface MemoizableStepProperty {
   readonly name: string;
   readonly holds: (before: never, after: never, step: never) => boolean;
-  remembered?(
+  memoize?(
     before: unknown,
     after: unknown,
     learnt?: () => void,
     equivariance?: Equivariance,
-  ): Remembered<StepPredicate>;
+  ): MemoizedPredicate<StepPredicate>;
 }
 
 /** What a spec's property says of the step at hand, once for each of the values that it reads over these views. */
-export const rememberedStep = (
+export const memoizeStepProperty = (
   spec: string,
-  step: RememberableStep,
+  step: MemoizableStepProperty,
   before: unknown,
   after: unknown,
   learnt?: () => void,
   equivariance?: Equivariance,
-): Remembered<StepPredicate> =>
-  step.remembered?.(before, after, learnt, equivariance) ??
-  tracedStepPredicate(
+): MemoizedPredicate<StepPredicate> =>
+  step.memoize?.(before, after, learnt, equivariance) ??
+  memoizeStepPredicate(
     `${spec}: ${step.name}`,
     step.holds as StepPredicate,
     before,
@@ -140,34 +141,34 @@ export const rememberedStep = (
  * The predicate of the step at hand. It has one tree for all actions until it asks which was taken, then one for each action, and one
  * for each choice of arguments once it asks for these.
  */
-const tracedStepPredicate = (
+const memoizeStepPredicate = (
   name: string,
   holds: StepPredicate,
   before: unknown,
   after: unknown,
   learnt: () => void = () => {},
   equivariance?: Equivariance,
-): Remembered<StepPredicate> => {
-  let common: Memory | undefined = new Memory();
-  let bySteps: Map<SharedStep | string, Memory> | undefined = new Map();
+): MemoizedPredicate<StepPredicate> => {
+  let common: PredicateMemo | undefined = new PredicateMemo();
+  let bySteps: Map<InternedStep | string, PredicateMemo> | undefined = new Map();
   let nodes = 0;
   let areArgumentsAsked = false;
   let isUnsteady = false;
-  const meter = new Meter(name);
+  const meter = new CostMeter(name);
 
-  const memoryOf = (step: SharedStep): Memory => {
+  const memoryOf = (step: InternedStep): PredicateMemo => {
     const key = areArgumentsAsked ? step : step.name;
     let memory = bySteps!.get(key);
     if (memory === undefined) {
-      memory = new Memory();
+      memory = new PredicateMemo();
       bySteps!.set(key, memory);
     }
     return memory;
   };
 
-  const alone = (step: Step): AskedOfStep => {
+  const alone = (step: StepLabel): TracedStepResult => {
     let isStepAsked = false;
-    const watched: Step = {
+    const watched: StepLabel = {
       get name() {
         isStepAsked = true;
         return step.name;
@@ -178,19 +179,21 @@ const tracedStepPredicate = (
         return step.args;
       },
     };
-    const { result, reads } = traced(undefined, () => decided(holds(before, after, watched)));
-    return { result, reads, isStepAsked };
+    const { result, reads } = runTraced(undefined, () =>
+      requireBooleanResult(holds(before, after, watched)),
+    );
+    return { result, reads, readsStep: isStepAsked };
   };
   const alike = equivariance?.ofStep(name, alone);
   const reads = new Map<number, number>();
   const wordOfStep = () => (areArgumentsAsked ? STEP_WORD : NAME_WORD);
-  const ask = (step: Step): AskedOfStep => {
-    const asked = noted(reads, (alike ?? alone)(step));
-    if (asked.isStepAsked) reads.set(wordOfStep(), -1);
+  const ask = (step: StepLabel): TracedStepResult => {
+    const asked = accumulateReads(reads, (alike ?? alone)(step));
+    if (asked.readsStep) reads.set(wordOfStep(), -1);
     return asked;
   };
 
-  const askNewPath = (step: Step): AskedOfStep => {
+  const askNewPath = (step: StepLabel): TracedStepResult => {
     const asked = ask(step);
     if (dependsOnSharing((old, now) => holds(old, now, step), before, after, asked)) {
       throw new SpecError(
@@ -200,42 +203,44 @@ const tracedStepPredicate = (
     return asked;
   };
 
-  const remembered: Remembered<StepPredicate> = {
-    question: {
+  const remembered: MemoizedPredicate<StepPredicate> = {
+    query: {
       reads,
       holds: (step) =>
         bySteps === undefined
-          ? meter.learns(() => ask(step!)).result
+          ? meter.timeTracedRun(() => ask(step!)).result
           : remembered.holds(undefined, undefined, step!),
       path: (step) => {
-        const path = bySteps && (common ?? memoryOf(step!)).tree.path(WORDS);
+        const path = bySteps && (common ?? memoryOf(step!)).tree.path(BOTH_STATES);
         return path && (common ? path : [{ word: wordOfStep(), mask: -1 }, ...path]);
       },
       isBroad: () => bySteps === undefined,
     },
     holds: (viewBefore, view, step) => {
-      if (bySteps === undefined || !(step instanceof SharedStep))
+      if (bySteps === undefined || !(step instanceof InternedStep))
         return alike
           ? alike(step).result
-          : meter.runs(() => decided(rethrowingCaught(() => holds(viewBefore, view, step))));
+          : meter.timeDirectRun(() =>
+              requireBooleanResult(runAndRethrowCaught(() => holds(viewBefore, view, step))),
+            );
       const memory = common ?? memoryOf(step);
-      const known = memory.recall();
+      const known = memory.lookUp();
       if (known >= 0) return known === 1;
       const size = memory.tree.size;
-      const asked = meter.learns(() => askNewPath(step));
-      const result = learn(name, memory.tree, asked);
+      const asked = meter.timeTracedRun(() => askNewPath(step));
+      const result = addPath(name, memory.tree, asked);
       nodes += memory.tree.size - size;
-      if (asked.isStepAsked) common = undefined;
-      if (nodes > MOST_NODES || bySteps.size > MOST_STEPS) bySteps = undefined;
+      if (asked.readsStep) common = undefined;
+      if (nodes > MAX_NODES || bySteps.size > MAX_STEP_MEMOS) bySteps = undefined;
       learnt();
       return result;
     },
-    holdsStill: () => {
+    holdsOnStutter: () => {
       if (bySteps === undefined || common === undefined || isUnsteady) return false;
-      const known = common.recall();
+      const known = common.lookUp();
       if (known >= 0) return known === 1;
       try {
-        const result = learn(name, common.tree, askNewPath(anyStep));
+        const result = addPath(name, common.tree, askNewPath(STUTTER_STEP));
         learnt();
         return result;
       } catch {
@@ -247,9 +252,9 @@ const tracedStepPredicate = (
     get reads() {
       return bySteps === undefined ? undefined : common?.tree.reads;
     },
-    code: () => {
-      common?.code();
-      for (const memory of bySteps?.values() ?? []) memory.code();
+    compile: () => {
+      common?.compile();
+      for (const memory of bySteps?.values() ?? []) memory.compile();
     },
     meter,
   };

@@ -1,28 +1,28 @@
 // All steps from a state as code, as far as they are known by now.
 
-import { CURRENT, Refusal } from "../state/encoding/words.ts";
-import type { Leaf } from "./decision-tree.ts";
-import { DrawnClusters } from "./drawn-clusters.ts";
+import { CURRENT, SpecRuleError } from "../state/encoding/words.ts";
+import type { DecisionLeaf } from "./decision-tree.ts";
+import { MessageClusters } from "./drawn-clusters.ts";
 import { ListedClusters } from "./listed-clusters.ts";
-import { rankTable } from "./rank-table.ts";
-import { Text } from "./root-source.ts";
-import type { DrawnRoots, Root } from "./roots.ts";
-import type { DrawnWays, TracedActions } from "./traced-actions.ts";
+import { rankTableSource } from "./rank-table.ts";
+import { InstanceSource } from "./root-source.ts";
+import type { ActionInstance, ReceivingInstances } from "./roots.ts";
+import type { MemoizedActions, ReceivingAction } from "./traced-actions.ts";
 
 /** Roots go into one function up to this many nodes. */
 const NODES_PER_FUNCTION = 400;
 
 /** Messages that an action may have met to have a function each: to optimise one takes as long as to walk it some 100,000 times. */
-const MOST_FUNCTIONS = 64;
+const MAX_MESSAGE_FUNCTIONS = 64;
 
-const full = (): never => {
-  throw new Refusal("full");
+const throwFull = (): never => {
+  throw new SpecRuleError("full");
 };
 
 /** Functions over as many roots as fit each, and the calls of them. */
 const listedSource = (
-  roots: readonly Root[],
-  text: Text,
+  roots: readonly ActionInstance[],
+  text: InstanceSource,
   name: string,
   { action, isEnvironment }: { readonly action: number; readonly isEnvironment: boolean },
 ): { functions: string; calls: string } => {
@@ -36,35 +36,37 @@ const listedSource = (
       i++
     ) {
       nodes += roots[i].tree.size;
-      bodies.push(text.root(roots[i]));
+      bodies.push(text.treeSource(roots[i]));
     }
     const part = `${name}_${functions.length}`;
-    functions.push(`function ${part}() { ${text.body(bodies.join("\n"), action, isEnvironment)} }`);
+    functions.push(
+      `function ${part}() { ${text.functionBody(bodies.join("\n"), action, isEnvironment)} }`,
+    );
     calls.push(`${part}();`);
   }
   return { functions: functions.join("\n"), calls: calls.join(" ") };
 };
 
 /** A loop over the messages, with a function for each message that was ever met; the others are walked. */
-const drawnSource = (
-  { drawn, from }: DrawnWays,
-  text: Text,
+const receivingSource = (
+  { receiving: drawn, messages: from }: ReceivingAction,
+  text: InstanceSource,
   action: number,
   isEnvironment: boolean,
 ): { functions: string; calls: string } => {
-  const held = text.slotsOf(from);
-  const at = text.drawn.push(drawn) - 1;
+  const held = text.nameSlots(from);
+  const at = text.receivers.push(drawn) - 1;
   const known = [...drawn.known];
   const functions = known.flatMap(([rank, roots]) =>
     Array.from({ length: drawn.before }, (_, b) => {
       const bodies = roots
         .slice(b * drawn.after, (b + 1) * drawn.after)
-        .map((root) => text.root(root));
-      return `function d${action}_${b}_${rank}() { ${text.body(bodies.join("\n"), action, isEnvironment)} }`;
+        .map((root) => text.treeSource(root));
+      return `function d${action}_${b}_${rank}() { ${text.functionBody(bodies.join("\n"), action, isEnvironment)} }`;
     }),
   );
   const tables = Array.from({ length: drawn.before }, (_, b) =>
-    rankTable(
+    rankTableSource(
       `T${action}_${b}`,
       known.map(([rank]) => [rank - drawn.first, `d${action}_${b}_${rank}`]),
       "undefined",
@@ -87,8 +89,11 @@ const drawnSource = (
 };
 
 /** Runs of an action's roots, in declared order: those that are looked up in clusters, and those that are not. */
-const runsOf = (roots: readonly Root[], clusters: ListedClusters): readonly Root[][] => {
-  const runs: Root[][] = [];
+const splitIntoRuns = (
+  roots: readonly ActionInstance[],
+  clusters: ListedClusters,
+): readonly ActionInstance[][] => {
+  const runs: ActionInstance[][] = [];
   for (const root of roots) {
     const last = runs.at(-1);
     if (last && clusters.has(last[0]) === clusters.has(root)) last.push(root);
@@ -98,28 +103,28 @@ const runsOf = (roots: readonly Root[], clusters: ListedClusters): readonly Root
 };
 
 /** A function of all steps from the state at hand, as far as they are known by now. */
-export const stepsFrom = (traced: TracedActions): (() => void) => {
+export const compileSteps = (traced: MemoizedActions): (() => void) => {
   traced.isStale = false;
-  const { frames } = traced.kernel;
+  const { dependencies: frames } = traced.sink;
   frames?.freeze();
-  const text = new Text(traced.plainWords, frames);
+  const text = new InstanceSource(traced.fastPathWords, frames);
   const listed = new ListedClusters(traced);
-  const networks = DrawnClusters.of(traced);
+  const networks = MessageClusters.of(traced);
   const functions: string[] = [];
-  const calls = traced.ways.flatMap((ways, action) => {
+  const calls = traced.instances.flatMap((ways, action) => {
     if (ways === undefined) return `take(${action});`;
     const isEnvironment = traced.isEnvironment(action);
     if ("drawn" in ways) {
       const network = networks.find((one) => one.has(action));
-      if (network === undefined && ways.drawn.known.size > MOST_FUNCTIONS)
+      if (network === undefined && ways.receiving.known.size > MAX_MESSAGE_FUNCTIONS)
         return `take(${action});`;
       const source = network
         ? network.steps(ways, action, text, isEnvironment)
-        : drawnSource(ways, text, action, isEnvironment);
+        : receivingSource(ways, text, action, isEnvironment);
       functions.push(source.functions);
       return source.calls;
     }
-    return runsOf(ways.listed, listed).map((roots, run) => {
+    return splitIntoRuns(ways.listed, listed).map((roots, run) => {
       const name = `s${action}_${run}`;
       const source = listed.has(roots[0])
         ? listed.steps(name, roots, text, isEnvironment)
@@ -135,26 +140,26 @@ export const stepsFrom = (traced: TracedActions): (() => void) => {
   const declared = [listed, ...networks].map((clusters) => clusters.declared);
   const lookUps = [
     listed.lookUps,
-    ...networks.map((network) => network.lookUps(text.slotsOf(network.from))),
+    ...networks.map((network) => network.lookUps(text.nameSlots(network.messages))),
   ];
   const slots = Object.fromEntries(text.slots.map((each, i) => [`S${i}`, each]));
   const done = Object.fromEntries(
-    traced.kernel.done.map((each, action) => [`done${action}`, each]),
+    traced.sink.finishStep.map((each, action) => [`done${action}`, each]),
   );
   const bindings = {
     W: CURRENT,
-    R: text.roots,
+    R: text.instances,
     L: text.leaves,
-    D: text.drawn,
-    full,
-    step: (root: Root) => traced.step(root),
-    apply: (leaf: Leaf, root: Root) => traced.apply(leaf, root),
+    D: text.receivers,
+    full: throwFull,
+    step: (root: ActionInstance) => traced.step(root),
+    apply: (leaf: DecisionLeaf, root: ActionInstance) => traced.apply(leaf, root),
     take: (action: number) => traced.take(action),
-    takeDrawn: (drawn: DrawnRoots, before: number, rank: number) =>
-      traced.takeDrawn(drawn, before, rank),
-    UNSURE: frames?.unsure,
-    stage: traced.kernel.stage,
-    tookSteps: traced.kernel.tookSteps,
+    takeDrawn: (drawn: ReceivingInstances, before: number, rank: number) =>
+      traced.takeReceiving(drawn, before, rank),
+    UNSURE: frames?.alwaysDirty,
+    stage: traced.sink.stage,
+    tookSteps: traced.sink.countSteps,
     ...tables,
     ...slots,
     ...done,

@@ -2,7 +2,7 @@
 import type { Model } from "../../../model/definition/model.ts";
 import type { PropertyKind } from "../../../result.ts";
 import type { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
-import { decided } from "../memo/traced-predicate.ts";
+import { requireBooleanResult } from "../memo/traced-predicate.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { Stepper } from "./stepper.ts";
@@ -34,12 +34,12 @@ export class InitialStates {
     const { model, kernel, layout, view } = stepper;
     for (let i = this.processed; i < model.initials.length; i++) {
       encode(layout.root, model.initials[i], CURRENT, layout.words, "init");
-      const outside = model.within.findIndex(({ holds }) => !decided(holds(view)));
+      const outside = model.within.findIndex(({ holds }) => !requireBooleanResult(holds(view)));
       if (outside >= 0) {
         this.cut[outside]++;
         this.#askOutside(stepper, refined, i);
       } else {
-        const { index, isNew } = kernel.start(i);
+        const { index, isNew } = kernel.addInitial(i);
         if (kernel.isFull) return;
         if (isNew) {
           kernel.load(index);
@@ -53,7 +53,8 @@ export class InitialStates {
   #askOutside(stepper: Stepper, refined: readonly RefinedStep[], ordinal: number): void {
     const { model, kernel, view } = stepper;
     model.invariants.forEach(({ name, holds }, order) => {
-      if (!decided(holds(view))) this.#tell("invariant", name, order, -1, ordinal, kernel.words());
+      if (!requireBooleanResult(holds(view)))
+        this.#tell("invariant", name, order, -1, ordinal, kernel.words());
     });
     this.#askStart(stepper, refined, -1, ordinal, kernel.words());
   }

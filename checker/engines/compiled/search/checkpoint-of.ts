@@ -62,7 +62,7 @@ export const loadCheckpoint = (
 ): Pick<SavedProgress, "mark" | "sampled"> => {
   const progress = checkpoint.progress as SavedProgress;
   const { mark } = progress;
-  kernel.adopt(createStateReader(checkpoint), mark.count, mark.head);
+  kernel.copyStatesFrom(createStateReader(checkpoint), mark.count, mark.head);
   if (kernel.count !== mark.count)
     throw new Error(
       "the states of a checkpoint are not all different; this is a mistake of the checker",

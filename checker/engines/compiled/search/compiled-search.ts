@@ -7,11 +7,11 @@ import type { LivenessTable } from "../../../search/liveness/question.ts";
 import type { GraphBuilder } from "../../../search/liveness/state-graph.ts";
 import type { Finding, Search, SearchCoverage, StepLabeler } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import type { Listener } from "../kernel/listener.ts";
-import { PACE, type Pace } from "../kernel/pace.ts";
-import { constantMappings } from "../memo/refinement/constant-mappings.ts";
-import { RefinedStep, refinedBySteps } from "../memo/refinement/refined-by-steps.ts";
-import { forget } from "../state/accessors/array-faces.ts";
+import type { KernelListener } from "../kernel/listener.ts";
+import { DEFAULT_TUNING, type Tuning } from "../kernel/pace.ts";
+import { findConstantMappings } from "../memo/refinement/constant-mappings.ts";
+import { convertRefinementsToSteps, RefinedStep } from "../memo/refinement/refined-by-steps.ts";
+import { discardArrays } from "../state/accessors/array-faces.ts";
 import { MAX_POOLS, WorkerLost, type WorkerPool, WorkerStuck } from "../threads/crew.ts";
 import { ParallelSearch } from "../threads/together.ts";
 import { InitialStates, type ViolationHandler } from "./beginning.ts";
@@ -34,7 +34,7 @@ class CompiledSearch implements Search {
   readonly engine = "compiled";
   readonly #declared: Model;
   #model!: Model;
-  readonly #pace: Pace;
+  readonly #pace: Tuning;
   readonly #stepperOf: StepperFactory;
   #stepper!: Stepper;
   #kernel!: Kernel;
@@ -58,7 +58,7 @@ class CompiledSearch implements Search {
   #levelSize = 0;
   growth: number | undefined;
 
-  constructor(model: Model, pace: Pace, crew: WorkerPool | undefined, stepperOf = createStepper) {
+  constructor(model: Model, pace: Tuning, crew: WorkerPool | undefined, stepperOf = createStepper) {
     this.#stepperOf = stepperOf;
     this.#declared = model;
     this.#pace = pace;
@@ -69,7 +69,7 @@ class CompiledSearch implements Search {
   }
 
   #begin(): void {
-    const model = refinedBySteps(this.#declared);
+    const model = convertRefinementsToSteps(this.#declared);
     this.#model = model;
     const listener = this.#listener();
     this.#stepper = this.#stepperOf(model, this.#pace, listener, this.#crew !== undefined);
@@ -82,7 +82,7 @@ class CompiledSearch implements Search {
   }
 
   recover(): void {
-    forget();
+    discardArrays();
     const from = this.#kernel;
     this.#sampled = this.sampled;
     this.#renewCrew();
@@ -103,7 +103,7 @@ class CompiledSearch implements Search {
   #place({ place, initialCut }: Savepoint): void {
     [this.#level, this.#levelEnd, this.#beginning.processed] = place;
     this.#beginning.cut.splice(0, Number.POSITIVE_INFINITY, ...initialCut);
-    this.#kernel.window?.sees(Uint8Array.from(this.#areWitnessed, Number));
+    this.#kernel.window?.setWitnessed(Uint8Array.from(this.#areWitnessed, Number));
   }
 
   checkpoint(): Checkpoint | undefined {
@@ -145,7 +145,7 @@ class CompiledSearch implements Search {
     this.#noteMark();
     try {
       this.#stepper.maxBytes = limits.bytes;
-      this.#kernel.store(limits.states);
+      this.#kernel.setMaxStates(limits.states);
       if (this.#beginning.processed < this.#model.initials.length)
         this.#beginning.addAll(this.#stepper, this.#refined);
       do {
@@ -167,7 +167,7 @@ class CompiledSearch implements Search {
       return "more";
     } catch (error) {
       if (error instanceof WorkerStuck) return "broken";
-      forget();
+      discardArrays();
       throw error instanceof WorkerLost ? error : this.#blamed(error);
     }
   }
@@ -210,7 +210,7 @@ class CompiledSearch implements Search {
   }
 
   explainTimeout({ message }: Error): SpecError {
-    forget();
+    discardArrays();
     return new SpecError(`${this.#halted().name} ${message}`);
   }
 
@@ -248,7 +248,7 @@ class CompiledSearch implements Search {
     });
   };
 
-  #listener(): Listener {
+  #listener(): KernelListener {
     return createListener(this.#model, {
       ...this.#heard,
       found: this.#found,
@@ -278,7 +278,7 @@ class CompiledSearch implements Search {
     const beside = (this.#together?.bytes ?? 0) + this.#stepper.batching.bytes;
     return this.#refined.reduce(
       (sum, { bytesGrown }) => sum + bytesGrown,
-      this.#kernel.bytesGrown() + beside,
+      this.#kernel.bytesAfterGrowth() + beside,
     );
   }
   get cut(): Readonly<Record<string, number>> {
@@ -313,7 +313,11 @@ class CompiledSearch implements Search {
       : used;
   }
   coverage(): SearchCoverage {
-    const mappingsNeverChanged = constantMappings(this.#refined, this.#kernel, this.#stepper.view);
+    const mappingsNeverChanged = findConstantMappings(
+      this.#refined,
+      this.#kernel,
+      this.#stepper.view,
+    );
     return {
       ...computeCoverage(this.#model, this.#stepper.layout, this.#kernel),
       mappingsNeverChanged,
@@ -341,7 +345,7 @@ class CompiledSearch implements Search {
 /** A search by this thread, and by a crew if there is one. */
 export const createCompiledSearch = (
   model: Model,
-  pace = PACE,
+  pace = DEFAULT_TUNING,
   crew?: WorkerPool,
   stepperOf?: StepperFactory,
 ): Search => new CompiledSearch(model, pace, crew, stepperOf);

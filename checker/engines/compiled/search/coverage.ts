@@ -5,18 +5,18 @@ import { isScalar, type ScalarSchema } from "../../../model/definition/schema.ts
 import { formatScalar } from "../../../model/semantics/show.ts";
 import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import type { Layout, Place } from "../state/encoding/layout.ts";
-import { fieldsOf, masksOf } from "../state/encoding/masks.ts";
+import type { Layout, PartLayout } from "../state/encoding/layout.ts";
+import { computeMasks, fieldsOf } from "../state/encoding/masks.ts";
 
 interface StateField {
   /** `rm[rm1].state`. */
   readonly path: string;
   /** `rm[].state`. */
   readonly pattern: string;
-  readonly place: Place;
+  readonly place: PartLayout;
 }
 
-const listFields = (place: Place, path: string, pattern: string): StateField[] => {
+const listFields = (place: PartLayout, path: string, pattern: string): StateField[] => {
   if (place.kind === "record") {
     const below = (base: string, name: string) => (base === "" ? name : `${base}.${name}`);
     return place.fields.flatMap((field, i) =>
@@ -69,7 +69,7 @@ const findUnchangedFields = (
 ): string[] => {
   const first = kernel.arena(0, 1).slice();
   const changed = new Int32Array(words);
-  let open = leaves.map(({ path, place }) => ({ path, masks: masksOf(place) }));
+  let open = leaves.map(({ path, place }) => ({ path, masks: computeMasks(place) }));
   for (const run of readBlocks(kernel)) {
     // Most variables change early, and their words need not be looked at again.
     for (const word of new Set(open.flatMap(({ masks }) => masks.map(({ word }) => word))))
@@ -83,7 +83,7 @@ const findUnchangedFields = (
 };
 
 /** An enumeration, which is worth saying of that some value was never held. */
-const asEnumeration = (place: Place): ScalarSchema | undefined =>
+const asEnumeration = (place: PartLayout): ScalarSchema | undefined =>
   place.kind === "value" && isScalar(place.schema) && place.schema.kind === "oneOf"
     ? place.schema
     : undefined;

@@ -3,10 +3,10 @@
 import type { Arguments } from "../../../model/definition/model.ts";
 import { GraphBuilder } from "../../../search/liveness/state-graph.ts";
 import type { StepLabeler } from "../../../search/search.ts";
-import type { Batches } from "../kernel/batch-source.ts";
-import { uncounted } from "../kernel/counts.ts";
-import { MOST_SUCCESSORS } from "../kernel/wasm/plan.ts";
-import type { SharedStep } from "../memo/shared-step.ts";
+import type { BatchExpander } from "../kernel/batch-source.ts";
+import { withoutCounting } from "../kernel/counts.ts";
+import { MAX_BATCH_SUCCESSORS } from "../kernel/wasm/plan.ts";
+import type { InternedStep } from "../memo/shared-step.ts";
 import type { Stepper } from "./stepper.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
@@ -27,7 +27,7 @@ export function* buildStateGraph(
   const rows = new EdgeCollector(stepper, labelOf, builder);
   for (let from = 0; from < count; from += STATES_BETWEEN_PAUSES) {
     // A limit may end the check at any pause, so the counts must be right there.
-    uncounted(kernel, () => rows.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)));
+    withoutCounting(kernel, () => rows.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)));
     yield builder;
   }
   if (kernel.count !== count) throw createNewStateError();
@@ -38,9 +38,9 @@ class EdgeCollector {
   readonly #stepper: Stepper;
   readonly #labelOf: StepLabeler;
   readonly #builder: GraphBuilder;
-  readonly #targets = new Int32Array(MOST_SUCCESSORS);
+  readonly #targets = new Int32Array(MAX_BATCH_SUCCESSORS);
   /** The labels of these steps, by tag: to find one takes longer than to take the step. */
-  #steps: readonly SharedStep[] = [];
+  #steps: readonly InternedStep[] = [];
   #labels: number[] = [];
 
   constructor(stepper: Stepper, labelOf: StepLabeler, builder: GraphBuilder) {
@@ -55,7 +55,7 @@ class EdgeCollector {
     for (let state = from; state < to; state++) {
       if (batches !== undefined) state += this.#addBatch(batches, state, to);
       if (state === to) return;
-      kernel.steps(state, (target, action, args) =>
+      kernel.forEachStep(state, (target, action, args) =>
         this.#builder.addEdge(target, this.#labelOf(action, args as Arguments)),
       );
       this.#builder.endState();
@@ -63,11 +63,11 @@ class EdgeCollector {
   }
 
   /** Returns how many of the states it has added. */
-  #addBatch(batches: Batches, from: number, to: number): number {
+  #addBatch(batches: BatchExpander, from: number, to: number): number {
     const expanded = batches.expandAgain(from, to);
     const { successors, returned, parents, tags, steps } = batches;
     if (steps !== this.#steps) [this.#steps, this.#labels] = [steps, []];
-    this.#stepper.kernel.placesOf(successors, returned, this.#targets);
+    this.#stepper.kernel.findIndexes(successors, returned, this.#targets);
     for (let parent = 0, i = 0; parent < expanded; parent++) {
       for (; i < returned && parents[i] === parent; i++) {
         if (this.#targets[i] < 0) throw createNewStateError();

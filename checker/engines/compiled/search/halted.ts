@@ -18,7 +18,7 @@ export const locateFailure = (
   runs: TraceReader,
   isExpanded: boolean,
 ): FailureSite => {
-  const { at, head } = kernel;
+  const { currentAction: at, head } = kernel;
   const last = kernel.words();
   return {
     name: at >= 0 ? `${spec.name}.${actions[at].name}` : spec.name,

@@ -1,7 +1,7 @@
 // What a search makes of what its kernel tells.
 import type { Model } from "../../../model/definition/model.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import type { Listener } from "../kernel/listener.ts";
+import type { KernelListener } from "../kernel/listener.ts";
 import type { ViolationHandler } from "./beginning.ts";
 import { createDeadlock, type Findings } from "./findings.ts";
 
@@ -17,7 +17,7 @@ interface ListenerContext {
 export const createListener = (
   { invariants, steps, witnesses }: Model,
   { found, findings, witnessed, kernel, level }: ListenerContext,
-): Listener => ({
+): KernelListener => ({
   invariantViolated: (i, state, ordinal) =>
     found("invariant", invariants[i].name, i, state, ordinal, undefined),
   outsideViolated: (i, parent, ordinal) =>

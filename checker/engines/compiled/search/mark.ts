@@ -37,7 +37,7 @@ export const restoreSavepoint = (
   old: Pick<Kernel, "load" | "parentOf">,
   mark: Savepoint,
 ): void => {
-  kernel.adopt(old, mark.count, mark.head);
+  kernel.copyStatesFrom(old, mark.count, mark.head);
   restoreCounters(kernel, mark);
 };
 

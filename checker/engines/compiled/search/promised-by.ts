@@ -2,7 +2,7 @@ import type { LivenessProperty } from "../../../model/definition/model.ts";
 import { LivenessRecorder } from "../../../search/liveness/promises.ts";
 import type { LivenessTable } from "../../../search/liveness/question.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import { rethrowingCaught } from "../state/encoding/uncatchable.ts";
+import { runAndRethrowCaught } from "../state/encoding/uncatchable.ts";
 
 /** What the view says of each liveness property, in each state; a plain state words the error of one that fails. */
 export const buildLivenessTables = (
@@ -15,7 +15,7 @@ export const buildLivenessTables = (
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     try {
-      rethrowingCaught(() => promises.record(state, view));
+      runAndRethrowCaught(() => promises.record(state, view));
     } catch (error) {
       promises.record(state, plainAt(state));
       throw error;

@@ -1,7 +1,7 @@
 // What a search is of, part by part, so that a checkpoint of another is refused, with the part that differs.
 import type { Model } from "../../../model/definition/model.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { fingerprintOf } from "../state/fingerprint.ts";
+import { computeFingerprint } from "../state/fingerprint.ts";
 import { hashText } from "../symmetry/hash-of-text.ts";
 
 const PART_NAMES: Readonly<Record<string, string>> = {
@@ -17,7 +17,9 @@ type NamedPredicates = readonly { readonly name: string; readonly holds?: unknow
 
 export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<string, string>> => {
   const { actions, invariants, steps, witnesses, within, allow, liveness } = model;
-  const parts = Object.entries(JSON.parse(fingerprintOf(model, layout)) as Record<string, unknown>);
+  const parts = Object.entries(
+    JSON.parse(computeFingerprint(model, layout)) as Record<string, unknown>,
+  );
   const predicates = Object.entries({
     invariant: invariants,
     "property of steps": steps,

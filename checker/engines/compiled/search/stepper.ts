@@ -2,21 +2,21 @@
 import { hasLiveness } from "../../../model/definition/liveness-names.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { DifferentialCheck, type RecordedStep } from "../cross-check/differential.ts";
-import { type Kernel, kernelOf } from "../kernel/kernel.ts";
-import type { Listener } from "../kernel/listener.ts";
+import { createKernel, type Kernel } from "../kernel/kernel.ts";
+import type { KernelListener } from "../kernel/listener.ts";
 import {
   CHOICES_PER_STEP,
-  type Pace,
-  STATES_BETWEEN_CLOCKS,
-  TRACED_PER_STEP,
+  MEMOIZED_COMPARISON_DIVISOR,
+  STATES_PER_CLOCK_CHECK,
+  type Tuning,
 } from "../kernel/pace.ts";
-import { Batching } from "../kernel/wasm/batching.ts";
-import { MOST_STATES } from "../kernel/wasm/plan.ts";
-import type { Meter } from "../memo/meter.ts";
-import { TracedActions } from "../memo/traced-actions.ts";
-import { facesOf } from "../state/accessors/faces.ts";
-import { type Layout, layoutOf } from "../state/encoding/layout.ts";
-import { current } from "../state/encoding/words.ts";
+import { WasmSwitch } from "../kernel/wasm/batching.ts";
+import { MAX_BATCH_STATES } from "../kernel/wasm/plan.ts";
+import type { CostMeter } from "../memo/meter.ts";
+import { MemoizedActions } from "../memo/traced-actions.ts";
+import { getAccessors } from "../state/accessors/faces.ts";
+import { buildLayout, type Layout } from "../state/encoding/layout.ts";
+import { currentStore } from "../state/encoding/words.ts";
 import { SymmetryReduction } from "../symmetry/symmetry.ts";
 import { CompileScheduler } from "./coding.ts";
 
@@ -27,12 +27,12 @@ export class Stepper {
   readonly kernel: Kernel;
   readonly view: Readonly<Record<string, unknown>>;
   readonly #differential: DifferentialCheck;
-  readonly #traced: TracedActions;
-  readonly batching: Batching;
+  readonly #traced: MemoizedActions;
+  readonly batching: WasmSwitch;
   /** What the whole search may take. */
   maxBytes = Number.POSITIVE_INFINITY;
   readonly #coding: CompileScheduler;
-  readonly #pace: Pace;
+  readonly #pace: Tuning;
   readonly #recorded: RecordedStep[] = [];
   #compared = 0;
   /** Milliseconds that went into comparing what is new, as each thread has to before it is fast. */
@@ -42,13 +42,13 @@ export class Stepper {
   #expanded = 0;
   #lastCompared = 0;
 
-  constructor(model: Model, pace: Pace, listener: Listener, isShared = false) {
+  constructor(model: Model, pace: Tuning, listener: KernelListener, isShared = false) {
     this.model = model;
     this.#pace = pace;
-    this.layout = layoutOf(model.variables);
+    this.layout = buildLayout(model.variables);
     this.symmetry = SymmetryReduction.create(model, this.layout);
     const isIndexed = hasLiveness(model);
-    const { siftedFrom, isCompressed = false } = pace;
+    const { recentCacheFrom: siftedFrom, isCompressed = false } = pace;
     const table = {
       isIndexed,
       canonical: this.symmetry?.canonicalize,
@@ -56,38 +56,38 @@ export class Stepper {
       isCompressed,
       siftedFrom,
     };
-    this.kernel = kernelOf(
+    this.kernel = createKernel(
       model,
       this.layout,
       this.#heard(listener),
       table,
       this.symmetry?.equivariance,
     );
-    this.view = facesOf(this.layout.root, current).view;
+    this.view = getAccessors(this.layout.root, currentStore).view;
     this.#differential = new DifferentialCheck(model, this.layout, this.symmetry);
-    this.#traced = new TracedActions(
+    this.#traced = new MemoizedActions(
       model,
       this.layout,
       this.kernel,
       (...step) => this.#warmingUp(() => this.#differential.compareLearned(...step)),
       this.symmetry?.equivariance,
     );
-    this.#coding = new CompileScheduler(this.kernel, this.#traced, pace.codedFirst);
+    this.#coding = new CompileScheduler(this.kernel, this.#traced, pace.compileFrom);
     const batchedFrom =
-      (this.symmetry === undefined ? pace.batchedFrom : undefined) ?? Number.POSITIVE_INFINITY;
-    this.batching = new Batching(
-      { model, layout: this.layout, kernel: this.kernel, traced: this.#traced, pace },
+      (this.symmetry === undefined ? pace.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY;
+    this.batching = new WasmSwitch(
+      { model, layout: this.layout, kernel: this.kernel, actions: this.#traced, tuning: pace },
       batchedFrom,
     );
   }
 
   #attend(): void {
-    this.batching.attend(this.#expanded, this.maxBytes);
+    this.batching.update(this.#expanded, this.maxBytes);
     this.#coding.compileIfDue(this.#expanded, this.batching.isOn);
   }
 
-  #heard(listener: Listener): Listener {
-    const record: Listener["record"] = (action, args) =>
+  #heard(listener: KernelListener): KernelListener {
+    const record: KernelListener["record"] = (action, args) =>
       void this.#recorded.push({
         action,
         args: args as RecordedStep["args"],
@@ -97,8 +97,8 @@ export class Stepper {
   }
 
   /** From now on another is told. */
-  setListener(listener: Listener): void {
-    this.kernel.window?.listenTo(this.#heard(listener));
+  setListener(listener: KernelListener): void {
+    this.kernel.window?.setListener(this.#heard(listener));
   }
 
   /** Expands some states before `end`, as the next ones of the search. */
@@ -120,10 +120,10 @@ export class Stepper {
       this.#attend();
       const trusted = this.#trusted;
       const until = Math.min(to, state + Math.max(1, Math.min(this.#atATime, trusted)));
-      if (trusted > 0) next = window.survey(state, until, next, end);
+      if (trusted > 0) next = window.expand(state, until, next, end);
       else
         this.#compare(state, () => {
-          next = window.surveyRecorded(state, next, end);
+          next = window.expandRecorded(state, next, end);
         });
       this.#expanded += until - state;
       state = until;
@@ -136,10 +136,10 @@ export class Stepper {
     const window = this.kernel.window!;
     this.#attend();
     let tried = 0;
-    if (this.#trusted > 0) tried = window.tried(state);
+    if (this.#trusted > 0) tried = window.dryRun(state);
     else
       this.#compare(state, () => {
-        tried = window.triedRecorded(state);
+        tried = window.dryRunRecorded(state);
       });
     this.#expanded++;
     return tried;
@@ -152,26 +152,26 @@ export class Stepper {
     if (this.symmetry.equivariance === undefined)
       return [...actions.map(({ name }) => name), ...spec.properties];
     const untraced = this.model.actions
-      .filter((_, action) => this.#traced.ways[action] === undefined)
+      .filter((_, action) => this.#traced.instances[action] === undefined)
       .map(({ name }) => name);
     return [...new Set([...untraced, ...this.symmetry.equivariance.sampled])];
   }
 
   /** What each action took, and each property and bound. */
-  get costs(): readonly Meter[] {
+  get costs(): readonly CostMeter[] {
     return [...this.#traced.meters, ...this.kernel.predicateMeters()];
   }
 
   get width(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> } {
     const each = this.model.variables.map((variable) => [
       variable.name,
-      Math.ceil(layoutOf([variable]).bits / 8),
+      Math.ceil(buildLayout([variable]).bits / 8),
     ]);
     return { bytes: 4 * this.layout.words, variables: Object.fromEntries(each) };
   }
 
   get #atATime(): number {
-    return this.batching.isOn ? MOST_STATES : STATES_BETWEEN_CLOCKS;
+    return this.batching.isOn ? MAX_BATCH_STATES : STATES_PER_CLOCK_CHECK;
   }
 
   /** How many states may go uncompared. */
@@ -185,7 +185,7 @@ export class Stepper {
     const { comparedSteps } = this.#pace;
     return (
       this.#compared + this.#comparedExchanged >=
-      (this.#traced.areAllTraced ? comparedSteps / TRACED_PER_STEP : comparedSteps)
+      (this.#traced.areAllMemoized ? comparedSteps / MEMOIZED_COMPARISON_DIVISOR : comparedSteps)
     );
   }
 

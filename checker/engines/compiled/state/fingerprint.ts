@@ -6,7 +6,7 @@ import type { Layout } from "./encoding/layout.ts";
 const namesOf = (all: readonly { readonly name: string }[]) => all.map(({ name }) => name);
 
 /** What two models must have in common if threads that built them are to search together; what recipes do is not seen in it. */
-export const fingerprintOf = (model: Model, { root, words, bits }: Layout): string => {
+export const computeFingerprint = (model: Model, { root, words, bits }: Layout): string => {
   const { target, instance, variables, actions, initials, symmetric } = model;
   const { invariants, steps, witnesses, refinements, liveness, within, allow } = model;
   return JSON.stringify({

@@ -2,10 +2,10 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { createAsymmetricStepError } from "../../../model/symmetry/asymmetric.ts";
-import { DecisionTree, type Leaf } from "../memo/decision-tree.ts";
-import type { Recipes, Step } from "../memo/equivariance.ts";
-import type { Root } from "../memo/roots.ts";
-import type { SharedStep } from "../memo/shared-step.ts";
+import { type DecisionLeaf, DecisionTree } from "../memo/decision-tree.ts";
+import type { ActionRunner, StepLabel } from "../memo/equivariance.ts";
+import type { ActionInstance } from "../memo/roots.ts";
+import type { InternedStep } from "../memo/shared-step.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import { Untraceable } from "../state/tracer.ts";
 import type { StateRead, SymmetryAnswer, SymmetryQuery } from "./arrangements.ts";
@@ -16,13 +16,13 @@ import type { Swap, Swaps } from "./swaps.ts";
 
 /** A recipe with its arguments, and what it put into slots or took out. */
 interface ActionSubject {
-  readonly root: Root;
+  readonly root: ActionInstance;
   readonly changes: readonly SlotsChange[];
 }
 
 interface InstanceCache {
-  readonly root: Root;
-  readonly leaves: AnswerCache<Leaf>;
+  readonly root: ActionInstance;
+  readonly leaves: AnswerCache<DecisionLeaf>;
 }
 
 const MISMATCH: SymmetryAnswer = { matches: false, reads: [] };
@@ -36,7 +36,7 @@ export class ActionEquivariance {
   readonly #model: Model;
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
-  readonly #known = new Map<Step, InstanceCache>();
+  readonly #known = new Map<StepLabel, InstanceCache>();
 
   constructor(model: Model, swaps: Swaps, steps: SwappedSteps) {
     this.#model = model;
@@ -45,10 +45,10 @@ export class ActionEquivariance {
   }
 
   buildQuery(
-    given: Root,
-    recipes: Recipes,
+    given: ActionInstance,
+    recipes: ActionRunner,
   ): {
-    readonly leaf: Leaf;
+    readonly leaf: DecisionLeaf;
     readonly name: string;
     readonly question: SymmetryQuery<ActionSubject>;
   } {
@@ -57,7 +57,7 @@ export class ActionEquivariance {
     const action = this.#model.actions[root.action];
     const leaf = this.#leafOf(root, recipes).value;
     const before = CURRENT.slice(0, this.#swaps.words);
-    if (leaf.isEnabled) recipes.put(leaf, root.action);
+    if (leaf.isEnabled) recipes.applyLeaf(leaf, root.action);
     const expected = { words: CURRENT.slice(0, this.#swaps.words), mask: this.#written(leaf) };
     CURRENT.set(before);
     const question: SymmetryQuery<ActionSubject> = {
@@ -74,41 +74,42 @@ export class ActionEquivariance {
     return { leaf, name: action.name, question };
   }
 
-  #meet(step: Step, root: Root): InstanceCache {
+  #meet(step: StepLabel, root: ActionInstance): InstanceCache {
     const known = {
       root,
-      leaves: new AnswerCache<Leaf>(`${this.#model.spec.name}.${step.name}`, toStateRead),
+      leaves: new AnswerCache<DecisionLeaf>(`${this.#model.spec.name}.${step.name}`, toStateRead),
     };
     this.#known.set(step, known);
     return known;
   }
 
-  #leafOf(root: Root, recipes: Recipes): CachedAnswer<Leaf> {
+  #leafOf(root: ActionInstance, recipes: ActionRunner): CachedAnswer<DecisionLeaf> {
     return this.#known.get(this.#steps.intern(root.step))!.leaves.get(() => {
-      const { leaf, reads } = recipes.tried(root);
+      const { leaf, reads } = recipes.trace(root);
       return { result: leaf, reads };
     });
   }
 
   #swapped({ root, changes }: ActionSubject, swap: Swap): ActionSubject {
     const step = this.#steps.swap(this.#steps.intern(root.step), swap);
-    const known = this.#known.get(step) ?? this.#meet(step, this.#rootOf(step as SharedStep, root));
+    const known =
+      this.#known.get(step) ?? this.#meet(step, this.#rootOf(step as InternedStep, root));
     return { root: known.root, changes: changes.map((change) => swapChange(change, swap)) };
   }
 
   /** The recipe of another's action, with these arguments. */
-  #rootOf(step: SharedStep, { action, drawn }: Root): Root {
+  #rootOf(step: InternedStep, { action, received: drawn }: ActionInstance): ActionInstance {
     const parameter = this.#model.actions[action].parameters.find(
       ({ source }) => source.kind === "drawn",
     );
     const message = drawn && { ...drawn, message: step.args[parameter!.name] };
-    return { action, step, drawn: message, present: [], tree: new DecisionTree() };
+    return { action, step, received: message, present: [], tree: new DecisionTree() };
   }
 
   #ask(
     deed: ActionSubject,
-    recipes: Recipes,
-    first: Leaf,
+    recipes: ActionRunner,
+    first: DecisionLeaf,
     after: Int32Array,
     written: Int32Array,
   ): SymmetryAnswer {
@@ -116,7 +117,7 @@ export class ActionEquivariance {
       const { value: leaf, reads } = this.#leafOf(deed.root, recipes);
       if (leaf.isEnabled !== first.isEnabled) return MISMATCH;
       if (!leaf.isEnabled) return { matches: true, reads };
-      recipes.put(leaf, deed.root.action);
+      recipes.applyLeaf(leaf, deed.root.action);
       const isAlike = after.every((word, i) => word === CURRENT[i]);
       return { matches: isAlike, reads: [...reads, ...this.#unlike(deed, leaf, written)] };
     } catch (error) {
@@ -126,7 +127,7 @@ export class ActionEquivariance {
   }
 
   /** The bits that a recipe assigns, and the others of the same values. */
-  #written({ writes }: Leaf): Int32Array {
+  #written({ writes }: DecisionLeaf): Int32Array {
     const masks = new Int32Array(this.#swaps.words);
     for (const { word, mask } of writes) masks[word] |= mask;
     this.#swaps.widenMask(masks);
@@ -137,7 +138,7 @@ export class ActionEquivariance {
    * Both lead to the same state from the one at hand. From every other that the recipe takes for the same they do, too, when both
    * assign the same values as a whole, and put and take the same members; else that depends on what was there.
    */
-  #unlike(deed: ActionSubject, leaf: Leaf, written: Int32Array): readonly StateRead[] {
+  #unlike(deed: ActionSubject, leaf: DecisionLeaf, written: Int32Array): readonly StateRead[] {
     const own = this.#written(leaf);
     const reads: StateRead[] = [];
     for (const { word, mask } of leaf.writes)

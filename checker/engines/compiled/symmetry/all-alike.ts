@@ -3,14 +3,14 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { createAsymmetricResultError } from "../../../model/symmetry/asymmetric.ts";
 import {
-  type Asked,
-  type AskedOfStep,
-  anyStep,
   type Equivariance,
-  type Step,
+  STUTTER_STEP,
+  type StepLabel,
+  type TracedResult,
+  type TracedStepResult,
 } from "../memo/equivariance.ts";
-import { MOST_WORDS, WORDS } from "../state/encoding/words.ts";
-import type { Bits } from "../state/tracer.ts";
+import { BOTH_STATES, MAX_WORDS } from "../state/encoding/words.ts";
+import type { BitAccess } from "../state/tracer.ts";
 import { ActionEquivariance } from "./alike-actions.ts";
 import {
   ArrangementSearch,
@@ -25,13 +25,13 @@ import type { PackedRefinementSymmetry } from "./words-mirror.ts";
 
 const createReadMapper =
   (at: number) =>
-  ({ word, mask }: Bits): StateRead => ({ part: 0, word: word - at, mask });
-const toStepRead = ({ word, mask }: Bits): StateRead =>
-  word < MOST_WORDS ? { part: 1, word, mask } : { part: 0, word: word - MOST_WORDS, mask };
+  ({ word, mask }: BitAccess): StateRead => ({ part: 0, word: word - at, mask });
+const toStepRead = ({ word, mask }: BitAccess): StateRead =>
+  word < MAX_WORDS ? { part: 1, word, mask } : { part: 0, word: word - MAX_WORDS, mask };
 
-const readMaskedBits = (masks: Int32Array, at: number): Bits[] =>
+const readMaskedBits = (masks: Int32Array, at: number): BitAccess[] =>
   [...masks].flatMap((mask, i) =>
-    mask === 0 ? [] : [{ word: at + i, mask, value: WORDS[at + i] & mask }],
+    mask === 0 ? [] : [{ word: at + i, mask, value: BOTH_STATES[at + i] & mask }],
   );
 
 const identity = <S>(subject: S): S => subject;
@@ -65,17 +65,17 @@ export class EquivarianceCheck implements Equivariance {
     this.#actions = new ActionEquivariance(model, swaps, this.#steps);
   }
 
-  #hold<S>(name: string, question: SymmetryQuery<S>): readonly Bits[] {
+  #hold<S>(name: string, question: SymmetryQuery<S>): readonly BitAccess[] {
     return this.#dependences(name, new ArrangementSearch(this.#swaps, question));
   }
 
-  #dependences<S>(name: string, arrangements: ArrangementSearch<S>): readonly Bits[] {
+  #dependences<S>(name: string, arrangements: ArrangementSearch<S>): readonly BitAccess[] {
     const reads = arrangements.findDependencies();
     if (!arrangements.isExact) this.sampled.add(name.replace(`${this.#spec}: `, ""));
     return reads;
   }
 
-  ofState(name: string, ask: () => Asked): () => Asked {
+  ofState(name: string, ask: () => TracedResult): () => TracedResult {
     const known = new AnswerCache<boolean>(name, createReadMapper(0));
     return () => {
       const { value: result } = known.get(ask);
@@ -91,11 +91,14 @@ export class EquivarianceCheck implements Equivariance {
     };
   }
 
-  ofStep(name: string, ask: (step: Step) => AskedOfStep): (step: Step) => AskedOfStep {
+  ofStep(
+    name: string,
+    ask: (step: StepLabel) => TracedStepResult,
+  ): (step: StepLabel) => TracedStepResult {
     const common = new AnswerCache<boolean>(name, toStepRead);
-    const bySteps = new Map<Step, AnswerCache<boolean>>();
+    const bySteps = new Map<StepLabel, AnswerCache<boolean>>();
     let isStepAsked = false;
-    const said = (step: Step): CachedAnswer<boolean> => {
+    const said = (step: StepLabel): CachedAnswer<boolean> => {
       let known = common;
       if (isStepAsked) {
         known = bySteps.get(step) ?? new AnswerCache(name, toStepRead);
@@ -103,21 +106,22 @@ export class EquivarianceCheck implements Equivariance {
       }
       return known.get(() => {
         const asked = ask(step);
-        isStepAsked ||= asked.isStepAsked;
+        isStepAsked ||= asked.readsStep;
         return asked;
       });
     };
     /** Undefined when it turns out that it matters which step that is: all must then be asked again. */
-    const held = (step: Step): Asked | undefined => {
+    const held = (step: StepLabel): TracedResult | undefined => {
       const wasAsked = isStepAsked;
       const { value: result } = said(step);
-      const reads = this.#hold<Step>(name, {
-        at: [MOST_WORDS, 0],
+      const reads = this.#hold<StepLabel>(name, {
+        at: [MAX_WORDS, 0],
         subject: step,
         swapSubject: wasAsked ? (of, swap) => this.#steps.swap(of, swap) : identity,
         isSame,
         evaluate: (of) => {
-          if (of === anyStep) return { matches: said(of).value === result, reads: said(of).reads };
+          if (of === STUTTER_STEP)
+            return { matches: said(of).value === result, reads: said(of).reads };
           const found = compareAnswer(() => said(of), result);
           return isStepAsked === wasAsked ? found : { matches: true, reads: [] };
         },
@@ -126,17 +130,17 @@ export class EquivarianceCheck implements Equivariance {
       return isStepAsked === wasAsked ? { result, reads } : undefined;
     };
     return (given) => {
-      const step = given === anyStep ? given : this.#steps.intern(given);
-      return { ...(held(step) ?? held(step)!), isStepAsked };
+      const step = given === STUTTER_STEP ? given : this.#steps.intern(given);
+      return { ...(held(step) ?? held(step)!), readsStep: isStepAsked };
     };
   }
 
   ofMapping(
     name: string,
     at: number,
-    ask: () => Asked<number>,
-    tell: (asked: Asked<number>) => void,
-  ): () => Asked<number> {
+    ask: () => TracedResult<number>,
+    tell: (asked: TracedResult<number>) => void,
+  ): () => TracedResult<number> {
     const known = new AnswerCache<number>(name, createReadMapper(at));
     const title = `${this.#spec}: the mapping of ${name}`;
     const mirror = this.#mirrors.find((one) => one.name === name)!;

@@ -1,7 +1,7 @@
 // Whether something says the same of states whichever symmetric id is which: of every arrangement of the ids that it can tell apart.
 
-import { WORDS } from "../state/encoding/words.ts";
-import type { Bits } from "../state/tracer.ts";
+import { BOTH_STATES } from "../state/encoding/words.ts";
+import type { BitAccess } from "../state/tracer.ts";
 import type { Swap, Swaps } from "./swaps.ts";
 
 /** Bits of a state that an answer depends on; `part` says of which one where there are two. */
@@ -51,7 +51,7 @@ export class ArrangementSearch<S> {
   readonly #levels: Arrangement<S>[];
   readonly #stack: Swap[] = [];
   readonly #labels: number[] = [];
-  readonly #found: Bits[] = [];
+  readonly #found: BitAccess[] = [];
   #tried = 0;
   #visit: ((masks: readonly Int32Array[], subject: S) => void) | undefined;
   /** Whether all arrangements were tried. */
@@ -62,7 +62,7 @@ export class ArrangementSearch<S> {
     this.#question = question;
     const { at, expected, subject } = question;
     const words = at.map((from) =>
-      from === undefined ? expected!.words : WORDS.slice(from, from + swaps.words),
+      from === undefined ? expected!.words : BOTH_STATES.slice(from, from + swaps.words),
     );
     const masks = at.map((from) =>
       from === undefined ? expected!.mask : new Int32Array(swaps.words),
@@ -74,7 +74,7 @@ export class ArrangementSearch<S> {
    * What the answer depends on: it is the same, whatever the arrangement, for all states that have these bits in common. They come
    * in an order in which each follows from the values of those before.
    */
-  findDependencies(): readonly Bits[] {
+  findDependencies(): readonly BitAccess[] {
     try {
       this.#isNew();
       while (this.#labelled() && this.#tryFrom(0)) this.#tried = 0;
@@ -97,7 +97,7 @@ export class ArrangementSearch<S> {
 
   #load({ states }: Arrangement<S>): void {
     this.#question.at.forEach((at, part) => {
-      if (at !== undefined) WORDS.set(states[part], at);
+      if (at !== undefined) BOTH_STATES.set(states[part], at);
     });
   }
 

@@ -4,11 +4,11 @@ import type { Schema } from "../../../model/definition/schema.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/exchanged-text.ts";
 import { IDENTITY_PERMUTATION } from "../../../model/symmetry/permutation.ts";
 import { permuteValue } from "../../../model/symmetry/permuted-value.ts";
-import type { Leaf, Operation } from "../memo/decision-tree.ts";
+import type { DecisionLeaf, LeafOperation } from "../memo/decision-tree.ts";
 import type { Swap } from "./swaps.ts";
 
 export interface SlotsChange {
-  readonly verb: Operation["verb"];
+  readonly verb: LeafOperation["verb"];
   readonly schema: Schema;
   readonly value: unknown;
   readonly losesNewest: boolean;
@@ -18,10 +18,13 @@ export interface SlotsChange {
 
 const NO_CHANGES: readonly SlotsChange[] = [];
 
-export const listSlotChanges = ({ operations }: Leaf, words: number): readonly SlotsChange[] =>
+export const listSlotChanges = (
+  { operations }: DecisionLeaf,
+  words: number,
+): readonly SlotsChange[] =>
   operations.length === 0
     ? NO_CHANGES
-    : operations.map(({ place: { schema }, verb, value, losesNewest, writes }) => {
+    : operations.map(({ part: { schema }, verb, value, losesNewest, writes }) => {
         const bits = new Int32Array(words);
         for (const { word, mask } of writes) bits[word] |= mask;
         return {

@@ -1,10 +1,10 @@
 // The text of what exchanges ids in a state's words.
-import type { Field } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/allocator.ts";
 import type { PermutationPlan } from "./exchanges.ts";
 import { listFieldBits, listLeafBits } from "./leaves.ts";
 import { emitUnion, groupShifts } from "./shifts-source.ts";
 
-const emitFieldRead = ({ word, shift, width }: Field): string =>
+const emitFieldRead = ({ word, shift, width }: BitField): string =>
   `(W[${word}] >>> ${shift}) & ${2 ** width - 1}`;
 
 /** Writes into `M` the words in `W` with ids exchanged. */

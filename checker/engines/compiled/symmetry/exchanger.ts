@@ -1,6 +1,6 @@
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import type { Field } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/allocator.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { MAX_PLANNED_WORDS } from "./canonicaliser.ts";
 import { type PermutationPlan, planPermutation } from "./exchanges.ts";
@@ -58,5 +58,5 @@ export const createPermuter = (
   };
 };
 
-const readRank = (words: Int32Array, { word, shift, width }: Field): number =>
+const readRank = (words: Int32Array, { word, shift, width }: BitField): number =>
   (words[word] >>> shift) & (2 ** width - 1);

@@ -2,7 +2,7 @@
 
 import type { ScalarSchema } from "../../../model/definition/schema.ts";
 import { listOrderings } from "../../../model/symmetry/permutation.ts";
-import type { Field } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/allocator.ts";
 import {
   BitsLeaf,
   ListLeaf,
@@ -17,11 +17,11 @@ import type { SymmetricIds } from "./values.ts";
 
 /** A value with ids in it: its bits, and what each rank becomes. */
 export interface RenamedField {
-  readonly from: Field;
-  readonly to: Field;
+  readonly from: BitField;
+  readonly to: BitField;
   readonly ranks: readonly number[];
   /** Of an element of a list: where the list's length stands, and how long it must be at least. */
-  readonly where?: { readonly length: Field; readonly atLeast: number };
+  readonly where?: { readonly length: BitField; readonly atLeast: number };
 }
 
 export interface PermutationPlan {

@@ -1,5 +1,5 @@
 // The parts of a state that hold values: what they say of which ids, and what they become when ids are exchanged.
-import type { Field } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/allocator.ts";
 import { readField, writeField } from "../state/encoding/fields.ts";
 import type { Facts } from "./facts.ts";
 import type { IdValue, IdValues } from "./values.ts";
@@ -21,21 +21,21 @@ export const listLeafBits = (leaf: StateLeaf): number[] => {
   return (leaf as SlotsLeaf).slots.flat().flatMap(listFieldBits);
 };
 
-export const listFieldBits = ({ word, shift, width }: Field): number[] =>
+export const listFieldBits = ({ word, shift, width }: BitField): number[] =>
   Array.from({ length: width }, (_, i) => word * 32 + shift + i);
 
-const readRanks = (W: Int32Array, fields: readonly Field[]): number[] =>
+const readRanks = (W: Int32Array, fields: readonly BitField[]): number[] =>
   fields.map((field) => readField(W, field));
-const writeRanks = (into: Int32Array, fields: readonly Field[], { ranks }: IdValue): void => {
+const writeRanks = (into: Int32Array, fields: readonly BitField[], { ranks }: IdValue): void => {
   for (let i = 0; i < fields.length; i++) writeField(into, fields[i], ranks[i]);
 };
 
 /** One value. */
 export class ValueLeaf implements StateLeaf {
-  readonly fields: readonly Field[];
+  readonly fields: readonly BitField[];
   readonly values: IdValues;
 
-  constructor(fields: readonly Field[], values: IdValues) {
+  constructor(fields: readonly BitField[], values: IdValues) {
     this.fields = fields;
     this.values = values;
   }
@@ -54,11 +54,11 @@ export class ValueLeaf implements StateLeaf {
 
 /** A list or a queue: so many values in an order, and zeros behind. */
 export class ListLeaf implements StateLeaf {
-  readonly length: Field;
-  readonly items: readonly (readonly Field[])[];
+  readonly length: BitField;
+  readonly items: readonly (readonly BitField[])[];
   readonly values: IdValues;
 
-  constructor(length: Field, items: readonly (readonly Field[])[], values: IdValues) {
+  constructor(length: BitField, items: readonly (readonly BitField[])[], values: IdValues) {
     this.length = length;
     this.items = items;
     this.values = values;
@@ -128,13 +128,13 @@ export class BitsLeaf implements StateLeaf {
 
 /** A set or a bag as an ascending list of its members. */
 export class SlotsLeaf implements StateLeaf {
-  readonly slots: readonly (readonly Field[])[];
+  readonly slots: readonly (readonly BitField[])[];
   readonly #counted: boolean;
   readonly values: IdValues;
   readonly #ranks: number[];
   readonly #copies: number[];
 
-  constructor(slots: readonly (readonly Field[])[], counted: boolean, values: IdValues) {
+  constructor(slots: readonly (readonly BitField[])[], counted: boolean, values: IdValues) {
     this.slots = slots;
     this.#counted = counted;
     this.#ranks = slots.map(() => 0);

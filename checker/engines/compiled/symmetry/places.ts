@@ -2,7 +2,7 @@
 
 import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/definition/schema.ts";
 import type { Codec } from "../state/encoding/codec.ts";
-import type { Layout, Place, QueuesPlace } from "../state/encoding/layout.ts";
+import type { Layout, PartLayout, QueuesLayout } from "../state/encoding/layout.ts";
 import { hashText } from "./hash-of-text.ts";
 import { BitsLeaf, ListLeaf, SlotsLeaf, type StateLeaf, ValueLeaf } from "./leaves.ts";
 import { IdValues, type SymmetricIds } from "./values.ts";
@@ -46,7 +46,7 @@ class LeafCollector {
     this.#symmetric = symmetric;
   }
 
-  of(place: Place, path: string): NamedGroup[] {
+  of(place: PartLayout, path: string): NamedGroup[] {
     switch (place.kind) {
       case "record":
         return place.fields.flatMap((field, i) => this.of(field, `${path}.${place.names[i]}`));
@@ -76,7 +76,7 @@ class LeafCollector {
         return [
           createGroup(
             path,
-            new SlotsLeaf(place.slots, place.counted, this.#members(place.schema, place.codec)),
+            new SlotsLeaf(place.slots, place.isBag, this.#members(place.schema, place.codec)),
           ),
         ];
       case "queues":
@@ -84,7 +84,7 @@ class LeafCollector {
     }
   }
 
-  #queues({ schema, queued, queues }: QueuesPlace, path: string): NamedGroup[] {
+  #queues({ schema, encoding: queued, queues }: QueuesLayout, path: string): NamedGroup[] {
     const between = schema.between!;
     const values = this.#values(queued.schema, queued.codec);
     return this.#byKey(between, path, (sender, inside) =>

@@ -3,23 +3,23 @@ import { getParameterSchema } from "../../../model/semantics/step-text.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/exchanged-text.ts";
 import { IDENTITY_PERMUTATION } from "../../../model/symmetry/permutation.ts";
 import { permuteArguments } from "../../../model/symmetry/permuted-arguments.ts";
-import type { Step } from "../memo/equivariance.ts";
-import { SharedStep } from "../memo/shared-step.ts";
+import type { StepLabel } from "../memo/equivariance.ts";
+import { InternedStep } from "../memo/shared-step.ts";
 import type { Swap } from "./swaps.ts";
 
 /** Steps with ids swapped in their arguments: one object for each, so that they can be compared. */
 export class SwappedSteps {
   readonly #actions: ReadonlyMap<string, ModelAction>;
-  readonly #byText = new Map<string, Step>();
-  readonly #known = new WeakMap<Step, Step>();
-  readonly #swapped = new WeakMap<Step, Map<Swap, Step>>();
+  readonly #byText = new Map<string, StepLabel>();
+  readonly #known = new WeakMap<StepLabel, StepLabel>();
+  readonly #swapped = new WeakMap<StepLabel, Map<Swap, StepLabel>>();
 
   constructor({ actions }: Model) {
     this.#actions = new Map(actions.map((action) => [action.name, action]));
   }
 
   /** The one object for this step. */
-  intern(step: Step): Step {
+  intern(step: StepLabel): StepLabel {
     const known = this.#known.get(step);
     if (known) return known;
     const text = this.#text(step);
@@ -29,7 +29,7 @@ export class SwappedSteps {
     return first;
   }
 
-  #text({ name, args }: Step): string {
+  #text({ name, args }: StepLabel): string {
     const { parameters } = this.#actions.get(name)!;
     const given = args as Arguments;
     return [
@@ -40,8 +40,8 @@ export class SwappedSteps {
     ].join("|");
   }
 
-  swap(step: Step, swap: Swap): Step {
-    const known = this.#swapped.get(step) ?? new Map<Swap, Step>();
+  swap(step: StepLabel, swap: Swap): StepLabel {
+    const known = this.#swapped.get(step) ?? new Map<Swap, StepLabel>();
     this.#swapped.set(step, known);
     const before = known.get(swap);
     if (before) return before;
@@ -50,7 +50,7 @@ export class SwappedSteps {
       step.args as Arguments,
       swap.permutation,
     );
-    const image = this.intern(new SharedStep(step.name, args));
+    const image = this.intern(new InternedStep(step.name, args));
     known.set(swap, image);
     return image;
   }

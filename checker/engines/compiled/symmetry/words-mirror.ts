@@ -5,7 +5,7 @@ import { type IdSwap, listAdjacentSwaps } from "../../../model/symmetry/exchange
 import { type RefinementSymmetry, SharedDomains } from "../../../model/symmetry/mirror.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
 import { PlainRefinementSymmetry } from "../../../model/symmetry/plain-mirror.ts";
-import type { Abstraction } from "../memo/refinement/abstraction.ts";
+import type { AbstractSpec } from "../memo/refinement/abstraction.ts";
 import { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
 import { decode } from "../state/encoding/decode.ts";
 import { createPermuterCache, type Permuter } from "./exchanger.ts";
@@ -16,7 +16,7 @@ import { createPermuterCache, type Permuter } from "./exchanger.ts";
  */
 export class PackedRefinementSymmetry implements RefinementSymmetry {
   readonly name: string;
-  readonly #abstraction: Abstraction;
+  readonly #abstraction: AbstractSpec;
   readonly #shared: SharedDomains;
   readonly #exchanges: readonly IdSwap[];
   readonly #exchangerOf: (permutation: Permutation) => Permuter;
@@ -31,7 +31,7 @@ export class PackedRefinementSymmetry implements RefinementSymmetry {
     );
   }
 
-  constructor(model: Model, abstraction: Abstraction) {
+  constructor(model: Model, abstraction: AbstractSpec) {
     const { refinement, layout } = abstraction;
     this.name = refinement.name;
     this.#abstraction = abstraction;

@@ -1,6 +1,6 @@
 // The other threads of a search, as it sees them. What they are made of is for others to say.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
-import type { Memory } from "../kernel/window-kernel.ts";
+import type { SharedTable } from "../kernel/window-kernel.ts";
 import type { ControlBlock, Phase } from "./board.ts";
 
 /** What went wrong where a thread expanded states, up to this one. */
@@ -15,7 +15,7 @@ export type BuildResult = { readonly fingerprint: string } | { readonly failed: 
 /** What a thread needs to take part. */
 export interface JoinRequest {
   readonly block: ControlBlock;
-  readonly memory: Memory;
+  readonly memory: SharedTable;
   /** What all threads make of these states must be the same. */
   readonly probeStates: readonly number[];
   /** States before this one are expanded, and may be again for practice. */
@@ -52,7 +52,7 @@ export interface WorkerPool {
   /** What they made of the states that were rehearsed, once all have; throws likewise. */
   pollProbes(): readonly (readonly number[])[] | undefined;
   /** The state table was replaced: tells them before their next duty. */
-  sendMemory(memory: Memory): void;
+  sendMemory(memory: SharedTable): void;
   startPhase(duty: Phase): void;
   /** Whether all are through, waited for until that time; throws when one has ended. */
   waitForPhase(until: number): boolean;

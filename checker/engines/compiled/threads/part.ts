@@ -1,6 +1,6 @@
 // One thread's part in a window.
 
-import { clearCounts, countsOf } from "../kernel/counts.ts";
+import { clearCounters, getCounters } from "../kernel/counts.ts";
 import type { WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { REGIONS } from "../state/store/table-source.ts";
@@ -38,7 +38,7 @@ export class PhaseRunner {
     this.#watch = watch;
     const { threads, candidates } = board.dimensions;
     this.#ring = new CandidateRing(thread * candidates, candidates);
-    this.#window.shares(board.candidates, {
+    this.#window.join(board.candidates, {
       thread,
       threads,
       regions: assignRegions(thread, threads),
@@ -54,14 +54,14 @@ export class PhaseRunner {
 
   resume(duty: Phase, until: number): boolean {
     const { control, witnessed } = this.#board;
-    this.#window.stand(control[CONTROL.storedEarly], control[CONTROL.from]);
+    this.#window.setPosition(control[CONTROL.storedEarly], control[CONTROL.from]);
     this.#stepper.setListener(this.#watch.listener);
     // A witness that this thread saw in a chunk that was undone is looked for again.
-    this.#window.sees(witnessed);
+    this.#window.setWitnessed(witnessed);
     if (duty === "survey" && !this.#survey(until)) return false;
     if (duty === "try") this.#try();
     else if (duty === "claim") this.#claim();
-    else if (duty === "fill") this.#window.fill(control[CONTROL.formerRegion] * REGIONS);
+    else if (duty === "fill") this.#window.rebuildIndex(control[CONTROL.formerRegion] * REGIONS);
     else if (duty === "settle") this.#settle();
     this.#noteFlags();
     return true;
@@ -107,7 +107,7 @@ export class PhaseRunner {
   /** Whether it is through before that time. */
   #survey(until: number): boolean {
     const { control } = this.#board;
-    this.#window.remembers(control[CONTROL.window], control[CONTROL.since]);
+    this.#window.setEpoch(control[CONTROL.window], control[CONTROL.since]);
     do {
       // The first thread stores between its runs, not within them: storing pushes the memos and the filter out of the cache.
       const mayStore =
@@ -160,7 +160,7 @@ export class PhaseRunner {
       );
     }, this.#lastOf(chunk));
     if (isUnusual) {
-      this.#window.unstore(control[CONTROL.storedEarly]);
+      this.#window.rollBack(control[CONTROL.storedEarly]);
       this.#unusual(chunk);
     }
     if (isUnusual || !fits) {
@@ -184,18 +184,18 @@ export class PhaseRunner {
       (_, i) => from + Math.floor(((to - 1 - from) * i) / (PROBES_PER_WINDOW - 1)),
     );
     tried.set(probeStates(this.#stepper, this.#watch, states), this.#thread * PROBES_PER_WINDOW);
-    clearCounts(this.#stepper.kernel);
+    clearCounters(this.#stepper.kernel);
   }
 
   /** What the kernel has counted is the chunk's, and counted no more. */
   #moveCounts(chunk: number): void {
     const { kernel } = this.#stepper;
     let at = chunk * this.#board.dimensions.counts;
-    for (const counted of countsOf(kernel)) {
+    for (const counted of getCounters(kernel)) {
       this.#board.counts.set(counted, at);
       at += counted.length;
     }
-    clearCounts(kernel);
+    clearCounters(kernel);
   }
 
   #claim(): void {
@@ -219,7 +219,7 @@ export class PhaseRunner {
         chunks[row + CHUNK.base],
       ];
       const isUnusual = this.#watch.detect(
-        () => this.#window.settle(chunk, begin, end, base),
+        () => this.#window.storeClaimed(chunk, begin, end, base),
         this.#lastOf(chunk),
       );
       if (isUnusual) {

@@ -1,12 +1,12 @@
 // What a thread beside the search's own does, from its model to its last duty.
 import type { Model } from "../../../model/definition/model.ts";
-import { clearCounts } from "../kernel/counts.ts";
-import { DEAF } from "../kernel/deaf.ts";
-import type { Pace } from "../kernel/pace.ts";
-import type { Memory } from "../kernel/window-kernel.ts";
-import { refinedBySteps } from "../memo/refinement/refined-by-steps.ts";
+import { clearCounters } from "../kernel/counts.ts";
+import { NO_OP_LISTENER } from "../kernel/deaf.ts";
+import type { Tuning } from "../kernel/pace.ts";
+import type { SharedTable } from "../kernel/window-kernel.ts";
+import { convertRefinementsToSteps } from "../memo/refinement/refined-by-steps.ts";
 import { Stepper } from "../search/stepper.ts";
-import { fingerprintOf } from "../state/fingerprint.ts";
+import { computeFingerprint } from "../state/fingerprint.ts";
 import { CONTROL } from "./board.ts";
 import type { ExpansionError, JoinRequest } from "./crew.ts";
 import { PhaseRunner } from "./part.ts";
@@ -19,12 +19,12 @@ export class SearchWorker {
   readonly #watch = new EventMonitor();
   #part: PhaseRunner | undefined;
 
-  constructor(model: Model, pace: Pace) {
-    this.#stepper = new Stepper(refinedBySteps(model), pace, DEAF, true);
+  constructor(model: Model, pace: Tuning) {
+    this.#stepper = new Stepper(convertRefinementsToSteps(model), pace, NO_OP_LISTENER, true);
   }
 
   get fingerprint(): string {
-    return fingerprintOf(this.#stepper.model, this.#stepper.layout);
+    return computeFingerprint(this.#stepper.model, this.#stepper.layout);
   }
 
   /** Practises, and says what came of the states that all rehearse. */
@@ -34,11 +34,11 @@ export class SearchWorker {
   ): number[] {
     const { kernel } = this.#stepper;
     this.adopt(memory);
-    kernel.window!.stand(expanded, 0);
-    kernel.window!.sees(board.witnessed);
+    kernel.window!.setPosition(expanded, 0);
+    kernel.window!.setWitnessed(board.witnessed);
     const numbers = probeStates(this.#stepper, this.#watch, states);
     warmUpStepper(this.#stepper, this.#watch, expanded, practice);
-    clearCounts(kernel);
+    clearCounters(kernel);
     this.#part = new PhaseRunner(this.#stepper, board, thread, this.#watch);
     return numbers;
   }
@@ -48,8 +48,8 @@ export class SearchWorker {
     return this.#stepper.sampled;
   }
 
-  adopt(memory: Memory): void {
-    this.#stepper.kernel.window!.adopt(memory);
+  adopt(memory: SharedTable): void {
+    this.#stepper.kernel.window!.adoptMemory(memory);
   }
 
   runPhase(duty: Parameters<PhaseRunner["start"]>[0]): readonly ExpansionError[] {
@@ -61,7 +61,7 @@ export class SearchWorker {
 /** How a thread hears of what cannot lie on the board, and tells of it. */
 export interface WorkerChannel {
   /** Waits for the next state table. */
-  receiveMemory(): Memory;
+  receiveMemory(): SharedTable;
   sendError(mishap: ExpansionError): void;
   sendSampled(names: readonly string[]): void;
   /** Does duties, and throws when that does not come to an end. They are begun within `shift` milliseconds. */

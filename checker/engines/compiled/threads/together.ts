@@ -1,8 +1,8 @@
 // How a search comes by other threads: it begins alone, has them made when they are worth it, and goes on meanwhile.
 import type { SingleThreadReason } from "../../../result.ts";
-import { uncounted } from "../kernel/counts.ts";
+import { withoutCounting } from "../kernel/counts.ts";
 import type { Stepper } from "../search/stepper.ts";
-import { fingerprintOf } from "../state/fingerprint.ts";
+import { computeFingerprint } from "../state/fingerprint.ts";
 import { createModelMismatchError } from "./another-model.ts";
 import {
   type BlockDimensions,
@@ -114,7 +114,7 @@ export class ParallelSearch {
     const built = this.#crew.pollBuilds();
     if (built === undefined) return;
     const { model, layout, kernel } = this.#stepper;
-    const fingerprint = fingerprintOf(model, layout);
+    const fingerprint = computeFingerprint(model, layout);
     for (const one of built) {
       if ("failed" in one) return this.#stayAlone({ why: "unbuilt", message: one.failed });
       if (one.fingerprint !== fingerprint) throw createModelMismatchError(model);
@@ -182,9 +182,9 @@ export class ParallelSearch {
     const { kernel } = this.#stepper;
     const { count, head } = kernel;
     try {
-      return uncounted(kernel, run);
+      return withoutCounting(kernel, run);
     } finally {
-      kernel.window!.stand(count, head);
+      kernel.window!.setPosition(count, head);
       this.#restore();
     }
   }

@@ -1,5 +1,5 @@
-import type { Listener } from "../kernel/listener.ts";
-import { forget } from "../state/accessors/array-faces.ts";
+import type { KernelListener } from "../kernel/listener.ts";
+import { discardArrays } from "../state/accessors/array-faces.ts";
 import type { ExpansionError } from "./crew.ts";
 
 /** Hears of what is unusual in a window, and keeps no more than that: the search itself will come to it again, alone. */
@@ -9,7 +9,7 @@ export class EventMonitor {
   readonly #note = (): void => {
     this.hasEvent = true;
   };
-  readonly listener: Listener = {
+  readonly listener: KernelListener = {
     invariantViolated: this.#note,
     stepViolated: this.#note,
     outsideViolated: this.#note,
@@ -24,7 +24,7 @@ export class EventMonitor {
     try {
       run();
     } catch (error) {
-      forget();
+      discardArrays();
       this.hasEvent = true;
       this.errors.push({ state: by, error });
     }

@@ -4,10 +4,10 @@
 // then settle it. At the first chunk in which anything unusual happens a window ends, and what it did there is undone: the search
 // deals with that chunk alone, and so tells of it as ever.
 
-import { clearCounts, countsOf, uncounted } from "../kernel/counts.ts";
-import type { Memory, WindowKernel } from "../kernel/window-kernel.ts";
+import { clearCounters, getCounters, withoutCounting } from "../kernel/counts.ts";
+import type { SharedTable, WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
-import { grownCapacity } from "../state/store/arena-source.ts";
+import { nextCapacity } from "../state/store/arena-source.ts";
 import { REGIONS } from "../state/store/table-source.ts";
 import { createModelMismatchError } from "./another-model.ts";
 import {
@@ -29,7 +29,7 @@ export interface WindowLimits {
   bytes(): number;
 }
 
-const isSameMemory = (one: Memory, other: Memory) =>
+const isSameMemory = (one: SharedTable, other: SharedTable) =>
   one.arena === other.arena && one.parents === other.parents && one.table === other.table;
 
 export class WindowScheduler {
@@ -40,7 +40,7 @@ export class WindowScheduler {
   readonly #watch: EventMonitor;
   readonly #part: PhaseRunner;
   readonly #restore: () => void;
-  #memory: Memory;
+  #memory: SharedTable;
   /** A chunk for each thread. */
   readonly #least: number;
   #states: number;
@@ -79,7 +79,7 @@ export class WindowScheduler {
   }
 
   /** All that threads share of what is found. */
-  get memory(): Memory {
+  get memory(): SharedTable {
     return this.#window.memory;
   }
 
@@ -157,7 +157,7 @@ export class WindowScheduler {
   /** How many states there may be through chunks that are stored early. The arena may grow once for them; the index does not. */
   #mostEarly(room: WindowLimits): number {
     const capacity = this.#window.memory.parents.length;
-    const fitting = [grownCapacity(capacity), capacity].find(
+    const fitting = [nextCapacity(capacity), capacity].find(
       (states) => this.#bytesFor(states) <= room.bytes(),
     );
     return Math.min(room.states, fitting ?? 0);
@@ -190,11 +190,11 @@ export class WindowScheduler {
   #own(duty: Phase, how: "do" | "resume"): boolean {
     const { control } = this.#board;
     const { kernel } = this.#stepper;
-    const isThrough = uncounted(kernel, () => {
-      if (duty === "survey") clearCounts(kernel);
+    const isThrough = withoutCounting(kernel, () => {
+      if (duty === "survey") clearCounters(kernel);
       return this.#part[how](duty, this.#until);
     });
-    this.#window.stand(control[CONTROL.stored], control[CONTROL.from]);
+    this.#window.setPosition(control[CONTROL.stored], control[CONTROL.from]);
     this.#restore();
     return isThrough;
   }
@@ -228,13 +228,13 @@ export class WindowScheduler {
   *#grow(states: number, room: WindowLimits): Generator<void, boolean> {
     const former = this.#window.memory.table;
     while (
-      this.#window.needsTable(states) &&
-      this.#stepper.kernel.bytes(states) + this.#window.tableGrowth() <= room.bytes()
+      this.#window.needsLargerIndex(states) &&
+      this.#stepper.kernel.bytes(states) + this.#window.indexGrowthBytes() <= room.bytes()
     )
-      this.#window.widerTable();
+      this.#window.growIndex();
     this.#board.control[CONTROL.formerRegion] = former.length / REGIONS;
     if (former !== this.#window.memory.table) yield* this.#all("fill", 0);
-    return !this.#window.needsTable(states);
+    return !this.#window.needsLargerIndex(states);
   }
 
   /** Says where the new states of each chunk are stored. How many chunks fit. */
@@ -249,7 +249,7 @@ export class WindowScheduler {
       if (next > room.states || this.#bytesFor(next) > room.bytes()) break;
       base = next;
     }
-    if (this.#window.needsArena(base)) this.#window.widerArena(base);
+    if (this.#window.needsLargerArena(base)) this.#window.growArena(base);
     return this.#clear(fits, claimed);
   }
 
@@ -257,14 +257,14 @@ export class WindowScheduler {
   #bytesFor(stored: number): number {
     const { arena, parents } = this.#window.memory;
     let capacity = parents.length;
-    while (stored > capacity) capacity = grownCapacity(capacity);
+    while (stored > capacity) capacity = nextCapacity(capacity);
     const wider = (capacity - parents.length) * (arena.length / parents.length + 1) * 4;
     return this.#stepper.kernel.bytes(stored) + wider;
   }
 
   /** Undoes the chunks between; gives the first of them. */
   #clear(kept: number, claimed: number): number {
-    if (kept < claimed) this.#window.clear(kept, claimed);
+    if (kept < claimed) this.#window.releaseClaims(kept, claimed);
     return kept;
   }
 
@@ -278,13 +278,13 @@ export class WindowScheduler {
         : control[CONTROL.storedEarly];
     for (let chunk = 0; chunk < kept; chunk++) {
       let at = chunk * extent.counts;
-      for (const counted of countsOf(kernel))
+      for (const counted of getCounters(kernel))
         for (let i = 0; i < counted.length; i++) counted[i] += counts[at++];
     }
     if (kept > 0) this.#noteFlags();
     const head = Math.min(to, from + kept * extent.statesPerChunk);
-    this.#window.stand(stored, head);
-    this.#window.sees(this.#board.witnessed);
+    this.#window.setPosition(stored, head);
+    this.#window.setWitnessed(this.#board.witnessed);
     if (kept < control[CONTROL.chunks]) this.#forget();
     this.#aloneUntil =
       kept < control[CONTROL.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
@@ -294,7 +294,7 @@ export class WindowScheduler {
   #forget(): void {
     const { control } = this.#board;
     control[CONTROL.since] = control[CONTROL.window] + 1;
-    this.#window.remembers(control[CONTROL.since], control[CONTROL.since]);
+    this.#window.setEpoch(control[CONTROL.since], control[CONTROL.since]);
   }
 
   #noteFlags(): void {

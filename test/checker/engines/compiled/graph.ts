@@ -1,19 +1,22 @@
 // The whole graph of a model, by each way of taking its steps: they must agree to the last edge.
 
-import { DEAF } from "../../../../checker/engines/compiled/kernel/deaf.ts";
-import { type Kernel, kernelOf } from "../../../../checker/engines/compiled/kernel/kernel.ts";
-import type { Listener } from "../../../../checker/engines/compiled/kernel/listener.ts";
-import { TracedActions } from "../../../../checker/engines/compiled/memo/traced-actions.ts";
-import { stepsFrom } from "../../../../checker/engines/compiled/memo/tree-source.ts";
-import { forget } from "../../../../checker/engines/compiled/state/accessors/array-faces.ts";
-import { facesOf } from "../../../../checker/engines/compiled/state/accessors/faces.ts";
-import { decoded } from "../../../../checker/engines/compiled/state/encoding/decoded.ts";
+import { NO_OP_LISTENER } from "../../../../checker/engines/compiled/kernel/deaf.ts";
+import { createKernel, type Kernel } from "../../../../checker/engines/compiled/kernel/kernel.ts";
+import type { KernelListener } from "../../../../checker/engines/compiled/kernel/listener.ts";
+import { MemoizedActions } from "../../../../checker/engines/compiled/memo/traced-actions.ts";
+import { compileSteps } from "../../../../checker/engines/compiled/memo/tree-source.ts";
+import { discardArrays } from "../../../../checker/engines/compiled/state/accessors/array-faces.ts";
+import { getAccessors } from "../../../../checker/engines/compiled/state/accessors/faces.ts";
+import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decoded.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import {
+  buildLayout,
   type Layout,
-  layoutOf,
 } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
-import { CURRENT, current } from "../../../../checker/engines/compiled/state/encoding/words.ts";
+import {
+  CURRENT,
+  currentStore,
+} from "../../../../checker/engines/compiled/state/encoding/words.ts";
 import type { Arguments, Model } from "../../../../checker/model/definition/model.ts";
 import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
 import { PropertyEvaluator } from "../../../../checker/model/semantics/judge.ts";
@@ -108,12 +111,12 @@ export const referenceGraph = (model: Model, most = Number.POSITIVE_INFINITY): G
 };
 
 const isWithin = (model: Model, layout: Layout): boolean =>
-  model.within.every(({ holds }) => holds(facesOf(layout.root, current).view));
+  model.within.every(({ holds }) => holds(getAccessors(layout.root, currentStore).view));
 
 const start = (model: Model, layout: Layout, kernel: Kernel): void => {
   for (const initial of model.initials) {
     encode(layout.root, initial, CURRENT, layout.words, "init");
-    if (isWithin(model, layout)) kernel.start();
+    if (isWithin(model, layout)) kernel.addInitial();
   }
 };
 
@@ -130,8 +133,8 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
     refinements: [],
     deadlock: false,
   };
-  const layout = layoutOf(bare.variables);
-  const plain = decoded(layout);
+  const layout = buildLayout(bare.variables);
+  const plain = createStateDecoder(layout);
   // Many steps lead to one state.
   const keys = new Map<string, string>();
   const key = (words: Int32Array): string => {
@@ -142,17 +145,17 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
   };
   const tally = new Tally(bare);
   let from = "";
-  const record: Listener["record"] = (action, args) =>
+  const record: KernelListener["record"] = (action, args) =>
     tally.edge(from, bare.actions[action].name, args as Arguments, key(kernel.words()));
-  const kernel = kernelOf(bare, layout, { ...DEAF, record }, { isIndexed: false });
-  const traced = new TracedActions(bare, layout, kernel);
+  const kernel = createKernel(bare, layout, { ...NO_OP_LISTENER, record }, { isIndexed: false });
+  const traced = new MemoizedActions(bare, layout, kernel);
   const walk = () => traced.steps();
-  if (way === "walked") kernel.takeStepsBy(walk, walk);
+  if (way === "walked") kernel.setStepFunctions(walk, walk);
   start(bare, layout, kernel);
   try {
     for (; kernel.head < kernel.count && tally.expanded < most; tally.expanded++) {
       if (way === "coded") {
-        if (isCodedAt(kernel.head)) kernel.takeStepsBy(stepsFrom(traced), walk);
+        if (isCodedAt(kernel.head)) kernel.setStepFunctions(compileSteps(traced), walk);
         kernel.run(1, kernel.head + 1);
       } else {
         kernel.load(kernel.head);
@@ -161,10 +164,10 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
       }
     }
   } catch (error) {
-    forget();
+    discardArrays();
     // -1 would be a property, and there is none.
     tally.refused = {
-      action: bare.actions[kernel.at]?.name ?? String(error),
+      action: bare.actions[kernel.currentAction]?.name ?? String(error),
       expanded: tally.expanded,
     };
   }

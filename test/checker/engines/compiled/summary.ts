@@ -1,6 +1,6 @@
 // All that a search tells, as data: what the two engines must tell alike.
 
-import type { Pace } from "../../../../checker/engines/compiled/kernel/pace.ts";
+import type { Tuning } from "../../../../checker/engines/compiled/kernel/pace.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
@@ -55,17 +55,17 @@ export const summaryOf = (model: Model, search: Search, came: string) => {
   return { ...stored, generated, queue, cut, taken, guardsAlwaysTrue, findings };
 };
 
-const COMPARED: Pace = {
+const COMPARED: Tuning = {
   comparedSteps: Number.POSITIVE_INFINITY,
   comparedStates: 1,
-  codedFirst: 1,
-  siftedFrom: 0,
+  compileFrom: 1,
+  recentCacheFrom: 0,
 };
-export const UNCOMPARED: Pace = {
+export const UNCOMPARED: Tuning = {
   comparedSteps: 0,
   comparedStates: Number.POSITIVE_INFINITY,
-  codedFirst: 2,
-  siftedFrom: 0,
+  compileFrom: 2,
+  recentCacheFrom: 0,
 };
 
 /** WebAssembly from the first state on: beside JavaScript at every state, by itself, and with memos that soon become trees. */
@@ -77,7 +77,7 @@ export const BATCHED = {
 };
 
 /** As it is; compared to the end though made code at once; and never compared, by code that is made again and again, and sifted. */
-export const PACES: Readonly<Record<string, Pace | undefined>> = {
+export const PACES: Readonly<Record<string, Tuning | undefined>> = {
   "as it is": undefined,
   "coded and compared": COMPARED,
   "never compared": UNCOMPARED,
@@ -88,7 +88,7 @@ export const byReference = (model: Model, limits = UNLIMITED) => {
   const search = createReferenceSearch(model);
   return summaryOf(model, search, ended(search, limits));
 };
-export const byCompiled = (model: Model, pace: Pace | undefined, limits = UNLIMITED) => {
+export const byCompiled = (model: Model, pace: Tuning | undefined, limits = UNLIMITED) => {
   const search = createCompiledSearch(model, pace);
   return summaryOf(model, search, ended(search, limits));
 };

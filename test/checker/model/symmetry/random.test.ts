@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { decode } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
-import { layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import {
   createCanonicalizer,
   createGeneralCanonicalizer,
@@ -45,7 +45,7 @@ const statesOf = (model: Model): readonly PlainState[] | undefined => {
 
 /** Exchanges ids in a state, in its text and in its words, which must come to the same. */
 const exchanger = ({ variables, symmetric }: Model) => {
-  const layout = layoutOf(variables);
+  const layout = buildLayout(variables);
   const ids = new SymmetricIds(symmetric);
   const places = groupLeaves(layout, ids);
   const wordsOf = (state: PlainState): Int32Array => {
@@ -96,7 +96,7 @@ const representativesOf = (
   made: typeof createCanonicalizer,
 ): number => {
   const { variables, symmetric } = model;
-  const layout = layoutOf(variables);
+  const layout = buildLayout(variables);
   const canonical = made(layout, symmetric);
   const permutations = listPermutations(symmetric);
   const found = new Map<string, PlainState>();

@@ -4,7 +4,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
 import { decode } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
-import { layoutOf } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { buildLayout } from "../../../../checker/engines/compiled/state/encoding/layout.ts";
 import {
   createCanonicalizer,
   createGeneralCanonicalizer,
@@ -132,7 +132,7 @@ describe("a representative", () => {
       fc.assert(
         fc.property(fc.array(fc.nat(), { maxLength: 12 }), (choices) => {
           const { model, states } = walked(one, choices);
-          const layout = layoutOf(model.variables);
+          const layout = buildLayout(model.variables);
           const state = states[states.length - 1];
           const orbit = listPermutations(model.symmetric).map((permutation) =>
             permuteState(model.variables, state, permutation),

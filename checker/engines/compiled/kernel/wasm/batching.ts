@@ -1,27 +1,27 @@
 // When a search uses WebAssembly: from some thousand states on, and for as long as the memos mostly have the answer.
-import type { Batches } from "../batch-source.ts";
-import { CODED_AGAIN, WORTH_CODING } from "../pace.ts";
-import { Expander, type Host } from "./expander.ts";
+import type { BatchExpander } from "../batch-source.ts";
+import { MIN_RECOMPILE_GROWTH, RECOMPILE_FACTOR } from "../pace.ts";
+import { WasmExpander, type WasmHost } from "./expander.ts";
 
 /** It is judged by so many states at a time, or half of those expanded so far: a long search can afford to learn more. */
-const STATES_ON_TRIAL = 2 ** 16;
+const MIN_REVIEW_STATES = 2 ** 16;
 /** JavaScript alone is faster if it is asked more often than this for each state; a state left to it counts as so many questions. */
-const MOST_ASKED = 20;
-const ASKED_PER_STATE_LEFT = 40;
+const MAX_COST_PER_STATE = 20;
+const COST_PER_STATE_LEFT = 40;
 /** The share of a limit on memory that the module may take. */
-const SHARE = 1 / 16;
+const MEMORY_SHARE = 1 / 16;
 
-export class Batching {
-  readonly #host: Host;
+export class WasmSwitch {
+  readonly #host: WasmHost;
   readonly #from: number;
-  #expander: Expander | undefined;
+  #expander: WasmExpander | undefined;
   /** When it is next started or regrouped, in states expanded, and how many runs of recipes were known the last time. */
   #next: number;
   #runs = 0;
   #trial = { expanded: 0, left: 0, asked: 0 };
   isOn = false;
 
-  constructor(host: Host, from: number) {
+  constructor(host: WasmHost, from: number) {
     this.#host = host;
     this.#from = from;
     this.#next = from;
@@ -31,7 +31,7 @@ export class Batching {
     return this.#expander?.bytes ?? 0;
   }
 
-  get batches(): Batches | undefined {
+  get batches(): BatchExpander | undefined {
     return this.isOn ? this.#expander : undefined;
   }
 
@@ -41,21 +41,21 @@ export class Batching {
   }
 
   /** Before the next state is expanded, after so many, in a search that may take so many bytes. */
-  attend(expanded: number, bytes: number): void {
+  update(expanded: number, bytes: number): void {
     if (
       this.isOn &&
       !(
-        this.#host.traced.areAllTraced &&
-        this.#pays(this.#expander!, Math.max(STATES_ON_TRIAL, expanded / 2))
+        this.#host.actions.areAllMemoized &&
+        this.#pays(this.#expander!, Math.max(MIN_REVIEW_STATES, expanded / 2))
       )
     )
       this.#use(undefined);
     if (expanded < this.#next && !this.#isSureToBegin(expanded)) return;
-    this.#next = Math.max(1, expanded) * CODED_AGAIN;
-    if (!this.#host.traced.areAllTraced) return;
-    this.#expander ??= Expander.of(this.#host, bytes * SHARE);
-    if (this.#host.traced.runs >= this.#runs * WORTH_CODING) {
-      this.#runs = this.#host.traced.runs;
+    this.#next = Math.max(1, expanded) * RECOMPILE_FACTOR;
+    if (!this.#host.actions.areAllMemoized) return;
+    this.#expander ??= WasmExpander.create(this.#host, bytes * MEMORY_SHARE);
+    if (this.#host.actions.runs >= this.#runs * MIN_RECOMPILE_GROWTH) {
+      this.#runs = this.#host.actions.runs;
       this.#expander?.regroup();
     }
     if (!this.isOn) this.#use(this.#expander);
@@ -66,21 +66,21 @@ export class Batching {
     return (
       this.#next === this.#from &&
       this.#host.kernel.count >= this.#from &&
-      expanded * CODED_AGAIN >= this.#from
+      expanded * RECOMPILE_FACTOR >= this.#from
     );
   }
 
-  #use(expander: Expander | undefined): void {
+  #use(expander: WasmExpander | undefined): void {
     expander?.forgetRecent();
     this.isOn = expander !== undefined;
-    this.#host.kernel.takeBatchesBy(expander);
+    this.#host.kernel.setBatchExpander(expander);
   }
 
-  #pays({ tally }: Expander, onTrial: number): boolean {
+  #pays({ tally }: WasmExpander, onTrial: number): boolean {
     const left = tally.left - this.#trial.left;
     const states = tally.expanded - this.#trial.expanded + left;
-    const asked = tally.asked - this.#trial.asked + left * ASKED_PER_STATE_LEFT;
-    const pays = asked <= onTrial * MOST_ASKED;
+    const asked = tally.asked - this.#trial.asked + left * COST_PER_STATE_LEFT;
+    const pays = asked <= onTrial * MAX_COST_PER_STATE;
     if (!pays || states >= onTrial) this.#trial = { ...tally };
     return pays;
   }

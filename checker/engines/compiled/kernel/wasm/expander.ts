@@ -1,44 +1,51 @@
 // Expands batches of states in WebAssembly. It handles only states at which nothing happens: at a violation, a witness, an error or
 // a recipe that is not known yet it stops, and the kernel expands that state in JavaScript.
 import type { Model } from "../../../../model/definition/model.ts";
-import type { SharedStep } from "../../memo/shared-step.ts";
-import type { TracedActions } from "../../memo/traced-actions.ts";
-import { forget } from "../../state/accessors/array-faces.ts";
+import type { InternedStep } from "../../memo/shared-step.ts";
+import type { MemoizedActions } from "../../memo/traced-actions.ts";
+import { discardArrays } from "../../state/accessors/array-faces.ts";
 import type { Layout } from "../../state/encoding/layout.ts";
-import type { Batches } from "../batch-source.ts";
-import { countsOf } from "../counts.ts";
+import type { BatchExpander } from "../batch-source.ts";
+import { getCounters } from "../counts.ts";
 import type { Kernel } from "../kernel.ts";
-import type { Pace } from "../pace.ts";
-import { Heap, HeapFull } from "./heap.ts";
-import { type Instance, instantiate } from "./instantiate.ts";
-import { Memos } from "./memos.ts";
+import type { Tuning } from "../pace.ts";
+import { HeapFull, WasmHeap } from "./heap.ts";
+import { instantiate, type WasmInstance } from "./instantiate.ts";
+import { WasmMemos } from "./memos.ts";
 import { moduleSource } from "./module-source.ts";
-import { EXPANDED, MOST_STATES, MOST_SUCCESSORS, type Plan, planOf, RETURNED } from "./plan.ts";
+import {
+  buildMemoryLayout,
+  EXPANDED,
+  MAX_BATCH_STATES,
+  MAX_BATCH_SUCCESSORS,
+  type MemoryLayout,
+  RETURNED,
+} from "./plan.ts";
 
 /** The module's code grows with the words of a state, and the work for each state with the positions. */
-const MOST_WORDS = 64;
-const MOST_POSITIONS = 2 ** 14;
+const MAX_STATE_WORDS = 64;
+const MAX_POSITIONS = 2 ** 14;
 /** A step has one bit for each. */
 const MAX_LOSSY_NETWORKS = 32;
-const MOST_BYTES = 2 ** 27;
-const LEAST_HEAP = 2 ** 17;
+const MAX_MEMORY_BYTES = 2 ** 27;
+const MIN_HEAP_BYTES = 2 ** 17;
 
 /** The search that states are expanded for. */
-export interface Host {
+export interface WasmHost {
   readonly model: Model;
   readonly layout: Layout;
   readonly kernel: Kernel;
-  readonly traced: TracedActions;
-  readonly pace: Pace;
+  readonly actions: MemoizedActions;
+  readonly tuning: Tuning;
 }
 
-export class Expander implements Batches {
-  readonly #host: Host;
-  readonly #plan: Plan;
-  readonly #instance: Instance;
-  readonly #heap: Heap;
+export class WasmExpander implements BatchExpander {
+  readonly #host: WasmHost;
+  readonly #plan: MemoryLayout;
+  readonly #instance: WasmInstance;
+  readonly #heap: WasmHeap;
   readonly #counts: readonly Float64Array[];
-  #memos: Memos | undefined;
+  #memos: WasmMemos | undefined;
   /** The witnesses and premises that were still looked for when the memos were made. */
   #sought: string | undefined;
   #thrown: { readonly error: unknown } | undefined;
@@ -46,34 +53,38 @@ export class Expander implements Batches {
   readonly successors: Int32Array;
   readonly parents: Int32Array;
   readonly tags: Int32Array;
-  steps: readonly SharedStep[] = [];
+  steps: readonly InternedStep[] = [];
   returned = 0;
   /** How many states it has expanded, how many it has left to JavaScript, and how often it asked about a recipe or a property. */
   readonly tally = { expanded: 0, left: 0, asked: 0 };
 
   /** Undefined if the model is too wide, or so many bytes are too few. */
-  static of(host: Host, bytes: number): Expander | undefined {
-    const { model, layout, traced } = host;
-    const plan = planOf(model, layout, traced.ways);
+  static create(host: WasmHost, bytes: number): WasmExpander | undefined {
+    const { model, layout, actions: traced } = host;
+    const plan = buildMemoryLayout(model, layout, traced.instances);
     if (
-      plan.words > MOST_WORDS ||
-      plan.positions > MOST_POSITIONS ||
-      bytes < plan.at.heap + LEAST_HEAP
+      plan.words > MAX_STATE_WORDS ||
+      plan.positions > MAX_POSITIONS ||
+      bytes < plan.at.heap + MIN_HEAP_BYTES
     )
       return undefined;
     if (plan.lossy.length > MAX_LOSSY_NETWORKS) return undefined;
     const miss = (memo: number, entry: number): number => expander!.#miss(memo, entry);
-    const instance = instantiate(moduleSource(plan, model), Math.min(bytes, MOST_BYTES), miss);
-    const expander = instance && new Expander(host, plan, instance);
+    const instance = instantiate(
+      moduleSource(plan, model),
+      Math.min(bytes, MAX_MEMORY_BYTES),
+      miss,
+    );
+    const expander = instance && new WasmExpander(host, plan, instance);
     return expander;
   }
 
-  private constructor(host: Host, plan: Plan, instance: Instance) {
+  private constructor(host: WasmHost, plan: MemoryLayout, instance: WasmInstance) {
     this.#host = host;
     this.#plan = plan;
     this.#instance = instance;
-    this.#heap = new Heap(instance, plan.at.heap);
-    this.#counts = countsOf(host.kernel);
+    this.#heap = new WasmHeap(instance, plan.at.heap);
+    this.#counts = getCounters(host.kernel);
     this.successors = instance.ints.subarray(plan.at.successors >> 2);
     this.parents = instance.ints.subarray(plan.at.parents >> 2);
     this.tags = instance.ints.subarray(plan.at.tags >> 2);
@@ -105,24 +116,24 @@ export class Expander implements Batches {
 
   expand(from: number, to: number, room: number, isFiltered: boolean): number {
     return this.#expand(from, to, (states) =>
-      this.#instance.expand(states, Math.min(room, MOST_SUCCESSORS), Number(isFiltered)),
+      this.#instance.expand(states, Math.min(room, MAX_BATCH_SUCCESSORS), Number(isFiltered)),
     );
   }
 
   expandAgain(from: number, to: number): number {
     return this.#expand(from, to, (states, memos) => {
       this.steps = memos.steps;
-      return memos.unchecked(() => this.#instance.expand(states, MOST_SUCCESSORS, 0));
+      return memos.withoutProperties(() => this.#instance.expand(states, MAX_BATCH_SUCCESSORS, 0));
     });
   }
 
-  #expand(from: number, to: number, run: (states: number, memos: Memos) => number): number {
+  #expand(from: number, to: number, run: (states: number, memos: WasmMemos) => number): number {
     const { ints } = this.#heap;
-    const states = Math.min(MOST_STATES, to - from);
+    const states = Math.min(MAX_BATCH_STATES, to - from);
     let expanded = 0;
     this.returned = 0;
     this.#thrown = undefined;
-    if (!this.#host.traced.areAllTraced) return 0;
+    if (!this.#host.actions.areAllMemoized) return 0;
     try {
       const memos = this.#currentMemos();
       ints.set(this.#host.kernel.arena(from, from + states), this.#plan.at.states >> 2);
@@ -131,8 +142,8 @@ export class Expander implements Batches {
       this.#isRunning = false;
       this.returned = ints[RETURNED >> 2];
       this.#moveCounts();
-      this.tally.asked += memos.asked;
-      memos.asked = 0;
+      this.tally.asked += memos.missCost;
+      memos.missCost = 0;
       memos.review(expanded);
     } catch (error) {
       if (!(error instanceof HeapFull)) throw error;
@@ -147,22 +158,23 @@ export class Expander implements Batches {
     if (this.#thrown !== undefined) throw this.#thrown.error;
   }
 
-  #currentMemos(): Memos {
-    const { questions, premisesHeld } = this.#host.kernel;
+  #currentMemos(): WasmMemos {
+    const { queries: questions, premisesHeld } = this.#host.kernel;
     if (this.#memos === undefined) {
-      this.#memos = new Memos(
+      this.#memos = new WasmMemos(
         this.#heap,
         this.#plan,
         this.#host.model,
-        this.#host.traced.ways,
-        this.#host.pace,
+        this.#host.actions.instances,
+        this.#host.tuning,
       );
-      this.#memos.ask(questions);
+      this.#memos.addPredicates(questions);
       this.#sought = undefined;
     }
     const witnessed = this.#host.kernel.witnessed();
     const sought = `${witnessed} ${premisesHeld}`;
-    if (sought !== this.#sought) this.#memos.askInside(questions.inside(witnessed, premisesHeld));
+    if (sought !== this.#sought)
+      this.#memos.setInsideQueries(questions.inside(witnessed, premisesHeld));
     this.#sought = sought;
     return this.#memos;
   }
@@ -171,7 +183,7 @@ export class Expander implements Batches {
     try {
       return this.#memos!.miss(memo, entry);
     } catch (error) {
-      forget();
+      discardArrays();
       if (error instanceof HeapFull) this.regroup();
       else this.#thrown = { error };
       return 0;

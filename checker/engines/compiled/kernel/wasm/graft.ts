@@ -1,16 +1,22 @@
 // Decision trees in the module's memory. A link is 0 while nothing is known, an answer, or the negated address of a node.
-import type { Bits } from "../../state/tracer.ts";
-import type { Heap } from "./heap.ts";
-import { keyWord, NODE, type Plan } from "./plan.ts";
+import type { BitAccess } from "../../state/tracer.ts";
+import type { WasmHeap } from "./heap.ts";
+import { keyWord, type MemoryLayout, NODE } from "./plan.ts";
 
 /** A wider field is read by several nodes: a node has a link for each value. */
 const NODE_MASK = 0b1111;
 
 /** What is read on one way through a tree, in order. */
-export type Path = readonly Omit<Bits, "value">[];
+export type ReadPath = readonly Omit<BitAccess, "value">[];
 
 /** Makes the path that the key at hand takes from this link lead to the answer. A node that reads something else is replaced. */
-export const graft = (heap: Heap, plan: Plan, top: number, path: Path, answer: number): void => {
+export const addTreePath = (
+  heap: WasmHeap,
+  plan: MemoryLayout,
+  top: number,
+  path: ReadPath,
+  answer: number,
+): void => {
   const { ints } = heap;
   let link = top;
   for (const { word, mask: all, isTest } of path) {

@@ -1,4 +1,4 @@
-import type { Instance } from "./instantiate.ts";
+import type { WasmInstance } from "./instantiate.ts";
 
 /** Thrown when the module's memory is used up. All that it remembers is then dropped. */
 export class HeapFull extends Error {
@@ -6,15 +6,15 @@ export class HeapFull extends Error {
 }
 
 /** Memory of the module that is handed out piece by piece, zeroed, and freed all at once. */
-export class Heap {
+export class WasmHeap {
   readonly ints: Int32Array;
-  readonly rehash: Instance["rehash"];
+  readonly rehash: WasmInstance["rehash"];
   readonly #start: number;
   #top: number;
   /** The most bytes of the memory that were ever in use. */
   peak: number;
 
-  constructor({ ints, rehash }: Instance, start: number) {
+  constructor({ ints, rehash }: WasmInstance, start: number) {
     this.rehash = rehash;
     this.ints = ints;
     this.#start = this.#top = this.peak = start;

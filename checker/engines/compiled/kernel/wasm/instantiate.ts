@@ -8,11 +8,11 @@ declare const WebAssembly:
       Instance: new (
         module: object,
         imports: object,
-      ) => { readonly exports: Omit<Instance, "ints"> };
+      ) => { readonly exports: Omit<WasmInstance, "ints"> };
     }
   | undefined;
 
-export interface Instance {
+export interface WasmInstance {
   readonly ints: Int32Array;
   /** Returns how many of the states it has expanded. */
   expand(states: number, room: number, isFiltered: number): number;
@@ -20,10 +20,10 @@ export interface Instance {
   rehash(memo: number, from: number, end: number, bytes: number): void;
 }
 
-const PAGE = 2 ** 16;
+const PAGE_BYTES = 2 ** 16;
 
 /** Mutants of one spec are checked one after another, and have the same module. */
-let last: { readonly source: string; readonly module: object } | undefined;
+let lastCompiled: { readonly source: string; readonly module: object } | undefined;
 
 /**
  * Undefined where there is no WebAssembly, or no address space for its memory. The memory never grows: that would detach its buffer,
@@ -33,14 +33,16 @@ export const instantiate = (
   source: string,
   bytes: number,
   miss: (memo: number, entry: number) => number,
-): Instance | undefined => {
+): WasmInstance | undefined => {
   if (typeof WebAssembly === "undefined") return undefined;
-  if (last?.source !== source) last = { source, module: new WebAssembly.Module(compile(source)) };
-  const pages = Math.floor(bytes / PAGE);
+  if (lastCompiled?.source !== source)
+    lastCompiled = { source, module: new WebAssembly.Module(compile(source)) };
+  const pages = Math.floor(bytes / PAGE_BYTES);
   try {
     const memory = new WebAssembly.Memory({ initial: pages, maximum: pages });
-    const { expand, rehash } = new WebAssembly.Instance(last.module, { host: { memory, miss } })
-      .exports;
+    const { expand, rehash } = new WebAssembly.Instance(lastCompiled.module, {
+      host: { memory, miss },
+    }).exports;
     return { ints: new Int32Array(memory.buffer), expand, rehash };
   } catch (error) {
     if (error instanceof RangeError) return undefined;

@@ -1,35 +1,39 @@
 // How JavaScript answers for the members of a memo, from their decision trees.
-import { type Question, STEP_WORD } from "../../memo/question.ts";
-import type { Root } from "../../memo/roots.ts";
-import type { SharedStep } from "../../memo/shared-step.ts";
+import { type PredicateQuery, STEP_WORD } from "../../memo/question.ts";
+import type { ActionInstance } from "../../memo/roots.ts";
+import type { InternedStep } from "../../memo/shared-step.ts";
 import { CURRENT } from "../../state/encoding/words.ts";
-import type { Path } from "./graft.ts";
-import type { KeyKind, Memo, Reads } from "./memo.ts";
+import type { ReadPath } from "./graft.ts";
+import type { KeyKind, ReadMasks, WasmMemo } from "./memo.ts";
 import { ANSWER } from "./plan.ts";
-import type { Placed, StepRecords } from "./step-records.ts";
+import type { PositionedInstance, StepRecords } from "./step-records.ts";
 
-export interface Kind<T> {
+export interface MissResolver<T> {
   readonly key: KeyKind;
-  readsOf(member: T): Reads;
+  readsOf(member: T): ReadMasks;
   /** Answers for the words at hand, and tells the memo what the answer depends on. */
-  answer(members: readonly T[], memo: Memo): number;
+  answer(members: readonly T[], memo: WasmMemo): number;
   canLeaveTable?(member: T): boolean;
   /** The way to the last answer. */
-  pathOf?(member: T): Path | undefined;
+  pathOf?(member: T): ReadPath | undefined;
   /** What an answer costs beyond a search without WebAssembly, in questions. */
-  costOf(members: readonly T[], memo: Memo): number;
+  costOf(members: readonly T[], memo: WasmMemo): number;
 }
 
 /** A call from the module, and a traced run of a predicate, cost about so many questions. */
-const CALL = 3;
-const RUN = 40;
+const CALL_COST = 3;
+const TRACED_RUN_COST = 40;
 
-const isAbsent = ({ word, bit }: Root["present"][number]): boolean => (CURRENT[word] & bit) === 0;
+const isAbsent = ({ word, bit }: ActionInstance["present"][number]): boolean =>
+  (CURRENT[word] & bit) === 0;
 
 /** No recipe runs here: what its tree does not know is learnt, and verified, when JavaScript expands the state. */
-export const roots = (records: StepRecords, way: "listed" | "drawn"): Kind<Placed> => ({
+export const createInstanceResolver = (
+  records: StepRecords,
+  way: "listed" | "drawn",
+): MissResolver<PositionedInstance> => ({
   key: "state",
-  readsOf: ({ root: { tree, present } }) =>
+  readsOf: ({ instance: { tree, present } }) =>
     present.reduce(
       (reads, { word, bit }) => reads.set(word, (reads.get(word) ?? 0) | bit),
       new Map(tree.reads),
@@ -37,10 +41,10 @@ export const roots = (records: StepRecords, way: "listed" | "drawn"): Kind<Place
   answer: (members, memo) => {
     let steps: number = ANSWER.noSteps;
     for (const placed of members) {
-      const { tree, present } = placed.root;
+      const { tree, present } = placed.instance;
       for (const { word, bit } of present) memo.dependsOn(bit, word);
       if (present.some(isAbsent)) continue;
-      let node = tree.top;
+      let node = tree.root;
       for (; node?.kind === "branch"; node = node.next(node.valueIn(CURRENT)))
         memo.dependsOn(node.mask, node.word);
       if (node?.isEnabled) steps = records.prepend(placed, node, steps);
@@ -48,24 +52,24 @@ export const roots = (records: StepRecords, way: "listed" | "drawn"): Kind<Place
     }
     return way === "listed" ? records.enabled(steps) : steps;
   },
-  costOf: (members) => CALL + members.length,
+  costOf: (members) => CALL_COST + members.length,
   canLeaveTable: () => true,
-  pathOf: ({ root: { tree, present } }) => [
+  pathOf: ({ instance: { tree, present } }) => [
     ...present.map(({ word, bit }) => ({ word, mask: bit })),
     ...(present.some(isAbsent) ? [] : tree.path(CURRENT)!),
   ],
 });
 
 /** A predicate of steps that fits neither a table nor a tree is run at every step, as it would be without WebAssembly. */
-const isUntraced = ([question]: readonly Question[], memo: Memo): boolean =>
-  memo.isTree && question.untraced !== undefined && question.isBroad!();
+const isUntraced = ([question]: readonly PredicateQuery[], memo: WasmMemo): boolean =>
+  memo.isTree && question.holdsUntraced !== undefined && question.isBroad!();
 
 /** The members hold together, or the answer is `ifFalse`. */
-export const predicates = (
+export const createPredicateResolver = (
   key: KeyKind,
   ifFalse: number,
-  stepAtHand: () => SharedStep | undefined,
-): Kind<Question> => ({
+  stepAtHand: () => InternedStep | undefined,
+): MissResolver<PredicateQuery> => ({
   key,
   readsOf: ({ reads }) => reads,
   answer: (members, memo) => {
@@ -73,7 +77,7 @@ export const predicates = (
     if (isUntraced(members, memo)) {
       // So no step is skipped as being like another.
       memo.dependsOn(-1, STEP_WORD);
-      return members[0].untraced!(step!) ? ANSWER.holds : ifFalse;
+      return members[0].holdsUntraced!(step!) ? ANSWER.holds : ifFalse;
     }
     for (const question of members) {
       const holds = question.holds(step);
@@ -82,11 +86,14 @@ export const predicates = (
     }
     return ANSWER.holds;
   },
-  canLeaveTable: ({ isBroad, untraced }) =>
+  canLeaveTable: ({ isBroad, holdsUntraced: untraced }) =>
     isBroad !== undefined && (untraced !== undefined || !isBroad()),
   pathOf: (question) => question.path?.(stepAtHand()),
   costOf: (members, memo) =>
     isUntraced(members, memo)
       ? 0
-      : members.reduce((sum, question) => sum + (question.isBroad?.() ? RUN : 1), CALL),
+      : members.reduce(
+          (sum, question) => sum + (question.isBroad?.() ? TRACED_RUN_COST : 1),
+          CALL_COST,
+        ),
 });

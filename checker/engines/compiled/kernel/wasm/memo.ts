@@ -1,25 +1,25 @@
 // A hash table that the module reads and JavaScript fills. An answer that was found by reading only bits under the masks is the
 // answer for every key that agrees on those bits. Masks only grow, so entries never become wrong.
 import { popCount } from "../../memo/pop-count.ts";
-import { graft, type Path } from "./graft.ts";
-import type { Heap } from "./heap.ts";
-import { keyWord, MEMO, type Plan, ROWS, rowBytes } from "./plan.ts";
+import { addTreePath, type ReadPath } from "./graft.ts";
+import type { WasmHeap } from "./heap.ts";
+import { keyWord, MEMO, type MemoryLayout, ROWS, rowBytes } from "./plan.ts";
 
 /** Masks by word. Words from MOST_WORDS on are those of the state before the step. */
-export type Reads = ReadonlyMap<number, number>;
+export type ReadMasks = ReadonlyMap<number, number>;
 
 /** What a key consists of: a state; a state, the one before it and the step's tag; or a message. */
 export type KeyKind = "state" | "step" | "message";
 
-const FIRST_BITS = 6;
+const INITIAL_TABLE_BITS = 6;
 /** A table of this size is emptied when it is full: what is asked next is mostly like what was asked last. */
-const MOST_BYTES = { state: 2 ** 25, step: 2 ** 25, message: 2 ** 22 } as const;
-const FULL = 0.4;
+const MAX_TABLE_BYTES = { state: 2 ** 25, step: 2 ** 25, message: 2 ** 22 } as const;
+const MAX_LOAD = 0.4;
 
-export class Memo {
+export class WasmMemo {
   readonly address: number;
-  readonly #heap: Heap;
-  readonly #plan: Plan;
+  readonly #heap: WasmHeap;
+  readonly #plan: MemoryLayout;
   readonly #keyWords: number;
   readonly #mostBytes: number;
   #table = 0;
@@ -28,10 +28,10 @@ export class Memo {
   /** Whether the masks have grown since the module chose the free entry. */
   #isWider = false;
 
-  constructor(heap: Heap, plan: Plan, kind: KeyKind, number: number) {
+  constructor(heap: WasmHeap, plan: MemoryLayout, kind: KeyKind, number: number) {
     this.#heap = heap;
     this.#plan = plan;
-    this.#mostBytes = MOST_BYTES[kind];
+    this.#mostBytes = MAX_TABLE_BYTES[kind];
     this.#keyWords = 2 * { state: plan.lanes, step: 2 * plan.lanes + 1, message: 1 }[kind];
     this.address = heap.allocate(MEMO.masks + 4 * this.#keyWords);
     heap.write(this.address + MEMO.number, number);
@@ -61,7 +61,7 @@ export class Memo {
     ints[entry >> 2] = answer;
     for (let i = 0; i < this.#keyWords; i++)
       ints[(entry >> 2) + 2 + i] = ints[key + i] & ints[masks + i];
-    if (++this.#entries > FULL * (1 << this.#bits)) this.#makeRoom();
+    if (++this.#entries > MAX_LOAD * (1 << this.#bits)) this.#makeRoom();
   }
 
   get isTree(): boolean {
@@ -85,7 +85,7 @@ export class Memo {
 
   becomeTable(): void {
     this.#entries = 0;
-    this.#newTable(FIRST_BITS);
+    this.#newTable(INITIAL_TABLE_BITS);
   }
 
   /** Puts rows before a table of steps, once it has so many bytes. */
@@ -97,8 +97,9 @@ export class Memo {
     if (this.#heap.canSpare(bytes)) this.#heap.write(at, this.#heap.allocate(bytes));
   }
 
-  keepInTree(path: Path | undefined, answer: number): void {
-    if (path !== undefined) graft(this.#heap, this.#plan, this.address + MEMO.table, path, answer);
+  keepInTree(path: ReadPath | undefined, answer: number): void {
+    if (path !== undefined)
+      addTreePath(this.#heap, this.#plan, this.address + MEMO.table, path, answer);
   }
 
   #bytesOf(bits: number): number {

@@ -1,70 +1,76 @@
 // All memos of a module, and what answers when one of them has no entry.
 import type { Model } from "../../../../model/definition/model.ts";
-import { type Question, STEP_WORD } from "../../memo/question.ts";
-import type { SharedStep } from "../../memo/shared-step.ts";
-import type { TracedActions } from "../../memo/traced-actions.ts";
+import { type PredicateQuery, STEP_WORD } from "../../memo/question.ts";
+import type { InternedStep } from "../../memo/shared-step.ts";
+import type { MemoizedActions } from "../../memo/traced-actions.ts";
 import { BEFORE, CURRENT } from "../../state/encoding/words.ts";
-import type { Pace } from "../pace.ts";
-import type { Questions } from "../questions.ts";
-import { grouped } from "./groups.ts";
-import type { Heap } from "./heap.ts";
-import { type Kind, predicates, roots } from "./kinds.ts";
-import { type KeyKind, Memo } from "./memo.ts";
-import { ANSWER, keyWord, LIST, MEMO, type Plan } from "./plan.ts";
-import { type Placed, StepRecords } from "./step-records.ts";
+import type { Tuning } from "../pace.ts";
+import type { KernelQueries } from "../questions.ts";
+import { groupByReads } from "./groups.ts";
+import type { WasmHeap } from "./heap.ts";
+import { createInstanceResolver, createPredicateResolver, type MissResolver } from "./kinds.ts";
+import { type KeyKind, WasmMemo } from "./memo.ts";
+import { ANSWER, keyWord, LIST, MEMO, type MemoryLayout } from "./plan.ts";
+import { type PositionedInstance, StepRecords } from "./step-records.ts";
 
-interface Group<T = unknown> {
-  readonly memo: Memo;
-  readonly kind: Kind<T>;
+interface MemoGroup<T = unknown> {
+  readonly memo: WasmMemo;
+  readonly resolver: MissResolver<T>;
   readonly members: readonly T[];
   /** Where the list of memos that it is in begins. */
   readonly list: number;
   /** What its misses have cost since so many states were expanded. */
-  asked: number;
+  missCost: number;
   since: number;
 }
 
 /** A memo is judged when its misses have cost so many questions. It fails if that took fewer states than this for each question. */
-const ASKED_ON_TRIAL = 16_384;
-const STATES_PER_QUESTION = 2;
+const DEFAULT_REVIEW_COST = 16_384;
+const MIN_STATES_PER_LOOKUP = 2;
 /** A smaller table mostly lies in the cache. */
-const ROWS_FROM = 2 ** 22;
+const DEFAULT_ROWS_FROM_BYTES = 2 ** 22;
 
-const PROPERTIES = [LIST.steps, LIST.inside, LIST.outside, LIST.terminal];
+const PROPERTY_LISTS = [LIST.steps, LIST.inside, LIST.outside, LIST.terminal];
 
 /** The module numbers the messages of an ordered network queue by queue. */
-const rankIn = (network: Plan["networks"][number], number: number): number => {
+const toMessageRank = (network: MemoryLayout["networks"][number], number: number): number => {
   if (network.kind === "slots") return number;
-  const [size] = network.queued.codec.sizes;
-  return network.queued.rankOf(Math.floor(number / size), number % size);
+  const [size] = network.encoding.codec.sizes;
+  return network.encoding.toRank(Math.floor(number / size), number % size);
 };
 
-export class Memos {
-  readonly #heap: Heap;
-  readonly #plan: Plan;
-  readonly #ways: TracedActions["ways"];
+export class WasmMemos {
+  readonly #heap: WasmHeap;
+  readonly #plan: MemoryLayout;
+  readonly #ways: MemoizedActions["instances"];
   readonly #steps: StepRecords;
-  readonly #roots: Kind<Placed>;
-  readonly #groups: Group[] = [];
-  readonly #onTrial = new Set<Group>();
+  readonly #roots: MissResolver<PositionedInstance>;
+  readonly #groups: MemoGroup[] = [];
+  readonly #onTrial = new Set<MemoGroup>();
   readonly #trial: number;
   readonly #narrowBits: number;
   readonly #rowsFrom: number;
   #expanded = 0;
   /** What misses have cost, in questions: look-ups of a recipe or a property in JavaScript. */
-  asked = 0;
+  missCost = 0;
 
-  constructor(heap: Heap, plan: Plan, model: Model, ways: TracedActions["ways"], pace: Pace) {
-    this.#trial = pace.askedOnTrial ?? ASKED_ON_TRIAL;
+  constructor(
+    heap: WasmHeap,
+    plan: MemoryLayout,
+    model: Model,
+    ways: MemoizedActions["instances"],
+    pace: Tuning,
+  ) {
+    this.#trial = pace.memoReviewCost ?? DEFAULT_REVIEW_COST;
     this.#narrowBits = pace.narrowBits ?? 0;
-    this.#rowsFrom = pace.rowsFrom ?? ROWS_FROM;
+    this.#rowsFrom = pace.rowsFromBytes ?? DEFAULT_ROWS_FROM_BYTES;
     this.#heap = heap;
     this.#plan = plan;
     this.#ways = ways;
     heap.clear();
     for (const list of Object.values(LIST)) heap.write(list, 0);
     this.#steps = new StepRecords(heap, plan, model);
-    this.#roots = roots(this.#steps, "drawn");
+    this.#roots = createInstanceResolver(this.#steps, "drawn");
     const listed = ways.flatMap((way, action) =>
       way && "listed" in way
         ? way.listed.map((root, i) => ({
@@ -74,13 +80,13 @@ export class Memos {
           }))
         : [],
     );
-    this.#addGrouped(LIST.listed, roots(this.#steps, "listed"), listed);
+    this.#addGrouped(LIST.listed, createInstanceResolver(this.#steps, "listed"), listed);
     for (const network of plan.networks.toReversed())
       this.#add(LIST.drawn, this.#messagesOf(network), [network]);
   }
 
   /** Adds the memos of properties and bounds. */
-  ask({ allow, steps, within, outside, terminal }: Questions): void {
+  addPredicates({ allow, steps, within, outside, terminal }: KernelQueries): void {
     for (const bound of allow.toReversed())
       this.#add(LIST.allow, this.#predicates("step", ANSWER.fails), [bound]);
     for (const bound of within.toReversed())
@@ -91,31 +97,31 @@ export class Memos {
   }
 
   /** Replaces what is asked of states within the bounds. */
-  askInside(questions: readonly Question[]): void {
+  setInsideQueries(questions: readonly PredicateQuery[]): void {
     this.#heap.write(LIST.inside, 0);
     this.#addGrouped(LIST.inside, this.#predicates("state"), questions);
   }
 
   /** The steps that the module knows, by their tags. */
-  get steps(): readonly SharedStep[] {
+  get steps(): readonly InternedStep[] {
     return this.#steps.byTag;
   }
 
   /** Runs the module with no property to look up. */
-  unchecked<T>(run: () => T): T {
-    const firsts = PROPERTIES.map((list) => this.#heap.ints[list >> 2]);
-    for (const list of PROPERTIES) this.#heap.write(list, 0);
+  withoutProperties<T>(run: () => T): T {
+    const firsts = PROPERTY_LISTS.map((list) => this.#heap.ints[list >> 2]);
+    for (const list of PROPERTY_LISTS) this.#heap.write(list, 0);
     try {
       return run();
     } finally {
-      for (const [i, list] of PROPERTIES.entries()) this.#heap.write(list, firsts[i]);
+      for (const [i, list] of PROPERTY_LISTS.entries()) this.#heap.write(list, firsts[i]);
     }
   }
 
   /** Answers for the key at hand. */
   miss(number: number, entry: number): number {
     const group = this.#groups[number];
-    const { memo, kind, members } = group;
+    const { memo, resolver: kind, members } = group;
     const { ints } = this.#heap;
     const { at, words, lanes } = this.#plan;
     for (let i = 0; i < words; i++) CURRENT[i] = ints[(at.key >> 2) + i];
@@ -127,9 +133,9 @@ export class Memos {
     else memo.keep(entry, answer);
     if (group.list === LIST.steps) memo.addRows(this.#rowsFrom);
     const cost = kind.costOf(members, memo);
-    this.asked += cost;
-    group.asked += cost;
-    if (group.asked >= this.#trial) this.#onTrial.add(group);
+    this.missCost += cost;
+    group.missCost += cost;
+    if (group.missCost >= this.#trial) this.#onTrial.add(group);
     return answer;
   }
 
@@ -137,11 +143,11 @@ export class Memos {
   review(expanded: number): void {
     this.#expanded += expanded;
     for (const group of this.#onTrial) {
-      const { memo, kind, members, asked, since } = group;
-      [group.asked, group.since] = [0, this.#expanded];
+      const { memo, resolver: kind, members, missCost: asked, since } = group;
+      [group.missCost, group.since] = [0, this.#expanded];
       // A predicate may have outgrown its tree meanwhile.
       if (memo.isTree && !kind.canLeaveTable?.(members[0])) memo.becomeTable();
-      if (memo.isTree || asked * STATES_PER_QUESTION <= this.#expanded - since) continue;
+      if (memo.isTree || asked * MIN_STATES_PER_LOOKUP <= this.#expanded - since) continue;
       if (members.length > 1) this.#split(group);
       else if (memo.bitsRead > this.#narrowBits && kind.canLeaveTable?.(members[0]))
         memo.becomeTree();
@@ -149,39 +155,39 @@ export class Memos {
     this.#onTrial.clear();
   }
 
-  #split({ memo, kind, members, list }: Group): void {
+  #split({ memo, resolver: kind, members, list }: MemoGroup): void {
     const { ints } = this.#heap;
     let link = list;
     while (ints[link >> 2] !== memo.address) link = ints[link >> 2] + MEMO.next;
     this.#heap.write(link, ints[(memo.address + MEMO.next) >> 2]);
-    const ordered = grouped(members, kind.readsOf, 0);
+    const ordered = groupByReads(members, kind.readsOf, 0);
     const parts = ordered.length > 1 ? ordered : ordered[0].map((member) => [member]);
     const half = parts.length >> 1;
     for (const part of [parts.slice(0, half), parts.slice(half)])
       this.#add(list, kind, part.flat());
   }
 
-  #addGrouped<T>(list: number, kind: Kind<T>, members: readonly T[]): void {
-    for (const group of grouped(members, kind.readsOf, 0.5)) this.#add(list, kind, group);
+  #addGrouped<T>(list: number, kind: MissResolver<T>, members: readonly T[]): void {
+    for (const group of groupByReads(members, kind.readsOf, 0.5)) this.#add(list, kind, group);
   }
 
   /** Puts a memo at the front of a list. */
-  #add<T>(list: number, kind: Kind<T>, members: readonly T[]): void {
-    const memo = new Memo(this.#heap, this.#plan, kind.key, this.#groups.length);
-    this.#groups.push({ memo, kind, members, list, asked: 0, since: this.#expanded });
+  #add<T>(list: number, kind: MissResolver<T>, members: readonly T[]): void {
+    const memo = new WasmMemo(this.#heap, this.#plan, kind.key, this.#groups.length);
+    this.#groups.push({ memo, resolver: kind, members, list, missCost: 0, since: this.#expanded });
     this.#heap.write(memo.address + MEMO.next, this.#heap.ints[list >> 2]);
     this.#heap.write(list, memo.address);
   }
 
   /** The answer for a message is where the list of its memos begins. */
-  #messagesOf(network: Plan["networks"][number]): Kind<unknown> {
+  #messagesOf(network: MemoryLayout["networks"][number]): MissResolver<unknown> {
     const lists = new Map<number, number>();
     return {
       key: "message",
       readsOf: () => new Map(),
       costOf: () => 1,
       answer: (_, memo) => {
-        const rank = rankIn(network, CURRENT[0] - 1);
+        const rank = toMessageRank(network, CURRENT[0] - 1);
         memo.dependsOn(-1, 0);
         if (!lists.has(rank)) {
           const list = this.#heap.allocate(8);
@@ -193,10 +199,10 @@ export class Memos {
     };
   }
 
-  #drawing(network: Plan["networks"][number], rank: number): Placed[] {
+  #drawing(network: MemoryLayout["networks"][number], rank: number): PositionedInstance[] {
     return this.#ways.flatMap((way, action) => {
       if (way === undefined || !("drawn" in way)) return [];
-      const { place, first, end, most, after, of } = way.drawn;
+      const { part: place, first, end, maxMessages: most, after, forMessage: of } = way.receiving;
       if (place !== network || rank < first || rank >= end) return [];
       const positionOf = (i: number) =>
         this.#plan.firstPosition[action] + Math.floor(i / after) * most * after + (i % after);
@@ -204,9 +210,9 @@ export class Memos {
     });
   }
 
-  #predicates(key: KeyKind, ifFalse: number = ANSWER.unknown): Kind<Question> {
+  #predicates(key: KeyKind, ifFalse: number = ANSWER.unknown): MissResolver<PredicateQuery> {
     const tag = (this.#plan.at.key >> 2) + keyWord(this.#plan, STEP_WORD);
-    return predicates(key, ifFalse, () =>
+    return createPredicateResolver(key, ifFalse, () =>
       key === "step" ? this.#steps.byTag[this.#heap.ints[tag]] : undefined,
     );
   }

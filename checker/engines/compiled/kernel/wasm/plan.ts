@@ -3,15 +3,15 @@ import { hasLiveness } from "../../../../model/definition/liveness-names.ts";
 import { listLossyNetworks } from "../../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../../model/definition/model.ts";
 import type { Schema } from "../../../../model/definition/schema.ts";
-import type { DrawnRoots } from "../../memo/roots.ts";
-import type { TracedActions } from "../../memo/traced-actions.ts";
-import { areNarrow } from "../../state/accessors/slots.ts";
-import type { Layout, Place, SlotsPlace } from "../../state/encoding/layout.ts";
-import { MOST_WORDS } from "../../state/encoding/words.ts";
+import type { ReceivingInstances } from "../../memo/roots.ts";
+import type { MemoizedActions } from "../../memo/traced-actions.ts";
+import { hasNarrowSlots } from "../../state/accessors/slots.ts";
+import type { Layout, PartLayout, SlotsLayout } from "../../state/encoding/layout.ts";
+import { MAX_WORDS } from "../../state/encoding/words.ts";
 
 /** The most states that one call expands, and the most successors that it returns. */
-export const MOST_STATES = 1_024;
-export const MOST_SUCCESSORS = 8_192;
+export const MAX_BATCH_STATES = 1_024;
+export const MAX_BATCH_SUCCESSORS = 8_192;
 
 /** The size of the filter of recent states. */
 const FILTER_BYTES = 2 ** 19;
@@ -55,7 +55,7 @@ export const CELL = { step: 0, next: 4, position: 8, stride: 12, bytes: 16 } as 
  */
 export const ENABLED = { usual: 0, others: 8, bytes: 16 } as const;
 /** So many positions can have a usual step. */
-export const MOST_USUAL = 64;
+export const MAX_USUAL_POSITIONS = 64;
 /** A cell in a list of operations on slots. */
 export const OPERATION = { place: 0, verb: 4, member: 8, next: 12, bytes: 16 } as const;
 export const VERB = { take: 0, put: 1, putOrLose: 2 } as const;
@@ -103,7 +103,7 @@ type Region =
   | "filter"
   | "heap";
 
-export interface Plan {
+export interface MemoryLayout {
   readonly words: number;
   /** A state is held in so many 64-bit integers. */
   readonly lanes: number;
@@ -111,8 +111,8 @@ export interface Plan {
   readonly firstPosition: readonly number[];
   readonly positions: number;
   /** The networks that messages are drawn from. */
-  readonly networks: readonly DrawnRoots["place"][];
-  readonly slots: readonly SlotsPlace[];
+  readonly networks: readonly ReceivingInstances["part"][];
+  readonly slots: readonly SlotsLayout[];
   /** The networks that drop a message when they are full. */
   readonly lossy: readonly Schema[];
   readonly counters: number;
@@ -121,46 +121,48 @@ export interface Plan {
 }
 
 /** Where in a key a word that was read lies. */
-export const keyWord = ({ lanes }: Plan, word: number): number =>
-  2 * lanes * Math.floor(word / MOST_WORDS) + (word % MOST_WORDS);
+export const keyWord = ({ lanes }: MemoryLayout, word: number): number =>
+  2 * lanes * Math.floor(word / MAX_WORDS) + (word % MAX_WORDS);
 
-const slotsIn = (place: Place): readonly SlotsPlace[] => {
-  if (place.kind === "record") return place.fields.flatMap(slotsIn);
-  if (place.kind === "map") return place.items.flatMap(slotsIn);
-  return place.kind === "slots" && areNarrow(place) ? [place] : [];
+const findNarrowSlots = (place: PartLayout): readonly SlotsLayout[] => {
+  if (place.kind === "record") return place.fields.flatMap(findNarrowSlots);
+  if (place.kind === "map") return place.items.flatMap(findNarrowSlots);
+  return place.kind === "slots" && hasNarrowSlots(place) ? [place] : [];
 };
 
-const placesOf = (place: DrawnRoots["place"]): number =>
+const maxMessages = (place: ReceivingInstances["part"]): number =>
   place.kind === "slots" ? place.atMost : place.queues.length;
 
 /** Regions begin at lines of the cache. */
-const LINE = 64;
+const CACHE_LINE_BYTES = 64;
 
-export const planOf = (
+export const buildMemoryLayout = (
   model: Model,
   { root, words }: Layout,
-  ways: TracedActions["ways"],
-): Plan => {
+  ways: MemoizedActions["instances"],
+): MemoryLayout => {
   const lanes = Math.ceil(words / 2);
   let positions = 0;
   const firstPosition = ways.map((way = { listed: [] }) => {
     const first = positions;
     positions +=
-      "listed" in way ? way.listed.length : way.drawn.before * way.drawn.most * way.drawn.after;
+      "listed" in way
+        ? way.listed.length
+        : way.receiving.before * way.receiving.maxMessages * way.receiving.after;
     return first;
   });
   const networks = [
-    ...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.drawn.place] : []))),
+    ...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.receiving.part] : []))),
   ];
-  const slots = slotsIn(root);
+  const slots = findNarrowSlots(root);
   const lossy = listLossyNetworks(model.variables).map(({ schema }) => schema);
   const counters = model.actions.length + model.within.length + lossy.length + model.allow.length;
   const filterBits = Math.floor(Math.log2(FILTER_BYTES / (8 * lanes)));
-  let next = LINE;
+  let next = CACHE_LINE_BYTES;
   const region = (bytes: number): number => {
     const start = next;
     // With room to spare: the last lane of a state may reach one word beyond it.
-    next += (Math.floor(bytes / LINE) + 1) * LINE;
+    next += (Math.floor(bytes / CACHE_LINE_BYTES) + 1) * CACHE_LINE_BYTES;
     return start;
   };
   const at = {
@@ -170,13 +172,15 @@ export const planOf = (
     enabled: region(positions / 8),
     steps: region(4 * positions),
     usual: region(4 * positions),
-    slots: region(4 * Math.max(0, ...[...slots, ...networks].map((place) => placesOf(place) + 1))),
-    states: region(4 * words * MOST_STATES),
+    slots: region(
+      4 * Math.max(0, ...[...slots, ...networks].map((place) => maxMessages(place) + 1)),
+    ),
+    states: region(4 * words * MAX_BATCH_STATES),
     fresh: region(8 * lanes * positions),
-    successors: region(4 * words * MOST_SUCCESSORS),
-    parents: region(4 * MOST_SUCCESSORS),
+    successors: region(4 * words * MAX_BATCH_SUCCESSORS),
+    parents: region(4 * MAX_BATCH_SUCCESSORS),
     freshTags: region(hasLiveness(model) ? 8 * lanes * positions : 0),
-    tags: region(hasLiveness(model) ? 4 * MOST_SUCCESSORS : 0),
+    tags: region(hasLiveness(model) ? 4 * MAX_BATCH_SUCCESSORS : 0),
     filter: region((8 * lanes) << filterBits),
     heap: region(0),
   };

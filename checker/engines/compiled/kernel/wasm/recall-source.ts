@@ -1,5 +1,5 @@
 // The text of a look-up in a memo.
-import { MEMO, NODE, type Plan } from "./plan.ts";
+import { MEMO, type MemoryLayout, NODE } from "./plan.ts";
 import {
   add,
   GOLDEN,
@@ -14,44 +14,44 @@ import {
   whileTrue,
 } from "./wat.ts";
 
-export const mask = (lane: number): string => load64("@memo", MEMO.masks + 8 * lane);
+export const loadMask = (lane: number): string => load64("@memo", MEMO.masks + 8 * lane);
 
-const WRAP = when(
+const WRAP_AROUND = when(
   `(i32.eq @entry ${load("@memo", MEMO.end)})`,
   set("entry", load("@memo", MEMO.table)),
 );
 
-const inTable = (lanes: readonly string[]): string => {
+const probeTable = (lanes: readonly string[]): string => {
   const key = lanes.map((_, i) => `@k${i}`);
   const bytes = 8 * (lanes.length + 1);
   return `
-  ${lanes.map((lane, i) => set(`k${i}`, `(i64.and ${lane} ${mask(i)})`)).join(" ")}
+  ${lanes.map((lane, i) => set(`k${i}`, `(i64.and ${lane} ${loadMask(i)})`)).join(" ")}
   ${set("entry", `(i32.add @answer (i32.mul (i32.shr_u ${hash(key)} @shift) #${bytes}))`)}
   ${whileTrue(
     `(local.tee $answer ${load("@entry")})`,
     `(br_if $found ${same(key, (i) => load64("@entry", 8 + 8 * i))})
     ${add("entry", bytes)}
-    ${WRAP}`,
+    ${WRAP_AROUND}`,
   )}`;
 };
 
-const node = (field: keyof typeof NODE): string => load("@entry", NODE[field]);
+const loadNodeField = (field: keyof typeof NODE): string => load("@entry", NODE[field]);
 
-const IN_TREE = whileTrue(
+const WALK_TREE = whileTrue(
   "(i32.lt_s @answer #0)",
   `${set("entry", "(i32.sub #0 @answer)")}
-  ${set("answer", `(i32.shr_u (i32.and ${load(node("address"))} ${node("mask")}) ${node("shift")})`)}
-  ${set("answer", `(select @answer (local.tee $shift ${node("last")}) (i32.lt_u @answer @shift))`)}
+  ${set("answer", `(i32.shr_u (i32.and ${load(loadNodeField("address"))} ${loadNodeField("mask")}) ${loadNodeField("shift")})`)}
+  ${set("answer", `(select @answer (local.tee $shift ${loadNodeField("last")}) (i32.lt_u @answer @shift))`)}
   ${set("answer", load("(i32.add @entry (i32.shl @answer #2))", NODE.links))}`,
 );
 
 /** Sets `$answer` to what `$memo` says of these lanes. JavaScript is asked if it does not know. */
-export const recall = ({ at }: Plan, lanes: readonly string[]): string => `
+export const lookUp = ({ at }: MemoryLayout, lanes: readonly string[]): string => `
   (block $found
     ${set("answer", load("@memo", MEMO.table))}
-    ${when(`(local.tee $shift ${load("@memo", MEMO.shift)})`, inTable(lanes))}
+    ${when(`(local.tee $shift ${load("@memo", MEMO.shift)})`, probeTable(lanes))}
     ${storeLanes("#0", at.key, lanes)}
-    ${IN_TREE}
+    ${WALK_TREE}
     (br_if $found @answer)
     (br_if $leave (i32.eqz (local.tee $answer (call $miss ${load("@memo", MEMO.number)} @entry)))))`;
 
@@ -72,7 +72,7 @@ export const REHASH = `
         )}
         ${set("entry", `(i32.shr_u (i32.wrap_i64 (i64.shr_u @hash (i64.const 32))) ${load("@memo", MEMO.shift)})`)}
         ${set("entry", `(i32.add ${load("@memo", MEMO.table)} (i32.mul @entry @bytes))`)}
-        ${whileTrue(load("@entry"), `${set("entry", "(i32.add @entry @bytes)")} ${WRAP}`)}
+        ${whileTrue(load("@entry"), `${set("entry", "(i32.add @entry @bytes)")} ${WRAP_AROUND}`)}
         (memory.copy @entry @from @bytes)`,
       )}
       ${set("from", "(i32.add @from @bytes)")}`,

@@ -1,14 +1,14 @@
 // The text of a shortcut past a large memo of steps. Its table has an entry for each pair of states, so each step misses the cache.
 // But steps change states in few ways. So a row for each state has a bit for each change that is known to be allowed there.
-import { MEMO, type Plan, ROWS, rowBytes, STEP } from "./plan.ts";
-import { mask } from "./recall-source.ts";
+import { MEMO, type MemoryLayout, ROWS, rowBytes, STEP } from "./plan.ts";
+import { loadMask } from "./recall-source.ts";
 import { hash, load, load64, same, set, storeLanes, times, unless, when } from "./wat.ts";
 
 const SERIAL = "(global.get $serial)";
 
 /** Skips `ask` if it is known that the memo holds of the step at hand. `ask` must leave the block of the state if it does not. */
-export const unlessInRow = ({ lanes }: Plan, ask: string): string => {
-  const read = (i: number) => `(i64.or ${mask(i)} ${mask(lanes + i)})`;
+export const skipIfInRow = ({ lanes }: MemoryLayout, ask: string): string => {
+  const read = (i: number) => `(i64.or ${loadMask(i)} ${loadMask(lanes + i)})`;
   const state = times(lanes, (i) => `@k${i}`);
   const change = times(lanes + 1, (i) => `@k${i}`);
   const changeBytes = 8 * (lanes + 1);
@@ -27,7 +27,7 @@ export const unlessInRow = ({ lanes }: Plan, ask: string): string => {
   // A change keeps its number for good, since rows refer to it. Others with the same hash have none. A free place is all zeros.
   const numberChange = `
     ${times(lanes, (i) => set(`k${i}`, `(i64.and (i64.xor @s${i} @p${i}) ${read(i)})`)).join(" ")}
-    ${set(`k${lanes}`, `(i64.or (i64.and ${load64("@step", STEP.action)} ${mask(2 * lanes)}) (i64.const 0x8000000000000000))`)}
+    ${set(`k${lanes}`, `(i64.or (i64.and ${load64("@step", STEP.action)} ${loadMask(2 * lanes)}) (i64.const 0x8000000000000000))`)}
     ${set("change", `(i32.shr_u ${hash(change)} #${32 - ROWS.changeBits})`)}
     ${set("entry", `(i32.add @rows (i32.mul @change #${changeBytes}))`)}
     ${when(`(i64.eqz ${load64("@entry", 8 * lanes)})`, storeLanes("@entry", 0, change))}`;

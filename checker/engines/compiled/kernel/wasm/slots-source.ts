@@ -1,7 +1,7 @@
 // Sorted slots in WebAssembly: the same `putRank` and `takeRank` as in faces/slots.ts.
-import type { Field } from "../../state/encoding/allocator.ts";
-import type { SlotsPlace } from "../../state/encoding/layout.ts";
-import { OPERATION, type Plan, VERB } from "./plan.ts";
+import type { BitField } from "../../state/encoding/allocator.ts";
+import type { SlotsLayout } from "../../state/encoding/layout.ts";
+import { type MemoryLayout, OPERATION, VERB } from "./plan.ts";
 import { add, load, locals, readField, set, unless, when, whileTrue, writeField } from "./wat.ts";
 
 const LOST = 2;
@@ -10,7 +10,7 @@ const LOST = 2;
  * `$operate` edits the unpacked slots, which end with a zero. A member is its rank plus one; `copy` is what one more copy adds to
  * a slot, 0 in a set. It returns 0 if the slots are full and that is an error, and `LOST` if they are full and the message is dropped.
  */
-export const operateSource = ({ at }: Plan): string => `
+export const operateSource = ({ at }: MemoryLayout): string => `
   (func $operate (param $operation i32) (param $rankBits i32) (param $copy i32) (param $room i32) (result i32)
     ${locals("i32", ["member", "verb", "mask", "slot", "each", "held", "isThere"])}
     ${set("member", load("@operation", OPERATION.member))}
@@ -37,15 +37,15 @@ export const operateSource = ({ at }: Plan): string => `
     ${whileTrue("@member", `${set("held", load("@slot"))} (i32.store @slot @member) ${set("member", "@held")} ${add("slot", 4)}`)}
     #1)`;
 
-const wholeSlot = (fields: readonly Field[]): Field => ({
+const wholeSlot = (fields: readonly BitField[]): BitField => ({
   ...fields[0],
   width: fields.reduce((sum, { width }) => sum + width, 0),
 });
 
 /** Applies the operations from `$operation` on to the successor, as long as they are on this place. */
-const placeSource = (
-  { at, lossy }: Plan,
-  { schema, slots, counted, atMost }: SlotsPlace,
+const slotsPartSource = (
+  { at, lossy }: MemoryLayout,
+  { schema, slots, isBag: counted, atMost }: SlotsLayout,
   place: number,
 ): string => {
   const fields = slots.map(wholeSlot);
@@ -71,8 +71,8 @@ const placeSource = (
 };
 
 /** Applies the list of operations in `$operation` to the successor. */
-export const operationsSource = (plan: Plan): string =>
+export const operationsSource = (plan: MemoryLayout): string =>
   whileTrue(
     "@operation",
-    plan.slots.map((slots, place) => placeSource(plan, slots, place)).join("\n"),
+    plan.slots.map((slots, place) => slotsPartSource(plan, slots, place)).join("\n"),
   );

@@ -1,36 +1,45 @@
 // The leaves of decision trees, written into the module's memory as lists of steps.
 import type { Model } from "../../../../model/definition/model.ts";
-import type { Leaf, Operation } from "../../memo/decision-tree.ts";
-import type { Root } from "../../memo/roots.ts";
-import type { SharedStep } from "../../memo/shared-step.ts";
-import type { Heap } from "./heap.ts";
-import { ANSWER, CELL, ENABLED, MOST_USUAL, OPERATION, type Plan, STEP, VERB } from "./plan.ts";
+import type { DecisionLeaf, LeafOperation } from "../../memo/decision-tree.ts";
+import type { ActionInstance } from "../../memo/roots.ts";
+import type { InternedStep } from "../../memo/shared-step.ts";
+import type { WasmHeap } from "./heap.ts";
+import {
+  ANSWER,
+  CELL,
+  ENABLED,
+  MAX_USUAL_POSITIONS,
+  type MemoryLayout,
+  OPERATION,
+  STEP,
+  VERB,
+} from "./plan.ts";
 
 /** A root, with its place in the declared order of steps. */
-export interface Placed {
-  readonly root: Root;
+export interface PositionedInstance {
+  readonly instance: ActionInstance;
   readonly position: number;
   readonly stride: number;
 }
 
-interface Written {
+interface StepRecord {
   readonly address: number;
   /** The lists that begin with this step, by their rest. */
   readonly lists: Map<number, number>;
 }
 
 export class StepRecords {
-  readonly #heap: Heap;
-  readonly #plan: Plan;
+  readonly #heap: WasmHeap;
+  readonly #plan: MemoryLayout;
   readonly #model: Model;
-  readonly #byLeaf = new Map<Leaf, Written>();
+  readonly #byLeaf = new Map<DecisionLeaf, StepRecord>();
   /** Many leaves of a tree do the same. */
-  readonly #byEffect = new Map<string, Written>();
-  readonly #tags = new Map<SharedStep, number>();
+  readonly #byEffect = new Map<string, StepRecord>();
+  readonly #tags = new Map<InternedStep, number>();
   readonly #enabled = new Map<number, number>();
-  readonly byTag: SharedStep[] = [];
+  readonly byTag: InternedStep[] = [];
 
-  constructor(heap: Heap, plan: Plan, model: Model) {
+  constructor(heap: WasmHeap, plan: MemoryLayout, model: Model) {
     this.#heap = heap;
     this.#plan = plan;
     this.#model = model;
@@ -38,7 +47,11 @@ export class StepRecords {
   }
 
   /** The list of this step and then the rest; unknown if the module cannot take the step. */
-  prepend({ root, position, stride }: Placed, leaf: Leaf, rest: number): number {
+  prepend(
+    { instance: root, position, stride }: PositionedInstance,
+    leaf: DecisionLeaf,
+    rest: number,
+  ): number {
     const step = this.#byLeaf.get(leaf) ?? this.#written(root, leaf);
     if (step === undefined) return ANSWER.unknown;
     const known = step.lists.get(rest);
@@ -68,7 +81,7 @@ export class StepRecords {
   }
 
   #isUsual(step: number, position: number): boolean {
-    if (position >= MOST_USUAL) return false;
+    if (position >= MAX_USUAL_POSITIONS) return false;
     const { ints } = this.#heap;
     const { usual, steps } = this.#plan.at;
     if (ints[(usual >> 2) + position] === 0)
@@ -85,11 +98,11 @@ export class StepRecords {
     return cell;
   }
 
-  #written({ action, step }: Root, leaf: Leaf): Written | undefined {
+  #written({ action, step }: ActionInstance, leaf: DecisionLeaf): StepRecord | undefined {
     if (leaf.operations.some(({ rank }) => rank === undefined)) return undefined;
     const tag = this.#tags.get(step) ?? this.byTag.push(step) - 1;
     this.#tags.set(step, tag);
-    const operations = leaf.operations.map(({ place, verb, rank }) => [
+    const operations = leaf.operations.map(({ part: place, verb, rank }) => [
       this.#plan.slots.indexOf(place),
       verb,
       rank,
@@ -104,11 +117,11 @@ export class StepRecords {
     return written;
   }
 
-  #lossBits({ losses = [] }: Leaf): number {
+  #lossBits({ losses = [] }: DecisionLeaf): number {
     return losses.reduce((bits, network) => bits | (1 << this.#plan.lossy.indexOf(network)), 0);
   }
 
-  #write(action: number, tag: number, leaf: Leaf): number {
+  #write(action: number, tag: number, leaf: DecisionLeaf): number {
     const { writes, operations } = leaf;
     const heap = this.#heap;
     const { at, lanes, words } = this.#plan;
@@ -134,7 +147,7 @@ export class StepRecords {
     return step;
   }
 
-  #writeOperation({ place, verb, rank, losesNewest }: Operation, next: number): number {
+  #writeOperation({ part: place, verb, rank, losesNewest }: LeafOperation, next: number): number {
     const operation = this.#heap.allocate(OPERATION.bytes);
     this.#heap.write(operation + OPERATION.place, this.#plan.slots.indexOf(place));
     this.#heap.write(

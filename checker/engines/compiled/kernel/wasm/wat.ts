@@ -1,7 +1,7 @@
 // Shorthands for the text format of WebAssembly: `@x` is the value of the local `$x`, and `#7` is the 32-bit constant 7.
-import type { Field } from "../../state/encoding/allocator.ts";
+import type { BitField } from "../../state/encoding/allocator.ts";
 
-export const spelledOut = (text: string): string =>
+export const expandShorthands = (text: string): string =>
   text.replace(/@(\w+)/g, "(local.get $$$1)").replace(/#(-?\d+)/g, "(i32.const $1)");
 
 export const times = (count: number, text: (i: number) => string): string[] =>
@@ -45,15 +45,15 @@ export const hash = (lanes: readonly string[]): string => {
   return `(i32.wrap_i64 (i64.shr_u ${fold("i64.add", products)} (i64.const 32)))`;
 };
 
-const shiftInLane = ({ word, shift }: Field): number => 32 * (word & 1) + shift;
+const shiftInLane = ({ word, shift }: BitField): number => 32 * (word & 1) + shift;
 
 /** A field of the state whose lanes are the locals `state0`, `state1`, ... */
-export const readField = (state: string, field: Field): string =>
+export const readField = (state: string, field: BitField): string =>
   field.width === 0
     ? "#0"
     : `(i32.and (i32.wrap_i64 (i64.shr_u @${state}${field.word >> 1} (i64.const ${shiftInLane(field)}))) #${(2 ** field.width - 1) | 0})`;
 
-export const writeField = (state: string, field: Field, value: string): string => {
+export const writeField = (state: string, field: BitField, value: string): string => {
   const lane = `${state}${field.word >> 1}`;
   const others = BigInt.asIntN(64, ~(BigInt(2 ** field.width - 1) << BigInt(shiftInLane(field))));
   const bits = `(i64.shl (i64.extend_i32_u ${value}) (i64.const ${shiftInLane(field)}))`;

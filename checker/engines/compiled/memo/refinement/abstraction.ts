@@ -2,14 +2,14 @@
 import { requireSync } from "../../../../../specs/language/synchronous.ts";
 import type { Model, Refinement } from "../../../../model/definition/model.ts";
 import { buildModel } from "../../../../model/definition/model-of.ts";
-import { DEAF } from "../../kernel/deaf.ts";
-import { type Kernel, kernelOf } from "../../kernel/kernel.ts";
+import { NO_OP_LISTENER } from "../../kernel/deaf.ts";
+import { createKernel, type Kernel } from "../../kernel/kernel.ts";
 import { encode } from "../../state/encoding/encode.ts";
-import { type Layout, layoutOf } from "../../state/encoding/layout.ts";
+import { buildLayout, type Layout } from "../../state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../../state/encoding/words.ts";
 
 /** The other spec without bounds or properties: only what it starts from and how it steps. */
-const bare = (refinement: Refinement): Model => ({
+const buildBareModel = (refinement: Refinement): Model => ({
   ...buildModel(refinement.of, []),
   invariants: [],
   steps: [],
@@ -22,9 +22,9 @@ const bare = (refinement: Refinement): Model => ({
 });
 
 /** Steps that were looked up last, as many as these bits tell apart. */
-const RECENT = 2 ** 14;
+const RECENT_STEPS = 2 ** 14;
 
-export class Abstraction {
+export class AbstractSpec {
   readonly refinement: Refinement;
   readonly layout: Layout;
   readonly #kernel: Kernel;
@@ -32,16 +32,16 @@ export class Abstraction {
   readonly initial: Set<number> = new Set();
   /** By image, where that can step. */
   readonly #steps = new Map<number, Set<number>>();
-  readonly #recent = new Int32Array(2 * RECENT).fill(-1);
+  readonly #recent = new Int32Array(2 * RECENT_STEPS).fill(-1);
   readonly #target: Int32Array;
   /** The shared words that the other spec's states use, and what was in them. */
   readonly #used: readonly { readonly words: Int32Array; readonly kept: Int32Array }[];
 
   constructor(refinement: Refinement) {
-    const model = bare(refinement);
+    const model = buildBareModel(refinement);
     this.refinement = refinement;
-    this.layout = layoutOf(model.variables);
-    this.#kernel = kernelOf(model, this.layout, DEAF, { isIndexed: true });
+    this.layout = buildLayout(model.variables);
+    this.#kernel = createKernel(model, this.layout, NO_OP_LISTENER, { isIndexed: true });
     const { words } = this.layout;
     this.#target = new Int32Array(words);
     this.#used = [CURRENT, BEFORE].map((all) => ({
@@ -55,8 +55,8 @@ export class Abstraction {
     return this.#kernel.bytes();
   }
   /** With what the next growth would bring. */
-  get bytesGrown(): number {
-    return this.#kernel.bytesGrown();
+  get bytesAfterGrowth(): number {
+    return this.#kernel.bytesAfterGrowth();
   }
 
   #number(state: unknown): number {
@@ -69,7 +69,7 @@ export class Abstraction {
   numberOf(words: Int32Array): number {
     return this.#aside(() => {
       CURRENT.set(words);
-      return this.#kernel.start().index;
+      return this.#kernel.addInitial().index;
     });
   }
   wordsOf(image: number): Int32Array {
@@ -94,7 +94,7 @@ export class Abstraction {
   /** Whether one image is the other, or can step to it. */
   allows(before: number, after: number): boolean {
     if (before === after) return true;
-    const at = 2 * ((Math.imul(before, 0x9e3779b1) ^ after) & (RECENT - 1));
+    const at = 2 * ((Math.imul(before, 0x9e3779b1) ^ after) & (RECENT_STEPS - 1));
     if (this.#recent[at] === before && this.#recent[at + 1] === after) return true;
     const can = this.stepsOf(before).has(after);
     if (can) {

@@ -2,7 +2,7 @@ import type { Kernel } from "../../kernel/kernel.ts";
 import type { RefinedStep } from "./refined-by-steps.ts";
 
 /** The refinements that map all stored states to one. Most often the first few states tell. */
-export const constantMappings = (
+export const findConstantMappings = (
   refined: readonly RefinedStep[],
   kernel: Kernel,
   view: unknown,

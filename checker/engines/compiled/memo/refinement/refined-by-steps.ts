@@ -2,26 +2,26 @@
 import type { Model, Refinement, StepProperty } from "../../../../model/definition/model.ts";
 import { buildState } from "../../../../model/semantics/build.ts";
 import { RefinementCheck } from "../../../../model/semantics/refinement-check.ts";
-import { MOST_WORDS } from "../../state/encoding/words.ts";
-import { traced } from "../../state/tracer.ts";
-import type { Asked, Equivariance } from "../equivariance.ts";
-import type { Remembered } from "../traced-predicate.ts";
-import { Abstraction } from "./abstraction.ts";
-import { KnownImages } from "./known-images.ts";
+import { MAX_WORDS } from "../../state/encoding/words.ts";
+import { runTraced } from "../../state/tracer.ts";
+import type { Equivariance, TracedResult } from "../equivariance.ts";
+import type { MemoizedPredicate } from "../traced-predicate.ts";
+import { AbstractSpec } from "./abstraction.ts";
+import { ImageCache } from "./known-images.ts";
 
 /** The model as it is searched. One that does not start as it should is searched without symmetry, and not beyond its initial states. */
-export const refinedBySteps = (model: Model): Model => {
+export const convertRefinementsToSteps = (model: Model): Model => {
   const { refinements, symmetric, steps } = model;
   if (refinements.length === 0) return model;
   return {
     ...model,
     refinements: [],
     steps: [...steps, ...refinements.map((refinement) => new RefinedStep(refinement))],
-    symmetric: symmetric.length > 0 && startsAsRefined(model) ? symmetric : [],
+    symmetric: symmetric.length > 0 && hasValidInitialImages(model) ? symmetric : [],
   };
 };
 
-const startsAsRefined = (model: Model): boolean =>
+const hasValidInitialImages = (model: Model): boolean =>
   model.refinements.every((refinement) => {
     const check = new RefinementCheck(model, refinement);
     return model.initials.every((initial) =>
@@ -32,13 +32,13 @@ const startsAsRefined = (model: Model): boolean =>
 export class RefinedStep implements StepProperty {
   readonly name: string;
   readonly refines: Refinement;
-  readonly abstraction: Abstraction;
-  readonly #known = new KnownImages();
+  readonly abstraction: AbstractSpec;
+  readonly #known = new ImageCache();
 
   constructor(refinement: Refinement) {
     this.name = refinement.name;
     this.refines = refinement;
-    this.abstraction = new Abstraction(refinement);
+    this.abstraction = new AbstractSpec(refinement);
   }
 
   /** Of the refinements among properties of steps. */
@@ -51,7 +51,7 @@ export class RefinedStep implements StepProperty {
   }
   /** With what the next growth would bring. */
   get bytesGrown(): number {
-    return this.abstraction.bytesGrown + this.#known.bytesGrown;
+    return this.abstraction.bytesAfterGrowth + this.#known.bytesAfterGrowth;
   }
 
   /** Whether the state at hand, which is seen through the view, stands for one that the other spec starts from. */
@@ -68,45 +68,45 @@ export class RefinedStep implements StepProperty {
     after: unknown,
     learnt: () => void = () => {},
     equivariance?: Equivariance,
-  ): Remembered<StepProperty["holds"]> {
+  ): MemoizedPredicate<StepProperty["holds"]> {
     const ofBoth = new Map<number, number>();
     const readMore = () => {
       for (const [word, mask] of this.#known.reads)
-        ofBoth.set(word, mask).set(word + MOST_WORDS, mask);
+        ofBoth.set(word, mask).set(word + MAX_WORDS, mask);
       learnt();
     };
     const askerAt = (at: number, view: unknown) => {
-      const ask = () => traced(undefined, () => this.abstraction.imageOf(view));
-      const keep = ({ result, reads }: Asked<number>) => {
-        if (this.#known.find(at) < 0 && this.#known.keep(at, reads, result)) readMore();
+      const ask = () => runTraced(undefined, () => this.abstraction.imageOf(view));
+      const keep = ({ result, reads }: TracedResult<number>) => {
+        if (this.#known.find(at) < 0 && this.#known.add(at, reads, result)) readMore();
       };
       return equivariance?.ofMapping(this.name, at, ask, keep) ?? ask;
     };
     const askers = new Map([
-      [MOST_WORDS, askerAt(MOST_WORDS, before)],
+      [MAX_WORDS, askerAt(MAX_WORDS, before)],
       [0, askerAt(0, after)],
     ]);
     const imageAt = (at: number): number => {
       const known = this.#known.find(at);
       if (known >= 0) return known;
       const { result, reads } = askers.get(at)!();
-      if (this.#known.keep(at, reads, result)) readMore();
+      if (this.#known.add(at, reads, result)) readMore();
       return result;
     };
     const { reads } = this.#known;
     const holds = () => {
       if (this.#known.isAllowed()) return true;
-      const isAllowed = this.abstraction.allows(imageAt(MOST_WORDS), imageAt(0));
+      const isAllowed = this.abstraction.allows(imageAt(MAX_WORDS), imageAt(0));
       if (isAllowed) this.#known.allow();
       return isAllowed;
     };
     return {
       holds,
-      question: { holds, reads: ofBoth },
+      query: { holds, reads: ofBoth },
       // A step is known to change nothing that the mapping reads only where it is known what that is: of this state, too.
-      holdsStill: () => imageAt(0) >= 0,
+      holdsOnStutter: () => imageAt(0) >= 0,
       reads,
-      code: () => {},
+      compile: () => {},
     };
   }
 }

@@ -6,47 +6,47 @@ import {
   withInternedElements,
 } from "../../../../model/semantics/interned-elements.ts";
 import { isNarrow } from "../encoding/codec.ts";
-import type { ArrayPlace } from "../encoding/layout.ts";
-import { Refusal, type Store } from "../encoding/words.ts";
-import { tracing, tracingBefore } from "../tracer.ts";
-import { ArrayCodec, type Plain } from "./array-codec.ts";
-import { fresh, identity } from "./fresh.ts";
-import { rankOf } from "./rank-source.ts";
-import { TracedArray, TracedArrayView } from "./traced-arrays.ts";
+import type { ArrayLayout } from "../encoding/layout.ts";
+import { SpecRuleError, type WordStore } from "../encoding/words.ts";
+import { tracingBeforeStore, tracingStore } from "../tracer.ts";
+import { ArrayCodec, type ArrayValue } from "./array-codec.ts";
+import { getId, specialize } from "./fresh.ts";
+import { compileRank } from "./rank-source.ts";
+import { TracedArrayCodec, TracedArrayView } from "./traced-arrays.ts";
 
 /** An array loaded by an effect; it is written back, or forgotten, when the effect ends. */
-export interface Loaded {
+export interface LoadedArray {
   writeBack(): void;
   forget(): void;
 }
 
 /** What the effect at hand has loaded. */
-export const LOADED: Loaded[] = [];
+export const LOADED_ARRAYS: LoadedArray[] = [];
 
-export const writeBack = (): void => {
-  for (let i = 0; i < LOADED.length; i++) LOADED[i].writeBack();
-  LOADED.length = 0;
+export const writeBackArrays = (): void => {
+  for (let i = 0; i < LOADED_ARRAYS.length; i++) LOADED_ARRAYS[i].writeBack();
+  LOADED_ARRAYS.length = 0;
 };
 
-export const forget = (): void => {
-  for (const loaded of LOADED) loaded.forget();
-  LOADED.length = 0;
+export const discardArrays = (): void => {
+  for (const loaded of LOADED_ARRAYS) loaded.forget();
+  LOADED_ARRAYS.length = 0;
 };
 
 /** Every array that effects edit, and those that the effect at hand assigned, to tell one that the state holds from a fresh one. */
-const HELD = new WeakSet<object>();
+const OWNED_ARRAYS = new WeakSet<object>();
 
 /** Lists whose bits are this few are kept in a table by their bits. */
-const TABLED_BITS = 12;
-const MOST_KEPT = 65_536;
+const MAX_TABLE_BITS = 12;
+const MAX_CACHED_ARRAYS = 65_536;
 
-const facesOver = (
-  store: Store,
+const defineArrayClasses = (
+  store: WordStore,
   tabledBits: number,
   mostKept: number,
-  loaded: Loaded[],
+  loaded: LoadedArray[],
   held: WeakSet<object>,
-  Refused: typeof Refusal,
+  Refused: typeof SpecRuleError,
   isShareable: typeof isInterned,
 ) => {
   class ArrayView {
@@ -54,10 +54,10 @@ const facesOver = (
     #word: number;
     #shift: number;
     #mask: number;
-    #table: (Plain | undefined)[] | undefined;
-    #kept = new Map<number, Plain>();
+    #table: (ArrayValue | undefined)[] | undefined;
+    #kept = new Map<number, ArrayValue>();
     constructor(codec: ArrayCodec) {
-      const { whole } = codec.place;
+      const { whole } = codec.part;
       this.#codec = codec;
       this.#word = whole ? whole.word : -1;
       this.#shift = whole?.shift ?? 0;
@@ -67,7 +67,7 @@ const facesOver = (
           ? new Array(1 << whole.width).fill(undefined)
           : undefined;
     }
-    read(): Plain {
+    read(): ArrayValue {
       if (this.#word < 0) return this.#make();
       const bits = store.read(this.#word, this.#shift, this.#mask);
       if (this.#table !== undefined) return (this.#table[bits] ??= this.#make());
@@ -79,7 +79,7 @@ const facesOver = (
       }
       return value;
     }
-    #make(): Plain {
+    #make(): ArrayValue {
       const value = this.#codec.empty();
       this.#codec.load(value);
       return Object.freeze(value);
@@ -87,9 +87,9 @@ const facesOver = (
   }
   class ArrayDraft {
     #codec: ArrayCodec;
-    #own: Plain;
+    #own: ArrayValue;
     /** The array of its own, or the one that the effect assigned: what is done to either afterwards must tell as it would in a plain object. */
-    #array: Plain;
+    #array: ArrayValue;
     #isLoaded = false;
     constructor(codec: ArrayCodec) {
       this.#codec = codec;
@@ -97,7 +97,7 @@ const facesOver = (
       this.#array = this.#own;
       held.add(this.#own);
     }
-    read(): Plain {
+    read(): ArrayValue {
       if (!this.#isLoaded) {
         this.#codec.load(this.#own);
         this.#isLoaded = true;
@@ -105,7 +105,7 @@ const facesOver = (
       }
       return this.#array;
     }
-    assign(value: Plain): void {
+    assign(value: ArrayValue): void {
       if (value === this.#array && this.#isLoaded) return;
       if (typeof value !== "object" || value === null) throw new Refused("not an array");
       if (Array.isArray(value) === (this.#codec.keys !== undefined))
@@ -137,40 +137,41 @@ const facesOver = (
   return { ArrayView, ArrayDraft };
 };
 
-export interface ArrayFace {
+export interface ArrayAccessor {
   read(): unknown;
   assign?(value: unknown): void;
 }
 
 /** The view and the draft of a list or of a map of values, over a store. */
-export const arrayFaces = (
-  place: ArrayPlace,
-  store: Store,
-): { readonly view: ArrayFace; readonly draft: ArrayFace } => {
+export const createArrayAccessors = (
+  place: ArrayLayout,
+  store: WordStore,
+): { readonly view: ArrayAccessor; readonly draft: ArrayAccessor } => {
   const codec = new ArrayCodec(place, store);
   const { schema } = place;
   const element = schema.kind === "list" ? schema.of : schema.values;
-  const shape = rankOf(element).text;
-  const { ArrayView, ArrayDraft } = fresh(
-    `array ${identity(store)} ${schema.kind} ${shape}`,
-    facesOver,
+  const shape = compileRank(element).text;
+  const { ArrayView, ArrayDraft } = specialize(
+    `array ${getId(store)} ${schema.kind} ${shape}`,
+    defineArrayClasses,
     store,
-    TABLED_BITS,
-    MOST_KEPT,
-    LOADED,
-    HELD,
-    Refusal,
+    MAX_TABLE_BITS,
+    MAX_CACHED_ARRAYS,
+    LOADED_ARRAYS,
+    OWNED_ARRAYS,
+    SpecRuleError,
     isInterned,
   );
-  const isTraced = (store === tracing || store === tracingBefore) && isNarrow(place.codec);
+  const isTraced =
+    (store === tracingStore || store === tracingBeforeStore) && isNarrow(place.codec);
   const view = isTraced ? new TracedArrayView(codec) : new ArrayView(codec);
-  const draft = new ArrayDraft(isTraced ? new TracedArray(place, store) : codec);
-  if (!hasObjectValues(element)) return { view, draft: draft as ArrayFace };
+  const draft = new ArrayDraft(isTraced ? new TracedArrayCodec(place, store) : codec);
+  if (!hasObjectValues(element)) return { view, draft: draft as ArrayAccessor };
   return {
     view,
     draft: {
       read: () => withInternedElements(draft.read(), element),
-      assign: (value) => draft.assign(unwrapElements(value as Plain)),
+      assign: (value) => draft.assign(unwrapElements(value as ArrayValue)),
     },
   };
 };

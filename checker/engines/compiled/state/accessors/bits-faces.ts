@@ -2,34 +2,39 @@
 import type { Schema } from "../../../../model/definition/schema.ts";
 import { findMissingField } from "../../../../model/definition/unknown-field.ts";
 import type { Codec } from "../encoding/codec.ts";
-import type { BitsPlace } from "../encoding/layout.ts";
-import { Refusal, type Store } from "../encoding/words.ts";
-import { type Plan, type Queries, queriesOf, UNKNOWN_FIELD } from "./bits-queries.ts";
-import { collectionFace } from "./collection-face.ts";
-import { fresh, identity } from "./fresh.ts";
-import { type RankOf, rankOf } from "./rank-source.ts";
+import type { BitsetLayout } from "../encoding/layout.ts";
+import { SpecRuleError, type WordStore } from "../encoding/words.ts";
+import {
+  createQueryPlanner,
+  type QueryPlan,
+  type QueryPlanner,
+  UNKNOWN_FIELD,
+} from "./bits-queries.ts";
+import { wrapCollection } from "./collection-face.ts";
+import { getId, specialize } from "./fresh.ts";
+import { compileRank, type RankFunction } from "./rank-source.ts";
 
 /** What a face of bits is made from; shared by the view and the draft. */
-interface Parts {
+interface BitsetConfig {
   readonly firstBit: number;
   readonly size: number;
   readonly sizes: readonly number[];
   readonly codecs: readonly Codec[];
   readonly unrank: (rank: number) => unknown;
-  readonly queries: Queries | undefined;
+  readonly queries: QueryPlanner | undefined;
   /** Of a network: whether the value has a known type and all its fields. */
   readonly isMessage: ((value: unknown) => boolean) | undefined;
   readonly atMost: number;
 }
 
-type Test = (value: unknown) => boolean;
+type MemberPredicate = (value: unknown) => boolean;
 
 /** The classes over one store; every free name is an argument, as `fresh` asks. */
-const facesOver = (
-  store: Store,
-  rank: RankOf,
-  Refused: typeof Refusal,
-  select: Queries["select"] | undefined,
+const defineBitsetClasses = (
+  store: WordStore,
+  rank: RankFunction,
+  Refused: typeof SpecRuleError,
+  select: QueryPlanner["keyOf"] | undefined,
   unknown: typeof UNKNOWN_FIELD,
 ) => {
   /** As in the reference engine, whose words are told. */
@@ -44,10 +49,19 @@ const facesOver = (
     #c: readonly Codec[];
     #unrank: (rank: number) => unknown;
     #known: unknown[];
-    #queries: Queries | undefined;
-    #isMessage: Parts["isMessage"];
+    #queries: QueryPlanner | undefined;
+    #isMessage: BitsetConfig["isMessage"];
     protected atMost: number;
-    constructor({ firstBit, size, sizes, codecs, unrank, queries, isMessage, atMost }: Parts) {
+    constructor({
+      firstBit,
+      size,
+      sizes,
+      codecs,
+      unrank,
+      queries,
+      isMessage,
+      atMost,
+    }: BitsetConfig) {
       this.#first = firstBit;
       this.#size = size;
       this.#p = sizes;
@@ -97,7 +111,7 @@ const facesOver = (
       }
       return members;
     }
-    some(holds: Test): boolean {
+    some(holds: MemberPredicate): boolean {
       for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
           if (
@@ -108,7 +122,7 @@ const facesOver = (
       }
       return false;
     }
-    every(holds: Test): boolean {
+    every(holds: MemberPredicate): boolean {
       for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
           if (
@@ -119,10 +133,10 @@ const facesOver = (
       }
       return true;
     }
-    filter(keep: Test): unknown[] {
+    filter(keep: MemberPredicate): unknown[] {
       return this.members().filter((value) => isTrue(keep(value)));
     }
-    count(keep: Test): number {
+    count(keep: MemberPredicate): number {
       return this.members().filter((value) => isTrue(keep(value))).length;
     }
     where(query: Record<string, unknown>): readonly unknown[] {
@@ -136,7 +150,7 @@ const facesOver = (
         if (store.read(words[i], 0, masks[i]) !== last[i]) return this.#answer(plan);
       return plan.found;
     }
-    #answer(plan: Plan): readonly unknown[] {
+    #answer(plan: QueryPlan): readonly unknown[] {
       const { words, masks, last } = plan;
       const found: unknown[] = [];
       for (let i = 0; i < words.length; i++) {
@@ -176,26 +190,27 @@ const facesOver = (
 };
 
 /** The view and the draft of a set, or of sent messages, over a store. */
-export const bitsFaces = (
-  place: BitsPlace,
-  store: Store,
+export const createBitsetAccessors = (
+  place: BitsetLayout,
+  store: WordStore,
 ): { readonly view: object; readonly draft: object } => {
   const { schema, codec, firstBit, size } = place;
   const members: Schema =
     schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes };
-  const rank = rankOf(members);
-  const queries = schema.kind === "network" ? queriesOf(schema.shapes, codec, firstBit) : undefined;
-  const key = `bits ${schema.kind} ${identity(store)} ${rank.text}`;
-  const { BitsView, BitsDraft } = fresh(
+  const rank = compileRank(members);
+  const queries =
+    schema.kind === "network" ? createQueryPlanner(schema.shapes, codec, firstBit) : undefined;
+  const key = `bits ${schema.kind} ${getId(store)} ${rank.text}`;
+  const { BitsView, BitsDraft } = specialize(
     key,
-    facesOver,
+    defineBitsetClasses,
     store,
     rank.of,
-    Refusal,
-    queries?.select,
+    SpecRuleError,
+    queries?.keyOf,
     UNKNOWN_FIELD,
   );
-  const parts: Parts = {
+  const parts: BitsetConfig = {
     firstBit,
     size,
     sizes: rank.source.sizes,
@@ -209,7 +224,7 @@ export const bitsFaces = (
     atMost: schema.atMost === undefined || schema.atMost >= size ? -1 : schema.atMost,
   };
   return {
-    view: collectionFace(new BitsView(parts), schema),
-    draft: collectionFace(new BitsDraft(parts), schema),
+    view: wrapCollection(new BitsView(parts), schema),
+    draft: wrapCollection(new BitsDraft(parts), schema),
   };
 };

@@ -1,13 +1,13 @@
 // Queries by fields over messages kept as bits: one plan for each query that was ever made, which remembers its last answer.
 import type { Schema } from "../../../../model/definition/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
-import { codecOf } from "../encoding/codec-of.ts";
+import { createCodec } from "../encoding/codec-of.ts";
 import { RankSource } from "./rank-source.ts";
 
 type Shapes = Readonly<Record<string, Readonly<Record<string, Schema>>>>;
 
 /** The words that hold the messages asked for, each with the bits that count, and what was found in them the last time. */
-export interface Plan {
+export interface QueryPlan {
   readonly words: Int32Array;
   readonly masks: Int32Array;
   readonly last: Int32Array;
@@ -16,19 +16,19 @@ export interface Plan {
 /** What a query by a type or a field that there is not gives in place of a number. */
 export const UNKNOWN_FIELD = -2;
 /** A number for the type and the fields that a query gives, -1 when nothing can match, or UNKNOWN_FIELD. */
-type Select = (query: unknown, p: readonly number[], c: readonly Codec[]) => number;
+type QueryKeyFunction = (query: unknown, p: readonly number[], c: readonly Codec[]) => number;
 
-export interface Queries {
-  readonly plans: Map<number, Plan>;
+export interface QueryPlanner {
+  readonly plans: Map<number, QueryPlan>;
   readonly sizes: readonly number[];
   readonly codecs: readonly Codec[];
-  readonly select: Select;
+  readonly keyOf: QueryKeyFunction;
   /** The plan of a query that was not made before, given its number. */
-  plan(query: Readonly<Record<string, unknown>>, number: number): Plan;
+  plan(query: Readonly<Record<string, unknown>>, number: number): QueryPlan;
 }
 
 /** Mixed radix over the fields: zero when a field is left out, else one more than the rank of its value. */
-const selectSource = (shapes: Shapes, source: RankSource): string => {
+const queryKeySource = (shapes: Shapes, source: RankSource): string => {
   let base = 0;
   const cases = Object.entries(shapes).map(([tag, fields]) => {
     const start = source.size(base);
@@ -36,7 +36,7 @@ const selectSource = (shapes: Shapes, source: RankSource): string => {
     const steps = Object.entries(fields).map(([name, schema]) => {
       const value = `query[${JSON.stringify(name)}]`;
       const rank = source.variable();
-      const choices = codecOf(schema)!.sizes[0] + 1;
+      const choices = createCodec(schema)!.sizes[0] + 1;
       combinations *= choices;
       const given = `if (${value} !== undefined) { ${source.statements(schema, value, rank, "return -1;")} number += ${rank} + 1; }`;
       return `number *= ${source.size(choices)}; ${given}`;
@@ -51,17 +51,21 @@ const selectSource = (shapes: Shapes, source: RankSource): string => {
   return `let number = 0; switch (query.type) { ${cases.join("\n")} default: return ${UNKNOWN_FIELD}; }`;
 };
 
-const compiled = new Map<string, Select>();
+const compiled = new Map<string, QueryKeyFunction>();
 
-export const queriesOf = (shapes: Shapes, codec: Codec, firstBit: number): Queries => {
+export const createQueryPlanner = (
+  shapes: Shapes,
+  codec: Codec,
+  firstBit: number,
+): QueryPlanner => {
   const source = new RankSource();
-  const text = selectSource(shapes, source);
+  const text = queryKeySource(shapes, source);
   let select = compiled.get(text);
   if (!select) {
-    select = new Function("query", "p", "c", `"use strict"; ${text}`) as Select;
+    select = new Function("query", "p", "c", `"use strict"; ${text}`) as QueryKeyFunction;
     compiled.set(text, select);
   }
-  const plans = new Map<number, Plan>();
+  const plans = new Map<number, QueryPlan>();
 
   const matches = (
     message: Readonly<Record<string, unknown>>,
@@ -69,10 +73,10 @@ export const queriesOf = (shapes: Shapes, codec: Codec, firstBit: number): Queri
   ) =>
     message.type === query.type &&
     Object.entries(shapes[query.type as string]).every(([name, schema]) => {
-      const of = codecOf(schema)!;
+      const of = createCodec(schema)!;
       return query[name] === undefined || of.rank(message[name]) === of.rank(query[name]);
     });
-  const plan: Queries["plan"] = (query, number) => {
+  const plan: QueryPlanner["plan"] = (query, number) => {
     const masks = new Map<number, number>();
     for (let rank = 0; rank < codec.sizes[0]; rank++) {
       if (!matches(codec.unrank(rank) as Readonly<Record<string, unknown>>, query)) continue;
@@ -88,5 +92,5 @@ export const queriesOf = (shapes: Shapes, codec: Codec, firstBit: number): Queri
     plans.set(number, made);
     return made;
   };
-  return { plans, sizes: source.sizes, codecs: source.codecs, select, plan };
+  return { plans, sizes: source.sizes, codecs: source.codecs, keyOf: select, plan };
 };

@@ -3,20 +3,20 @@ import { COLLECTION_KIND } from "../../../../../specs/language/equal.ts";
 import type { Untyped } from "../../../../model/definition/model.ts";
 import type { NetworkSchema, SetSchema } from "../../../../model/definition/schema.ts";
 import { throwUncatchable } from "../encoding/uncatchable.ts";
-import { Refusal } from "../encoding/words.ts";
+import { SpecRuleError } from "../encoding/words.ts";
 import { STRICT_OBJECT } from "./strict-faces.ts";
 
-const refuseReflection = (): never =>
+const rejectReflection = (): never =>
   throwUncatchable(
-    new Refusal(
+    new SpecRuleError(
       "a set or a network has no properties to list or compare, so Object.keys, {...set}, for...in and isDeepStrictEqual do not work on it. Use equal(a, b) to compare, and [...set] for its members.",
     ),
   );
 
-const HANDLER: ProxyHandler<object> = { ownKeys: refuseReflection };
+const NO_REFLECTION: ProxyHandler<object> = { ownKeys: rejectReflection };
 
 /** What a spec is given for a set or a network: the methods of `collection`, behind a proxy that refuses reflection. */
-export const collectionFace = (collection: Untyped, schema: SetSchema | NetworkSchema): object => {
+export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkSchema): object => {
   const kind = schema.kind === "set" ? "set" : schema.discipline;
   const toJSON = (): unknown[] =>
     kind === "unordered"
@@ -38,5 +38,5 @@ export const collectionFace = (collection: Untyped, schema: SetSchema | NetworkS
     }
   }
   // All faces share one prototype. Otherwise isDeepStrictEqual would answer false without asking for the keys.
-  return new Proxy(Object.freeze(Object.create(STRICT_OBJECT, members)), HANDLER);
+  return new Proxy(Object.freeze(Object.create(STRICT_OBJECT, members)), NO_REFLECTION);
 };

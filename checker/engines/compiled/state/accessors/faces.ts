@@ -1,38 +1,40 @@
 // The state as recipes see it: a tree of faces over one store.
 import { isDense } from "../../../../model/definition/schema.ts";
-import type { MapPlace, Place, RecordPlace } from "../encoding/layout.ts";
-import { ghostsIn } from "../encoding/masks.ts";
-import { current, Refusal, type Store } from "../encoding/words.ts";
-import { arrayFaces } from "./array-faces.ts";
-import { bitsFaces } from "./bits-faces.ts";
-import { currentGhosts, hiddenGhosts } from "./ghost-stores.ts";
-import { queuesFaces } from "./queues-faces.ts";
-import { type Member, recordFace } from "./record-faces.ts";
-import { slotsFaces } from "./slots-faces.ts";
-import { strictMap, strictRecord } from "./strict-faces.ts";
+import type { MapLayout, PartLayout, RecordLayout } from "../encoding/layout.ts";
+import { findGhosts } from "../encoding/masks.ts";
+import { currentStore, SpecRuleError, type WordStore } from "../encoding/words.ts";
+import { createArrayAccessors } from "./array-faces.ts";
+import { createBitsetAccessors } from "./bits-faces.ts";
+import { currentGhostStore, hiddenGhostStore } from "./ghost-stores.ts";
+import { createQueuesAccessors } from "./queues-faces.ts";
+import { createRecordAccessor, type RecordMember } from "./record-faces.ts";
+import { createSlotsAccessors } from "./slots-faces.ts";
+import { createStrictRecord, makeStrictMap } from "./strict-faces.ts";
 
-interface Faces<T> {
+interface Accessors<T> {
   readonly view: T;
   readonly draft: T;
 }
 
 /** `ghosts` is the store of the ghosts in it. */
-const recordFaces = (
-  place: RecordPlace,
-  outer: Store,
-  ghosts: Store,
-  createTarget = strictRecord,
-): Faces<object> => {
+const createRecordAccessors = (
+  place: RecordLayout,
+  outer: WordStore,
+  ghosts: WordStore,
+  createTarget = createStrictRecord,
+): Accessors<object> => {
   const store = place.ghost ? ghosts : outer;
-  const members = place.fields.map((field, i) => memberFaces(place.names[i], field, store, ghosts));
+  const members = place.fields.map((field, i) =>
+    createMemberAccessors(place.names[i], field, store, ghosts),
+  );
   return {
-    view: recordFace(
+    view: createRecordAccessor(
       createTarget(),
       members.map(({ view }) => view),
       store,
       false,
     ),
-    draft: recordFace(
+    draft: createRecordAccessor(
       createTarget(),
       members.map(({ draft }) => draft),
       store,
@@ -41,14 +43,19 @@ const recordFaces = (
   };
 };
 
-const memberFaces = (name: string, place: Place, store: Store, ghosts: Store): Faces<Member> => {
+const createMemberAccessors = (
+  name: string,
+  place: PartLayout,
+  store: WordStore,
+  ghosts: WordStore,
+): Accessors<RecordMember> => {
   if (place.kind === "value")
     return { view: { name, value: place }, draft: { name, value: place } };
   if (place.kind === "array") {
-    const { view, draft } = arrayFaces(place, store);
+    const { view, draft } = createArrayAccessors(place, store);
     return { view: { name, array: view }, draft: { name, array: draft } };
   }
-  const { view, draft } = partFaces(place, store, ghosts);
+  const { view, draft } = createPartAccessors(place, store, ghosts);
   const isOfLists =
     place.kind === "map" &&
     place.items.every((item) => item.kind === "array" && item.schema.kind === "list");
@@ -61,49 +68,51 @@ const memberFaces = (name: string, place: Place, store: Store, ghosts: Store): F
 type Lists = Record<string, unknown>;
 
 /** A map of lists may be assigned as a map of other values may, though each list lies by itself. */
-const assignLists = ({ keys }: MapPlace, draft: Lists, value: unknown): void => {
+const assignLists = ({ keys }: MapLayout, draft: Lists, value: unknown): void => {
   if (value === draft) return;
   const names = keys.values.map(String);
   const isAlike =
     typeof value === "object" && value !== null && Array.isArray(value) === isDense(keys);
   if (!isAlike || Object.keys(value).length !== names.length)
-    throw new Refusal("a map by other keys");
+    throw new SpecRuleError("a map by other keys");
   for (const name of names) draft[name] = (value as Lists)[name];
 };
 
 /** A map whose values are lists or maps of values has no parts to hold: its keys become the fields of a record. */
-const keyedFaces = (
+const createKeyedAccessors = (
   names: readonly string[],
-  { keys, items }: MapPlace,
-  store: Store,
-  ghosts: Store,
-): Faces<object> =>
-  recordFaces({ kind: "record", ghost: false, names, fields: items }, store, ghosts, () =>
-    strictMap(keys, isDense(keys) ? [] : {}),
+  { keys, items }: MapLayout,
+  store: WordStore,
+  ghosts: WordStore,
+): Accessors<object> =>
+  createRecordAccessors({ kind: "record", ghost: false, names, fields: items }, store, ghosts, () =>
+    makeStrictMap(keys, isDense(keys) ? [] : {}),
   );
 
-const partFaces = (
-  place: Exclude<Place, { kind: "value" | "array" }>,
-  store: Store,
-  ghosts: Store,
-): Faces<object> => {
+const createPartAccessors = (
+  place: Exclude<PartLayout, { kind: "value" | "array" }>,
+  store: WordStore,
+  ghosts: WordStore,
+): Accessors<object> => {
   switch (place.kind) {
     case "record":
-      return recordFaces(place, store, ghosts);
+      return createRecordAccessors(place, store, ghosts);
     case "bits":
-      return bitsFaces(place, store);
+      return createBitsetAccessors(place, store);
     case "slots":
-      return slotsFaces(place, store);
+      return createSlotsAccessors(place, store);
     case "queues":
-      return queuesFaces(place, store);
+      return createQueuesAccessors(place, store);
     case "map": {
       const names = place.keys.values.map(String);
       if (place.items.some((item) => item.kind === "array"))
-        return keyedFaces(names, place, store, ghosts);
-      const items = (place.items as (typeof place)[]).map((item) => partFaces(item, store, ghosts));
+        return createKeyedAccessors(names, place, store, ghosts);
+      const items = (place.items as (typeof place)[]).map((item) =>
+        createPartAccessors(item, store, ghosts),
+      );
       const holder = (faces: readonly object[]) =>
         Object.freeze(
-          strictMap(
+          makeStrictMap(
             place.keys,
             isDense(place.keys)
               ? [...faces]
@@ -120,39 +129,39 @@ const partFaces = (
 
 type State = Readonly<Record<string, unknown>>;
 
-interface StateFaces extends Faces<State> {
+interface StateAccessors extends Accessors<State> {
   /** The view that guards and parameters get: reading a ghost through it is an error. */
-  readonly seen: State;
+  readonly guardView: State;
 }
 
-const known = new WeakMap<RecordPlace, Map<Store, StateFaces>>();
-const rootPlaces = new WeakMap<object, RecordPlace>();
+const accessorsByLayout = new WeakMap<RecordLayout, Map<WordStore, StateAccessors>>();
+const layoutsByView = new WeakMap<object, RecordLayout>();
 
-const stateFaces = (root: RecordPlace, store: Store): StateFaces => {
-  const { view, draft } = recordFaces(
+const createStateAccessors = (root: RecordLayout, store: WordStore): StateAccessors => {
+  const { view, draft } = createRecordAccessors(
     root,
     store,
-    store === current ? currentGhosts : store,
-  ) as Faces<State>;
-  rootPlaces.set(view, root);
-  let seen = ghostsIn(root).length === 0 ? view : undefined;
+    store === currentStore ? currentGhostStore : store,
+  ) as Accessors<State>;
+  layoutsByView.set(view, root);
+  let seen = findGhosts(root).length === 0 ? view : undefined;
   return {
     view,
     draft,
-    get seen() {
-      return (seen ??= recordFaces(root, store, hiddenGhosts).view as State);
+    get guardView() {
+      return (seen ??= createRecordAccessors(root, store, hiddenGhostStore).view as State);
     },
   };
 };
 
 /** The faces of a whole state: one of each for a layout and a store. */
-export const facesOf = (root: RecordPlace, store: Store): StateFaces => {
-  const byStore = known.get(root) ?? new Map<Store, StateFaces>();
-  known.set(root, byStore);
-  const faces = byStore.get(store) ?? stateFaces(root, store);
+export const getAccessors = (root: RecordLayout, store: WordStore): StateAccessors => {
+  const byStore = accessorsByLayout.get(root) ?? new Map<WordStore, StateAccessors>();
+  accessorsByLayout.set(root, byStore);
+  const faces = byStore.get(store) ?? createStateAccessors(root, store);
   byStore.set(store, faces);
   return faces;
 };
 
 /** The layout of the state that a view from `facesOf` shows. */
-export const rootPlaceOf = (view: unknown): RecordPlace => rootPlaces.get(view as object)!;
+export const getViewLayout = (view: unknown): RecordLayout => layoutsByView.get(view as object)!;

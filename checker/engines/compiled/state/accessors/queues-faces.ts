@@ -1,32 +1,32 @@
 // Ordered networks: a queue from each process to each other, what guards read and effects write.
 import { findMissingField } from "../../../../model/definition/unknown-field.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
-import type { QueuesPlace } from "../encoding/layout.ts";
+import type { QueuesLayout } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";
-import { Refusal, type Store } from "../encoding/words.ts";
-import { collectionFace } from "./collection-face.ts";
-import { type MatcherOf, matcherOf } from "./slots-faces.ts";
+import { SpecRuleError, type WordStore } from "../encoding/words.ts";
+import { wrapCollection } from "./collection-face.ts";
+import { createQueryCompiler, type QueryCompiler } from "./slots-faces.ts";
 
 type Message = Readonly<Record<string, unknown>>;
-type Test = (value: unknown) => boolean;
+type MemberPredicate = (value: unknown) => boolean;
 type Row = readonly number[];
 
 /** As in the reference engine, whose words are told. */
-const isTrue = (answer: unknown): boolean => {
+const requireBoolean = (answer: unknown): boolean => {
   if (answer === true || answer === false) return answer;
-  throw new Refusal("a predicate that says neither true nor false");
+  throw new SpecRuleError("a predicate that says neither true nor false");
 };
 
-const areSame = (one: Row, other: Row): boolean => one.every((rank, i) => rank === other[i]);
+const areRowsEqual = (one: Row, other: Row): boolean => one.every((rank, i) => rank === other[i]);
 
 class QueuesView {
-  readonly #place: QueuesPlace;
-  readonly #store: Store;
-  readonly #matcherOf: MatcherOf;
-  constructor(place: QueuesPlace, store: Store) {
+  readonly #place: QueuesLayout;
+  readonly #store: WordStore;
+  readonly #matcherOf: QueryCompiler;
+  constructor(place: QueuesLayout, store: WordStore) {
     this.#place = place;
     this.#store = store;
-    this.#matcherOf = matcherOf(place.schema);
+    this.#matcherOf = createQueryCompiler(place.schema);
   }
   protected queueOf(message: Message): number {
     const { values } = this.#place.schema.between!;
@@ -51,9 +51,9 @@ class QueuesView {
     return readFrom(this.#store, this.#place.queues[queue].length);
   }
   protected rowAt(queue: number, i: number): number[] {
-    const { queues, queued } = this.#place;
+    const { queues, encoding: queued } = this.#place;
     return queues[queue].items[i].map((field) =>
-      queued.rankOf(queue, readFrom(this.#store, field)),
+      queued.toRank(queue, readFrom(this.#store, field)),
     );
   }
   protected rows(queue: number): number[][] {
@@ -67,7 +67,7 @@ class QueuesView {
     const { length, items } = this.#place.queues[queue];
     const size = this.lengthOf(queue);
     if (size === items.length) {
-      if (this.#place.schema.whenFull !== "loseNewest") throw new Refusal("full");
+      if (this.#place.schema.whenFull !== "loseNewest") throw new SpecRuleError("full");
       LOSSES.add(this.#place.schema);
       return;
     }
@@ -82,7 +82,7 @@ class QueuesView {
   /** Behind the last message stand zeros. */
   #write(queue: number, i: number, row: Row | undefined): void {
     this.#place.queues[queue].items[i].forEach((field, part) => {
-      writeTo(this.#store, field, row === undefined ? 0 : this.#place.queued.storedOf(row[part]));
+      writeTo(this.#store, field, row === undefined ? 0 : this.#place.encoding.toStored(row[part]));
     });
   }
   protected rowOf(message: unknown): number[] | undefined {
@@ -108,31 +108,31 @@ class QueuesView {
     const queue = this.queueOf(message);
     const wanted = this.rowOf(message);
     if (queue < 0 || !wanted) return 0;
-    return this.rows(queue).filter((row) => areSame(row, wanted)).length;
+    return this.rows(queue).filter((row) => areRowsEqual(row, wanted)).length;
   }
   has(message: Message): boolean {
     if (this.copies(message) > 0) return true;
     if (findMissingField(this.#place.schema.shapes, message) !== undefined)
-      throw new Refusal("a question for what is no message");
+      throw new SpecRuleError("a question for what is no message");
     return false;
   }
-  some(holds: Test): boolean {
-    return this.members().some((message) => isTrue(holds(message)));
+  some(holds: MemberPredicate): boolean {
+    return this.members().some((message) => requireBoolean(holds(message)));
   }
-  every(holds: Test): boolean {
-    return this.members().every((message) => isTrue(holds(message)));
+  every(holds: MemberPredicate): boolean {
+    return this.members().every((message) => requireBoolean(holds(message)));
   }
-  filter(keep: Test): Message[] {
-    return this.members().filter((message) => isTrue(keep(message)));
+  filter(keep: MemberPredicate): Message[] {
+    return this.members().filter((message) => requireBoolean(keep(message)));
   }
-  count(keep: Test): number {
+  count(keep: MemberPredicate): number {
     return this.filter(keep).length;
   }
   /** Each message once, however often it is in its queue. */
   where(query: Message): Message[] {
     const matches = this.#matcherOf(query);
     const isFirst = (row: Row, i: number, rows: readonly Row[]) =>
-      rows.findIndex((other) => areSame(other, row)) === i;
+      rows.findIndex((other) => areRowsEqual(other, row)) === i;
     return this.#queuesBetween(query)
       .flatMap((queue) => this.rows(queue).filter(isFirst))
       .map((row) => this.messageOf(row))
@@ -146,7 +146,7 @@ class QueuesView {
 class QueuesDraft extends QueuesView {
   send(message: Message): void {
     const row = this.rowOf(message);
-    if (!row) throw new Refusal("a message outside its domain");
+    if (!row) throw new SpecRuleError("a message outside its domain");
     this.push(this.queueOf(message), row);
   }
   consume(message: Message): void {
@@ -156,9 +156,9 @@ class QueuesDraft extends QueuesView {
       queue < 0 ||
       !wanted ||
       this.lengthOf(queue) === 0 ||
-      !areSame(this.rowAt(queue, 0), wanted)
+      !areRowsEqual(this.rowAt(queue, 0), wanted)
     )
-      throw new Refusal("a message that is not the first of its queue");
+      throw new SpecRuleError("a message that is not the first of its queue");
     this.shift(queue);
   }
   reply(request: Message, response: Message): void {
@@ -168,10 +168,10 @@ class QueuesDraft extends QueuesView {
 }
 
 /** The view and the draft of an ordered network, over a store. */
-export const queuesFaces = (
-  place: QueuesPlace,
-  store: Store,
+export const createQueuesAccessors = (
+  place: QueuesLayout,
+  store: WordStore,
 ): { readonly view: object; readonly draft: object } => ({
-  view: collectionFace(new QueuesView(place, store), place.schema),
-  draft: collectionFace(new QueuesDraft(place, store), place.schema),
+  view: wrapCollection(new QueuesView(place, store), place.schema),
+  draft: wrapCollection(new QueuesDraft(place, store), place.schema),
 });

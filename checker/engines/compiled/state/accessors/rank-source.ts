@@ -6,7 +6,7 @@ import {
   type Schema,
 } from "../../../../model/definition/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
-import { codecOf } from "../encoding/codec-of.ts";
+import { createCodec } from "../encoding/codec-of.ts";
 
 /** A function's text, the sizes it reads as `p`, and the codecs it falls back on as `c`. */
 export class RankSource {
@@ -26,7 +26,7 @@ export class RankSource {
   /** Statements that declare `result` as the rank of `value`, or run `outside`. */
   statements(schema: Schema, value: string, result: string, outside: string): string {
     if (isScalar(schema)) return this.#scalar(schema, value, result, outside);
-    const codec = `c[${this.codecs.push(codecOf(schema)!) - 1}]`;
+    const codec = `c[${this.codecs.push(createCodec(schema)!) - 1}]`;
     return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${outside}`;
   }
 
@@ -49,7 +49,7 @@ export class RankSource {
       schema.values.length > 12 ||
       schema.values.some((value) => typeof value === "object" && value !== null)
     ) {
-      const codec = `c[${this.codecs.push(codecOf(schema)!) - 1}]`;
+      const codec = `c[${this.codecs.push(createCodec(schema)!) - 1}]`;
       return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${outside}`;
     }
     const held = this.variable();
@@ -71,7 +71,7 @@ export class RankSource {
       let size = 1;
       const body = Object.entries(fields).map(([name, schema]) => {
         const part = this.variable();
-        const count = codecOf(schema)!.sizes[0];
+        const count = createCodec(schema)!.sizes[0];
         size *= count;
         const text = this.statements(
           schema,
@@ -90,14 +90,14 @@ export class RankSource {
 }
 
 /** The rank of a value, given the sizes and codecs of its type. */
-export type RankOf = (value: unknown, p: readonly number[], c: readonly Codec[]) => number;
+export type RankFunction = (value: unknown, p: readonly number[], c: readonly Codec[]) => number;
 
-const compiled = new Map<string, RankOf>();
+const compiled = new Map<string, RankFunction>();
 
 /** A rank function, the same one for every type of the same shape. */
-export const rankOf = (
+export const compileRank = (
   schema: Schema,
-): { readonly text: string; readonly of: RankOf; readonly source: RankSource } => {
+): { readonly text: string; readonly of: RankFunction; readonly source: RankSource } => {
   const source = new RankSource();
   const body =
     schema.kind === "variants"
@@ -105,7 +105,7 @@ export const rankOf = (
       : `${source.statements(schema, "value", "rank", "return -1;")} return rank;`;
   let of = compiled.get(body);
   if (!of) {
-    of = new Function("value", "p", "c", `"use strict"; ${body}`) as RankOf;
+    of = new Function("value", "p", "c", `"use strict"; ${body}`) as RankFunction;
     compiled.set(body, of);
   }
   return { text: body, of, source };

@@ -2,20 +2,20 @@
 import { isDense, isScalar, type Schema } from "../../../../model/definition/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
-import type { ValuePlace } from "../encoding/layout.ts";
+import type { ValueLayout } from "../encoding/layout.ts";
 import { throwUncatchable } from "../encoding/uncatchable.ts";
-import { Refusal, type Store } from "../encoding/words.ts";
-import { identity } from "./fresh.ts";
+import { SpecRuleError, type WordStore } from "../encoding/words.ts";
+import { getId } from "./fresh.ts";
 import { RankSource } from "./rank-source.ts";
 
 /** A member of a record: a value in the words, an array read through its face, or a part with a face of its own, which may be assigned. */
-export type Member =
-  | { readonly name: string; readonly value: ValuePlace }
+export type RecordMember =
+  | { readonly name: string; readonly value: ValueLayout }
   | { readonly name: string; readonly array: { read(): unknown; assign?(value: unknown): void } }
   | { readonly name: string; readonly part: object; readonly assign?: (value: unknown) => void };
 
 /** How the rank `n` of a narrow value becomes the value. */
-const decoding = (schema: Schema, f: string): string => {
+const decodeSource = (schema: Schema, f: string): string => {
   if (!isScalar(schema)) return `this.#values${f}(n)`;
   if (isDense(schema)) return "n";
   if (schema.kind === "range") return `n + this.#least${f}`;
@@ -25,11 +25,11 @@ const decoding = (schema: Schema, f: string): string => {
   return `this.#table${f}[n]`;
 };
 
-const isWide = (place: ValuePlace) => place.fields.length > 1;
+const isWide = (place: ValueLayout) => place.fields.length > 1;
 
 /** The text of one member: its private fields, what sets them up from `m`, and its accessors. */
 const memberSource = (
-  member: Member,
+  member: RecordMember,
   i: number,
   isDraft: boolean,
 ): { fields: string; setUp: string; accessors: string } => {
@@ -64,7 +64,7 @@ const memberSource = (
   const source = new RankSource();
   const rank = isDraft ? source.statements(schema, "v", "rank", `refuse(${name}, v);`) : "";
   const number = `read(this.#word${f}, this.#shift${f}, this.#mask${f})`;
-  const decoded = decoding(schema, f);
+  const decoded = decodeSource(schema, f);
   const put = `write(this.#word${f}, this.#shift${f}, this.#mask${f}, rank);`;
   return {
     fields: `#word${f}; #shift${f}; #mask${f}; #least${f}; #table${f}; #values${f}; #p${f}; #c${f};`,
@@ -77,7 +77,7 @@ const memberSource = (
   };
 };
 
-const wideOver = (store: Store) => (place: ValuePlace) => {
+const createWideAccessor = (store: WordStore) => (place: ValueLayout) => {
   const ranks: number[] = [];
   return {
     read: () =>
@@ -87,7 +87,7 @@ const wideOver = (store: Store) => (place: ValuePlace) => {
       ),
     write: (value: unknown) => {
       if (!place.codec.split(value, ranks, 0))
-        throwUncatchable(new Refusal("a value outside its domain"));
+        throwUncatchable(new SpecRuleError("a value outside its domain"));
       place.fields.forEach((field, i) => {
         writeTo(store, field, ranks[i]);
       });
@@ -96,7 +96,7 @@ const wideOver = (store: Store) => (place: ValuePlace) => {
 };
 
 /** Composite values made once each; scalars are read from their table instead. */
-const remembered = (codec: Codec) => {
+const memoizeUnrank = (codec: Codec) => {
   const values = new Map<number, unknown>();
   return (rank: number) => {
     if (!values.has(rank)) values.set(rank, codec.unrank(rank));
@@ -104,15 +104,17 @@ const remembered = (codec: Codec) => {
   };
 };
 
-const ranking = (schema: Schema) => {
+const getRankTables = (schema: Schema) => {
   const source = new RankSource();
   source.statements(schema, "v", "rank", "");
   return [source.sizes, source.codecs];
 };
 
 // The reference engine reports this only when the effect has ended, where the spec cannot catch it.
-const refuse = (name: string, value: unknown): never =>
-  throwUncatchable(new Refusal(`${name} was set to a value outside its domain: ${String(value)}`));
+const rejectValue = (name: string, value: unknown): never =>
+  throwUncatchable(
+    new SpecRuleError(`${name} was set to a value outside its domain: ${String(value)}`),
+  );
 
 /** Makes a subclass put its private fields on the given object. */
 class Adopter {
@@ -122,7 +124,7 @@ class Adopter {
   }
 }
 
-const classSource = (members: readonly Member[], isDraft: boolean): string => {
+const classSource = (members: readonly RecordMember[], isDraft: boolean): string => {
   const sources = members.map((member, i) => memberSource(member, i, isDraft));
   return `return class extends Adopter {
     ${sources.map(({ fields }) => fields).join(" ")}
@@ -134,30 +136,30 @@ const classSource = (members: readonly Member[], isDraft: boolean): string => {
   };`;
 };
 
-const classes = new Map<string, new (target: object, members: readonly Member[]) => object>();
+const classes = new Map<string, new (target: object, members: readonly RecordMember[]) => object>();
 
 /**
  * Turns an empty object into the face of a record over a store. The members become own, enumerable properties, as in the reference
  * engine, so that Object.keys, spread, for...in, JSON.stringify and isDeepStrictEqual read them through the store.
  */
-export const recordFace = (
+export const createRecordAccessor = (
   target: object,
-  members: readonly Member[],
-  store: Store,
+  members: readonly RecordMember[],
+  store: WordStore,
   isDraft: boolean,
 ): object => {
   const source = classSource(members, isDraft);
-  const key = `${identity(store)} ${source}`;
+  const key = `${getId(store)} ${source}`;
   let Face = classes.get(key);
   if (!Face) {
     const needed = {
       read: store.read,
       write: store.write,
       Adopter,
-      refuse,
-      wide: wideOver(store),
-      remembered,
-      ranking,
+      refuse: rejectValue,
+      wide: createWideAccessor(store),
+      remembered: memoizeUnrank,
+      ranking: getRankTables,
     };
     Face = new Function(...Object.keys(needed), `"use strict"; ${source}`)(
       ...Object.values(needed),

@@ -1,22 +1,22 @@
 // Sets, sent messages and bags over sorted slots: what guards read and effects write.
 import type { NetworkSchema } from "../../../../model/definition/schema.ts";
 import { findMissingField, findUnknownField } from "../../../../model/definition/unknown-field.ts";
-import { codecOf } from "../encoding/codec-of.ts";
-import type { SlotsPlace } from "../encoding/layout.ts";
+import { createCodec } from "../encoding/codec-of.ts";
+import type { SlotsLayout } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";
-import { Refusal, type Store } from "../encoding/words.ts";
-import { tracing } from "../tracer.ts";
-import { collectionFace } from "./collection-face.ts";
-import { fresh } from "./fresh.ts";
-import { type Slots, slotsAt } from "./slots.ts";
+import { SpecRuleError, type WordStore } from "../encoding/words.ts";
+import { tracingStore } from "../tracer.ts";
+import { wrapCollection } from "./collection-face.ts";
+import { specialize } from "./fresh.ts";
+import { createSlots, type Slots } from "./slots.ts";
 import { TracedSlots } from "./traced-slots.ts";
 
 type Message = Readonly<Record<string, unknown>>;
-type Test = (value: unknown) => boolean;
+type MemberPredicate = (value: unknown) => boolean;
 /** What says of a message whether it has the values that a query gives; refuses a query by what no such message has. */
-export type MatcherOf = (query: Message) => (message: Message) => boolean;
+export type QueryCompiler = (query: Message) => (message: Message) => boolean;
 
-const facesOver = (Refused: typeof Refusal) => {
+const defineSlotsClasses = (Refused: typeof SpecRuleError) => {
   /** As in the reference engine, whose words are told. */
   const isTrue = (answer: unknown): boolean => {
     if (answer === true || answer === false) return answer;
@@ -24,12 +24,12 @@ const facesOver = (Refused: typeof Refusal) => {
   };
   class SlotsView {
     #slots: Slots;
-    #matcherOf: MatcherOf;
+    #matcherOf: QueryCompiler;
     #isMessage: (value: unknown) => boolean;
     #overflow: () => void;
     constructor(
       slots: Slots,
-      matcherOf: MatcherOf,
+      matcherOf: QueryCompiler,
       isMessage: (value: unknown) => boolean,
       overflow: () => void,
     ) {
@@ -55,20 +55,20 @@ const facesOver = (Refused: typeof Refusal) => {
       for (let i = 0, n = this.#slots.distinct; i < n; i++) members.push(this.#slots.valueAt(i));
       return members;
     }
-    some(holds: Test): boolean {
+    some(holds: MemberPredicate): boolean {
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
         if (isTrue(holds(this.#slots.valueAt(i)))) return true;
       return false;
     }
-    every(holds: Test): boolean {
+    every(holds: MemberPredicate): boolean {
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
         if (!isTrue(holds(this.#slots.valueAt(i)))) return false;
       return true;
     }
-    filter(keep: Test): unknown[] {
+    filter(keep: MemberPredicate): unknown[] {
       return this.members().filter((value) => isTrue(keep(value)));
     }
-    count(keep: Test): number {
+    count(keep: MemberPredicate): number {
       return this.members().filter((value) => isTrue(keep(value))).length;
     }
     where(query: Message): unknown[] {
@@ -123,11 +123,13 @@ const facesOver = (Refused: typeof Refusal) => {
 };
 
 /** Fields are compared by rank, since a query may give a literal. */
-export const matcherOf = (schema: NetworkSchema): MatcherOf => {
+export const createQueryCompiler = (schema: NetworkSchema): QueryCompiler => {
   const codecs = Object.fromEntries(
     Object.entries(schema.shapes).map(([tag, fields]) => [
       tag,
-      Object.fromEntries(Object.entries(fields).map(([name, field]) => [name, codecOf(field)!])),
+      Object.fromEntries(
+        Object.entries(fields).map(([name, field]) => [name, createCodec(field)!]),
+      ),
     ]),
   );
   const same = (tag: string, name: string, one: unknown, other: unknown) => {
@@ -144,7 +146,7 @@ export const matcherOf = (schema: NetworkSchema): MatcherOf => {
   };
   return (query) => {
     if (findUnknownField(schema.shapes, query) !== undefined)
-      throw new Refusal("a query by what no such message has");
+      throw new SpecRuleError("a query by what no such message has");
     const type = query.type as string;
     return (message) => {
       if (message.type !== type) return false;
@@ -163,24 +165,24 @@ export const matcherOf = (schema: NetworkSchema): MatcherOf => {
 };
 
 /** The view and the draft of a set or a network kept in slots, over a store. */
-export const slotsFaces = (
-  place: SlotsPlace,
-  store: Store,
+export const createSlotsAccessors = (
+  place: SlotsLayout,
+  store: WordStore,
 ): { readonly view: object; readonly draft: object } => {
   const { schema } = place;
-  const { slots: plain, shape } = slotsAt(place, store);
-  const slots = store === tracing ? new TracedSlots(place, plain) : plain;
-  const { SlotsView, SlotsDraft } = fresh(`${shape} faces`, facesOver, Refusal);
+  const { slots: plain, shape } = createSlots(place, store);
+  const slots = store === tracingStore ? new TracedSlots(place, plain) : plain;
+  const { SlotsView, SlotsDraft } = specialize(`${shape} faces`, defineSlotsClasses, SpecRuleError);
   const isNetwork = schema.kind === "network";
-  const matches: MatcherOf = isNetwork ? matcherOf(schema) : () => () => true;
+  const matches: QueryCompiler = isNetwork ? createQueryCompiler(schema) : () => () => true;
   const isMessage = (value: unknown) =>
     !isNetwork || findMissingField(schema.shapes, value) === undefined;
   const overflow = () => {
-    if (!isNetwork || schema.whenFull !== "loseNewest") throw new Refusal("full");
+    if (!isNetwork || schema.whenFull !== "loseNewest") throw new SpecRuleError("full");
     LOSSES.add(schema);
   };
   return {
-    view: collectionFace(new SlotsView(slots, matches, isMessage, overflow), schema),
-    draft: collectionFace(new SlotsDraft(slots, matches, isMessage, overflow), schema),
+    view: wrapCollection(new SlotsView(slots, matches, isMessage, overflow), schema),
+    draft: wrapCollection(new SlotsDraft(slots, matches, isMessage, overflow), schema),
   };
 };

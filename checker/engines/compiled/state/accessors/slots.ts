@@ -2,10 +2,10 @@
 
 import { isNarrow } from "../encoding/codec.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
-import type { SlotsPlace } from "../encoding/layout.ts";
-import { Refusal, type Store } from "../encoding/words.ts";
-import { fresh, identity } from "./fresh.ts";
-import { type RankOf, rankOf } from "./rank-source.ts";
+import type { SlotsLayout } from "../encoding/layout.ts";
+import { SpecRuleError, type WordStore } from "../encoding/words.ts";
+import { getId, specialize } from "./fresh.ts";
+import { compileRank, type RankFunction } from "./rank-source.ts";
 
 /** Members in declared order; a bag's with their copies. Places count from 0. */
 export interface Slots {
@@ -30,7 +30,7 @@ export interface Slots {
   clear(): void;
 }
 
-interface NarrowParts {
+interface NarrowSlotsConfig {
   readonly words: Int32Array;
   readonly shifts: Int32Array;
   readonly rankBits: number;
@@ -43,7 +43,12 @@ interface NarrowParts {
 }
 
 /** Slots of one field each, the rank plus one in its low bits and the further copies above. */
-const narrowOver = (store: Store, rank: RankOf, Refused: typeof Refusal, counted: boolean) =>
+const defineNarrowSlots = (
+  store: WordStore,
+  rank: RankFunction,
+  Refused: typeof SpecRuleError,
+  counted: boolean,
+) =>
   class NarrowSlots {
     #words: Int32Array;
     #shifts: Int32Array;
@@ -52,9 +57,9 @@ const narrowOver = (store: Store, rank: RankOf, Refused: typeof Refusal, counted
     #rankMask: number;
     #copiesMask: number;
     #atMost: number;
-    #parts: NarrowParts;
+    #parts: NarrowSlotsConfig;
     #known = new Map<number, unknown>();
-    constructor(parts: NarrowParts) {
+    constructor(parts: NarrowSlotsConfig) {
       this.#words = parts.words;
       this.#shifts = parts.shifts;
       this.#mask = parts.bits === 32 ? -1 : (1 << parts.bits) - 1;
@@ -168,9 +173,9 @@ const narrowOver = (store: Store, rank: RankOf, Refused: typeof Refusal, counted
 
 /** Slots of several fields each, for members wider than a word: rows of ranks, compared one after the other. */
 class WideSlots implements Slots {
-  readonly #place: SlotsPlace;
-  readonly #store: Store;
-  constructor(place: SlotsPlace, store: Store) {
+  readonly #place: SlotsLayout;
+  readonly #store: WordStore;
+  constructor(place: SlotsLayout, store: WordStore) {
     this.#place = place;
     this.#store = store;
   }
@@ -202,13 +207,13 @@ class WideSlots implements Slots {
     return this.#rows.reduce((sum, row) => sum + this.#copies(row), 0);
   }
   #copies(row: readonly number[]): number {
-    return this.#place.counted ? 1 + row[row.length - 1] : 1;
+    return this.#place.isBag ? 1 + row[row.length - 1] : 1;
   }
   #wanted(value: unknown): number[] | undefined {
     const row: number[] = [];
     if (!this.#place.codec.split(value, row, 0)) return undefined;
     row[0] += 1;
-    return this.#place.counted ? [...row, 0] : row;
+    return this.#place.isBag ? [...row, 0] : row;
   }
   #compare(one: readonly number[], other: readonly number[]): number {
     for (let i = 0; i < this.#place.codec.sizes.length; i++)
@@ -229,14 +234,14 @@ class WideSlots implements Slots {
   }
   check(value: unknown): number[] {
     const wanted = this.#wanted(value);
-    if (!wanted) throw new Refusal("a member outside its domain");
+    if (!wanted) throw new SpecRuleError("a member outside its domain");
     return wanted;
   }
   put(value: unknown): boolean {
     const wanted = this.check(value);
     const at = this.find(value);
     const rows = this.#rows;
-    if (at >= 0 && !this.#place.counted) return true;
+    if (at >= 0 && !this.#place.isBag) return true;
     if (this.total >= this.#place.atMost) return false;
     if (at >= 0) rows[at][wanted.length - 1] += 1;
     else rows.push(wanted);
@@ -257,27 +262,27 @@ class WideSlots implements Slots {
   }
 }
 
-const bitsOf = ({ slots }: SlotsPlace): number =>
+const bitsPerSlot = ({ slots }: SlotsLayout): number =>
   slots[0]?.reduce((sum, { width }) => sum + width, 0) ?? 0;
 
 /** Whether a member and its copies fit a word, so that members are told apart by one number. */
-export const areNarrow = (place: SlotsPlace): boolean =>
-  isNarrow(place.codec) && bitsOf(place) <= 32;
+export const hasNarrowSlots = (place: SlotsLayout): boolean =>
+  isNarrow(place.codec) && bitsPerSlot(place) <= 32;
 
 /** The slots at a place, over a store. */
-export const slotsAt = (
-  place: SlotsPlace,
-  store: Store,
+export const createSlots = (
+  place: SlotsLayout,
+  store: WordStore,
 ): { readonly slots: Slots; readonly shape: string } => {
-  const { schema, codec, slots, atMost, counted } = place;
-  const bits = bitsOf(place);
-  if (!areNarrow(place)) return { slots: new WideSlots(place, store), shape: "wide" };
-  const rank = rankOf(
+  const { schema, codec, slots, atMost, isBag: counted } = place;
+  const bits = bitsPerSlot(place);
+  if (!hasNarrowSlots(place)) return { slots: new WideSlots(place, store), shape: "wide" };
+  const rank = compileRank(
     schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes },
   );
-  const shape = `slots ${identity(store)} ${counted} ${rank.text}`;
-  const NarrowSlots = fresh(shape, narrowOver, store, rank.of, Refusal, counted);
-  const parts: NarrowParts = {
+  const shape = `slots ${getId(store)} ${counted} ${rank.text}`;
+  const NarrowSlots = specialize(shape, defineNarrowSlots, store, rank.of, SpecRuleError, counted);
+  const parts: NarrowSlotsConfig = {
     words: Int32Array.from(slots, (fields) => fields[0].word),
     shifts: Int32Array.from(slots, (fields) => fields[0].shift),
     rankBits: slots[0]?.[0].width ?? 0,

@@ -1,21 +1,21 @@
 // Lists and maps of scalars as a traced recipe sees them: each element is read when it is asked for, and written when it was
 // changed, so that what is remembered of the recipe hangs on no other element.
-import { ArrayCodec, type Plain } from "./array-codec.ts";
+import { ArrayCodec, type ArrayValue } from "./array-codec.ts";
 
 /** What guards and properties read. */
 export class TracedArrayView {
   readonly #codec: ArrayCodec;
-  readonly #byLength: Plain[] = [];
+  readonly #byLength: ArrayValue[] = [];
 
   constructor(codec: ArrayCodec) {
     this.#codec = codec;
   }
-  read(): Plain {
+  read(): ArrayValue {
     const { length } = this.#codec;
     this.#byLength[length] ??= this.#of(length);
     return this.#byLength[length];
   }
-  #of(length: number): Plain {
+  #of(length: number): ArrayValue {
     const codec = this.#codec;
     const array = codec.empty();
     for (let i = 0; i < length; i++) {
@@ -33,9 +33,9 @@ export class TracedArrayView {
 }
 
 /** What effects edit: a real array, or a real object by keys, behind a proxy that has elements come when they are needed. */
-export class TracedArray extends ArrayCodec {
+export class TracedArrayCodec extends ArrayCodec {
   readonly #places = new Map<PropertyKey, number>(
-    this.place.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
+    this.part.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
   );
   readonly #plain = super.empty();
   readonly #proxy = new Proxy(this.#plain, this.#traps());
@@ -44,7 +44,7 @@ export class TracedArray extends ArrayCodec {
   readonly #isRead: boolean[] = [];
   readonly #isChanged: boolean[] = [];
 
-  override empty(): Plain {
+  override empty(): ArrayValue {
     return this.#proxy;
   }
 
@@ -58,12 +58,12 @@ export class TracedArray extends ArrayCodec {
     for (let i = 0; i < this.#length; i++) this.#plain[this.keys?.[i] ?? i] = undefined;
   }
 
-  override store(source: Plain): void {
+  override store(source: ArrayValue): void {
     if (source !== this.#proxy) return super.store(source);
     super.store(this.#plain, (i, isThere) => this.#isChanged[i] || isThere !== i < this.#length);
   }
 
-  #traps(): ProxyHandler<Plain> {
+  #traps(): ProxyHandler<ArrayValue> {
     return {
       get: (plain, name) => {
         this.#need(name);

@@ -1,18 +1,23 @@
-import type { SlotsPlace } from "../encoding/layout.ts";
-import { isDrawn, note, type SlotsOperation, unchanged } from "../tracer.ts";
+import type { SlotsLayout } from "../encoding/layout.ts";
+import {
+  isReceivedMessage,
+  recordOperation,
+  requireUnchanged,
+  type SlotsOperation,
+} from "../tracer.ts";
 import type { Slots } from "./slots.ts";
 
 /** Slots as a traced recipe sees them: reads are reads of their bits, changes are noted and made later. */
 export class TracedSlots implements Slots {
-  readonly #place: SlotsPlace;
+  readonly #place: SlotsLayout;
   readonly #slots: Slots;
 
-  constructor(place: SlotsPlace, slots: Slots) {
+  constructor(place: SlotsLayout, slots: Slots) {
     this.#place = place;
     this.#slots = slots;
   }
   #unchanged(): Slots {
-    unchanged(this.#place);
+    requireUnchanged(this.#place);
     return this.#slots;
   }
   get distinct(): number {
@@ -36,7 +41,7 @@ export class TracedSlots implements Slots {
     return true;
   }
   take(value: unknown): boolean {
-    if (!isDrawn(this.#place, value) && this.find(value) < 0) return false;
+    if (!isReceivedMessage(this.#place, value) && this.find(value) < 0) return false;
     this.#note("take", value);
     return true;
   }
@@ -45,7 +50,7 @@ export class TracedSlots implements Slots {
     const { codec } = this.#place;
     const ranks: number[] = [];
     codec.split(value, ranks, 0);
-    note({ place: this.#place, verb, value: codec.join(ranks, 0) });
+    recordOperation({ part: this.#place, verb, value: codec.join(ranks, 0) });
   }
   check(value: unknown): void {
     this.#slots.check(value);

@@ -1,15 +1,16 @@
 /** Some bits of one word. */
-export interface Field {
+export interface BitField {
   readonly word: number;
   readonly shift: number;
   readonly width: number;
 }
 
 /** Bits that tell so many values apart. */
-export const widthOf = (values: number): number => (values <= 1 ? 0 : 32 - Math.clz32(values - 1));
+export const bitsNeeded = (values: number): number =>
+  values <= 1 ? 0 : 32 - Math.clz32(values - 1);
 
 /** Hands out bits, word after word; no field lies across two words. */
-export class Allocator {
+export class BitAllocator {
   #next: number;
   readonly #end: number;
 
@@ -19,12 +20,12 @@ export class Allocator {
   }
 
   /** The bits of a field that was reserved, to be handed out in their turn. */
-  static within(whole: Field): Allocator {
+  static within(whole: BitField): BitAllocator {
     const first = whole.word * 32 + whole.shift;
-    return new Allocator(first, first + whole.width);
+    return new BitAllocator(first, first + whole.width);
   }
 
-  get used(): number {
+  get usedBits(): number {
     return this.#next;
   }
 
@@ -32,7 +33,7 @@ export class Allocator {
     return Math.ceil(this.#next / 32);
   }
 
-  field(width: number): Field {
+  field(width: number): BitField {
     const start = (this.#next & 31) + width > 32 ? (this.#next | 31) + 1 : this.#next;
     if (start + width > this.#end)
       throw new RangeError("a field beyond the bits that were reserved");
@@ -41,7 +42,7 @@ export class Allocator {
   }
 
   /** Adjacent bits in one word, to be divided later. */
-  reserve(width: number): Field {
+  reserve(width: number): BitField {
     return this.field(width);
   }
 

@@ -4,7 +4,7 @@ import type { Codec } from "./codec.ts";
 /** A cache that reaches this size is emptied. */
 const MAX_CACHED_VALUES = 16_384;
 
-const store = <V>(cache: Map<number, V>, key: number, value: V): V => {
+const addToCache = <V>(cache: Map<number, V>, key: number, value: V): V => {
   if (cache.size >= MAX_CACHED_VALUES) cache.clear();
   cache.set(key, value);
   return value;
@@ -13,7 +13,7 @@ const store = <V>(cache: Map<number, V>, key: number, value: V): V => {
 /** Caches values by their rank. */
 export const cacheUnrank = (unrank: Codec["unrank"]): Codec["unrank"] => {
   const cache = new Map<number, unknown>();
-  return (rank) => cache.get(rank) ?? store(cache, rank, unrank(rank));
+  return (rank) => cache.get(rank) ?? addToCache(cache, rank, unrank(rank));
 };
 
 /** Caches values that have this many parts by a hash of their ranks. */
@@ -25,7 +25,7 @@ export const cacheJoin = (parts: number, join: Codec["join"]): Codec["join"] => 
     const key = hash >> 2;
     const cached = cache.get(key);
     if (cached?.ranks.every((rank, i) => rank === ranks[at + i])) return cached.value;
-    return store(cache, key, {
+    return addToCache(cache, key, {
       ranks: Array.from({ length: parts }, (_, i) => ranks[at + i]),
       value: join(ranks, at),
     }).value;

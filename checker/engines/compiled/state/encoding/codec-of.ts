@@ -1,16 +1,16 @@
 import { createRecordInterner, internArray } from "../../../../../specs/language/intern.ts";
 import { indexInDomain } from "../../../../model/definition/positions.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../../../../model/definition/schema.ts";
-import { type Codec, narrow } from "./codec.ts";
-import { listCodec } from "./list-codec.ts";
-import { productCodec } from "./product-codec.ts";
-import { variantsCodec } from "./variants-codec.ts";
+import { type Codec, createNarrowCodec } from "./codec.ts";
+import { createListCodec } from "./list-codec.ts";
+import { createProductCodec } from "./product-codec.ts";
+import { createUnionCodec } from "./variants-codec.ts";
 
 const isIndex = (value: unknown, size: number) => (value as number) >>> 0 === value && value < size;
 
 const isObject = (value: unknown) => typeof value === "object" && value !== null;
 
-const rankOfScalar = (schema: ScalarSchema): ((value: unknown) => number) => {
+const createScalarRanker = (schema: ScalarSchema): ((value: unknown) => number) => {
   const { values } = schema;
   if (values.every((value, i) => value === i))
     return (value) => (isIndex(value, values.length) ? (value as number) : -1);
@@ -21,28 +21,32 @@ const rankOfScalar = (schema: ScalarSchema): ((value: unknown) => number) => {
 };
 
 /** The codec of a type of values; undefined of what changes in place. */
-export const codecOf = (schema: Schema): Codec | undefined => {
+export const createCodec = (schema: Schema): Codec | undefined => {
   if (isScalar(schema))
-    return narrow(schema.values.length, rankOfScalar(schema), (rank) => schema.values[rank]);
+    return createNarrowCodec(
+      schema.values.length,
+      createScalarRanker(schema),
+      (rank) => schema.values[rank],
+    );
   switch (schema.kind) {
     case "tuple": {
-      const items = schema.items.map(codecOf);
+      const items = schema.items.map(createCodec);
       return items.every((item) => item !== undefined)
-        ? productCodec(items, Object.keys(items), true, internArray)
+        ? createProductCodec(items, Object.keys(items), true, internArray)
         : undefined;
     }
     case "record": {
-      const fields = Object.values(schema.fields).map(codecOf);
+      const fields = Object.values(schema.fields).map(createCodec);
       const names = Object.keys(schema.fields);
       return fields.every((f) => f !== undefined)
-        ? productCodec(fields, names, false, createRecordInterner(names))
+        ? createProductCodec(fields, names, false, createRecordInterner(names))
         : undefined;
     }
     case "variants":
-      return variantsCodec(schema.shapes, codecOf);
+      return createUnionCodec(schema.shapes, createCodec);
     case "list": {
-      const of = codecOf(schema.of);
-      return of && listCodec(of, schema.atMost);
+      const of = createCodec(schema.of);
+      return of && createListCodec(of, schema.atMost);
     }
     default:
       return undefined;

@@ -1,7 +1,7 @@
 // Values as numbers. A value's rank is its place in the declared order; a value with too many possible ones is a row of ranks.
 
 /** Beyond this many values a rank no longer fits a word beside a mark. */
-export const MOST_RANKS = 2 ** 30;
+export const MAX_RANKS = 2 ** 30;
 
 export interface Codec {
   /** How many ranks each part of a value has; a value of one part is narrow. */
@@ -15,7 +15,7 @@ export interface Codec {
 }
 
 /** A codec of one part. */
-export const narrow = (
+export const createNarrowCodec = (
   size: number,
   rank: (value: unknown) => number,
   unrank: (rank: number) => unknown,

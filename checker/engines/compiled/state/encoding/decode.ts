@@ -11,17 +11,17 @@ import { createPlainMap } from "../../../../model/semantics/plain-map.ts";
 import { createPlainRecord } from "../../../../model/semantics/plain-record.ts";
 import { readField } from "./fields.ts";
 import type {
-  ArrayPlace,
-  BitsPlace,
-  Place,
-  QueuesPlace,
-  RecordPlace,
-  SlotsPlace,
+  ArrayLayout,
+  BitsetLayout,
+  PartLayout,
+  QueuesLayout,
+  RecordLayout,
+  SlotsLayout,
 } from "./layout.ts";
 
-type Words = ArrayLike<number>;
+type StateWords = ArrayLike<number>;
 
-const decodeArray = (place: ArrayPlace, W: Words): unknown => {
+const decodeArray = (place: ArrayLayout, W: StateWords): unknown => {
   const { schema, codec, length, items } = place;
   const count = length ? readField(W, length) : items.length;
   const values = items.slice(0, count).map((fields) =>
@@ -34,14 +34,17 @@ const decodeArray = (place: ArrayPlace, W: Words): unknown => {
   return createPlainMap(schema.keys, values);
 };
 
-const bitsOf = ({ firstBit, size, codec }: BitsPlace, W: Words): unknown[] => {
+const decodeBitset = ({ firstBit, size, codec }: BitsetLayout, W: StateWords): unknown[] => {
   const members: unknown[] = [];
   for (let bit = firstBit; bit < firstBit + size; bit++)
     if ((W[bit >>> 5] >>> (bit & 31)) & 1) members.push(codec.unrank(bit - firstBit));
   return members;
 };
 
-const slotsOf = ({ slots, codec, counted }: SlotsPlace, W: Words): [unknown, number][] => {
+const decodeSlots = (
+  { slots, codec, isBag: counted }: SlotsLayout,
+  W: StateWords,
+): [unknown, number][] => {
   const rows = slots
     .map((fields) => fields.map((field) => readField(W, field)))
     .filter(([first]) => first > 0);
@@ -51,7 +54,10 @@ const slotsOf = ({ slots, codec, counted }: SlotsPlace, W: Words): [unknown, num
   });
 };
 
-const queued = ({ queues, codec, queued: { rankOf } }: QueuesPlace, W: Words): unknown[] =>
+const decodeQueues = (
+  { queues, codec, encoding: { toRank: rankOf } }: QueuesLayout,
+  W: StateWords,
+): unknown[] =>
   queues.flatMap(({ length, items }, queue) =>
     items.slice(0, readField(W, length)).map((fields) =>
       codec.join(
@@ -61,17 +67,22 @@ const queued = ({ queues, codec, queued: { rankOf } }: QueuesPlace, W: Words): u
     ),
   );
 
-const collection = (
+const toPlainSet = (
   schema: SetSchema | NetworkSchema,
   members: readonly unknown[],
   name: string,
 ): unknown =>
   schema.kind === "set" ? createPlainSet(schema, members) : createPlainSent(schema, members, name);
 
-export type Decode = (place: Place, W: Words, name: string) => unknown;
+export type PartDecoder = (place: PartLayout, W: StateWords, name: string) => unknown;
 
 /** What the place holds is decoded by `inner`. */
-export const decodePlace = (place: Place, W: Words, name: string, inner: Decode): unknown => {
+export const decodePart = (
+  place: PartLayout,
+  W: StateWords,
+  name: string,
+  inner: PartDecoder,
+): unknown => {
   switch (place.kind) {
     case "value":
       return place.codec.join(
@@ -88,27 +99,34 @@ export const decodePlace = (place: Place, W: Words, name: string, inner: Decode)
     case "array":
       return decodeArray(place, W);
     case "bits":
-      return collection(place.schema, bitsOf(place, W), name);
+      return toPlainSet(place.schema, decodeBitset(place, W), name);
     case "slots": {
-      const entries = slotsOf(place, W);
+      const entries = decodeSlots(place, W);
       const { schema } = place;
       if (schema.kind === "network" && schema.discipline === "unordered")
         return createPlainBag(schema, entries, name);
-      return collection(
+      return toPlainSet(
         schema,
         entries.map(([member]) => member),
         name,
       );
     }
     case "queues":
-      return createPlainChannels(place.schema, queued(place, W), name);
+      return createPlainChannels(place.schema, decodeQueues(place, W), name);
   }
 };
 
-const decodeRecord = ({ names, fields }: RecordPlace, W: Words, inner: Decode): PlainState =>
+const decodeRecord = (
+  { names, fields }: RecordLayout,
+  W: StateWords,
+  inner: PartDecoder,
+): PlainState =>
   createPlainRecord(Object.fromEntries(names.map((name, i) => [name, inner(fields[i], W, name)])));
 
-const anew: Decode = (place, W, name) => decodePlace(place, W, name, anew);
+const decodeUncached: PartDecoder = (place, W, name) => decodePart(place, W, name, decodeUncached);
 
-export const decode = (root: RecordPlace, W: Words, inner: Decode = anew): PlainState =>
-  decodeRecord(root, W, inner);
+export const decode = (
+  root: RecordLayout,
+  W: StateWords,
+  inner: PartDecoder = decodeUncached,
+): PlainState => decodeRecord(root, W, inner);

@@ -1,33 +1,33 @@
 import type { Untyped } from "../../../../model/definition/model.ts";
-import type { Field } from "./allocator.ts";
-import { encodePlace } from "./encode.ts";
+import type { BitField } from "./allocator.ts";
+import { encodePart } from "./encode.ts";
 import { writeField } from "./fields.ts";
-import type { BitsPlace, Place } from "./layout.ts";
+import type { BitsetLayout, PartLayout } from "./layout.ts";
 
-const zero = (fields: readonly Field[], W: Int32Array) => {
+const zeroFields = (fields: readonly BitField[], W: Int32Array) => {
   for (const field of fields) writeField(W, field, 0);
 };
 
-const zeroBits = ({ firstBit, size }: BitsPlace, W: Int32Array) => {
+const zeroBits = ({ firstBit, size }: BitsetLayout, W: Int32Array) => {
   for (let bit = firstBit; bit < firstBit + size; bit++) W[bit >>> 5] &= ~(1 << (bit & 31));
 };
 
-const clear = (place: Place, W: Int32Array): void => {
+const clearPart = (place: PartLayout, W: Int32Array): void => {
   switch (place.kind) {
     case "array":
-      if (place.length) zero([place.length], W);
-      for (const item of place.items) zero(item, W);
+      if (place.length) zeroFields([place.length], W);
+      for (const item of place.items) zeroFields(item, W);
       return;
     case "bits":
       zeroBits(place, W);
       return;
     case "slots":
-      for (const slot of place.slots) zero(slot, W);
+      for (const slot of place.slots) zeroFields(slot, W);
       return;
     case "queues":
       for (const { length, items } of place.queues) {
-        zero([length], W);
-        for (const item of items) zero(item, W);
+        zeroFields([length], W);
+        for (const item of items) zeroFields(item, W);
       }
   }
 };
@@ -37,7 +37,7 @@ const clear = (place: Place, W: Int32Array): void => {
  * so that only what it changed is encoded.
  */
 export const encodeChanges = (
-  place: Place,
+  place: PartLayout,
   before: Untyped,
   after: Untyped,
   W: Int32Array,
@@ -60,7 +60,7 @@ export const encodeChanges = (
     for (let i = 0; i < keys.length; i++)
       encodeChanges(place.items[i], before[keys[i]], after[keys[i]], W, path);
   } else {
-    clear(place, W);
-    encodePlace(place, after, W, "plain", path);
+    clearPart(place, W);
+    encodePart(place, after, W, "plain", path);
   }
 };

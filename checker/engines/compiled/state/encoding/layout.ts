@@ -11,47 +11,47 @@ import {
   type Schema,
   type SetSchema,
 } from "../../../../model/definition/schema.ts";
-import { Allocator, type Field, widthOf } from "./allocator.ts";
+import { BitAllocator, type BitField, bitsNeeded } from "./allocator.ts";
 import { type Codec, isNarrow } from "./codec.ts";
-import { codecOf } from "./codec-of.ts";
-import { type Queued, queuedIn } from "./queued.ts";
-import { MOST_WORDS } from "./words.ts";
+import { createCodec } from "./codec-of.ts";
+import { createQueueEncoding, type QueueEncoding } from "./queued.ts";
+import { MAX_WORDS } from "./words.ts";
 
 /** Members are kept as one bit each up to this number of possible ones. */
-const LARGEST_BITSET = 512;
+const MAX_BITSET_SIZE = 512;
 
 /** One immutable value: a field for each of its parts. */
-export interface ValuePlace {
+export interface ValueLayout {
   readonly kind: "value";
   readonly schema: Schema;
   readonly codec: Codec;
-  readonly fields: readonly Field[];
+  readonly fields: readonly BitField[];
 }
-export interface RecordPlace {
+export interface RecordLayout {
   readonly kind: "record";
   readonly ghost: boolean;
   readonly names: readonly string[];
-  readonly fields: readonly Place[];
+  readonly fields: readonly PartLayout[];
 }
 /** A map whose values are edited in place. */
-export interface MapPlace {
+export interface MapLayout {
   readonly kind: "map";
   readonly keys: ScalarSchema;
-  readonly items: readonly Place[];
+  readonly items: readonly PartLayout[];
 }
 /** A list, or a map of values: read as one array, loaded as one array to be edited. Zeros stand behind a list's end. */
-export interface ArrayPlace {
+export interface ArrayLayout {
   readonly kind: "array";
   readonly schema: ListSchema | MapSchema;
   readonly codec: Codec;
   /** Of a list. */
-  readonly length: Field | undefined;
-  readonly items: readonly (readonly Field[])[];
+  readonly length: BitField | undefined;
+  readonly items: readonly (readonly BitField[])[];
   /** All of its bits, when they fit a word. */
-  readonly whole: Field | undefined;
+  readonly whole: BitField | undefined;
 }
 /** One bit for each possible member. */
-export interface BitsPlace {
+export interface BitsetLayout {
   readonly kind: "bits";
   readonly schema: SetSchema | NetworkSchema;
   readonly codec: Codec;
@@ -59,50 +59,50 @@ export interface BitsPlace {
   readonly size: number;
 }
 /** Members in ascending order, each with its number of copies if it is a bag, and zeros behind. */
-export interface SlotsPlace {
+export interface SlotsLayout {
   readonly kind: "slots";
   readonly schema: SetSchema | NetworkSchema;
   readonly codec: Codec;
   readonly atMost: number;
   /** Of each slot: a field for each part, the first of them one more than its rank; then one for the copies less one. */
-  readonly slots: readonly (readonly Field[])[];
-  readonly counted: boolean;
+  readonly slots: readonly (readonly BitField[])[];
+  readonly isBag: boolean;
 }
 /** A queue from each process to each other. */
-export interface QueuesPlace {
+export interface QueuesLayout {
   readonly kind: "queues";
   readonly schema: NetworkSchema;
   /** Of whole messages, envelopes included. */
   readonly codec: Codec;
-  readonly queued: Queued;
+  readonly encoding: QueueEncoding;
   /** Sender-major. */
   readonly queues: readonly {
-    readonly length: Field;
-    readonly items: readonly (readonly Field[])[];
+    readonly length: BitField;
+    readonly items: readonly (readonly BitField[])[];
   }[];
 }
-export type Place =
-  | ValuePlace
-  | RecordPlace
-  | MapPlace
-  | ArrayPlace
-  | BitsPlace
-  | SlotsPlace
-  | QueuesPlace;
+export type PartLayout =
+  | ValueLayout
+  | RecordLayout
+  | MapLayout
+  | ArrayLayout
+  | BitsetLayout
+  | SlotsLayout
+  | QueuesLayout;
 
 export interface Layout {
-  readonly root: RecordPlace;
+  readonly root: RecordLayout;
   readonly words: number;
   /** Of the words' bits, those that are used, from the first on. */
   readonly bits: number;
 }
 
-const combinations = (codec: Codec) => codec.sizes.reduce((product, n) => product * n, 1);
-const fieldsOf = (codec: Codec, space: Allocator) =>
-  codec.sizes.map((size) => space.field(widthOf(size)));
+const countValues = (codec: Codec) => codec.sizes.reduce((product, n) => product * n, 1);
+const allocateFields = (codec: Codec, space: BitAllocator) =>
+  codec.sizes.map((size) => space.field(bitsNeeded(size)));
 
-const valueCodec = (schema: Schema, path: string): Codec => {
-  const codec = codecOf(schema);
+const requireCodec = (schema: Schema, path: string): Codec => {
+  const codec = createCodec(schema);
   if (!codec)
     throw new SpecError(
       `${path}: a ${schema.kind} changes in place, so it cannot be an element; use a record of values, a tuple or a list`,
@@ -110,10 +110,10 @@ const valueCodec = (schema: Schema, path: string): Codec => {
   return codec;
 };
 
-const messageCodec = (schema: NetworkSchema) =>
-  codecOf({ kind: "variants", shapes: schema.shapes })!;
+const createMessageCodec = (schema: NetworkSchema) =>
+  createCodec({ kind: "variants", shapes: schema.shapes })!;
 
-const isInPlace = (schema: Schema): boolean =>
+const isMutable = (schema: Schema): boolean =>
   schema.kind === "record" ||
   schema.kind === "ghost" ||
   schema.kind === "set" ||
@@ -121,59 +121,63 @@ const isInPlace = (schema: Schema): boolean =>
   schema.kind === "list" ||
   schema.kind === "map";
 
-const placeRecord = (schema: RecordSchema, path: string, space: Allocator): RecordPlace => {
+const layOutRecord = (schema: RecordSchema, path: string, space: BitAllocator): RecordLayout => {
   const names = Object.keys(schema.fields);
   const fields = names.map((name) =>
-    place(schema.fields[name], path === "" ? name : `${path}.${name}`, space),
+    layOutPart(schema.fields[name], path === "" ? name : `${path}.${name}`, space),
   );
   return { kind: "record", ghost: schema.kind === "ghost", names, fields };
 };
 
-const placeArray = (schema: ListSchema | MapSchema, path: string, space: Allocator): ArrayPlace => {
+const layOutArray = (
+  schema: ListSchema | MapSchema,
+  path: string,
+  space: BitAllocator,
+): ArrayLayout => {
   const isList = schema.kind === "list";
-  const codec = valueCodec(isList ? schema.of : schema.values, path);
+  const codec = requireCodec(isList ? schema.of : schema.values, path);
   const count = isList ? schema.atMost : schema.keys.values.length;
-  const lengthWidth = isList ? widthOf(count + 1) : 0;
-  const bits = lengthWidth + count * codec.sizes.reduce((sum, size) => sum + widthOf(size), 0);
+  const lengthWidth = isList ? bitsNeeded(count + 1) : 0;
+  const bits = lengthWidth + count * codec.sizes.reduce((sum, size) => sum + bitsNeeded(size), 0);
   const whole = bits <= 32 ? space.reserve(bits) : undefined;
-  const inside = whole ? Allocator.within(whole) : space;
+  const inside = whole ? BitAllocator.within(whole) : space;
   const length = isList ? inside.field(lengthWidth) : undefined;
   return {
     kind: "array",
     schema,
     codec,
     length,
-    items: Array.from({ length: count }, () => fieldsOf(codec, inside)),
+    items: Array.from({ length: count }, () => allocateFields(codec, inside)),
     whole,
   };
 };
 
-const placeSlots = (
+const layOutSlots = (
   schema: SetSchema | NetworkSchema,
   codec: Codec,
   atMost: number,
   counted: boolean,
-  space: Allocator,
-): SlotsPlace => {
-  const widths = codec.sizes.map((size, i) => widthOf(i === 0 ? size + 1 : size));
-  if (counted) widths.push(widthOf(atMost));
+  space: BitAllocator,
+): SlotsLayout => {
+  const widths = codec.sizes.map((size, i) => bitsNeeded(i === 0 ? size + 1 : size));
+  if (counted) widths.push(bitsNeeded(atMost));
   const slots = Array.from({ length: atMost }, () => {
     const whole = widths.reduce((sum, width) => sum + width, 0);
     if (whole > 32) return widths.map((width) => space.field(width));
-    const inside = Allocator.within(space.reserve(whole));
+    const inside = BitAllocator.within(space.reserve(whole));
     return widths.map((width) => inside.field(width));
   });
-  return { kind: "slots", schema, codec, atMost, slots, counted };
+  return { kind: "slots", schema, codec, atMost, slots, isBag: counted };
 };
 
-const placeMembers = (
+const layOutSet = (
   schema: SetSchema | NetworkSchema,
   codec: Codec,
   path: string,
-  space: Allocator,
-): BitsPlace | SlotsPlace => {
-  const size = combinations(codec);
-  if (isNarrow(codec) && size <= LARGEST_BITSET) {
+  space: BitAllocator,
+): BitsetLayout | SlotsLayout => {
+  const size = countValues(codec);
+  if (isNarrow(codec) && size <= MAX_BITSET_SIZE) {
     return { kind: "bits", schema, codec, firstBit: space.bits(size), size };
   }
   if (schema.atMost === undefined) {
@@ -181,61 +185,61 @@ const placeMembers = (
       `${path}: ${size} possible members are too many for a bit each; give it a bound, { atMost: ... }`,
     );
   }
-  return placeSlots(schema, codec, schema.atMost, false, space);
+  return layOutSlots(schema, codec, schema.atMost, false, space);
 };
 
-const placeQueues = (schema: NetworkSchema, space: Allocator): QueuesPlace => {
-  const codec = messageCodec(schema);
-  const queued = queuedIn(schema, codec);
+const layOutQueues = (schema: NetworkSchema, space: BitAllocator): QueuesLayout => {
+  const codec = createMessageCodec(schema);
+  const queued = createQueueEncoding(schema, codec);
   const processes = schema.between!.values.length;
   const queues = Array.from({ length: processes * processes }, () => ({
-    length: space.field(widthOf(schema.atMost! + 1)),
-    items: Array.from({ length: schema.atMost! }, () => fieldsOf(queued.codec, space)),
+    length: space.field(bitsNeeded(schema.atMost! + 1)),
+    items: Array.from({ length: schema.atMost! }, () => allocateFields(queued.codec, space)),
   }));
-  return { kind: "queues", schema, codec, queued, queues };
+  return { kind: "queues", schema, codec, encoding: queued, queues };
 };
 
-const place = (schema: Schema, path: string, space: Allocator): Place => {
+const layOutPart = (schema: Schema, path: string, space: BitAllocator): PartLayout => {
   if (isScalar(schema) || schema.kind === "tuple" || schema.kind === "variants") {
-    const codec = valueCodec(schema, path);
-    return { kind: "value", schema, codec, fields: fieldsOf(codec, space) };
+    const codec = requireCodec(schema, path);
+    return { kind: "value", schema, codec, fields: allocateFields(codec, space) };
   }
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return placeRecord(schema, path, space);
+      return layOutRecord(schema, path, space);
     case "list":
-      return placeArray(schema, path, space);
+      return layOutArray(schema, path, space);
     case "map":
-      if (!isInPlace(schema.values)) return placeArray(schema, path, space);
+      if (!isMutable(schema.values)) return layOutArray(schema, path, space);
       return {
         kind: "map",
         keys: schema.keys,
         items: schema.keys.values.map((key) =>
-          place(schema.values, `${path}[${String(key)}]`, space),
+          layOutPart(schema.values, `${path}[${String(key)}]`, space),
         ),
       };
     case "set":
-      return placeMembers(schema, valueCodec(schema.of, path), path, space);
+      return layOutSet(schema, requireCodec(schema.of, path), path, space);
     case "network":
-      if (schema.discipline === "ordered") return placeQueues(schema, space);
+      if (schema.discipline === "ordered") return layOutQueues(schema, space);
       if (schema.discipline === "sent")
-        return placeMembers(schema, messageCodec(schema), path, space);
-      return placeSlots(schema, messageCodec(schema), schema.atMost!, true, space);
+        return layOutSet(schema, createMessageCodec(schema), path, space);
+      return layOutSlots(schema, createMessageCodec(schema), schema.atMost!, true, space);
   }
 };
 
 /** The layout of a state: its variables in declared order, each field within one word. */
-export const layoutOf = (
+export const buildLayout = (
   variables: readonly { readonly name: string; readonly schema: Schema }[],
 ): Layout => {
-  const space = new Allocator();
+  const space = new BitAllocator();
   const fields = Object.fromEntries(variables.map(({ name, schema }) => [name, schema]));
-  const root = placeRecord({ kind: "record", fields }, "", space);
-  if (space.words > MOST_WORDS) {
+  const root = layOutRecord({ kind: "record", fields }, "", space);
+  if (space.words > MAX_WORDS) {
     throw new SpecError(
-      `a state takes ${space.words * 4} bytes, more than ${MOST_WORDS * 4}. Bound its lists, sets, maps and networks further.`,
+      `a state takes ${space.words * 4} bytes, more than ${MAX_WORDS * 4}. Bound its lists, sets, maps and networks further.`,
     );
   }
-  return { root, words: Math.max(1, space.words), bits: space.used };
+  return { root, words: Math.max(1, space.words), bits: space.usedBits };
 };

@@ -1,9 +1,9 @@
 import { internArray } from "../../../../../specs/language/intern.ts";
 import { cacheJoin, cacheUnrank } from "./cache.ts";
-import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
+import { type Codec, createNarrowCodec, MAX_RANKS } from "./codec.ts";
 
 /** Bounded lists as values: ordered by length, then by their elements. */
-export const listCodec = (of: Codec, atMost: number): Codec => {
+export const createListCodec = (of: Codec, atMost: number): Codec => {
   const per = of.sizes.length;
   const sizes = [atMost + 1, ...Array.from({ length: atMost }, () => of.sizes).flat()];
   const split = (value: unknown, ranks: number[], at: number): boolean => {
@@ -19,13 +19,13 @@ export const listCodec = (of: Codec, atMost: number): Codec => {
   /** How many lists are shorter than each length. */
   const bases = [0];
   for (let length = 0; length <= atMost; length++) bases.push(bases[length] + elements ** length);
-  if (bases[atMost + 1] > MOST_RANKS) {
+  if (bases[atMost + 1] > MAX_RANKS) {
     const tooWide = () => {
       throw new RangeError("a value of several parts has no single rank");
     };
     return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
   }
-  return narrow(
+  return createNarrowCodec(
     bases[atMost + 1],
     (value) => {
       if (!Array.isArray(value) || value.length > atMost) return -1;

@@ -11,7 +11,7 @@ export const clearLosses = (): void => {
 };
 
 /** Returns a function to be called after a step, which counts it for each lossy network, in `counts` from `offset` on. */
-export const lossCounter = (
+export const createLossCounter = (
   { variables }: Model,
   counts: Float64Array,
   offset: number,

@@ -1,7 +1,7 @@
-import type { Field } from "./allocator.ts";
-import type { Layout, Place } from "./layout.ts";
+import type { BitField } from "./allocator.ts";
+import type { Layout, PartLayout } from "./layout.ts";
 
-export const fieldsOf = (place: Place): readonly Field[] => {
+export const fieldsOf = (place: PartLayout): readonly BitField[] => {
   switch (place.kind) {
     case "value":
       return place.fields;
@@ -20,12 +20,12 @@ export const fieldsOf = (place: Place): readonly Field[] => {
   }
 };
 
-const bitAt = (bit: number): Field => ({ word: bit >>> 5, shift: bit & 31, width: 1 });
+const bitAt = (bit: number): BitField => ({ word: bit >>> 5, shift: bit & 31, width: 1 });
 
-export type Masks = readonly { readonly word: number; readonly mask: number }[];
+export type WordMasks = readonly { readonly word: number; readonly mask: number }[];
 
 /** The bits of a state that hold this part. */
-export const masksOf = (place: Place): Masks => {
+export const computeMasks = (place: PartLayout): WordMasks => {
   const masks = new Map<number, number>();
   for (const { word, shift, width } of fieldsOf(place))
     if (width > 0) masks.set(word, (masks.get(word) ?? 0) | ((2 ** width - 1) << shift));
@@ -33,15 +33,15 @@ export const masksOf = (place: Place): Masks => {
 };
 
 /** The outermost ghosts in a part of the state. */
-export const ghostsIn = (place: Place): readonly Place[] => {
-  if (place.kind === "map") return place.items.flatMap(ghostsIn);
+export const findGhosts = (place: PartLayout): readonly PartLayout[] => {
+  if (place.kind === "map") return place.items.flatMap(findGhosts);
   if (place.kind !== "record") return [];
-  return place.ghost ? [place] : place.fields.flatMap(ghostsIn);
+  return place.ghost ? [place] : place.fields.flatMap(findGhosts);
 };
 
 /** For each word, the bits that belong to ghosts. Undefined if there are none. */
-export const ghostBitsOf = ({ root, words }: Layout): Int32Array | undefined => {
+export const computeGhostBits = ({ root, words }: Layout): Int32Array | undefined => {
   const bits = new Int32Array(words);
-  for (const { word, mask } of ghostsIn(root).flatMap(masksOf)) bits[word] |= mask;
+  for (const { word, mask } of findGhosts(root).flatMap(computeMasks)) bits[word] |= mask;
   return bits.some((mask) => mask !== 0) ? bits : undefined;
 };

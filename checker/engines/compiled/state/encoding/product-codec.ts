@@ -1,8 +1,8 @@
 import { cacheJoin, cacheUnrank } from "./cache.ts";
-import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
+import { type Codec, createNarrowCodec, MAX_RANKS } from "./codec.ts";
 
 /** Records and tuples: the first field weighs most. `intern` makes the value from those of its fields. */
-export const productCodec = (
+export const createProductCodec = (
   codecs: readonly Codec[],
   names: readonly string[],
   isTuple: boolean,
@@ -29,7 +29,7 @@ export const productCodec = (
   };
   const join = (ranks: ArrayLike<number>, at: number): unknown =>
     intern(codecs.map((codec, i) => codec.join(ranks, at + starts[i])));
-  if (size > MOST_RANKS) {
+  if (size > MAX_RANKS) {
     const tooWide = () => {
       throw new RangeError("a value of several parts has no single rank");
     };
@@ -37,7 +37,7 @@ export const productCodec = (
   }
 
   const parts: number[] = [];
-  return narrow(
+  return createNarrowCodec(
     size,
     (value) => {
       if (!split(value, parts, 0)) return -1;

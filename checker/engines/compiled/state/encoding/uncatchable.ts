@@ -10,7 +10,7 @@ export const throwUncatchable = (error: Error): never => {
 };
 
 /** Runs a part of the spec, and throws any such error that it has caught. */
-export const rethrowingCaught = <T>(run: () => T): T => {
+export const runAndRethrowCaught = <T>(run: () => T): T => {
   UNCATCHABLE.error = undefined;
   const result = run();
   if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;

@@ -1,12 +1,15 @@
 import { createVariantInterner } from "../../../../../specs/language/intern.ts";
 import type { Schema } from "../../../../model/definition/schema.ts";
-import { type Codec, MOST_RANKS, narrow } from "./codec.ts";
-import { productCodec } from "./product-codec.ts";
+import { type Codec, createNarrowCodec, MAX_RANKS } from "./codec.ts";
+import { createProductCodec } from "./product-codec.ts";
 
-type Shapes = Readonly<Record<string, Readonly<Record<string, Schema>>>>;
+type VariantShapes = Readonly<Record<string, Readonly<Record<string, Schema>>>>;
 
 /** The codec of the fields of each variant, in declared order. */
-export const variantCodecs = (shapes: Shapes, codecOf: (schema: Schema) => Codec | undefined) =>
+export const createVariantCodecs = (
+  shapes: VariantShapes,
+  codecOf: (schema: Schema) => Codec | undefined,
+) =>
   Object.entries(shapes).map(([tag, fields]) => {
     const codecs = Object.entries(fields).map(([name, schema]) => {
       const codec = codecOf(schema);
@@ -18,16 +21,21 @@ export const variantCodecs = (shapes: Shapes, codecOf: (schema: Schema) => Codec
     });
     return {
       tag,
-      codec: productCodec(codecs, Object.keys(fields), false, createVariantInterner(shapes, tag)),
+      codec: createProductCodec(
+        codecs,
+        Object.keys(fields),
+        false,
+        createVariantInterner(shapes, tag),
+      ),
     };
   });
 
 /** Tagged unions: ranks are tag-major, so that the variants of one type are a contiguous range. */
-export const variantsCodec = (
-  shapes: Shapes,
+export const createUnionCodec = (
+  shapes: VariantShapes,
   codecOf: (schema: Schema) => Codec | undefined,
 ): Codec => {
-  const variants = variantCodecs(shapes, codecOf);
+  const variants = createVariantCodecs(shapes, codecOf);
   const tags = new Map(variants.map(({ tag }, i) => [tag, i]));
   const tagOf = (value: unknown) =>
     tags.get((value as { type: string } | null)?.type as string) ?? -1;
@@ -35,8 +43,8 @@ export const variantsCodec = (
     (sum, { codec }) => sum + codec.sizes.reduce((product, n) => product * n, 1),
     0,
   );
-  if (size > MOST_RANKS)
-    return wideVariants(
+  if (size > MAX_RANKS)
+    return createWideUnionCodec(
       variants.map(({ codec }) => codec),
       tagOf,
     );
@@ -46,7 +54,7 @@ export const variantsCodec = (
     bases[i] = base;
     return base + codec.sizes[0];
   }, 0);
-  return narrow(
+  return createNarrowCodec(
     size,
     (value) => {
       const tag = tagOf(value);
@@ -62,7 +70,10 @@ export const variantsCodec = (
 };
 
 /** The tag is a part of its own; a variant with fewer parts than the widest leaves the rest zero. */
-const wideVariants = (codecs: readonly Codec[], tagOf: (value: unknown) => number): Codec => {
+const createWideUnionCodec = (
+  codecs: readonly Codec[],
+  tagOf: (value: unknown) => number,
+): Codec => {
   const parts = Math.max(...codecs.map(({ sizes }) => sizes.length));
   const widest = Array.from({ length: parts }, (_, i) =>
     Math.max(...codecs.map(({ sizes }) => sizes[i] ?? 1)),

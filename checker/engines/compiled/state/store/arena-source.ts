@@ -1,8 +1,8 @@
 // The text of the arena, which is store, queue and trace in one: all states in the order in which they were found, with their parents.
-import { copySource, each, UNROLLED_WORDS } from "./words-source.ts";
+import { copySource, MAX_UNROLLED_WORDS, repeatSource } from "./words-source.ts";
 
 /** For how many states there is room once there was no more for so many. */
-export const grownCapacity = (capacity: number): number =>
+export const nextCapacity = (capacity: number): number =>
   Math.ceil(capacity * (capacity > 1 << 22 ? 1.5 : 2));
 
 /** Statements that the index needs. `index` is the place of a stored state, and `B[o..]` a staged one. */
@@ -19,7 +19,7 @@ export interface ArenaSource {
   readonly read: string;
 }
 
-export const plainArena = (words: number): ArenaSource => ({
+export const plainArenaSource = (words: number): ArenaSource => ({
   declared: `
   let capacity = 1 << 10, A = space(capacity * ${words}), P = space(capacity);
   function load(index) { const o = index * ${words}; ${copySource(words, "W", "0", "A", "o")} }
@@ -33,8 +33,8 @@ export const plainArena = (words: number): ArenaSource => ({
   }`,
   touch: `sum ^= A[index * ${words}];`,
   ifSame: `const a = index * ${words}; ${
-    words <= UNROLLED_WORDS
-      ? `if (${each(words, (i) => `A[a + ${i}] === B[o + ${i}]`, " && ")})`
+    words <= MAX_UNROLLED_WORDS
+      ? `if (${repeatSource(words, (i) => `A[a + ${i}] === B[o + ${i}]`, " && ")})`
       : `let i = 0; while (i < ${words} && A[a + i] === B[o + i]) i++; if (i === ${words})`
   }`,
   makeRoom: "if (count === capacity) growArena();",
@@ -45,7 +45,7 @@ export const plainArena = (words: number): ArenaSource => ({
   read: `const a = index * ${words};`,
 });
 
-export const compressedArena = (words: number): ArenaSource => ({
+export const compressedArenaSource = (words: number): ArenaSource => ({
   declared: `
   const capacity = Infinity, stored = new CompressedArena(${words}), A = new Int32Array(${words}), P = undefined;
   function load(index) { stored.read(index, W); }

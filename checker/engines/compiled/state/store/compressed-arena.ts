@@ -1,9 +1,9 @@
-import { packed, unpack } from "./packed-block.ts";
+import { packBlock, unpackRow } from "./packed-block.ts";
 
 const BLOCK_BITS = 11;
-const BLOCK = 1 << BLOCK_BITS;
+const BLOCK_ROWS = 1 << BLOCK_BITS;
 /** About what V8 needs for a typed array beside its contents. */
-const BYTES_BESIDE = 200;
+const ARRAY_OVERHEAD_BYTES = 200;
 
 /** States and their parents in the order in which they were found, compressed without loss, block by block. */
 export class CompressedArena {
@@ -17,7 +17,7 @@ export class CompressedArena {
 
   constructor(words: number) {
     this.#words = words;
-    this.#open = new Int32Array(BLOCK * (words + 1));
+    this.#open = new Int32Array(BLOCK_ROWS * (words + 1));
     this.#row = new Int32Array(words + 1);
     this.bytes = this.#open.byteLength;
   }
@@ -26,16 +26,16 @@ export class CompressedArena {
     for (let i = 0; i < this.#words; i++) this.#open[this.#filled++] = source[at + i];
     this.#open[this.#filled++] = parent;
     if (this.#filled < this.#open.length) return;
-    const block = packed(this.#open, this.#words + 1);
+    const block = packBlock(this.#open, this.#words + 1);
     this.#blocks.push(block);
-    this.bytes += block.byteLength + BYTES_BESIDE;
+    this.bytes += block.byteLength + ARRAY_OVERHEAD_BYTES;
     this.#filled = 0;
   }
 
   read(index: number, target: Int32Array, at = 0, columns = this.#words): void {
     const block = index >>> BLOCK_BITS;
-    const row = index & (BLOCK - 1);
-    if (block < this.#blocks.length) unpack(this.#blocks[block], row, columns, target, at);
+    const row = index & (BLOCK_ROWS - 1);
+    if (block < this.#blocks.length) unpackRow(this.#blocks[block], row, columns, target, at);
     else for (let i = 0; i < columns; i++) target[at + i] = this.#open[row * (this.#words + 1) + i];
   }
 

@@ -2,14 +2,14 @@
 // which no cache can hold. They are compared word by word, as there.
 
 /** As many integers as the caches nearest to a core hold beside all else. */
-const MOST_INTEGERS = 2 ** 15;
+const MAX_RECENT_INTS = 2 ** 15;
 
 /**
  * Each state lies beside the mark of the time when it was met. It is familiar if that is not before `since`: what was met from then
  * on is stored, or will be before it matters. `names` are the words of a state, none of one that is too wide; successors are sifted
  * when more than so many states are stored, since caches hold fewer as they are.
  */
-export const familiarSource = (names: readonly string[], from: number): string => {
+export const recentCacheSource = (names: readonly string[], from: number): string => {
   if (names.length === 0) {
     return `
   let mark = 1, since = 1;
@@ -18,7 +18,7 @@ export const familiarSource = (names: readonly string[], from: number): string =
   function familiarBytes() { return 0; }`;
   }
   const width = names.length + 1;
-  const places = 2 ** Math.floor(Math.log2(MOST_INTEGERS / width));
+  const places = 2 ** Math.floor(Math.log2(MAX_RECENT_INTS / width));
   return `
   let mark = 1, since = 1, familiar = new Int32Array(0), sifting = false;
   /** Whether familiar successors are left out from now on. */

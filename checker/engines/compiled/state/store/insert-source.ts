@@ -1,9 +1,9 @@
 // The text of how states enter the table: one that is staged, or a whole batch.
 import type { ArenaSource } from "./arena-source.ts";
-import { each, hashSource } from "./words-source.ts";
+import { hashSource, repeatSource } from "./words-source.ts";
 
 /** What differs between the kinds of index. The state is `B[o..]`, and its hash `h`. */
-export interface Insertion {
+export interface IndexFragments {
   /** The slot where the state is looked for first. */
   readonly home: string;
   /** Adds to `sum` what else the insertion of `n` states will read. */
@@ -15,17 +15,17 @@ export interface Insertion {
 }
 
 /** Reads in one round of a loop: the less there is between them, the more of them are on their way from memory together. */
-const READ_TOGETHER = 8;
+const PREFETCH_UNROLL = 8;
 
 /** The loops take the kernel's variables as arguments, which V8 keeps in registers. It would read the variables in every round. */
 export const insertSource = (
   words: number,
-  { home, touch, find, enter }: Insertion,
+  { home, touch, find, enter }: IndexFragments,
   arena: ArenaSource,
 ): string => `
   function readHomes(n, H, T, mask) {
     let sum = 0, j = 0, h = 0;
-    for (; j + ${READ_TOGETHER} <= n; j += ${READ_TOGETHER}) { ${each(READ_TOGETHER, (i) => `h = H[j + ${i}]; sum ^= T[${home}];`, " ")} }
+    for (; j + ${PREFETCH_UNROLL} <= n; j += ${PREFETCH_UNROLL}) { ${repeatSource(PREFETCH_UNROLL, (i) => `h = H[j + ${i}]; sum ^= T[${home}];`, " ")} }
     for (; j < n; j++) { h = H[j]; sum ^= T[${home}]; }
     return sum;
   }

@@ -3,19 +3,19 @@
 // distances from its least value, whichever is shorter. Any row can be read by itself.
 
 /** A block begins with the bits of a row, where the rows begin, and for each column its bits, its dictionary (or 0) and its least value. */
-const HEAD = 2;
-const COLUMN = 3;
+const BLOCK_HEADER = 2;
+const COLUMN_HEADER = 3;
 
 const bitsFor = (largest: number): number => 32 - Math.clz32(largest);
 
-interface Column {
+interface PackedColumn {
   readonly bits: number;
   readonly least: number;
   readonly dictionary: readonly number[];
   readonly codes: Int32Array;
 }
 
-const columnOf = (rows: Int32Array, width: number, column: number): Column => {
+const packColumn = (rows: Int32Array, width: number, column: number): PackedColumn => {
   const codes = new Int32Array(rows.length / width);
   const dictionary: number[] = [];
   const indexBits = bitsFor(codes.length);
@@ -43,20 +43,23 @@ const columnOf = (rows: Int32Array, width: number, column: number): Column => {
   };
 };
 
-export const packed = (rows: Int32Array, width: number): Int32Array => {
-  const columns = Array.from({ length: width }, (_, column) => columnOf(rows, width, column));
+export const packBlock = (rows: Int32Array, width: number): Int32Array => {
+  const columns = Array.from({ length: width }, (_, column) => packColumn(rows, width, column));
   const rowBits = columns.reduce((sum, { bits }) => sum + bits, 0);
   const start = columns.reduce(
     (sum, { dictionary }) => sum + dictionary.length,
-    HEAD + COLUMN * width,
+    BLOCK_HEADER + COLUMN_HEADER * width,
   );
   // Two words to spare, since a code is always read from two.
   const block = new Int32Array(start + ((rowBits * (rows.length / width)) >>> 5) + 2);
   block.set([rowBits, start]);
-  let free = HEAD + COLUMN * width;
+  let free = BLOCK_HEADER + COLUMN_HEADER * width;
   let firstBit = 32 * start;
   for (const [column, { bits, least, dictionary, codes }] of columns.entries()) {
-    block.set([bits, dictionary.length > 0 ? free : 0, least], HEAD + COLUMN * column);
+    block.set(
+      [bits, dictionary.length > 0 ? free : 0, least],
+      BLOCK_HEADER + COLUMN_HEADER * column,
+    );
     block.set(dictionary, free);
     for (let row = 0, bit = firstBit; row < codes.length; row++, bit += rowBits) {
       block[bit >>> 5] |= codes[row] << bit;
@@ -69,7 +72,7 @@ export const packed = (rows: Int32Array, width: number): Int32Array => {
 };
 
 /** Writes the first columns of a row into the target. Shifts count modulo 32. */
-export const unpack = (
+export const unpackRow = (
   block: Int32Array,
   row: number,
   columns: number,
@@ -77,7 +80,7 @@ export const unpack = (
   at: number,
 ): void => {
   for (let column = 0, bit = 32 * block[1] + row * block[0]; column < columns; column++) {
-    const head = HEAD + COLUMN * column;
+    const head = BLOCK_HEADER + COLUMN_HEADER * column;
     const bits = block[head];
     const both = (block[bit >>> 5] >>> bit) | ((block[(bit >>> 5) + 1] << 1) << ~bit);
     const code = bits === 32 ? both : both & ~(-1 << bits);

@@ -1,26 +1,26 @@
 // The text of the state table: the arena, and an index of it by hash.
 
 import type { Layout } from "../encoding/layout.ts";
-import { type ArenaSource, compressedArena, plainArena } from "./arena-source.ts";
-import { familiarSource } from "./familiar-source.ts";
-import { type Insertion, insertSource } from "./insert-source.ts";
+import { type ArenaSource, compressedArenaSource, plainArenaSource } from "./arena-source.ts";
+import { recentCacheSource } from "./familiar-source.ts";
+import { type IndexFragments, insertSource } from "./insert-source.ts";
 import { copySource, hashSource, parentSource, wordParameters } from "./words-source.ts";
 
 /** An index of fewer slots than these bits count grows fourfold: filling it again and again would cost more than its memory. */
-const SMALL_BITS = 22;
+const SMALL_INDEX_BITS = 22;
 
 /**
  * A larger index is made when so much of it is full: a miss looks at about 6 slots then, as with linear probing (Knuth, TAOCP 3,
  * section 6.4), which mostly lie in one line of the cache.
  */
-export const FULL = 0.7;
+export const MAX_LOAD = 0.7;
 /** Beside a compressed arena the index is half of all memory. */
-const FULL_COMPRESSED = 0.85;
+const MAX_LOAD_COMPRESSED = 0.85;
 
 /** Integers in the smallest pages that memory is given in. */
-const PAGE = 1024;
+const PAGE_INTS = 1024;
 /** Integers of the index that are moved together when it grows. They fit the cache. */
-const BLOCK = 4 * PAGE;
+const REHASH_BLOCK_INTS = 4 * PAGE_INTS;
 
 /** Puts a successor among those to be inserted: the words given, or else those of the state at hand. */
 const stageSource = (words: number, isSymmetric: boolean): string => {
@@ -53,7 +53,7 @@ const stageSource = (words: number, isSymmetric: boolean): string => {
 };
 
 /** Whether states can lie in the index itself: it is then read once where else the arena is read as well. */
-export const isInlined = (
+export const canInlineStates = (
   { words, bits }: Pick<Layout, "words" | "bits">,
   isIndexed: boolean,
 ): boolean => !isIndexed && words <= 2 && bits < words * 32;
@@ -61,10 +61,10 @@ export const isInlined = (
 /** The index of a search that several threads share lies in so many parts, so that each thread can insert into its own. */
 export const REGIONS = 16;
 /** No part of it is so small that it could fill up by chance. */
-const LEAST_SHARED_BITS = 16;
+const MIN_SHARED_INDEX_BITS = 16;
 
 /** How states are kept. */
-export interface Keeping {
+export interface TableConfig {
   /** Whether the place of a known state matters, and not only that it is known. */
   readonly isIndexed: boolean;
   readonly isSymmetric: boolean;
@@ -79,19 +79,19 @@ export interface Keeping {
  * The next slot to look at, after so many were `passed`: the home XOR that number (blocked probing; Pagh, Pagh and Ružić, "Linear
  * probing with constant independence", 2007). So a line of the cache, and a region, is left only when it is full.
  */
-export const nextSource = (step: number): string =>
+export const nextSlotSource = (step: number): string =>
   `slot ^ passed ^ (passed = (passed + ${step}) | 0)`;
 
 /**
  * The index holds the states themselves, marked by a bit that they leave free. What insertion gives for a known state is -1
  * instead of its place in the arena.
  */
-const inlinedSource = (words: number, arena: ArenaSource): string => {
+const inlineIndexSource = (words: number, arena: ArenaSource): string => {
   const last = words - 1;
   const slotOf = words === 2 ? "(h & mask) << 1" : "h & mask";
-  const next = nextSource(words);
+  const next = nextSlotSource(words);
   const same = words === 2 ? "x === marked && T[slot] === B[o]" : "x === marked";
-  const insertion: Insertion = {
+  const insertion: IndexFragments = {
     home: slotOf,
     touch: "",
     find: (ifKnown) => `
@@ -110,13 +110,13 @@ const inlinedSource = (words: number, arena: ArenaSource): string => {
    * home only when that is full, so blocks that are not can be moved one by one.
    */
   function split(from, to, former) {
-    let size = Math.min(${BLOCK}, to - from);
+    let size = Math.min(${REHASH_BLOCK_INTS}, to - from);
     while (size < to - from && hasFullBlock(from, to, size)) size *= 2;
     const block = new Int32Array(size);
     for (let at = from; at < to; at += size) {
       takeOut(T, at, block);
       // A page that is read before it is written is given twice, which other threads have to be told.
-      for (let twin = at + former; twin < T.length; twin += former) for (let i = 0; i < size; i += ${PAGE}) T[twin + i] = 0;
+      for (let twin = at + former; twin < T.length; twin += former) for (let i = 0; i < size; i += ${PAGE_INTS}) T[twin + i] = 0;
       refill(block, T, mask);
     }
   }
@@ -145,9 +145,9 @@ const inlinedSource = (words: number, arena: ArenaSource): string => {
  * The index holds places in the arena: a place plus one in a slot's low bits and, above, as much of the hash as is left. A
  * state is compared only when those bits agree, and then word by word, so that no two states are ever taken for one.
  */
-const indexedSource = (words: number, arena: ArenaSource): string => {
-  const next = nextSource(1);
-  const insertion: Insertion = {
+const pointerIndexSource = (words: number, arena: ArenaSource): string => {
+  const next = nextSlotSource(1);
+  const insertion: IndexFragments = {
     home: "h & mask",
     // No branch: where the tags differ, the first state is read.
     touch:
@@ -197,15 +197,15 @@ const indexedSource = (words: number, arena: ArenaSource): string => {
  */
 export const tableSource = (
   layout: Layout,
-  { isIndexed, isSymmetric, isShared, isCompressed, siftedFrom }: Keeping,
+  { isIndexed, isSymmetric, isShared, isCompressed, siftedFrom }: TableConfig,
 ): string => {
   const { words } = layout;
-  const inlined = !isCompressed && isInlined(layout, isIndexed);
-  const arena = isCompressed ? compressedArena(words) : plainArena(words);
-  const full = isCompressed ? FULL_COMPRESSED : FULL;
+  const inlined = !isCompressed && canInlineStates(layout, isIndexed);
+  const arena = isCompressed ? compressedArenaSource(words) : plainArenaSource(words);
+  const full = isCompressed ? MAX_LOAD_COMPRESSED : MAX_LOAD;
   return `
   ${arena.declared}
-  let bits = ${isShared ? LEAST_SHARED_BITS : 12}, mask = (1 << bits) - 1, mostInTable = Math.floor(mask * ${full});
+  let bits = ${isShared ? MIN_SHARED_INDEX_BITS : 12}, mask = (1 << bits) - 1, mostInTable = Math.floor(mask * ${full});
   let T = space((mask + 1) * ${inlined ? words : 1});
   let count = 0, most = Infinity, isFull = false;
   let batch = 256, B = new Int32Array(batch * ${words}), H = new Int32Array(batch), O = new Int32Array(batch), M = new Int32Array(batch), staged = 0;
@@ -219,17 +219,17 @@ export const tableSource = (
     const b = new Int32Array(batch * ${words}), h = new Int32Array(batch), n = new Int32Array(batch), m = new Int32Array(batch);
     b.set(B); h.set(H); n.set(O); m.set(M); B = b; H = h; O = n; M = m;
   }
-  ${familiarSource(wordParameters(words), siftedFrom)}
+  ${recentCacheSource(wordParameters(words), siftedFrom)}
   ${stageSource(words, isSymmetric)}
-  ${inlined ? inlinedSource(words, arena) : indexedSource(words, arena)}
+  ${inlined ? inlineIndexSource(words, arena) : pointerIndexSource(words, arena)}
   /** In place: an index that is replaced would take up memory until V8 collects it, which may be never. */
   function widen() {
-    bits += bits < ${SMALL_BITS} ? 2 : 1;
+    bits += bits < ${SMALL_INDEX_BITS} ? 2 : 1;
     mask = (1 << bits) - 1;
     mostInTable = Math.floor(mask * ${full});
     T = lengthened(T, (mask + 1) * ${inlined ? words : 1});
   }
-  function grownTable() { return T.length * (bits < ${SMALL_BITS} ? 4 : 2); }
+  function grownTable() { return T.length * (bits < ${SMALL_INDEX_BITS} ? 4 : 2); }
   function growTable() { const former = T.length; widen(); fillTable(former); }
   function bytes(stored = count) { return arenaBytes() + (T.length + B.length + H.length + O.length + M.length) * 4 + familiarBytes(stored); }
   /** What the next growth would bring. One batch can fill the arena. */

@@ -9,7 +9,7 @@ import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { needsLoader } from "../../../../loader/import-module.ts";
 import { startWorker } from "../../../../loader/start-worker.ts";
 import { WATCHDOG_MS } from "../../../../search/patience.ts";
-import type { Memory } from "../../kernel/window-kernel.ts";
+import type { SharedTable } from "../../kernel/window-kernel.ts";
 import { CONTROL, type ControlBlock, type Phase } from "../board.ts";
 import {
   type BuildResult,
@@ -135,7 +135,7 @@ export class ThreadPool implements WorkerPool {
     return numbers.every((one) => one !== undefined) ? numbers : undefined;
   }
 
-  sendMemory(memory: Memory): void {
+  sendMemory(memory: SharedTable): void {
     this.#say({ kind: "memory", memory: serializeMemory(memory) });
     this.#board!.control[CONTROL.memory]++;
   }

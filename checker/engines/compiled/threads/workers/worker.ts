@@ -5,8 +5,8 @@ import { compareWithStamp } from "../../../../loader/digest/spec-stamp.ts";
 import { loadInstance } from "../../../../loader/whereabouts.ts";
 import { buildModel } from "../../../../model/definition/model-of.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/patience.ts";
-import { PACE } from "../../kernel/pace.ts";
-import type { Memory } from "../../kernel/window-kernel.ts";
+import { DEFAULT_TUNING } from "../../kernel/pace.ts";
+import type { SharedTable } from "../../kernel/window-kernel.ts";
 import type { ExpansionError, JoinRequest } from "../crew.ts";
 import { runWorkerLoop, SearchWorker } from "../serve.ts";
 import type { FromWorker, SerializedError, ToWorker, WorkerTask } from "./messages.ts";
@@ -27,7 +27,7 @@ const build = async ({
     const difference = compareWithStamp(model, stamp);
     if (difference !== undefined)
       throw new Error(`a worker imported the spec again, and ${difference}`);
-    return new SearchWorker(model, PACE);
+    return new SearchWorker(model, DEFAULT_TUNING);
   } catch (error) {
     send({ kind: "unbuilt", message: getMessage(error) });
     return undefined;
@@ -35,7 +35,7 @@ const build = async ({
 };
 
 /** What was sent before a duty was given out is there, or on its way. */
-const waitForMemory = (): Memory => {
+const waitForMemory = (): SharedTable => {
   for (;;) {
     const heard = receiveMessageOnPort(port)?.message as ToWorker | undefined;
     if (heard?.kind === "memory") return deserializeMemory(heard.memory);

@@ -1,15 +1,15 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { ClusterTable } from "../../../../../checker/engines/compiled/memo/cluster-table.ts";
-import { clusterOf } from "../../../../../checker/engines/compiled/memo/clusters.ts";
+import { createCluster } from "../../../../../checker/engines/compiled/memo/clusters.ts";
 import {
+  type DecisionLeaf,
   DecisionTree,
-  type Leaf,
 } from "../../../../../checker/engines/compiled/memo/decision-tree.ts";
-import type { Root } from "../../../../../checker/engines/compiled/memo/roots.ts";
-import { SharedStep } from "../../../../../checker/engines/compiled/memo/shared-step.ts";
+import type { ActionInstance } from "../../../../../checker/engines/compiled/memo/roots.ts";
+import { InternedStep } from "../../../../../checker/engines/compiled/memo/shared-step.ts";
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
 
-const leaf = (isEnabled: boolean): Leaf => ({
+const leaf = (isEnabled: boolean): DecisionLeaf => ({
   kind: "leaf",
   isEnabled,
   writes: [],
@@ -18,26 +18,26 @@ const leaf = (isEnabled: boolean): Leaf => ({
 const bit = (word: number, value: number) => ({ word, mask: 1, value });
 
 /** A recipe that takes a step when the lowest bit of a word is set. */
-const rootOf = (word: number): { root: Root; enabled: Leaf } => {
+const rootOf = (word: number): { root: ActionInstance; enabled: DecisionLeaf } => {
   const tree = new DecisionTree();
   const enabled = leaf(true);
-  tree.graft([bit(word, 0)], leaf(false));
-  tree.graft([bit(word, 1)], enabled);
+  tree.addPath([bit(word, 0)], leaf(false));
+  tree.addPath([bit(word, 1)], enabled);
   return {
-    root: { action: 0, step: new SharedStep("act", {}), drawn: undefined, present: [], tree },
+    root: { action: 0, step: new InternedStep("act", {}), received: undefined, present: [], tree },
     enabled,
   };
 };
 
 const tableOf = (
-  recipes: readonly { root: Root; enabled: Leaf }[],
+  recipes: readonly { root: ActionInstance; enabled: DecisionLeaf }[],
   { most = 100, numbered = recipes } = {},
 ) => {
   const numbers = new Map(
     numbered.map(({ root, enabled }, i) => [root, new Map([[enabled, 10 + i]])]),
   );
   const full: unknown[] = [];
-  const cluster = clusterOf(new Map(recipes.map(({ root }, i) => [root, i])));
+  const cluster = createCluster(new Map(recipes.map(({ root }, i) => [root, i])));
   const table = new ClusterTable([cluster], 1, numbers, (one) => void full.push(one), { most });
   const found = () => {
     const entry = table.find(0, 1);
@@ -75,12 +75,12 @@ describe("an entry", () => {
   test("is not kept before each recipe has run on the like of the state", () => {
     const fresh = rootOf(0);
     const tree = new DecisionTree();
-    tree.graft([bit(0, 0)], leaf(false));
+    tree.addPath([bit(0, 0)], leaf(false));
     const recipe = { ...fresh, root: { ...fresh.root, tree } };
     const { found } = tableOf([recipe, rootOf(1)], { numbered: [] });
     put(1, 0);
     expect(found()).toEqual({ leaves: "-1 -", isKept: false });
-    tree.graft([bit(0, 1)], leaf(false));
+    tree.addPath([bit(0, 1)], leaf(false));
     expect(found()).toEqual({ leaves: "- -", isKept: true });
   });
 
@@ -88,8 +88,8 @@ describe("an entry", () => {
     const { root, enabled } = rootOf(0);
     const tree = new DecisionTree();
     const { found } = tableOf([{ root: { ...root, tree }, enabled }, rootOf(1)]);
-    tree.graft([bit(5, 0)], leaf(false));
-    tree.graft([bit(5, 1)], leaf(true));
+    tree.addPath([bit(5, 0)], leaf(false));
+    tree.addPath([bit(5, 1)], leaf(true));
     expect(found()).toEqual({ leaves: "-1 -", isKept: true });
     put(0, 0, 0, 0, 0, 1);
     expect(found()).toEqual({ leaves: "-1 -", isKept: true });

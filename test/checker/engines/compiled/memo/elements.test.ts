@@ -1,10 +1,10 @@
 // What is remembered of a recipe that looks at one element of a map or of a list hangs on no other element.
 import { expect, test } from "vitest";
-import { DEAF } from "../../../../../checker/engines/compiled/kernel/deaf.ts";
-import { kernelOf } from "../../../../../checker/engines/compiled/kernel/kernel.ts";
-import { TracedActions } from "../../../../../checker/engines/compiled/memo/traced-actions.ts";
+import { NO_OP_LISTENER } from "../../../../../checker/engines/compiled/kernel/deaf.ts";
+import { createKernel } from "../../../../../checker/engines/compiled/kernel/kernel.ts";
+import { MemoizedActions } from "../../../../../checker/engines/compiled/memo/traced-actions.ts";
 import { encode } from "../../../../../checker/engines/compiled/state/encoding/encode.ts";
-import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
 import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import {
@@ -58,12 +58,12 @@ const entries = () =>
 
 const runsOf = (made: Instance<AnySpec>) => {
   const model = buildModel(made);
-  const layout = layoutOf(model.variables);
-  const kernel = kernelOf(model, layout, DEAF, { isIndexed: false });
-  const traced = new TracedActions(model, layout, kernel);
-  kernel.takeStepsBy(() => traced.steps());
+  const layout = buildLayout(model.variables);
+  const kernel = createKernel(model, layout, NO_OP_LISTENER, { isIndexed: false });
+  const traced = new MemoizedActions(model, layout, kernel);
+  kernel.setStepFunctions(() => traced.steps());
   encode(layout.root, model.initials[0], CURRENT, layout.words, "init");
-  kernel.start();
+  kernel.addInitial();
   while (kernel.head < kernel.count) kernel.run(1, kernel.head + 1);
   return { states: kernel.count, runs: traced.runs };
 };

@@ -1,6 +1,6 @@
 // Small specs that are violated in every way and place, and some that end in an error where a property is asked.
 
-import { MOST_FRAMED } from "../../../../../checker/engines/compiled/memo/frames.ts";
+import { MAX_TRACKED_PROPERTIES } from "../../../../../checker/engines/compiled/memo/frames.ts";
 import {
   type AnySpec,
   boolean,
@@ -300,7 +300,7 @@ export const violations: readonly Violation[] = [
   ["nothing within", walking(9, { within: () => false })],
   [
     "a step, by a property beside more than can each have a bit",
-    instance(crowded, { invariants: MOST_FRAMED + 1 }),
+    instance(crowded, { invariants: MAX_TRACKED_PROPERTIES + 1 }),
   ],
   ["two by known recipes", instance(known, { until: 3 })],
   ["two by known recipes, late", instance(known, { until: 40 })],

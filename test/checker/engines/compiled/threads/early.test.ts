@@ -1,8 +1,11 @@
 // Chunks that the first thread stores while a window is surveyed: the states and their order are those of a search alone.
 import { describe, expect, test } from "vitest";
-import { PACE, type Pace } from "../../../../../checker/engines/compiled/kernel/pace.ts";
+import {
+  DEFAULT_TUNING,
+  type Tuning,
+} from "../../../../../checker/engines/compiled/kernel/pace.ts";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
-import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
@@ -53,9 +56,9 @@ const WINDOWS = {
   shortWindow: 0,
   mostCandidates: 10_000,
 };
-const TRUSTING = { ...PACE, comparedSteps: 0, comparedStates: 50 };
+const TRUSTING = { ...DEFAULT_TUNING, comparedSteps: 0, comparedStates: 50 };
 
-const searched = (model: Model, pace: Pace, crew?: OneThread, limits = UNLIMITED) => {
+const searched = (model: Model, pace: Tuning, crew?: OneThread, limits = UNLIMITED) => {
   const search = createCompiledSearch(model, pace, crew);
   return {
     ...summaryOf(model, search, ended(search, limits, 0)),
@@ -75,7 +78,7 @@ describe.each([
   ])("expanded in %s", (_, pace) => {
     const agree = (bad?: string, limits = UNLIMITED) => {
       const model = buildModel(instance(() => counters(beside, bad), {}));
-      expect(layoutOf(model.variables).words).toBe(words);
+      expect(buildLayout(model.variables).words).toBe(words);
       const crew = new OneThread(model, 2, WINDOWS, pace, 0.7);
       const told = searched(model, pace, crew, limits);
       expect(told).toEqual(searched(model, pace, undefined, limits));

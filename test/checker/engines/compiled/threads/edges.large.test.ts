@@ -1,7 +1,7 @@
 // Where windows meet limits, and what goes wrong in them: told as a search alone tells it.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
-import { layoutOf } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
 import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
@@ -182,7 +182,7 @@ describe("an index that becomes larger while threads search, and of which each f
     { words: 3, beside: 2 ** 15, slot: 1 },
   ])("of $words words", ({ words, beside, slot }) => {
     const model = buildModel(instance(() => counters(beside), {}));
-    expect(layoutOf(model.variables).words).toBe(words);
+    expect(buildLayout(model.variables).words).toBe(words);
     for (const [threads, share] of [
       [2, 1],
       [3, 1],

@@ -1,7 +1,10 @@
 // A crew whose threads are all this one: they do their duties in turn, so that what each does first can be chosen.
 
-import { PACE, type Pace } from "../../../../../checker/engines/compiled/kernel/pace.ts";
-import type { Memory } from "../../../../../checker/engines/compiled/kernel/window-kernel.ts";
+import {
+  DEFAULT_TUNING,
+  type Tuning,
+} from "../../../../../checker/engines/compiled/kernel/pace.ts";
+import type { SharedTable } from "../../../../../checker/engines/compiled/kernel/window-kernel.ts";
 import {
   CONTROL,
   type ControlBlock,
@@ -44,7 +47,7 @@ export class OneThread implements WorkerPool {
   table: Int32Array = new Int32Array();
   storedEarly = 0;
   readonly #model: Model;
-  readonly #ofMembers: Pace;
+  readonly #ofMembers: Tuning;
   readonly #share: number;
   #board: ControlBlock | undefined;
   #members: readonly SearchWorker[] = [];
@@ -52,7 +55,13 @@ export class OneThread implements WorkerPool {
   #mishaps: ExpansionError[] = [];
 
   /** The members survey this share of each window. If they leave a chunk to the search's own thread, it stores chunks early. */
-  constructor(model: Model, threads: number, pace = AT_ONCE, ofMembers = PACE, share = 1) {
+  constructor(
+    model: Model,
+    threads: number,
+    pace = AT_ONCE,
+    ofMembers = DEFAULT_TUNING,
+    share = 1,
+  ) {
     this.#share = share;
     this.#model = model;
     this.workerCount = threads - 1;
@@ -77,7 +86,7 @@ export class OneThread implements WorkerPool {
   pollProbes(): readonly (readonly number[])[] {
     return this.#numbers;
   }
-  sendMemory(memory: Memory): void {
+  sendMemory(memory: SharedTable): void {
     this.table = memory.table;
     for (const member of this.#members) member.adopt(memory);
   }

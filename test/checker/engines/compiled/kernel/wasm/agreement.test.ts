@@ -1,12 +1,12 @@
 // A search in WebAssembly stores the same states in the same order as one in JavaScript, and finds the same. `npm run conformance`
 // also holds it against the reference engine, wherever tests go through PACES.
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import type { Pace } from "../../../../../../checker/engines/compiled/kernel/pace.ts";
-import { Memo } from "../../../../../../checker/engines/compiled/kernel/wasm/memo.ts";
+import type { Tuning } from "../../../../../../checker/engines/compiled/kernel/pace.ts";
+import { WasmMemo } from "../../../../../../checker/engines/compiled/kernel/wasm/memo.ts";
 import { ANSWER, ROWS } from "../../../../../../checker/engines/compiled/kernel/wasm/plan.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
-import { hashOfWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
+import { hashWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
@@ -119,7 +119,7 @@ test("a search notices when WebAssembly leaves out a step", () => {
 });
 
 test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table grows", (kind) => {
-  const keep = vi.spyOn(Memo.prototype, "keep");
+  const keep = vi.spyOn(WasmMemo.prototype, "keep");
   const top = 150;
   ended(
     createCompiledSearch(
@@ -134,14 +134,14 @@ test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table
   expect(most).toBeLessThanOrEqual(top + 1);
 });
 
-const searched = (model: Model, pace: Pace, limits = UNLIMITED) => {
+const searched = (model: Model, pace: Tuning, limits = UNLIMITED) => {
   const search = createCompiledSearch(model, pace);
   const came = ended(search, limits);
   const { states, generated, cut, taken } = search;
   const rows = search.checkpoint!()?.rows(0, states) ?? new Int32Array();
   const findings = search.findings.map(({ property, run }) => [property, JSON.stringify(run())]);
   const witnessed = [...search.witnessed].map(([name, { depth }]) => [name, depth]);
-  const stored = hashOfWords(rows, 0, rows.length);
+  const stored = hashWords(rows, 0, rows.length);
   return {
     search,
     told: {
@@ -200,9 +200,9 @@ describe("rows", () => {
   );
 
   test("answer in place of the table", () => {
-    const asked = (pace: Pace) => {
+    const asked = (pace: Tuning) => {
       // The table stays empty.
-      const keep = vi.spyOn(Memo.prototype, "keep").mockClear();
+      const keep = vi.spyOn(WasmMemo.prototype, "keep").mockClear();
       const model = grid({ steps: { grows: (s: Point, t: Point) => t.x >= s.x } }, {}, 40);
       keep.mockImplementation(() => {});
       ended(createCompiledSearch(model, pace));
@@ -278,7 +278,7 @@ describe.runIf(isLarge)("the catalogue with its mutants, batched and compressed"
       const limits = { ...UNLIMITED, states: 10_000 };
       const { told } = searched(
         buildModel(one),
-        { ...BATCHED.batched, askedOnTrial: 200, rowsFrom: 0, isCompressed: true },
+        { ...BATCHED.batched, memoReviewCost: 200, rowsFromBytes: 0, isCompressed: true },
         limits,
       );
       expect(told).toEqual(searched(buildModel(one), UNCOMPARED, limits).told);

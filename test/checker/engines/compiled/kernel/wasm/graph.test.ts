@@ -1,6 +1,6 @@
 // The graph that liveness is decided on is the same, step for step, whether WebAssembly or the reference engine makes it.
 import { describe, expect, test, vi } from "vitest";
-import { Expander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
+import { WasmExpander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { createReferenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
@@ -108,8 +108,8 @@ test("steps keep their labels when the memos are made anew, and give them other 
       {},
     ),
   );
-  const again = vi.spyOn(Expander.prototype, "expandAgain");
-  const regroup = () => (again.mock.contexts[0] as Expander).regroup();
+  const again = vi.spyOn(WasmExpander.prototype, "expandAgain");
+  const regroup = () => (again.mock.contexts[0] as WasmExpander).regroup();
   const { graph } = graphBy(model, createCompiledSearch(model, BATCHED.batched), regroup);
   expect(graph).toEqual(graphBy(model, createReferenceSearch(model)).graph);
 });

@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from "vitest";
 import {
-  growingIntegers,
-  integers,
-  lengthened,
-  sharedIntegers,
+  allocateGrowableInts,
+  allocateInts,
+  allocateSharedInts,
+  growInts,
 } from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
 
 const counted = (some: Int32Array) => {
@@ -12,23 +12,23 @@ const counted = (some: Int32Array) => {
 };
 
 describe.each([
-  ["of one thread", integers, false],
-  ["of several", sharedIntegers, false],
-  ["of several, to be lengthened", growingIntegers, true],
+  ["of one thread", allocateInts, false],
+  ["of several", allocateSharedInts, false],
+  ["of several, to be lengthened", allocateGrowableInts, true],
 ])("%s", (_, make, isInPlace) => {
   test("keep what they hold when they become longer, and have zeros after it", () => {
     const some = counted(make(3));
-    const longer = lengthened(some, 10_000);
+    const longer = growInts(some, 10_000);
     expect([...longer.subarray(0, 5)]).toEqual([1, 2, 3, 0, 0]);
     expect(longer).toHaveLength(10_000);
-    expect(longer.buffer instanceof SharedArrayBuffer).toBe(make !== integers);
+    expect(longer.buffer instanceof SharedArrayBuffer).toBe(make !== allocateInts);
     expect(longer.buffer === some.buffer).toBe(isInPlace);
   });
 });
 
 test("those of one thread are copied no more once they are many", () => {
-  const some = lengthened(counted(integers(2)), 100_000);
-  const longer = lengthened(some, 10_000_000);
+  const some = growInts(counted(allocateInts(2)), 100_000);
+  const longer = growInts(some, 10_000_000);
   expect([...longer.subarray(0, 4)]).toEqual([1, 2, 0, 0]);
   expect(longer.buffer).toBe(some.buffer);
 });
@@ -36,8 +36,8 @@ test("those of one thread are copied no more once they are many", () => {
 test("beyond what is reserved they are copied, as shared as before", () => {
   const buffer = new SharedArrayBuffer(8, { maxByteLength: 16 });
   const some = counted(new Int32Array(buffer, 0, 2));
-  expect([...lengthened(some, 4)]).toEqual([1, 2, 0, 0]);
-  const longer = lengthened(some, 5);
+  expect([...growInts(some, 4)]).toEqual([1, 2, 0, 0]);
+  const longer = growInts(some, 5);
   expect([...longer]).toEqual([1, 2, 0, 0, 0]);
   expect(longer.buffer).not.toBe(buffer);
   expect(longer.buffer).toBeInstanceOf(SharedArrayBuffer);
@@ -53,7 +53,7 @@ test("where nothing can be reserved there are integers all the same", () => {
   };
   vi.stubGlobal("SharedArrayBuffer", refusing);
   try {
-    expect([...lengthened(counted(growingIntegers(2)), 3)]).toEqual([1, 2, 0]);
+    expect([...growInts(counted(allocateGrowableInts(2)), 3)]).toEqual([1, 2, 0]);
   } finally {
     vi.unstubAllGlobals();
   }

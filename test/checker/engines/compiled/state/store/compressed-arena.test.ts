@@ -3,8 +3,8 @@ import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import {
-  packed,
-  unpack,
+  packBlock,
+  unpackRow,
 } from "../../../../../../checker/engines/compiled/state/store/packed-block.ts";
 import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
@@ -24,9 +24,9 @@ test("every row of a block comes back as it was", () => {
   fc.assert(
     fc.property(fc.array(row, { minLength: 1, maxLength: 70, size: "max" }), (rows) => {
       const words = Int32Array.from(rows.flat());
-      const block = packed(words, 6);
+      const block = packBlock(words, 6);
       const read = new Int32Array(words.length);
-      for (let i = 0; i < rows.length; i++) unpack(block, i, 6, read, 6 * i);
+      for (let i = 0; i < rows.length; i++) unpackRow(block, i, 6, read, 6 * i);
       expect(read).toEqual(words);
     }),
     { seed: 1 },

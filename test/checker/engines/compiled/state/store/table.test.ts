@@ -1,10 +1,10 @@
 // The index grows in place, and must find every state afterwards.
 import { describe, expect, test } from "vitest";
 import {
-  integers,
-  lengthened,
+  allocateInts,
+  growInts,
 } from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
-import { grownCapacity } from "../../../../../../checker/engines/compiled/state/store/arena-source.ts";
+import { nextCapacity } from "../../../../../../checker/engines/compiled/state/store/arena-source.ts";
 import { tableSource } from "../../../../../../checker/engines/compiled/state/store/table-source.ts";
 
 const tableOf = (words: number, isIndexed: boolean) => {
@@ -24,9 +24,9 @@ const tableOf = (words: number, isIndexed: boolean) => {
       get buffer() { return T.buffer; },
     };`;
   return new Function("space", "lengthened", "grownCapacity", source)(
-    integers,
-    lengthened,
-    grownCapacity,
+    allocateInts,
+    growInts,
+    nextCapacity,
   );
 };
 

@@ -1,8 +1,8 @@
 import { MessageChannel, receiveMessageOnPort } from "node:worker_threads";
 import { expect, test } from "vitest";
 import {
-  growingIntegers,
-  sharedIntegers,
+  allocateGrowableInts,
+  allocateSharedInts,
 } from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
 import {
   deserializeMemory,
@@ -12,9 +12,9 @@ import {
 // Pages that are not written take no memory.
 test("arrays of 4 GiB and more arrive whole, and are shared", () => {
   const memory = {
-    arena: sharedIntegers(2 ** 30 + 5),
-    parents: growingIntegers(7),
-    table: growingIntegers(2 ** 30),
+    arena: allocateSharedInts(2 ** 30 + 5),
+    parents: allocateGrowableInts(7),
+    table: allocateGrowableInts(2 ** 30),
   };
   const { port1, port2 } = new MessageChannel();
   port1.postMessage(serializeMemory(memory));
