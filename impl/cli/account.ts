@@ -1,7 +1,7 @@
 import { match, P } from "ts-pattern";
 import { commit } from "../commit/two-phase-commit/commit.ts";
-import type { TwoPhaseCommit } from "../commit/two-phase-commit/protocol.ts";
-import { isResult } from "../commit/two-phase-commit/wire.ts";
+import type { TwoPhaseCommit } from "../commit/two-phase-commit/node.ts";
+import { isResult } from "../commit/two-phase-commit/schema.ts";
 import { sendRequest } from "./ask.ts";
 import type { AskFlags, OpenFlags } from "./node-options.ts";
 import { requireFlag } from "./required.ts";

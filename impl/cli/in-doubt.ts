@@ -1,9 +1,9 @@
 import { match, P } from "ts-pattern";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { commit } from "../commit/two-phase-commit/commit.ts";
-import type { Command, Result } from "../commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../commit/two-phase-commit/protocol.ts";
-import { isResult } from "../commit/two-phase-commit/wire.ts";
+import type { TwoPhaseCommit } from "../commit/two-phase-commit/node.ts";
+import type { Command, Result } from "../commit/two-phase-commit/schema.ts";
+import { isResult } from "../commit/two-phase-commit/schema.ts";
 import { sendRequest } from "./ask.ts";
 import type { AskFlags } from "./node-options.ts";
 import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./say.ts";

@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { replaceableCoordinator, replaceableStore } from "../commit/two-phase-commit/commit.ts";
 import { commitConfig } from "../commit/two-phase-commit/config.ts";
 import { commitSettings } from "../commit/two-phase-commit/embedded.ts";
-import { commitSchema } from "../commit/two-phase-commit/words.ts";
+import { commitSchema } from "../commit/two-phase-commit/schema.ts";
 import { parseFlags } from "../kit/flags.ts";
 import { buildNodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";

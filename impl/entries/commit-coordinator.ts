@@ -6,7 +6,7 @@ export {
   type Outcome,
 } from "../commit/replicated-coordinator/coordinated.ts";
 export { coordinator } from "../commit/replicated-coordinator/coordinator.ts";
-export type { ResourceManager } from "../commit/two-phase-commit/resource.ts";
+export type { ResourceManager } from "../commit/two-phase-commit/resource-manager.ts";
 export { raft } from "../consensus/raft/raft.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

@@ -6,5 +6,5 @@ export {
   type Router,
   type SlotRange,
 } from "../partitioning/hash-partitioning/router.ts";
-export { slotOf } from "../partitioning/hash-partitioning/words.ts";
+export { slotOf } from "../partitioning/hash-partitioning/schema.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";

@@ -3,9 +3,9 @@ export {
   createRaid,
   openRaid,
   type Raid,
+  RaidError,
   type RaidFiles,
   type RaidOptions,
 } from "../storage/raid.ts";
-export { RaidError } from "../storage/raid-error.ts";
-export type { RaidLevel } from "../storage/raid-layout.ts";
+export type { RaidLevel } from "../storage/raid-format.ts";
 export { replaceFile } from "../storage/shadow-copy.ts";

@@ -6,6 +6,6 @@ export {
   startCommitNode,
   type Transactions,
 } from "../commit/two-phase-commit/embedded.ts";
-export type { ResourceManager } from "../commit/two-phase-commit/resource.ts";
+export type { ResourceManager } from "../commit/two-phase-commit/resource-manager.ts";
 export type { ClientOptions } from "../kit/client.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";

@@ -1,10 +1,24 @@
 // RAID over files: any one of them can be lost, and all blocks can still be read. The protocol is specs/storage/raid.ts.
 import { randomUUID } from "node:crypto";
 import { type Disks, fileDisks } from "./disks.ts";
-import { RaidError } from "./raid-error.ts";
-import { HEADER_BYTES, type RaidHeader, readHeader, writeHeader } from "./raid-header.ts";
-import { readIntent, type WriteIntent, writeIntent } from "./raid-journal.ts";
-import { countDataDisks, locateBlock, type RaidLevel, recoveryDisks } from "./raid-layout.ts";
+import {
+  countDataDisks,
+  HEADER_BYTES,
+  locateBlock,
+  type RaidHeader,
+  type RaidLevel,
+  readHeader,
+  readIntent,
+  recoveryDisks,
+  type WriteIntent,
+  writeHeader,
+  writeIntent,
+} from "./raid-format.ts";
+
+/** An array that cannot be created or opened, or that has lost more than one disk. */
+export class RaidError extends Error {
+  override name = "RaidError";
+}
 
 export interface RaidFiles {
   /** The files that are the disks, always in the same order. Put them on different devices. */

@@ -1,5 +1,5 @@
 // Simulated events a second on one core: with each protocol's core in the bare simulator, and held against its spec as well.
-import type { TwoPhaseCommit } from "../../impl/commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../impl/commit/two-phase-commit/node.ts";
 import type { QuorumStore } from "../../impl/replication/quorum-store/protocol.ts";
 import type { Protocol } from "../../impl/runtime/core.ts";
 import type { Simulation } from "../../impl/runtime/simulator/simulation.ts";

@@ -1,7 +1,7 @@
 // Runs two-phase commit over resource managers. It keeps nothing itself: if its process dies, any other finishes its transactions.
 import type { Calls } from "../../kit/calls.ts";
 import type { MachineSchema } from "../../kit/replicated.ts";
-import type { ResourceManager } from "../two-phase-commit/resource.ts";
+import type { ResourceManager } from "../two-phase-commit/resource-manager.ts";
 import type { coordinator } from "./coordinator.ts";
 
 /** A client of `raft(coordinator)`, or one of its nodes. */

@@ -4,8 +4,8 @@ import { type Instance, type Mapping, unobserved } from "../../../specs/language
 import type { RuntimeTypes } from "../../kit/core-of.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
+import type { ThreePhaseCommitState, threePhaseCommitSchema } from "./schema.ts";
 import { threePhaseCommit } from "./three-phase-commit.ts";
-import type { ThreePhaseCommitState, threePhaseCommitSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof threePhaseCommitSchema, ThreePhaseCommitState>;

@@ -24,14 +24,14 @@ import {
   findCoordinator,
   otherSites,
   recordDecision,
-} from "./coordinating.ts";
+} from "./coordinator.ts";
 import {
   ensureTransaction,
   isDecided,
   type ThreePhaseCommitNode,
   type ThreePhaseCommitState,
   threePhaseCommitSchema,
-} from "./words.ts";
+} from "./schema.ts";
 
 export const threePhaseCommit = protocol(
   { name: "three-phase-commit", version: 1, schema: threePhaseCommitSchema },

@@ -16,33 +16,38 @@ import { frozenSchema } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { type CommitOptions, commitConfig } from "./config.ts";
 import { endIfDone, onAck, onInquiry, onTimeout, onVote, startCoordinator } from "./coordinator.ts";
-import { isFencedOff, onFence } from "./fence.ts";
-import { NO_FORGOTTEN_IDS } from "./forgotten.ts";
-import { onAnswer, onInDoubtTimeout, onStoreInquiry } from "./in-doubt.ts";
+import {
+  advanceReplacement,
+  createCoordinatorReplacementRecord,
+  isFencedOff,
+  listUndecided,
+  onFence,
+  onReport,
+  releasePresumed,
+} from "./coordinator-replacement.ts";
+import { NO_FORGOTTEN_IDS } from "./deduplication.ts";
+import type { CoordinatorNode, ParticipantNode, SiteNode } from "./node.ts";
+import { onDecision, onPrepare, startParticipant } from "./participant.ts";
+import { apply, checkpoint, needsCheckpoint } from "./records.ts";
+import { onRetryTimeout, onStoreRequest, onTransfer } from "./requests.ts";
+import type { Message } from "./schema.ts";
+import { commitSchema, isCommand, isMessage, isResult } from "./schema.ts";
+import type { Site } from "./state.ts";
 import {
   createStoreReplacementRecord,
   isControlId,
   onNextId,
   requestNextId,
   sendNextId,
-} from "./joining.ts";
-import type { Message } from "./messages.ts";
-import type { CoordinatorNode, ParticipantNode, SiteNode } from "./node.ts";
-import { onDecision, onPrepare, startParticipant } from "./participant.ts";
-import { apply, checkpoint, needsCheckpoint } from "./records.ts";
-import { onRetryTimeout, onStoreRequest, onTransfer } from "./requests.ts";
-import { listUndecided } from "./resolving.ts";
-import type { Site } from "./state.ts";
+} from "./store-replacement.ts";
 import {
-  advanceReplacement,
-  createCoordinatorReplacementRecord,
-  onReport,
-  releasePresumed,
-} from "./successor.ts";
-import { onAgreement, onTakeOver } from "./take-over.ts";
+  onAgreement,
+  onAnswer,
+  onInDoubtTimeout,
+  onStoreInquiry,
+  onTakeOver,
+} from "./termination.ts";
 import { parseKey, type TransactionKey } from "./transaction-id.ts";
-import { isCommand, isMessage, isResult } from "./wire.ts";
-import { commitSchema } from "./words.ts";
 
 const isCoordinator = ({ state }: SiteNode): boolean => state.role === "coordinator";
 const isJoining = ({ state }: SiteNode): boolean =>

@@ -1,27 +1,108 @@
 // The coordinator of transactions: it asks for votes, decides, tells, and forgets when nobody needs to be told any more.
 
 import type { Lsn, NodeId, Request } from "../../runtime/core.ts";
-import { scheduleRetry } from "./locked.ts";
-import type { Message, Outcome, Transfer } from "./messages.ts";
+import {
+  advanceReplacement,
+  onInheritedAck,
+  releasePresumed,
+  sendInheritedDecision,
+} from "./coordinator-replacement.ts";
+import { rememberOutcome, toRemembered } from "./deduplication.ts";
 import {
   type CoordinatorNode,
   cancelTimer,
   getRules,
   getVariant,
   setTimer,
+  type TwoPhaseCommit,
   termField,
 } from "./node.ts";
-import type { TwoPhaseCommit } from "./protocol.ts";
-import { rememberOutcome, toRemembered } from "./remembered.ts";
-import type { Transaction } from "./state.ts";
-import {
-  advanceReplacement,
-  onInheritedAck,
-  releasePresumed,
-  sendInheritedDecision,
-} from "./successor.ts";
-import { earliest, type TransactionId, toKey } from "./transaction-id.ts";
-import { listStores, listWriters, splitByStore } from "./work.ts";
+import type { CommitRules } from "./rules.ts";
+import type { Message, Operation, Outcome, Transfer } from "./schema.ts";
+import type { PendingRetry, Transaction } from "./state.ts";
+import { earliest, type TransactionId, type TransactionKey, toKey } from "./transaction-id.ts";
+
+// What a transfer is to each store.
+
+export interface StoreWork {
+  readonly store: NodeId;
+  readonly operations: readonly Operation[];
+}
+
+/** By store, in the order in which the transfer names them. */
+export const splitByStore = ({
+  from,
+  to,
+  amount,
+  also = [],
+  provided = [],
+  work = [],
+}: Transfer): readonly StoreWork[] => {
+  const all: readonly (readonly [NodeId, Operation])[] = [
+    ...[{ ...to, amount }, ...also].flatMap((paid): readonly (readonly [NodeId, Operation])[] => [
+      [from.store, { account: from.account, add: -paid.amount }],
+      [paid.store, { account: paid.account, add: paid.amount }],
+    ]),
+    ...provided.map(({ store, account, atLeast }) => [store, { account, atLeast }] as const),
+    ...work.map(({ store, work }) => [store, { work }] as const),
+  ];
+  const stores = [...new Set(all.map(([store]) => store))];
+  return stores.map((store) => ({
+    store,
+    operations: all.filter(([at]) => at === store).map(([, operation]) => operation),
+  }));
+};
+
+export const listStores = (work: readonly StoreWork[]): readonly NodeId[] =>
+  work.map(({ store }) => store);
+
+/** The stores to which it makes a difference whether it commits. */
+export const listWriters = (
+  work: readonly StoreWork[],
+  { hasOnlyRead }: Pick<CommitRules, "hasOnlyRead">,
+): readonly NodeId[] => listStores(work.filter(({ operations }) => !hasOnlyRead(operations)));
+
+// Transfers that have met a lock. Stores do not wait for locks, so that there is no deadlock: the transaction aborts, and the transfer
+// is tried again a little later as another one. Its client hears of the last alone.
+
+/** The longest time between two tries is so many times the shortest. */
+const MAX_BACKOFF_FACTOR = 16;
+
+/** The transaction without its clients, if these wait for another try. */
+export const scheduleRetry = (node: CoordinatorNode, transaction: Transaction): Transaction => {
+  const { config } = node;
+  const { tx, transfer, askers, tries } = transaction;
+  if (tries >= config.lockedTries) return transaction;
+  const key = toKey(tx);
+  putRetry(node, key, { transfer, askers, tries: tries + 1 });
+  const [least, most] = config.milliseconds.locked;
+  const times = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
+  node.expireIn({ type: "locked", key }, [least * times, most * times]);
+  return { ...transaction, askers: [] };
+};
+
+export const findRetry = (
+  node: CoordinatorNode,
+  transfer: Transfer,
+): readonly [key: TransactionKey, waiting: PendingRetry] | undefined =>
+  (Object.entries(node.state.waiting) as [TransactionKey, PendingRetry][]).find(([, waiting]) =>
+    getRules(node).isSameTransfer(waiting.transfer, transfer),
+  );
+
+export const putRetry = (
+  node: CoordinatorNode,
+  key: TransactionKey,
+  waiting: PendingRetry,
+): void => {
+  node.state.waiting[key] = waiting;
+};
+
+/** What waited is to be tried again now. */
+export const takeRetry = (node: CoordinatorNode, key: TransactionKey): PendingRetry | undefined => {
+  const waiting = node.state.waiting[key];
+  delete node.state.waiting[key];
+  return waiting;
+};
 
 /** What was not decided when it stopped is aborted; what has to be acknowledged is told again, and the rest is forgotten. */
 export const startCoordinator = (node: CoordinatorNode): void => {

@@ -9,12 +9,16 @@ import { type FixedSettings, withSettings } from "../../runtime/server/settings.
 import { type NodeOptions, type RunningNode, startNode } from "../../runtime/server/start-node.ts";
 import { commit, replaceableCoordinator, replaceableStore } from "./commit.ts";
 import { type CommitConfig, type CommitOptions, commitConfig } from "./config.ts";
-import { createStoreReplacementRecord } from "./joining.ts";
-import type { Command, Result } from "./messages.ts";
-import type { KitTwoPhaseCommit, TwoPhaseCommit } from "./protocol.ts";
-import { createResourceAdapter, type ResourceManager, recoverPrepared } from "./resource.ts";
+import type { KitTwoPhaseCommit, TwoPhaseCommit } from "./node.ts";
+import {
+  createResourceAdapter,
+  type ResourceManager,
+  recoverPrepared,
+} from "./resource-manager.ts";
+import type { Command, Result } from "./schema.ts";
+import { wire } from "./schema.ts";
 import { flattenState } from "./state.ts";
-import { wire } from "./wire.ts";
+import { createStoreReplacementRecord } from "./store-replacement.ts";
 
 type CommandFields<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
 type CommandReply<T extends Result["type"]> = Promise<

@@ -14,8 +14,6 @@ import {
 import { actionsByNode } from "../../runtime/by-node.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { coordinatorChoices } from "./coordinator.mapping.ts";
-import type { TwoPhaseCommit } from "./protocol.ts";
 import {
   type CommitCluster,
   type CommitSpec,
@@ -28,11 +26,12 @@ import {
   type TrackedTransfer,
   toSpecMessage,
   viewLog,
-} from "./sight.mapping.ts";
+} from "./abstraction.mapping.ts";
+import { coordinatorChoices, participantChoices, toHints } from "./actions.mapping.ts";
+import type { TwoPhaseCommit } from "./node.ts";
 import { isBefore } from "./transaction-id.ts";
-import { participantChoices, toHints } from "./ways.mapping.ts";
 
-export { commitConstants, type TrackedTransfer as Looked } from "./sight.mapping.ts";
+export { commitConstants, type TrackedTransfer as Looked } from "./abstraction.mapping.ts";
 
 export const twoPhaseCommitMapping =
   (looked: TrackedTransfer) =>

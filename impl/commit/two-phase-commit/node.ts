@@ -1,13 +1,38 @@
 // The kit's node, with the types of one role.
+import type { NodeMemory } from "../../kit/memory.ts";
 import type { NodeOf } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
+import type { Protocol } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
-import type { TwoPhaseCommit } from "./protocol.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
-import type { Coordinator, Participant, Site } from "./state.ts";
+import type { Command, CommitRecord, commitSchema, Message, Result, Timer } from "./schema.ts";
+import type {
+  Coordinator,
+  CoordinatorState,
+  Participant,
+  ParticipantState,
+  Site,
+} from "./state.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
 import { type PresumptionVariant, variants } from "./variants.ts";
-import type { commitSchema } from "./words.ts";
+
+// Two-phase commit's types by role, as every protocol's core has them.
+
+export interface TwoPhaseCommit extends Protocol {
+  readonly config: CommitConfig;
+  readonly state: CoordinatorState | ParticipantState;
+  readonly message: Message;
+  readonly record: CommitRecord;
+  readonly command: Command;
+  readonly result: Result;
+  readonly timer: Timer;
+}
+
+/** The same, as the kit runs it. */
+export interface KitTwoPhaseCommit extends Omit<TwoPhaseCommit, "state" | "timer"> {
+  readonly state: NodeMemory<Site>;
+  readonly timer: string;
+}
 
 export type CommitTimer = Union<typeof commitSchema.timers>;
 

@@ -2,11 +2,11 @@
 import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { getValue } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
-import type { AbortReason, Message, Operation, Redo } from "./messages.ts";
 import { cancelTimer, getRules, getVariant, type ParticipantNode, setTimer } from "./node.ts";
 import type { CommitRules } from "./rules.ts";
-import { endedBefore, votesKnownSince } from "./since.ts";
+import type { AbortReason, Message, Operation, Redo } from "./schema.ts";
 import type { Account, Participant, ParticipantEntry } from "./state.ts";
+import { endedBefore, votesKnownSince } from "./state.ts";
 import { isBefore, type TransactionId, type TransactionKey, toKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 

@@ -2,11 +2,16 @@
 import { bucketEntries } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { dropTransaction, putTransaction } from "./coordinator.ts";
-import { addEncodedIds, encodeForgottenIds } from "./forgotten.ts";
-import type { CommitRecord, CoordinatorCheckpoint, InheritedTransaction } from "./messages.ts";
+import {
+  addEncodedIds,
+  encodeForgottenIds,
+  listRemembered,
+  rememberOutcome,
+  toRemembered,
+} from "./deduplication.ts";
 import { applyDecision, getEntry, putAccount, putEntry } from "./participant.ts";
-import { listRemembered, rememberOutcome, toRemembered } from "./remembered.ts";
 import { commitRules } from "./rules.ts";
+import type { CommitRecord, CoordinatorCheckpoint, InheritedTransaction } from "./schema.ts";
 import type { Coordinator, Participant, Site, Transaction } from "./state.ts";
 import { latest, toKey } from "./transaction-id.ts";
 

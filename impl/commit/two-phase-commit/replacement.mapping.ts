@@ -8,8 +8,8 @@ import { actionsByNode } from "../../runtime/by-node.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
-import type { CommitRecord } from "./messages.ts";
-import type { TwoPhaseCommit } from "./protocol.ts";
+import type { TwoPhaseCommit } from "./node.ts";
+import type { CommitRecord } from "./schema.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 

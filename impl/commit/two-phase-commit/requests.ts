@@ -3,18 +3,27 @@
 import { EARLY } from "../../kit/protocol.ts";
 import { getValue } from "../../runtime/buckets.ts";
 import type { Request } from "../../runtime/core.ts";
-import { validateCommand } from "./complaint.ts";
-import { beginAttempt, beginTransfer, putTransaction } from "./coordinator.ts";
-import { digestTransfer } from "./digest.ts";
-import { isForgotten } from "./forgotten.ts";
-import { findRetry, putRetry, takeRetry } from "./locked.ts";
-import type { Command } from "./messages.ts";
+import {
+  beginAttempt,
+  beginTransfer,
+  findRetry,
+  putRetry,
+  putTransaction,
+  takeRetry,
+} from "./coordinator.ts";
+import {
+  checkCanBegin,
+  describeInDoubt,
+  requiredIdPrefix,
+  resolveInDoubt,
+} from "./coordinator-replacement.ts";
+import { digestTransfer, findOutcome, isForgotten } from "./deduplication.ts";
+import type { TwoPhaseCommit } from "./node.ts";
 import { type CoordinatorNode, getRules, type ParticipantNode } from "./node.ts";
-import type { TwoPhaseCommit } from "./protocol.ts";
-import { findOutcome } from "./remembered.ts";
-import { checkCanBegin, describeInDoubt, requiredIdPrefix, resolveInDoubt } from "./resolving.ts";
+import type { Command } from "./schema.ts";
 import type { Account } from "./state.ts";
 import type { TransactionKey } from "./transaction-id.ts";
+import { validateCommand } from "./validation.ts";
 
 /**
  * A transfer that is known is not begun again: it gets what it came to, or will. One that the coordinator does not know, and was

@@ -1,6 +1,6 @@
 // What the protocol decides, each decision by its name, so that a test can put a wrong one in its place.
 import type { Lsn, NodeId } from "../../runtime/core.ts";
-import type { CommitRecord, Operation, Outcome, ParticipantStatus, Transfer } from "./messages.ts";
+import type { CommitRecord, Operation, Outcome, ParticipantStatus, Transfer } from "./schema.ts";
 import type { ParticipantEntry } from "./state.ts";
 import { isBefore, type TransactionId, type TransactionKey } from "./transaction-id.ts";
 import type { Decision, PresumptionVariant } from "./variants.ts";

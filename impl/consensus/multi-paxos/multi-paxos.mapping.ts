@@ -10,7 +10,7 @@ import type { Schema, Tagged } from "../../kit/schema.ts";
 import type { Cluster, ClusterActionName, ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Ballot } from "../ballot.ts";
-import type { Entry, MultiPaxosState } from "./words.ts";
+import type { Entry, MultiPaxosState } from "./schema.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<Schema, MultiPaxosState>;

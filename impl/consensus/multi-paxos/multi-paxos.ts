@@ -9,25 +9,47 @@
  * Spec:       specs/consensus/multi-paxos.ts, whose messages 1a, 1b, 2a and 2b are Prepare, Promise, Accept and Accepted.
  * Simplified: The members are fixed. Reads take a slot, too.
  */
+
+import { freezeDeeply } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
-import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
-import { acceptEntry, addToBatch, countVotes, proposeBatch } from "./accepting.ts";
-import { applyLearned, createSnapshot, executeChosen, installSnapshot } from "./executing.ts";
-import { completePhase1, hasEnoughPromises, onWelcome, requestRejoin } from "./joining.ts";
+import { type Ballot, isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import {
   acceptLeader,
+  addToBatch,
   becomeFollower,
   broadcastChosen,
+  countVotes,
   onHeartbeatTimer,
+  proposeBatch,
   sendCatchUp,
   startPhase1,
   startPreVote,
-} from "./leading.ts";
-import { createMultiPaxosSchema, isMajority, type MultiPaxosState } from "./words.ts";
+} from "./leader.ts";
+import { completePhase1, hasEnoughPromises, onWelcome, requestRejoin } from "./rejoin.ts";
+import { applyLearned, createSnapshot, executeChosen, installSnapshot } from "./replica.ts";
+import {
+  createMultiPaxosSchema,
+  type Entry,
+  isMajority,
+  type MultiPaxosNode,
+  type MultiPaxosState,
+} from "./schema.ts";
+
+export const acceptEntry = (
+  node: MultiPaxosNode,
+  ballot: Ballot,
+  slot: number,
+  entry: Entry,
+): void => {
+  const { votes, base } = node.state;
+  const before = votes[slot];
+  if (slot > base && (before === undefined || !isSame(before.ballot, ballot)))
+    node.append(freezeDeeply({ type: "Accepted", ballot, slot, entry }));
+};
 
 const createInitialState = (machine: AnyStateMachine): MultiPaxosState => ({
   ...{

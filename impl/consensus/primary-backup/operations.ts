@@ -5,7 +5,7 @@ import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { isForgotten } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { getViewServerState, type ServerNode, type ServerState } from "./words.ts";
+import { getViewServerState, type ServerNode, type ServerState } from "./schema.ts";
 
 /** For what is safe to tell before this node's own log is on disk. */
 const early = { early: true } as const;

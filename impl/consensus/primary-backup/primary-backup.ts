@@ -25,19 +25,19 @@ import {
   submitRequest,
 } from "./operations.ts";
 import {
+  createPrimaryBackupSchema,
+  getViewServerState,
+  type ServerState,
+  viewGroup,
+} from "./schema.ts";
+import {
   advancePrimary,
   asViewGroupNode,
   detectFailures,
   installState,
   observeView,
   resetForView,
-} from "./views.ts";
-import {
-  createPrimaryBackupSchema,
-  getViewServerState,
-  type ServerState,
-  viewGroup,
-} from "./words.ts";
+} from "./view-change.ts";
 
 const createInitialState = (
   machine: AnyStateMachine,

@@ -2,7 +2,6 @@
 import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { sendResult } from "./answers.ts";
 import {
   allMembers,
   canCampaign,
@@ -12,6 +11,7 @@ import {
 } from "./configuration.ts";
 import { replicate, trackFollower } from "./replication.ts";
 import { resendRequests } from "./requests.ts";
+import { sendResult } from "./results.ts";
 import type { RaftNode, RaftState } from "./state.ts";
 
 interface LastLogEntry {

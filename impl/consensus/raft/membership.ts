@@ -6,9 +6,9 @@ import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-words.
 import { indexBefore, lastIndex } from "../../kit/log/log.ts";
 import { findResult } from "../../kit/log/sessions.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { sendResult } from "./answers.ts";
 import { latestConfiguration, listVoters, type Member } from "./configuration.ts";
 import { replicate, trackFollower } from "./replication.ts";
+import { sendResult } from "./results.ts";
 import type { AcceptedRequest, RaftNode, RaftState } from "./state.ts";
 
 type MembershipChange = Extract<

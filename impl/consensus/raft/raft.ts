@@ -17,7 +17,6 @@ import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
 import type { CoreStatus } from "../../runtime/status.ts";
-import { deliverResult } from "./answers.ts";
 import { createEntriesRecord, prefetchBundle } from "./bundle.ts";
 import {
   allMembers,
@@ -32,10 +31,11 @@ import {
   isUpToDate,
   observeTerm,
 } from "./election.ts";
-import { onAppendEntries, onInstallSnapshot } from "./following.ts";
-import { advanceLeader, onHeartbeatTimer } from "./leading.ts";
+import { onAppendEntries, onInstallSnapshot } from "./follower.ts";
+import { advanceLeader, onHeartbeatTimer } from "./leader.ts";
+import { requestTransfer, resign } from "./leadership-transfer.ts";
 import { requestMembershipChange } from "./membership.ts";
-import { advanceMatchIndex, commit } from "./replication.ts";
+import { advanceCommitIndex, advanceMatchIndex } from "./replication.ts";
 import {
   acceptRead,
   acceptWrite,
@@ -44,6 +44,8 @@ import {
   retryRequests,
   submitRequest,
 } from "./requests.ts";
+import { deliverResult } from "./results.ts";
+import { createRaftSchema } from "./schema.ts";
 import {
   applySnapshotChunk,
   installSnapshot,
@@ -51,8 +53,6 @@ import {
   snapshotRecords,
 } from "./snapshots.ts";
 import type { Peer, RaftNode, RaftState } from "./state.ts";
-import { requestTransfer, resign } from "./transfer.ts";
-import { createRaftSchema } from "./words.ts";
 
 const createInitialState = (machine: AnyStateMachine, nodes: readonly string[]): RaftState => ({
   ...{ currentTerm: 0, votedFor: null, received: null },
@@ -229,7 +229,7 @@ const createRaft = (machine: AnyStateMachine) =>
         heartbeat: (node) => onHeartbeatTimer(node),
         askAgain: (node) => retryRequests(node, machine),
         flush: (node) => flushBatch(node),
-        commit: (node, { index }) => commit(node, machine, index),
+        commit: (node, { index }) => advanceCommitIndex(node, machine, index),
       },
       standing: describeStatus,
     },

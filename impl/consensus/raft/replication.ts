@@ -8,10 +8,10 @@ import type { RequestId } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { undraft } from "../../runtime/plain.ts";
-import { markChangeStarted, sendResult } from "./answers.ts";
 import { hasBundles, unpackBundle } from "./bundle.ts";
-import { removeRequest } from "./by-request.ts";
 import { allMembers, configurationAt, latestConfiguration, listVoters } from "./configuration.ts";
+import { removeRequest } from "./request-table.ts";
+import { markChangeStarted, sendResult } from "./results.ts";
 import { sendSnapshotChunk } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 
@@ -130,7 +130,11 @@ export const majorityValue = ({ state }: RaftNode, what: "matchIndex" | "round")
 const MIN_REQUESTS_FOR_RING = 16;
 
 /** Applies what is committed, and answers the clients of the leader's own entries. */
-export const commit = (node: RaftNode, machine: AnyStateMachine, index: number): void => {
+export const advanceCommitIndex = (
+  node: RaftNode,
+  machine: AnyStateMachine,
+  index: number,
+): void => {
   const { state, config } = node;
   while (state.commitIndex < index) {
     const entry = entryAt(state.log, ++state.commitIndex);

@@ -7,10 +7,10 @@ import { findResult, isForgotten } from "../../kit/log/sessions.ts";
 import { SOON } from "../../kit/protocol.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { undraft } from "../../runtime/plain.ts";
-import { sendResult } from "./answers.ts";
 import { createEntriesRecord, packIntoBundles } from "./bundle.ts";
-import { listRequests, putRequest, removeRequest } from "./by-request.ts";
 import { replicate } from "./replication.ts";
+import { listRequests, putRequest, removeRequest } from "./request-table.ts";
+import { sendResult } from "./results.ts";
 import {
   type AcceptedRequest,
   type ClientRequest,

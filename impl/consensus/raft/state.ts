@@ -4,9 +4,9 @@ import type { Log, RequestEntry } from "../../kit/log/log.ts";
 import type { LongJson } from "../../kit/long-json.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { RequestTable } from "./by-request.ts";
 import type { Member } from "./configuration.ts";
-import type { createRaftSchema } from "./words.ts";
+import type { RequestTable } from "./request-table.ts";
+import type { createRaftSchema } from "./schema.ts";
 
 /** What a leader knows of a node, itself among them. */
 export interface Peer {

@@ -25,7 +25,7 @@ import {
   onNewLeader,
   onSnapshot,
   sendAckEpoch,
-} from "./following.ts";
+} from "./follower.ts";
 import { emptyHistory, isMoreRecent, lastZxid, putAfter, transactionsAfter } from "./history.ts";
 import {
   beginEpoch,
@@ -38,8 +38,8 @@ import {
   sendHeartbeat,
   startElection,
   stopLeading,
-} from "./leading.ts";
-import { createZabSchema, isMajority, type ZabState } from "./words.ts";
+} from "./leader.ts";
+import { createZabSchema, isMajority, type ZabState } from "./schema.ts";
 
 const createInitialState = (machine: AnyStateMachine): ZabState => ({
   ...{ acceptedEpoch: ZERO_BALLOT, currentEpoch: ZERO_BALLOT, history: emptyHistory() },

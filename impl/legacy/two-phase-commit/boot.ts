@@ -1,8 +1,8 @@
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { CommitConfig } from "../../commit/two-phase-commit/config.ts";
-import type { CommitRecord } from "../../commit/two-phase-commit/messages.ts";
+import type { TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
 import { getRules, type SiteNode } from "../../commit/two-phase-commit/node.ts";
-import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
+import type { CommitRecord } from "../../commit/two-phase-commit/schema.ts";
 import { joinRecords } from "../../kit/large-records.ts";
 import type { Durable, NodeId } from "../../runtime/core.ts";
 

@@ -1,16 +1,10 @@
 // One step of a site. It is a node of the kit, so the handlers of two-phase commit take it.
 
 import { commit } from "../../commit/two-phase-commit/commit.ts";
-import type {
-  CommitRecord,
-  Message,
-  Result,
-  Timer,
-} from "../../commit/two-phase-commit/messages.ts";
-import type { CommitTimer } from "../../commit/two-phase-commit/node.ts";
-import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
+import type { CommitTimer, TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
 import { checkpoint } from "../../commit/two-phase-commit/records.ts";
 import type { CommitRules } from "../../commit/two-phase-commit/rules.ts";
+import type { CommitRecord, Message, Result, Timer } from "../../commit/two-phase-commit/schema.ts";
 import type { CoordinatorState, ParticipantState } from "../../commit/two-phase-commit/state.ts";
 import { type TransactionId, toKey } from "../../commit/two-phase-commit/transaction-id.ts";
 import { prepareHandlers } from "../../kit/core-of.ts";

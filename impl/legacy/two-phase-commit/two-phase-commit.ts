@@ -1,7 +1,7 @@
 // Two-phase commit as a core of the runtime, with a flat state.
 
 import { commit } from "../../commit/two-phase-commit/commit.ts";
-import type { TwoPhaseCommit } from "../../commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
 import { type CommitRules, commitRules } from "../../commit/two-phase-commit/rules.ts";
 import { coreMetadata } from "../../kit/core-of.ts";
 import type { Core } from "../../runtime/core.ts";

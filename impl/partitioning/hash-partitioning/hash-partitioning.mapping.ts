@@ -16,7 +16,7 @@ import {
   type HashPartitioningState,
   type hashPartitioningSchema,
   slotOf,
-} from "./words.ts";
+} from "./schema.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof hashPartitioningSchema, HashPartitioningState>;

@@ -13,7 +13,7 @@
 import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
-import { announceOwnership, migrationHandlers, sendPending } from "./moving.ts";
+import { announceOwnership, migrationHandlers, sendPending } from "./migration.ts";
 import {
   getRows,
   getSlotStatus,
@@ -23,7 +23,7 @@ import {
   type Row,
   SLOTS,
   slotOf,
-} from "./words.ts";
+} from "./schema.ts";
 
 type Result = Union<(typeof hashPartitioningSchema)["results"]>;
 

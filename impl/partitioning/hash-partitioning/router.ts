@@ -6,7 +6,7 @@ import { node, z } from "../../kit/fields.ts";
 import { formatIssues, type Union } from "../../kit/schema.ts";
 import { RequestFailed } from "../../runtime/tcp/request-failed.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
-import { type hashPartitioningSchema, rowCommands, slot, slotOf } from "./words.ts";
+import { type hashPartitioningSchema, rowCommands, slot, slotOf } from "./schema.ts";
 
 export const routerCommands = {
   ...rowCommands,

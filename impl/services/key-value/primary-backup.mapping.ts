@@ -3,8 +3,8 @@
 import type { primaryBackup as primaryBackupSpec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
+import { getViewServerState, type ServerState } from "../../consensus/primary-backup/schema.ts";
 import type { View, ViewServerState } from "../../consensus/primary-backup/view-server.ts";
-import { getViewServerState, type ServerState } from "../../consensus/primary-backup/words.ts";
 import type { RuntimeTypes } from "../../kit/core-of.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";

@@ -3,7 +3,7 @@
 import type { zab as specOf } from "../../../specs/consensus/zab-recovery.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { isSame } from "../../consensus/ballot.ts";
-import type { ZabState } from "../../consensus/zab/words.ts";
+import type { ZabState } from "../../consensus/zab/schema.ts";
 import { zab } from "../../consensus/zab/zab.ts";
 import type { RuntimeTypes } from "../../kit/core-of.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";

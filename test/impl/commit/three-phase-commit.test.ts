@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { Script } from "../../../checker/testing/protocol/scripts.ts";
 import { createTrials } from "../../../checker/testing/protocol/trials.ts";
+import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/schema.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";
-import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/words.ts";
 import { type Conformance, conformance } from "../kit/conformance.ts";
 
 /** All sites come to the same outcome, and commit only if each of them is prepared. */

@@ -6,7 +6,7 @@ import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
+import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/schema.ts";
 import { resolveConfig } from "../../../impl/kit/config-of.ts";
 import { createLiveCore } from "../../../impl/kit/core-of.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";

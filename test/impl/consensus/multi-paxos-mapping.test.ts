@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { multiPaxosMapping } from "../../../impl/consensus/multi-paxos/multi-paxos.mapping.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
+import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/schema.ts";
 import { resolveConfig } from "../../../impl/kit/config-of.ts";
 import { createPureCore } from "../../../impl/kit/core-of.ts";
 import { mutate, type Protocol } from "../../../impl/kit/protocol.ts";

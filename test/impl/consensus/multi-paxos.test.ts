@@ -1,8 +1,11 @@
 import { alone } from "../../../checker/testing/protocol/alone.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
-import { startPhase1 } from "../../../impl/consensus/multi-paxos/leading.ts";
+import { startPhase1 } from "../../../impl/consensus/multi-paxos/leader.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
-import type { MultiPaxosNode, MultiPaxosState } from "../../../impl/consensus/multi-paxos/words.ts";
+import type {
+  MultiPaxosNode,
+  MultiPaxosState,
+} from "../../../impl/consensus/multi-paxos/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";

@@ -1,7 +1,7 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { executeUpTo } from "../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
-import type { ServerNode } from "../../../impl/consensus/primary-backup/words.ts";
+import type { ServerNode } from "../../../impl/consensus/primary-backup/schema.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import {

@@ -2,7 +2,7 @@
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import { isServingPrimary } from "../../../impl/consensus/primary-backup/operations.ts";
-import type { ServerState } from "../../../impl/consensus/primary-backup/words.ts";
+import type { ServerState } from "../../../impl/consensus/primary-backup/schema.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: what the state machine is asked does not matter here.
 type Schema = any;

@@ -4,7 +4,7 @@ import {
   isServingPrimary,
 } from "../../../impl/consensus/primary-backup/operations.ts";
 import { primaryBackup } from "../../../impl/consensus/primary-backup/primary-backup.ts";
-import type { ServerNode, ServerState } from "../../../impl/consensus/primary-backup/words.ts";
+import type { ServerNode, ServerState } from "../../../impl/consensus/primary-backup/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";

@@ -7,13 +7,13 @@ import {
   prefetchBundle,
   unpackBundle,
 } from "../../../impl/consensus/raft/bundle.ts";
+import { raft } from "../../../impl/consensus/raft/raft.ts";
 import {
   listRequests,
   putRequest,
   type RequestTable,
   removeRequest,
-} from "../../../impl/consensus/raft/by-request.ts";
-import { raft } from "../../../impl/consensus/raft/raft.ts";
+} from "../../../impl/consensus/raft/request-table.ts";
 import { resolveConfig } from "../../../impl/kit/config-of.ts";
 import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
 import { z } from "../../../impl/kit/fields.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { raftMapping } from "../../../impl/consensus/raft/raft.mapping.ts";
-import { commit } from "../../../impl/consensus/raft/replication.ts";
+import { advanceCommitIndex } from "../../../impl/consensus/raft/replication.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
 import { resolveConfig } from "../../../impl/kit/config-of.ts";
 import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
@@ -65,7 +65,7 @@ describe("Raft follows its spec, step by step", () => {
       right.receive.Ask(node, message, from);
       const { state } = node as unknown as RaftNode;
       if (state.role === "leader")
-        commit(node as unknown as RaftNode, keyValue, lastIndex(state.log));
+        advanceCommitIndex(node as unknown as RaftNode, keyValue, lastIndex(state.log));
     };
     const wrong = systemOf(mutate(right, { receive: { Ask } }), 0);
     expect((await conforms(targetOf(0), wrong, mapped(targetOf(0)))).verdict).toBe("diverges");

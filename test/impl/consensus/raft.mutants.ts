@@ -1,8 +1,9 @@
 // Bugs that implementations of Raft have had, made anew: each replaces handlers of ours, or what they want.
-import { sendResult } from "../../../impl/consensus/raft/answers.ts";
+
 import { latestConfiguration, listVoters } from "../../../impl/consensus/raft/configuration.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import { commit } from "../../../impl/consensus/raft/replication.ts";
+import { advanceCommitIndex } from "../../../impl/consensus/raft/replication.ts";
+import { sendResult } from "../../../impl/consensus/raft/results.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
 import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
@@ -53,7 +54,7 @@ const receiving = (
 
 const commitUpTo = (node: RaftNode, index: number): void => {
   if (node.state.role === "leader" && index <= lastIndex(node.state.log))
-    commit(node, keyValue, index);
+    advanceCommitIndex(node, keyValue, index);
 };
 
 /** What the so many that have most have stored. */
@@ -133,7 +134,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
         go(node, message as never, from);
         const { state } = node;
         const index = Math.min(Number(message.commitIndex), lastIndex(state.log));
-        if (message.term === state.currentTerm) commit(node, keyValue, index);
+        if (message.term === state.currentTerm) advanceCommitIndex(node, keyValue, index);
       },
     }),
     foundBy: "a follower hears only what is committed",

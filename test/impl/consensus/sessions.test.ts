@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { markChangeStarted } from "../../../impl/consensus/raft/answers.ts";
+import { markChangeStarted } from "../../../impl/consensus/raft/results.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { applyOnce } from "../../../impl/kit/log/answers.ts";
 import { findResult, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";

@@ -2,7 +2,7 @@
 
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";
-import type { ZabState } from "../../../impl/consensus/zab/words.ts";
+import type { ZabState } from "../../../impl/consensus/zab/schema.ts";
 import { type AnySchema, beat, begin, logScripts, put } from "./log-scripts.ts";
 
 type Run = Script<AnySchema, ZabState>;

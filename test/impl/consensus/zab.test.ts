@@ -1,8 +1,8 @@
 import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";
-import { beginEpoch } from "../../../impl/consensus/zab/leading.ts";
-import type { ZabNode, ZabState } from "../../../impl/consensus/zab/words.ts";
+import { beginEpoch } from "../../../impl/consensus/zab/leader.ts";
+import type { ZabNode, ZabState } from "../../../impl/consensus/zab/schema.ts";
 import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";

@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
-import * as commitWire from "../../../impl/commit/two-phase-commit/wire.ts";
+import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";

@@ -10,7 +10,7 @@ import {
   start,
 } from "../../../impl/entries/hash-partitioning.ts";
 import { hashPartitioningMapping } from "../../../impl/partitioning/hash-partitioning/hash-partitioning.mapping.ts";
-import { getSlotStatus } from "../../../impl/partitioning/hash-partitioning/words.ts";
+import { getSlotStatus } from "../../../impl/partitioning/hash-partitioning/schema.ts";
 import { hashPartitioning as spec } from "../../../specs/partitioning/hash-partitioning.ts";
 import { temporaryFolder } from "../temporary-folder.ts";
 

@@ -2,9 +2,9 @@
 
 import { expect, onTestFinished } from "vitest";
 import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
-import type { Outcome, Result } from "../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/protocol.ts";
-import { isResult } from "../../../impl/commit/two-phase-commit/wire.ts";
+import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/node.ts";
+import type { Outcome, Result } from "../../../impl/commit/two-phase-commit/schema.ts";
+import { isResult } from "../../../impl/commit/two-phase-commit/schema.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";

@@ -1,8 +1,8 @@
 // A node as a process that kills itself where it is told to: `crashing-node.ts SETUP`, in JSON.
 import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
+import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
-import * as commitWire from "../../../impl/commit/two-phase-commit/wire.ts";
 import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";

@@ -2,7 +2,7 @@
 // the same, and the same must leave the node, step by step.
 import { describe, expect, test, vi } from "vitest";
 import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
-import * as commitWire from "../../../impl/commit/two-phase-commit/wire.ts";
+import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
 import * as storeWire from "../../../impl/replication/quorum-store/wire.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import type { Disk, Disks } from "../../../impl/storage/disks.ts";
 import { createRaid, openRaid } from "../../../impl/storage/raid.ts";
-import { HEADER_BYTES } from "../../../impl/storage/raid-header.ts";
+import { HEADER_BYTES } from "../../../impl/storage/raid-format.ts";
 import { type Observation, unobserved } from "../../../specs/language/index.ts";
 import { fixed, mirrored, rotating } from "../../../specs/storage/raid.instances.ts";
 import { isLarge } from "../../large.ts";

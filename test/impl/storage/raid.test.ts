@@ -9,7 +9,7 @@ import {
   locateBlock,
   type RaidLevel,
   recoveryDisks,
-} from "../../../impl/storage/raid-layout.ts";
+} from "../../../impl/storage/raid-format.ts";
 import * as spec from "../../../specs/storage/raid-layout.ts";
 import { drawn } from "../runtime/wal/choices.ts";
 import { temporaryFolder } from "../temporary-folder.ts";

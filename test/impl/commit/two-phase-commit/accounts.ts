@@ -1,6 +1,6 @@
 // One account at each of the stores b and c: what they do when one client uses them alone, and commands for random runs.
 import type { Model } from "../../../../checker/testing/protocol/histories.ts";
-import type { Command } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import type { Command } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";
 
 export const open = (account: string) => ({ type: "open", account, amount: 10 }) as const;

@@ -1,7 +1,8 @@
 // Mistakes that two-phase commit is easily made with, each as the one rule that it gets wrong. They are seeded into the core, and
 // conformance must find every one of them. The published package does not know them.
-import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
+
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
+import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";
 
 /** `says` is what such a site does. */
 interface Bug {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { digestTransfer } from "../../../../impl/commit/two-phase-commit/digest.ts";
-import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import { digestTransfer } from "../../../../impl/commit/two-phase-commit/deduplication.ts";
+import type { CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import {
   ack,
   balance,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { CommitRecord, Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import type { CommitRecord, Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import {

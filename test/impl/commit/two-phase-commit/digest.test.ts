@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { digestTransfer } from "../../../../impl/commit/two-phase-commit/digest.ts";
-import type { Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import { digestTransfer } from "../../../../impl/commit/two-phase-commit/deduplication.ts";
+import type { Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 
 const [x, y, z] = [
   { store: "a", account: "x" },

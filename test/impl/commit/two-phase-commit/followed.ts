@@ -9,7 +9,7 @@ import {
   type Looked,
   twoPhaseCommitMapping,
 } from "../../../../impl/commit/two-phase-commit/mapping.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import {
   type TransactionKey,
   toKey,

@@ -1,13 +1,9 @@
 // The sites of a cluster, and their messages, moved one by one by whoever leads them.
 import type { NotOffered } from "../../../../checker/conform/replay-tours.ts";
 import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import type {
-  Command,
-  Message,
-  Result,
-} from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
+import type { Command, Message, Result } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Cluster, Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";

@@ -1,14 +1,14 @@
 // Coordinator a and store b lose their disks at any moment of transfer t, and an operator does as the manual says.
 import type { CommitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/joining.ts";
-import type { Command, CommitRecord } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/coordinator-replacement.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import {
   clientOutcomes,
   isReplaced,
   viewLog,
 } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
-import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/successor.ts";
+import type { Command, CommitRecord } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { emptyDisk } from "../../../../impl/runtime/host.ts";
 import { deepFreeze } from "../../../../impl/runtime/plain-data.ts";

@@ -1,11 +1,11 @@
 // What transfers promise, whatever happens: all of one or nothing, no money lost or made, and clients that are told the truth.
 
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type {
   AccountRef,
   Outcome,
   Transfer,
-} from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+} from "../../../../impl/commit/two-phase-commit/schema.ts";
 import type {
   Account,
   ParticipantEntry,

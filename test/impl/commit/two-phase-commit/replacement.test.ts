@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/joining.ts";
-import type { Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import { replacementMapping } from "../../../../impl/commit/two-phase-commit/replacement.mapping.ts";
+import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";
 import {
   PRESUMED,
   type Presumed,

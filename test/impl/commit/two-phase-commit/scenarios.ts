@@ -7,9 +7,9 @@ import {
   commitConstants,
   twoPhaseCommitMapping,
 } from "../../../../impl/commit/two-phase-commit/mapping.ts";
-import type { Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
+import type { Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { createSystem } from "../../../../impl/runtime/system.ts";

@@ -3,9 +3,9 @@ import {
   type CommitOptions,
   commitConfig,
 } from "../../../../impl/commit/two-phase-commit/config.ts";
-import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
+import type { Command, Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";

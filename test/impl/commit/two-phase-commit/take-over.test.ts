@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Message } from "../../../../impl/commit/two-phase-commit/messages.ts";
+import type { Message } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { answer, inquiry, open, prepare, Site, told, tx } from "./transcript.ts";
 
 const opened = { type: "opened", account: "x", amount: 8 } as const;

@@ -1,11 +1,11 @@
 // How the stores look that are led along the steps of the spec.
-import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
 import {
   type ParticipantId,
   participantEntry,
   type SpecNames,
   viewLog,
-} from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+} from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
 import type { View } from "../../../../specs/language/index.ts";
 import type { LedSites } from "./led-sites.ts";
 

@@ -1,16 +1,16 @@
 import type { Driver } from "../../../../checker/conform/replay-tours.ts";
-import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import type { Result, Transfer } from "../../../../impl/commit/two-phase-commit/messages.ts";
-import { findOutcome } from "../../../../impl/commit/two-phase-commit/remembered.ts";
-import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
-import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
 import {
   coordinatorTransaction,
   createSpecNames,
   participantEntry,
   toSpecMessage,
   viewLog,
-} from "../../../../impl/commit/two-phase-commit/sight.mapping.ts";
+} from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
+import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
+import { findOutcome } from "../../../../impl/commit/two-phase-commit/deduplication.ts";
+import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
+import type { Result, Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import type { Transaction } from "../../../../impl/commit/two-phase-commit/state.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
 import type { Constants } from "../../../../specs/commit/two-phase-commit-recovery/commit-state.ts";

@@ -4,6 +4,7 @@ import {
   type CommitOptions,
   commitConfig,
 } from "../../../../impl/commit/two-phase-commit/config.ts";
+import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type {
   Command,
   CommitRecord,
@@ -11,8 +12,7 @@ import type {
   Outcome,
   Result,
   Transfer,
-} from "../../../../impl/commit/two-phase-commit/messages.ts";
-import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/protocol.ts";
+} from "../../../../impl/commit/two-phase-commit/schema.ts";
 import {
   type TransactionId,
   toKey,

@@ -4,8 +4,7 @@
 //
 // Spec: specs/commit/two-phase-commit-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
-import { raiseFence } from "./fence.ts";
-import type { CommitRecord, Message } from "./messages.ts";
+import { raiseFence } from "./coordinator-replacement.ts";
 import {
   type CoordinatorNode,
   cancelTimer,
@@ -15,6 +14,7 @@ import {
 } from "./node.ts";
 import { startParticipant } from "./participant.ts";
 import { storeCheckpoint } from "./records.ts";
+import type { CommitRecord, Message } from "./schema.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
 
 /** `held` is what the resource manager has prepared. */

@@ -6,7 +6,7 @@ import { answerIfKnown, type LogNode, logForwarder } from "../../kit/log/forward
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
 import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { type Ballot, isSame } from "../ballot.ts";
-import type { MultiPaxosNode, MultiPaxosState } from "./words.ts";
+import type { MultiPaxosNode, MultiPaxosState } from "./schema.ts";
 
 /** Slots between two records of what is chosen. After a restart of all nodes, the new leader proposes the later ones again. */
 const MAX_UNRECORDED_SLOTS = 256;

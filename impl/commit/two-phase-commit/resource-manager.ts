@@ -6,14 +6,14 @@ import { mutate } from "../../kit/protocol.ts";
 import type { Core, Effect, Lsn, NodeId } from "../../runtime/core.ts";
 import type { NodeEvent } from "../../runtime/server/node-event.ts";
 import { replaceableStore } from "./commit.ts";
-import { isFencedOff } from "./fence.ts";
-import type { Message } from "./messages.ts";
+import { isFencedOff } from "./coordinator-replacement.ts";
+import type { KitTwoPhaseCommit } from "./node.ts";
 import { type ParticipantNode, termField } from "./node.ts";
 import { onPrepare } from "./participant.ts";
-import type { KitTwoPhaseCommit } from "./protocol.ts";
 import { type CommitRules, commitRules } from "./rules.ts";
-import { endedBefore, votesKnownSince } from "./since.ts";
+import type { Message } from "./schema.ts";
 import type { Participant } from "./state.ts";
+import { endedBefore, votesKnownSince } from "./state.ts";
 import {
   isBefore,
   latest,

@@ -1,8 +1,8 @@
 // A node that lost its disk has forgotten what it promised and voted for. It counts again once it has led phase 1 with the promises of
 // all others, not of a majority. Ballots that its earlier answers may have served end with that, and whatever was chosen with its votes
 // some of the others have voted for, too. It takes these votes as its own before anybody hears from it.
-import { becomeLeader, entriesToRepropose, startPhase1 } from "./leading.ts";
-import { isMajority, type MultiPaxosNode } from "./words.ts";
+import { becomeLeader, entriesToRepropose, startPhase1 } from "./leader.ts";
+import { isMajority, type MultiPaxosNode } from "./schema.ts";
 
 const otherNodes = ({ config, self }: MultiPaxosNode): readonly string[] =>
   config.nodes.filter((id) => id !== self);

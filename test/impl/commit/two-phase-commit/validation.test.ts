@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { validateCommand } from "../../../../impl/commit/two-phase-commit/complaint.ts";
 import { commitConfig } from "../../../../impl/commit/two-phase-commit/config.ts";
-import { isCommand, isMessage, isResult } from "../../../../impl/commit/two-phase-commit/wire.ts";
+import { isCommand, isMessage, isResult } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { validateCommand } from "../../../../impl/commit/two-phase-commit/validation.ts";
 import { balance, no, open, prepare, Site, told, transfer, tx, vote } from "./transcript.ts";
 
 const config = commitConfig({ coordinator: "c", participants: ["a", "b"], limits: { name: 4 } });

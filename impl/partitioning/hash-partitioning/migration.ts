@@ -6,7 +6,7 @@ import {
   type HashPartitioningState,
   type hashPartitioningSchema,
   type PartitionNode,
-} from "./words.ts";
+} from "./schema.ts";
 
 /** Sends what the slot waits to have answered. */
 export const sendPending = (node: PartitionNode, slot: number): void => {

@@ -5,7 +5,7 @@ import { requestKey } from "../../kit/log/answers.ts";
 import { limitToMessageSize } from "../../kit/log/batch.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isSame } from "../ballot.ts";
-import { createSnapshot } from "./following.ts";
+import { createSnapshot } from "./follower.ts";
 import {
   commonPrefixLength,
   epochEnds,
@@ -15,7 +15,7 @@ import {
   transactionsAfter,
   type Zxid,
 } from "./history.ts";
-import { type Follower, isMajority, type ZabNode, type ZabState } from "./words.ts";
+import { type Follower, isMajority, type ZabNode, type ZabState } from "./schema.ts";
 
 /** For what is safe to tell before this node's own log is on disk. */
 const early = { early: true } as const;

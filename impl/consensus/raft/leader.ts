@@ -5,18 +5,18 @@ import { termAt } from "../../kit/log/log.ts";
 import { type AnyStateMachine, applyCommand } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { becomeFollower } from "./election.ts";
+import { advanceTransfer, expireTransfer, leaveCluster } from "./leadership-transfer.ts";
 import { advanceMembership, describeMembers, hasLeft } from "./membership.ts";
-import { commit, majorityValue, replicate, serveReads } from "./replication.ts";
+import { advanceCommitIndex, majorityValue, replicate, serveReads } from "./replication.ts";
 import { releaseSnapshotIfUnused } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";
-import { advanceTransfer, expireTransfer, leaveCluster } from "./transfer.ts";
 
 /** Others have stored more, or confirmed that this node leads. */
 export const advanceLeader = (node: RaftNode, machine: AnyStateMachine): void => {
   const { state } = node;
   const stored = majorityValue(node, "matchIndex");
   // Entries of earlier terms are committed with one of this term: a majority alone does not protect them.
-  if (termAt(state.log, stored) === state.currentTerm) commit(node, machine, stored);
+  if (termAt(state.log, stored) === state.currentTerm) advanceCommitIndex(node, machine, stored);
   serveReads(
     node,
     ({ command }): Tagged =>

@@ -3,8 +3,8 @@ import { dictionary } from "../../kit/fields.ts";
 import { type AnyNode, GroupNode, ownSession } from "../../kit/groups.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { resendRequests, resendToBackup } from "./operations.ts";
+import { getViewServerState, type ServerNode, type ServerState, viewGroup } from "./schema.ts";
 import { nextView, type View } from "./view-server.ts";
-import { getViewServerState, type ServerNode, type ServerState, viewGroup } from "./words.ts";
 
 /** The node as its member of the view group sees it. */
 export const asViewGroupNode = (node: ServerNode): never =>

@@ -1,13 +1,12 @@
 // A coordinator that replaces a lost one, step by step.
 import { expect, test } from "vitest";
-import { inferInherited } from "../../../../impl/commit/two-phase-commit/inheritance.ts";
-import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/joining.ts";
-import type {
-  ParticipantStatus,
-  Report,
-} from "../../../../impl/commit/two-phase-commit/messages.ts";
+import {
+  createCoordinatorReplacementRecord,
+  inferInherited,
+} from "../../../../impl/commit/two-phase-commit/coordinator-replacement.ts";
 import { checkpoint } from "../../../../impl/commit/two-phase-commit/records.ts";
-import { createCoordinatorReplacementRecord } from "../../../../impl/commit/two-phase-commit/successor.ts";
+import type { ParticipantStatus, Report } from "../../../../impl/commit/two-phase-commit/schema.ts";
+import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-commit/store-replacement.ts";
 import { ack, inquiry, prepare, Site, told, transfer, tx } from "./transcript.ts";
 
 const report = (state?: ParticipantStatus, more: Partial<Report> = {}): Report => ({

@@ -5,12 +5,12 @@ import type { Instance } from "../../../specs/language/index.ts";
 import type { Cluster } from "../../runtime/cluster.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
-import type { CommitRecord, Message, Transfer } from "./messages.ts";
-import type { TwoPhaseCommit } from "./protocol.ts";
+import { listStores, listWriters, splitByStore } from "./coordinator.ts";
+import type { TwoPhaseCommit } from "./node.ts";
 import { commitRules } from "./rules.ts";
+import type { CommitRecord, Message, Transfer } from "./schema.ts";
 import type { ParticipantEntry, Transaction } from "./state.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
-import { listStores, listWriters, splitByStore } from "./work.ts";
 
 export type CommitSpec = ReturnType<typeof twoPhaseCommitRecovery>;
 export type CommitCluster = Cluster<TwoPhaseCommit>;

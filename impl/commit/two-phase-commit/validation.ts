@@ -1,7 +1,7 @@
 // What is wrong with a command, in words for whoever sent it.
 import type { CommitConfig } from "./config.ts";
-import type { AccountRef, ResourceWork, Transfer } from "./messages.ts";
-import { isCommand, wire } from "./wire.ts";
+import type { AccountRef, ResourceWork, Transfer } from "./schema.ts";
+import { isCommand, wire } from "./schema.ts";
 
 /** Two safe integers and a dot. */
 const MAX_KEY_LENGTH = 33;

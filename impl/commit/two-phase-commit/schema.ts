@@ -1,8 +1,12 @@
-// What the nodes of two-phase commit say, keep, are asked and answer, and how they are set up.
+// Whether what came over the wire is a message, a command or a result at all. What it asks for is judged by the core.
 import { natural, z } from "../../kit/fields.ts";
-import type { Schema } from "../../kit/schema.ts";
+import type { Frozen, Schema, Union } from "../../kit/schema.ts";
 import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/settings.ts";
+import { createLenientChecks } from "../../kit/wire.ts";
+import type { TransactionKey } from "./transaction-id.ts";
 import { PRESUMED } from "./variants.ts";
+
+// What the nodes of two-phase commit say, keep, are asked and answer, and how they are set up.
 
 const text = z.string();
 const [store, account] = [text, text];
@@ -240,3 +244,44 @@ export const commitSchema = {
   /** Of a transaction, at its coordinator or at a store in doubt; and of a transfer that met a lock as this transaction. */
   timers: { transaction: { key: text }, locked: { key: text } },
 } satisfies Schema;
+
+// Names for the types that follow from the declaration.
+
+type Variant<U, T> = Extract<U, { type: T }>;
+type SchemaMessage = Frozen<Union<typeof commitSchema.messages>>;
+type Vote = Pick<Variant<SchemaMessage, "Vote">, "type" | "tx"> &
+  Frozen<{ vote: "yes" | "readOnly" } | { vote: "no"; reason: AbortReason }>;
+
+export type Message = Exclude<SchemaMessage, { type: "Vote" }> | Vote;
+export type CommitRecord = Frozen<Union<typeof commitSchema.records>>;
+export type Command =
+  | Exclude<Frozen<Union<typeof commitSchema.commands>>, { type: "transfer" }>
+  | Transfer;
+export type Result = Frozen<Union<typeof commitSchema.results>>;
+
+export type Transfer = Variant<CommitRecord, "decided">["transfer"];
+export type TransactionCommand = Variant<Command, "transaction">;
+export type AccountRef = Transfer["from"];
+export type ResourceWork = TransactionCommand["work"][number];
+export type Outcome = Variant<Result, "committed" | "aborted">;
+export type AbortReason = Variant<Result, "aborted">["reason"];
+export type Operation = Variant<Message, "Prepare">["operations"][number];
+export type ParticipantStatus = Variant<Message, "Agreement">["state"];
+export type Report = Variant<Message, "Report">;
+export type InheritedTransaction = Variant<CommitRecord, "succeeded">["inherited"][number];
+export type Redo = Variant<CommitRecord, "prepared">["redo"][number];
+export type CoordinatorCheckpoint = Omit<Variant<CommitRecord, "coordinatorCheckpoint">, "type">;
+export type ParticipantCheckpoint = Omit<Variant<CommitRecord, "participantCheckpoint">, "type">;
+
+/** Of a transaction, at its coordinator or at a participant that is in doubt; and of a transfer that met a lock as this transaction. */
+export type Timer = `transaction ${TransactionKey}` | `locked ${TransactionKey}`;
+
+export const wire = createLenientChecks(commitSchema);
+
+export const isCommand = (value: unknown): value is Command => wire.malformed(value) === undefined;
+export const isResult = (value: unknown): value is Result => wire.isResult(value);
+export const isMessage = (value: unknown): value is Message =>
+  wire.isMessage(value) && !lacksReason(value as Message);
+
+const lacksReason = (message: Message): boolean =>
+  message.type === "Vote" && message.vote === "no" && !message.reason;

@@ -3,7 +3,7 @@
 import { dictionary } from "../../kit/fields.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { removeRequest } from "./by-request.ts";
+import { removeRequest } from "./request-table.ts";
 import { early, type RaftNode, type RaftState } from "./state.ts";
 
 /** Tells the client, through the node that it asked. */

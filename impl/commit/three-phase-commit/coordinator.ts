@@ -5,7 +5,7 @@ import {
   type SiteState,
   type ThreePhaseCommitNode,
   type Transaction,
-} from "./words.ts";
+} from "./schema.ts";
 
 /** The order in which sites coordinate. By name: each may list its peers in another order. */
 export const coordinatorOrder = ({ config }: ThreePhaseCommitNode): readonly string[] =>

@@ -15,7 +15,7 @@ import {
   transactionsAfter,
   type Zxid,
 } from "./history.ts";
-import type { ZabNode, ZabState } from "./words.ts";
+import type { ZabNode, ZabState } from "./schema.ts";
 
 /** Whether this comes from the leader that the node has promised to follow. */
 export const acceptEpoch = (node: ZabNode, epoch: Ballot, from: string): boolean => {

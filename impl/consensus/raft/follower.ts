@@ -6,7 +6,7 @@ import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { createEntriesRecord } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
 import { observeTerm, onLeaderContact } from "./election.ts";
-import { commit } from "./replication.ts";
+import { advanceCommitIndex } from "./replication.ts";
 import { receivedLength } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";
 
@@ -52,7 +52,7 @@ export const onAppendEntries = (
   // The leader waits for this write. So start it first, and apply the committed entries while it runs.
   if (entries[fresh]?.bundle !== undefined && index > state.commitIndex)
     node.expireIn({ type: "commit", index }, SOON);
-  else commit(node, machine, index);
+  else advanceCommitIndex(node, machine, index);
   answer(true, matchIndex);
 };
 
