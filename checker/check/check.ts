@@ -4,12 +4,17 @@ import { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
 import type { Model } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import type { CheckOptions, ClusterOptions, Result } from "../result.ts";
-import type { Checkpointer } from "../search/checkpoint/kept-search.ts";
-import { WATCHDOG_MS } from "../search/patience.ts";
-import { LIVENESS_NOT_CHECKED, type LivenessOutcome, runLiveness } from "../search/run-liveness.ts";
-import { runSearch, type SearchOutcome } from "../search/run-search.ts";
+import type { Checkpointer } from "../search/checkpoint/checkpointer.ts";
+import {
+  LIVENESS_NOT_CHECKED,
+  type LivenessOutcome,
+  runLiveness,
+  runSearch,
+  type SearchOutcome,
+} from "../search/run-search.ts";
 import type { Search, SearchSummary } from "../search/search.ts";
 import { validateOptions } from "../search/validate-options.ts";
+import { WATCHDOG_MS } from "../search/watchdog.ts";
 import { buildTrace } from "../trace/trace-of.ts";
 import { createEngine, type Engine } from "./engine.ts";
 import { rememberInstance } from "./verdict/checked-instances.ts";
@@ -66,7 +71,7 @@ const runCheck = async (instance: AnyInstance, options: CheckOptions): Promise<R
 
 const openCheckpoint = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
   if (checkpoint === undefined) return undefined;
-  const { KeptSearch: Checkpointer } = await import("../search/checkpoint/kept-search.ts");
+  const { KeptSearch: Checkpointer } = await import("../search/checkpoint/checkpointer.ts");
   const { mutant } = getMutantField(model.instance);
   return new KeptSearch(
     search,
@@ -133,7 +138,7 @@ const searchOnCluster = async (
   cluster: ClusterOptions,
   options: CheckOptions,
 ): Promise<Result> => {
-  const { runClusterCheck: coordinate } = await import("../engines/cluster/coordinate.ts");
+  const { runClusterCheck: coordinate } = await import("../engines/cluster/coordinator.ts");
   const { search, ending, seconds } = await coordinate(model, cluster, options);
   return buildResult(
     model,

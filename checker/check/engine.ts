@@ -1,5 +1,5 @@
 import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/pace.ts";
-import type { WorkerPool } from "../engines/compiled/threads/crew.ts";
+import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, ReductionReport, SingleThreadReason } from "../result.ts";
@@ -28,7 +28,7 @@ export const createSearch = async (
 ): Promise<Search> => {
   if (engine === "reference") return createReferenceSearch(model);
   const { createCompiledSearch: compiledSearch } = await import(
-    "../engines/compiled/search/compiled-search.ts"
+    "../engines/compiled/compiled-search.ts"
   );
   return compiledSearch(model, { ...DEFAULT_TUNING, ...pace, isCompressed }, crew);
 };
@@ -64,7 +64,7 @@ const createWorkerPool = async (
   if (where === undefined) return { why: "unaddressed" };
   if (!canBeSent(where)) return { why: "uncloneable" };
   const { ThreadCrew: ThreadPool } = await import(
-    "../engines/compiled/threads/workers/thread-crew.ts"
+    "../engines/compiled/threads/workers/thread-pool.ts"
   );
   const { stampSpec } = await import("../loader/digest/spec-stamp.ts");
   return new ThreadCrew(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });

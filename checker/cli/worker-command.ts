@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { startClusterWorker } from "../engines/cluster/work.ts";
+import { startClusterWorker } from "../engines/cluster/cluster-worker.ts";
 import { escapeControlCharacters } from "../report/printable.ts";
 import type { WorkerFlags } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";

@@ -6,7 +6,7 @@ import { buildModel } from "../model/definition/model-of.ts";
 import { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import { createTransitionSystem } from "../model/semantics/system-of.ts";
-import { VisitedStates } from "../search/reached.ts";
+import { VisitedStates } from "../search/visited-states.ts";
 
 export interface GraphEdge {
   readonly index: number;

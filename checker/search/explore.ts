@@ -1,6 +1,6 @@
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Transition, TransitionSystem } from "../model/semantics/transition-system.ts";
-import { VisitedStates } from "./reached.ts";
+import { VisitedStates } from "./visited-states.ts";
 
 export interface ExploreOptions<State, Args> {
   /** At most so many states are stored. */

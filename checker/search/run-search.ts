@@ -1,6 +1,9 @@
+import { SpecError } from "../../specs/language/spec-error.ts";
+import { hasLiveness } from "../model/definition/liveness-names.ts";
+import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, Progress, Stop } from "../result.ts";
-import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./patience.ts";
-import type { Search, SearchSummary } from "./search.ts";
+import type { Finding, Search, SearchSummary } from "./search.ts";
+import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
 /** How a search ended: by itself, by a limit, or with an error that it threw. */
 export type SearchOutcome = "exhausted" | "violated" | Stop | { readonly thrown: unknown };
@@ -73,3 +76,91 @@ export const buildProgress = (
   ...(growth === undefined ? {} : { growth }),
   seconds,
 });
+
+/** What came of the liveness properties; a limit or an error may have come first. */
+export interface LivenessOutcome {
+  readonly findings: readonly Finding[];
+  /** Of what `leadsTo` something else: what held in no state. */
+  readonly premisesNeverHeld: readonly string[];
+  /** Whether all are decided. */
+  readonly isComplete: boolean;
+  readonly ending: SearchOutcome;
+  readonly seconds: number;
+}
+
+export const LIVENESS_NOT_CHECKED: LivenessOutcome = {
+  findings: [],
+  premisesNeverHeld: [],
+  isComplete: false,
+  ending: "exhausted",
+  seconds: 0,
+};
+
+/**
+ * Decides the liveness of a search that is exhausted, in slices, as the search was run itself. What is found broken before a
+ * limit comes stands.
+ */
+export const runLiveness = async (
+  model: Model,
+  search: Search,
+  spentBefore: number,
+  options: CheckOptions,
+  patience = WATCHDOG_MS,
+): Promise<LivenessOutcome> => {
+  if (!hasLiveness(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
+  const { checkLiveness: decideLiveness } = await import("./liveness/check-liveness.ts");
+  let deciding = decideLiveness(model, search);
+  let spent = 0;
+  let findings: readonly Finding[] = [];
+  const ended = (ending: SearchOutcome): LivenessOutcome => ({
+    ...LIVENESS_NOT_CHECKED,
+    findings,
+    ending,
+    seconds: spent / 1_000,
+  });
+  for (;;) {
+    const start = performance.now();
+    try {
+      const { done, value } = runWithWatchdog(
+        () => advanceUntil(deciding, start + SLICE_MS),
+        patience,
+      );
+      spent += performance.now() - start;
+      if (done) return { ...value, isComplete: true, ending: "exhausted", seconds: spent / 1_000 };
+      findings = value.findings ?? [];
+      const stop = findStopReason(options, spentBefore + spent / 1_000, search.bytes + value.bytes);
+      if (stop) return ended(stop);
+    } catch (thrown) {
+      if (thrown instanceof Suspended) {
+        search.recover();
+        deciding = decideLiveness(model, search);
+        continue;
+      }
+      spent += performance.now() - start;
+      return ended({
+        thrown: thrown instanceof WatchdogTimeout ? createTimeoutError(model, thrown) : thrown,
+      });
+    }
+    await new Promise((resolve) => setImmediate(resolve));
+  }
+};
+
+const createTimeoutError = ({ spec }: Model, { message }: Error): SpecError =>
+  new SpecError(`${spec.name}: what is promised ${message}`);
+
+const advanceUntil = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, R> => {
+  for (;;) {
+    const step = work.next();
+    if (step.done || performance.now() >= until) return step;
+  }
+};
+
+const findStopReason = (
+  { signal, seconds, memory }: CheckOptions,
+  spent: number,
+  bytes: number,
+): Stop | undefined => {
+  if (signal?.aborted) return "interrupted";
+  if (seconds !== undefined && spent >= seconds) return "time";
+  return memory !== undefined && bytes > memory * MEBIBYTE ? "memory" : undefined;
+};

@@ -4,9 +4,8 @@ import type { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments } from "../model/definition/model.ts";
 import type { PlainState } from "../model/semantics/plain.ts";
 import type { PropertyKind, SingleThreadReason, Why } from "../result.ts";
-import type { Checkpoint } from "./checkpoint.ts";
-import type { LivenessTable } from "./liveness/question.ts";
-import type { GraphBuilder } from "./liveness/state-graph.ts";
+import type { LivenessTable } from "./liveness-table.ts";
+import type { GraphBuilder } from "./state-graph.ts";
 
 /** A violation as it was found: the states on a shortest run to it, from an initial state on. */
 export interface Finding {
@@ -128,4 +127,17 @@ export interface SearchSummary
     >,
     Partial<Pick<Search, "stored">> {
   stateAt(first: 0): PlainState;
+}
+
+/** What another process needs to go on with a search: the stored states in their order, and how far it was. */
+export interface Checkpoint {
+  readonly states: number;
+  /** The place of a state's parent, or -1, and the state's words: so many integers for each. */
+  readonly width: number;
+  /** Of the states from one place on, before another. */
+  rows(from: number, to: number): Int32Array;
+  /** What it is a search of, by what each part is called. */
+  readonly of: Readonly<Record<string, string>>;
+  /** The rest; can be written as JSON. */
+  readonly progress: unknown;
 }

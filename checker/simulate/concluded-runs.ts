@@ -1,6 +1,6 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
-import { explainError } from "../engines/compiled/search/blame.ts";
+import { explainError } from "../engines/compiled/search/failure.ts";
 import { decode } from "../engines/compiled/state/encoding/decode.ts";
 import { listLossyNetworks } from "../model/definition/lossy-networks.ts";
 import type { Model } from "../model/definition/model.ts";

@@ -6,7 +6,7 @@ import {
   RECOMPILE_FACTOR,
 } from "../engines/compiled/kernel/pace.ts";
 import { MemoizedActions, type StepVerifier } from "../engines/compiled/memo/traced-actions.ts";
-import { compileOrInterpret } from "../engines/compiled/search/coding.ts";
+import { compileOrInterpret } from "../engines/compiled/search/stepper.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { createLossCounter } from "../engines/compiled/state/encoding/losses.ts";
 import { BEFORE, CURRENT } from "../engines/compiled/state/encoding/words.ts";

@@ -5,7 +5,7 @@ import type { Model } from "../model/definition/model.ts";
 import { buildState } from "../model/semantics/build.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/state-json.ts";
 import type { Json, Trace } from "../result.ts";
-import type { EnabledStep } from "../search/choices.ts";
+import type { EnabledStep } from "../search/enabled-steps.ts";
 import { confirmLasso } from "./confirm-lasso.ts";
 import { decodeItfValue, type ItfObject, isItfObject } from "./itf-values.ts";
 import { ReplayMismatch } from "./replay-steps.ts";

@@ -5,7 +5,7 @@ import type { Model } from "../model/definition/model.ts";
 import { buildState } from "../model/semantics/build.ts";
 import { stateToJson } from "../model/semantics/state-json.ts";
 import type { TraceStep } from "../result.ts";
-import type { EnabledStep } from "../search/choices.ts";
+import type { EnabledStep } from "../search/enabled-steps.ts";
 import { toNamedStep, Walker } from "./walker.ts";
 
 /** Each possible step with its part of a route. */

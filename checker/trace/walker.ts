@@ -12,7 +12,7 @@ import {
   type EnabledStep,
   listSteps,
   type StepOptions,
-} from "../search/choices.ts";
+} from "../search/enabled-steps.ts";
 import { endsAsClaimed } from "./confirm-end.ts";
 import type { RunStep, SpecRun } from "./retrace.ts";
 import { explainDeadlock } from "./stuck.ts";

@@ -1,7 +1,7 @@
 // A full network that drops what is sent is a bound, so every kind of search counts the steps that lose a message.
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import { createCompiledSearch } from "../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../checker/engines/compiled/compiled-search.ts";
 import type { Untyped } from "../../checker/model/definition/model.ts";
 import { buildModel } from "../../checker/model/definition/model-of.ts";
 import { simulate } from "../../checker/simulate/simulate.ts";

@@ -1,7 +1,7 @@
 import type { Model } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import type { PropertyKind, PropertyResult, Verdict } from "../../result.ts";
-import type { LivenessOutcome } from "../../search/run-liveness.ts";
+import type { LivenessOutcome } from "../../search/run-search.ts";
 import type { SearchSummary } from "../../search/search.ts";
 
 /** What a search says of each property, in declared order; of what it has not found it says nothing before the end. */

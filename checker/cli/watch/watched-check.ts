@@ -2,7 +2,7 @@
 // afterwards, since a module that was imported cannot be imported anew.
 import "tsx/cjs/api";
 import "tsx/esm/api";
-import "../../engines/compiled/search/compiled-search.ts";
+import "../../engines/compiled/compiled-search.ts";
 import { findInstanceModule } from "../../report/around.ts";
 import { createTargetSources } from "../catalogue.ts";
 import { checkCommand } from "../check-command.ts";

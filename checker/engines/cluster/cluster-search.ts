@@ -1,15 +1,50 @@
 // The coordinator's breadth-first search: for each depth a round of jobs that expand, and a round of jobs that merge.
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import type { CheckOptions } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchCoverage, SearchSummary } from "../../search/search.ts";
 import { decode } from "../compiled/state/encoding/decode.ts";
-import { DepthIndex } from "./depths.ts";
+import { DepthIndex } from "./depth-index.ts";
 import { type Expander, listConditions } from "./expander.ts";
 import type { BatchReport, Dispatch, ExpandResult, TraceEnd } from "./jobs.ts";
-import { JointCoverage } from "./joint-coverage.ts";
 import type { ParquetStore } from "./store.ts";
+
+/**
+ * What no batch has exercised. A batch sees both ends of its steps, and one batch sees all initial states: so what changes within
+ * no batch never changes.
+ */
+export class JointCoverage {
+  readonly #held = new Set<string>();
+  readonly #falsified = new Set<string>();
+  #never: Omit<SearchCoverage, "guardsAlwaysTrue"> | undefined;
+
+  add({ coverage, falsified }: BatchReport): void {
+    if (coverage === undefined) return;
+    for (const name of coverage.guardsAlwaysTrue) this.#held.add(name);
+    for (const name of falsified) this.#falsified.add(name);
+    const before = this.#never ?? coverage;
+    const both = (what: keyof typeof before) =>
+      before[what].filter((name) => coverage[what].includes(name));
+    this.#never = {
+      variablesNeverChanged: both("variablesNeverChanged"),
+      valuesNeverSeen: both("valuesNeverSeen"),
+      premisesNeverHeld: both("premisesNeverHeld"),
+      mappingsNeverChanged: both("mappingsNeverChanged"),
+    };
+  }
+
+  /** Once there is a state. */
+  build(conditions: readonly string[]): SearchCoverage {
+    return {
+      guardsAlwaysTrue: conditions.filter(
+        (name) => this.#held.has(name) && !this.#falsified.has(name),
+      ),
+      ...this.#never!,
+    };
+  }
+}
 
 export class ClusterSearch implements SearchSummary {
   readonly engine = "compiled";

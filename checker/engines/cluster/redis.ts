@@ -1,7 +1,66 @@
+import { isIP } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Job } from "./jobs.ts";
-import { importIoRedis, type Redis } from "./peers.ts";
-import { hidePassword, parseRedisAddress } from "./redis-address.ts";
+import { importIoRedis, type Redis, type RedisOptions } from "./peers.ts";
+
+// Reads the address of a cluster's Redis. The client gets options and not the URL, because it reads URLs by other rules.
+
+export interface RedisAddress {
+  /** Host and port, which are safe to print. */
+  readonly label: string;
+  readonly options: Pick<
+    RedisOptions,
+    "host" | "port" | "username" | "password" | "db" | "family" | "tls"
+  >;
+}
+
+const DEFAULT_PORT = 6379;
+
+/** No error repeats the address, since it may hold a password. */
+export const parseRedisAddress = (address: string): RedisAddress => {
+  const url = URL.canParse(address) ? new URL(address) : undefined;
+  // An unescaped `?` or `#` in a password ends the URL's host early, and the start of the password would be taken for the port.
+  if (url === undefined || !isRedisUrl(url) || url.hash !== "" || url.search.includes("@"))
+    throw createAddressError();
+  const { family, db, username, password, ...others } = Object.fromEntries(url.searchParams);
+  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
+  const options: RedisAddress["options"] = {
+    ...others,
+    host,
+    port: url.port === "" ? DEFAULT_PORT : Number(url.port),
+    username: percentDecode(url.username) || (username ?? ""),
+    password: percentDecode(url.password) || (password ?? ""),
+    db: Number(url.pathname.slice(1) || (db ?? 0)),
+  };
+  if (family !== undefined) options.family = Number(family);
+  // Node sends a server name only if it is given one, and TLS does not allow an IP address there.
+  if (url.protocol === "rediss:") options.tls = isIP(host) === 0 ? { servername: host } : {};
+  return { label: url.host, options };
+};
+
+/** Removes the password from a message. A server that does not know AUTH or HELLO repeats their arguments, in whole or in part. */
+export const hidePassword = (message: string, address: string): string => {
+  const { password } = parseRedisAddress(address).options;
+  const withoutArguments = message.replace(/, with args beginning with:.*/s, "");
+  return password ? withoutArguments.replaceAll(password, "***") : withoutArguments;
+};
+
+const isRedisUrl = ({ protocol, hostname, pathname }: URL): boolean =>
+  /^rediss?:$/.test(protocol) && hostname !== "" && /^(\/\d*)?$/.test(pathname);
+
+const percentDecode = (text: string): string => {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw createAddressError();
+  }
+};
+
+const createAddressError = (): SpecError =>
+  new SpecError(
+    "the cluster is no address of Redis. Write redis://HOST:PORT, or rediss://USER:PASSWORD@HOST:PORT/NUMBER. " +
+      "Percent-encode the characters / ? # @ % in a password.",
+  );
 
 /** The number is the version of the jobs and of the store. */
 export const QUEUE_NAME = "quorate-1";

@@ -7,12 +7,12 @@ import type { Model } from "../../model/definition/model.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../compiled/state/encoding/words.ts";
-import { CaseTree, type ProofBudget } from "./cases.ts";
+import { CaseTree, type ProofBudget } from "./case-tree.ts";
+import { CellEvaluator } from "./cell-evaluator.ts";
 import { Cells } from "./cells.ts";
-import { CellEvaluator } from "./runs.ts";
 import { type AnalyzedTransition, createTransitionSource } from "./transitions.ts";
 import { Unproven } from "./unproven.ts";
-import { computeVisibility, type PredicateAnalyzer, type Visibility } from "./visible.ts";
+import { computeVisibility, type PredicateAnalyzer, type Visibility } from "./visibility.ts";
 
 export interface Proof {
   readonly cells: Cells;

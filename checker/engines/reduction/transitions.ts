@@ -11,9 +11,9 @@ import { createSlots } from "../compiled/state/accessors/slots.ts";
 import { readField } from "../compiled/state/encoding/fields.ts";
 import type { Layout } from "../compiled/state/encoding/layout.ts";
 import { CURRENT, currentStore } from "../compiled/state/encoding/words.ts";
-import { CaseTree } from "./cases.ts";
+import { CaseTree } from "./case-tree.ts";
+import type { CellEvaluator, MessageGate } from "./cell-evaluator.ts";
 import type { Cells } from "./cells.ts";
-import type { CellEvaluator, MessageGate } from "./runs.ts";
 import { Unproven } from "./unproven.ts";
 
 export interface AnalyzedTransition {

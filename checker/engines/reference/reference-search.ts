@@ -10,11 +10,11 @@ import { recordLosses } from "../../model/semantics/plain-flight.ts";
 import { assertDeterministicStep } from "../../model/semantics/same-twice.ts";
 import { applyAction, argumentsOf, findFailedCondition } from "../../model/semantics/step.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
-import { LivenessRecorder } from "../../search/liveness/promises.ts";
-import type { LivenessTable } from "../../search/liveness/question.ts";
-import { GraphBuilder } from "../../search/liveness/state-graph.ts";
-import { VisitedStates } from "../../search/reached.ts";
+import type { LivenessTable } from "../../search/liveness-table.ts";
+import { LivenessRecorder } from "../../search/liveness-table.ts";
 import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/search.ts";
+import { GraphBuilder } from "../../search/state-graph.ts";
+import { VisitedStates } from "../../search/visited-states.ts";
 import { CoverageTally } from "./coverage-tally.ts";
 
 /** The search as DESIGN.md §4 tells it, one step after the other through the reference engine. */

@@ -7,7 +7,7 @@ import { getStateKey } from "../../model/semantics/key-of.ts";
 import type { PlainState } from "../../model/semantics/plain.ts";
 import { stateToJson } from "../../model/semantics/state-json.ts";
 import type { Json } from "../../result.ts";
-import { listSteps } from "../../search/choices.ts";
+import { listSteps } from "../../search/enabled-steps.ts";
 import { toNamedStep } from "../../trace/walker.ts";
 import { formatAction } from "../value-text.ts";
 

@@ -16,7 +16,7 @@ import {
 import { join } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { SpecDigest } from "../../loader/digest/spec-digest.ts";
-import type { Checkpoint } from "../checkpoint.ts";
+import type { Checkpoint } from "../search.ts";
 
 const FORMAT = 2;
 const READABLE_FORMATS: readonly unknown[] = [1, FORMAT];

@@ -7,8 +7,8 @@ import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { argumentsToJson } from "../../model/semantics/state-json.ts";
 import { applyAction, argumentsOf, enabled } from "../../model/semantics/step.ts";
 import type { AbstractFair } from "../../result.ts";
+import type { LivenessTable } from "../liveness-table.ts";
 import { StepLabels } from "./labels.ts";
-import type { LivenessTable } from "./question.ts";
 
 /** Estimates of heap use, for the memory limit. */
 const BYTES_PER_ABSTRACT_STATE = 400;

@@ -1,5 +1,5 @@
 // Fairness as the decision procedure sees it: a set of constraints on runs, each about some of the labels.
-import type { StateGraph } from "./state-graph.ts";
+import type { StateGraph } from "../state-graph.ts";
 
 /**
  * Weak: what can be done from some point on for ever is done again and again. Strong: what can be done again and again is. As

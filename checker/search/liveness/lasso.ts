@@ -1,6 +1,9 @@
 // A run that goes on for ever, in finite words: a stem, and a cycle that it does not leave.
-import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
-import type { StateGraph } from "./state-graph.ts";
+
+import type { LivenessTable } from "../liveness-table.ts";
+import { removeEdges, type StateGraph } from "../state-graph.ts";
+import { findFairComponents } from "./fair-components.ts";
+import { EnabledConstraints, type FairnessConstraints } from "./fairness.ts";
 
 /** A way round, from its first state back to it. One state, and no step, stays where it is. */
 export interface Cycle {
@@ -131,4 +134,106 @@ const findShortestPath = (
   throw new Error(
     "internal error: a fair component has no fair cycle. Please report it with the spec.",
   );
+};
+
+// What is asked of all fair runs, in the terms of a graph: which states a run that breaks the promise stays in, from where on.
+
+/** A run breaks the promise that comes to a state of `from`, stays in `stays` for ever and, if need be, visits `visited` for ever. */
+export interface ViolationPattern {
+  /** Undefined: in an initial state, and nowhere else. */
+  readonly from: Uint8Array | undefined;
+  readonly stays: Uint8Array;
+  readonly visited?: Uint8Array;
+}
+
+export const negateProperty = ({ kind, raised, met }: LivenessTable): ViolationPattern => {
+  const unmet = met.map((isMet) => 1 - isMet);
+  const all = new Uint8Array(met.length).fill(1);
+  switch (kind) {
+    case "eventually":
+      return { from: undefined, stays: unmet };
+    case "leadsTo":
+      return { from: raised, stays: unmet };
+    case "infinitelyOften":
+      return { from: all, stays: unmet };
+    case "eventuallyAlways":
+      return { from: all, stays: all, visited: unmet };
+  }
+};
+
+/**
+ * Shortest ways to where a promise is being broken: breadth first over the states before and, apart from them, those from
+ * where on it is. A place is a state, plus the number of states once the run stays.
+ */
+export class StemSearch {
+  readonly #graph: StateGraph;
+  readonly #parent: Int32Array;
+  /** The states in which a run may stay from some point on, the nearest first. */
+  readonly reached: Int32Array;
+
+  constructor(graph: StateGraph, { from, stays }: ViolationPattern) {
+    const { states, initial, offsets, targets } = graph;
+    this.#graph = graph;
+    this.#parent = new Int32Array(2 * states).fill(-2);
+    // Memory that is not written costs nothing.
+    const queue = new Int32Array(2 * states);
+    const reached = new Int32Array(states);
+    let [queued, staying] = [0, 0];
+    const come = (place: number, parent: number) => {
+      if (this.#parent[place] !== -2) return;
+      this.#parent[place] = parent;
+      queue[queued++] = place;
+      if (place >= states) reached[staying++] = place - states;
+      else if (from?.[place] === 1 && stays[place] === 1) come(place + states, place);
+    };
+    for (const state of initial) {
+      if (from !== undefined) come(state, -1);
+      else if (stays[state] === 1) come(state + states, -1);
+    }
+    for (let i = 0; i < queued; i++) {
+      const place = queue[i];
+      const state = place % states;
+      for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
+        if (place < states) come(targets[edge], place);
+        else if (stays[targets[edge]] === 1) come(targets[edge] + states, place);
+      }
+    }
+    this.reached = reached.subarray(0, staying);
+  }
+
+  /** The states on a shortest way to a reached one, from an initial state on. */
+  pathTo(state: number): number[] {
+    const { states } = this.#graph;
+    const way: number[] = [];
+    for (let place = state + states; place >= 0; place = this.#parent[place]) {
+      // Beginning to stay is no step.
+      if (way.at(-1) !== place % states) way.push(place % states);
+    }
+    return way.reverse();
+  }
+}
+
+/** A fair run that breaks the promise, with a shortest stem; undefined when every fair run keeps it. */
+export const findLasso = (
+  graph: StateGraph,
+  fairness: FairnessConstraints,
+  promised: LivenessTable,
+  enabled = new EnabledConstraints(graph, fairness),
+): Lasso | undefined => {
+  const question = negateProperty(promised);
+  const ways = new StemSearch(graph, question);
+  // The stem may take a step that meets the promise, and the cycle may not. Such a step still counts as enabled.
+  const cycleGraph = promised.isMetByStep ? removeEdges(graph, promised.isMetByStep) : graph;
+  const fair = findFairComponents(cycleGraph, fairness, enabled, ways.reached, question.visited);
+  if (fair.length === 0) return undefined;
+  const fairAt = new Int32Array(graph.states).fill(-1);
+  fair.forEach((states, i) => {
+    for (const state of states) fairAt[state] = i;
+  });
+  const nearest = ways.reached.find((state) => fairAt[state] >= 0)!;
+  const component = new Set(fair[fairAt[nearest]]);
+  return {
+    stem: ways.pathTo(nearest),
+    cycle: buildFairCycle(cycleGraph, fairness, enabled, component, nearest, question.visited),
+  };
 };

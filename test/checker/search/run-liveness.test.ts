@@ -1,10 +1,9 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { createCompiledSearch } from "../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../checker/engines/compiled/compiled-search.ts";
 import { createReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
 import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { runLiveness } from "../../../checker/search/run-liveness.ts";
-import { SLICE_MS } from "../../../checker/search/run-search.ts";
+import { runLiveness, SLICE_MS } from "../../../checker/search/run-search.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { ended } from "../engines/compiled/summary.ts";
 import { named } from "./liveness/mutex.ts";

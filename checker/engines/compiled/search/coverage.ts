@@ -1,5 +1,6 @@
 // What a finished search never saw, read off the states it stored.
 
+import { listLossyNetworks } from "../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { isScalar, type ScalarSchema } from "../../../model/definition/schema.ts";
 import { formatScalar } from "../../../model/semantics/show.ts";
@@ -140,3 +141,22 @@ export const computeCoverage = (
       .map(({ name }) => name),
   };
 };
+
+// What a kernel has counted, by name.
+
+type CountsByName = Readonly<Record<string, number>>;
+
+export const countActions = ({ actions }: Model, { taken }: Kernel): CountsByName =>
+  Object.fromEntries(actions.map(({ name, index }) => [name, taken[index]]));
+
+/** How often each bound has cut the search, initial states included. */
+export const countCuts = (
+  { within, allow, variables }: Model,
+  { withinCut, allowCut }: Kernel,
+  initialCut: readonly number[],
+): CountsByName =>
+  Object.fromEntries([
+    ...within.map(({ name }, i) => [name, withinCut[i] + initialCut[i]]),
+    ...allow.map(({ name }, i) => [name, allowCut[i]]),
+    ...listLossyNetworks(variables).map(({ name }, i) => [name, withinCut[within.length + i]]),
+  ]);

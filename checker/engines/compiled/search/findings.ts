@@ -1,7 +1,10 @@
+import type { Model } from "../../../model/definition/model.ts";
 import { DEADLOCK } from "../../../model/definition/properties.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
 import type { PropertyKind } from "../../../result.ts";
 import type { Finding } from "../../../search/search.ts";
+import type { Kernel } from "../kernel/kernel.ts";
+import type { KernelListener } from "../kernel/listener.ts";
 
 /** Where a violation was found: a run to a stored state, and one more state when the last step led beyond it. */
 export interface RecordedViolation {
@@ -96,3 +99,42 @@ export class Findings {
     }));
   }
 }
+
+/** Is told of a violation: the property's kind, name and place, the state stored for it or -1, the initial state's ordinal, and its words if it is not stored. */
+export type ViolationHandler = (
+  kind: PropertyKind,
+  property: string,
+  place: number,
+  state: number,
+  ordinal: number,
+  last: Int32Array | undefined,
+) => void;
+
+// What a search makes of what its kernel tells.
+
+interface ListenerContext {
+  readonly found: ViolationHandler;
+  readonly findings: Findings;
+  /** By witness, the first state that is one. */
+  readonly witnessed: Map<string, number>;
+  readonly kernel: () => Kernel;
+  readonly level: () => number;
+}
+
+export const createListener = (
+  { invariants, steps, witnesses }: Model,
+  { found, findings, witnessed, kernel, level }: ListenerContext,
+): KernelListener => ({
+  invariantViolated: (i, state, ordinal) =>
+    found("invariant", invariants[i].name, i, state, ordinal, undefined),
+  outsideViolated: (i, parent, ordinal) =>
+    found("invariant", invariants[i].name, i, parent, ordinal, kernel().words()),
+  stepViolated: (i, parent, ordinal) =>
+    found("step", steps[i].name, invariants.length + i, parent, ordinal, kernel().words()),
+  deadlocked: (state) => findings.add(createDeadlock(state, level())),
+  // A kernel that goes on from where another was has seen none.
+  witnessed: (i, state) => {
+    if (!witnessed.has(witnesses[i].name)) witnessed.set(witnesses[i].name, state);
+  },
+  record: () => {},
+});

@@ -1,5 +1,5 @@
-import { mixHash } from "./hash-of-text.ts";
-import type { IdValue } from "./values.ts";
+import { mixHash } from "./hash.ts";
+import type { IdValue } from "./id-values.ts";
 
 /** What a state says, each fact about some ids: all of it that depends on ids, and nothing else. */
 export class Facts {

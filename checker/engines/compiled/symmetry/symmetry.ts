@@ -1,14 +1,99 @@
-import type { Model } from "../../../model/definition/model.ts";
+import type { Arguments, Model } from "../../../model/definition/model.ts";
+import { PropertyEvaluator } from "../../../model/semantics/judge.ts";
 import type { PlainState } from "../../../model/semantics/plain.ts";
-import { type EnabledStep, SymmetryCheck } from "../../../model/symmetry/symmetry-check.ts";
+import { createTransitionSystem } from "../../../model/semantics/system-of.ts";
+import { createAsymmetricTraceError } from "../../../model/symmetry/asymmetric.ts";
+import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/symmetry/permutation.ts";
+import {
+  type EnabledStep,
+  type PermutedKeyFunction,
+  SymmetryCheck,
+} from "../../../model/symmetry/symmetry-check.ts";
+import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
-import { EquivarianceCheck } from "./all-alike.ts";
-import { type Canonicalizer, createCanonicalizer } from "./canonicaliser.ts";
-import { findConcreteTrace } from "./concrete-run.ts";
-import { createPermuterCache } from "./exchanger.ts";
-import { createPackedKeyer } from "./keys-of-words.ts";
+import { type Canonicalizer, createCanonicalizer } from "./canonicalizer.ts";
+import { EquivarianceCheck } from "./equivariance-check.ts";
+import { createPermuterCache, type Permuter } from "./permuter.ts";
+import { PackedRefinementSymmetry } from "./refinement-symmetry.ts";
 import { Swaps } from "./swaps.ts";
-import { PackedRefinementSymmetry } from "./words-mirror.ts";
+
+/**
+ * A run of the spec itself along these representatives: of the states of the next orbit the first that a step leads to; the
+ * last step, given a step property, one that violates it. Throws a SpecError where there is none.
+ */
+export const findConcreteTrace = (
+  model: Model,
+  layout: Layout,
+  canonical: Canonicalizer,
+  representatives: readonly Int32Array[],
+  violated?: string,
+): PlainState[] => {
+  const words = new Int32Array(layout.words);
+  const isIn = (state: PlainState, representative: Int32Array): boolean => {
+    encode(layout.root, state, words, layout.words, "plain");
+    canonical(words);
+    return words.every((word, i) => word === representative[i]);
+  };
+  const { initial, successors } = createTransitionSystem(model);
+  const judge = new PropertyEvaluator({ ...model, refinements: [] });
+  const find = <T>(items: Iterable<T>, isWanted: (item: T) => boolean, property?: string): T => {
+    for (const item of items) if (isWanted(item)) return item;
+    throw createAsymmetricTraceError(model, property);
+  };
+  const run = [find(initial(), (state) => isIn(state, representatives[0]))];
+  for (let i = 1; i < representatives.length; i++) {
+    const before = run[i - 1];
+    const wanted = i === representatives.length - 1 ? violated : undefined;
+    const isWanted = ({
+      action,
+      args,
+      state,
+    }: {
+      action: string;
+      args: Arguments;
+      state: PlainState;
+    }): boolean => {
+      const step = { name: action, args };
+      if (
+        !isIn(state, representatives[i]) ||
+        judge.findFailedAllow(before, state, step) !== undefined
+      )
+        return false;
+      return (
+        wanted === undefined ||
+        judge.checkStep(before, state, step).some(({ property }) => property === wanted)
+      );
+    };
+    run.push(find(successors(before), isWanted, wanted).state);
+  }
+  return run;
+};
+
+/**
+ * States with ids exchanged, told apart by their words. So what exchanging does to words is held against what it does to plain
+ * values, too.
+ */
+export const createPackedKeyer = (
+  { root, words }: Layout,
+  exchangerOf: (permutation: Permutation) => Permuter,
+): PermutedKeyFunction => {
+  const known = new WeakMap<PlainState, Int32Array>();
+  const exchanged = new Int32Array(words);
+  const wordsOf = (state: PlainState): Int32Array => {
+    const before = known.get(state);
+    if (before) return before;
+    const made = new Int32Array(words);
+    encode(root, state, made, words, "plain");
+    known.set(state, made);
+    return made;
+  };
+  return (state, permutation) => {
+    const own = wordsOf(state);
+    if (permutation === IDENTITY_PERMUTATION) return own.join();
+    exchangerOf(permutation)(own, exchanged);
+    return exchanged.join();
+  };
+};
 
 /** Ever more states lie between two that are timed, and in the end so many; each is timed so many times. */
 const MAX_TIMING_INTERVAL = 4_096;

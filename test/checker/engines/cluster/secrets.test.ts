@@ -3,8 +3,11 @@ import { once } from "node:events";
 import { type AddressInfo, createServer, type Socket } from "node:net";
 import { inspect } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { connectToRedis, redactRedisError } from "../../../../checker/engines/cluster/redis.ts";
-import { parseRedisAddress } from "../../../../checker/engines/cluster/redis-address.ts";
+import {
+  connectToRedis,
+  parseRedisAddress,
+  redactRedisError,
+} from "../../../../checker/engines/cluster/redis.ts";
 
 /** Connects to a server that handles the first bytes in this way. Returns those bytes and the error. */
 const connectToMock = async (

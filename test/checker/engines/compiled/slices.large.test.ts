@@ -1,6 +1,6 @@
 // Searches run in slices, of which other searches may come in between: all models of a thread share the words of the state at hand.
 import { describe, expect, test } from "vitest";
-import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import { paxos } from "../../../../specs/consensus/paxos.ts";

@@ -1,4 +1,4 @@
-import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { Search } from "../../../../checker/search/search.ts";

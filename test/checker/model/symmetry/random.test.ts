@@ -7,14 +7,14 @@ import { buildLayout } from "../../../../checker/engines/compiled/state/encoding
 import {
   createCanonicalizer,
   createGeneralCanonicalizer,
-} from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
+} from "../../../../checker/engines/compiled/symmetry/canonicalizer.ts";
+import { SymmetricIds } from "../../../../checker/engines/compiled/symmetry/id-values.ts";
+import { groupLeaves } from "../../../../checker/engines/compiled/symmetry/leaves.ts";
 import {
   createPermuter,
   type Permuter,
-} from "../../../../checker/engines/compiled/symmetry/exchanger.ts";
-import { planPermutation } from "../../../../checker/engines/compiled/symmetry/exchanges.ts";
-import { groupLeaves } from "../../../../checker/engines/compiled/symmetry/places.ts";
-import { SymmetricIds } from "../../../../checker/engines/compiled/symmetry/values.ts";
+  planPermutation,
+} from "../../../../checker/engines/compiled/symmetry/permuter.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";

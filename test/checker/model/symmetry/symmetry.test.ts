@@ -8,7 +8,7 @@ import { buildLayout } from "../../../../checker/engines/compiled/state/encoding
 import {
   createCanonicalizer,
   createGeneralCanonicalizer,
-} from "../../../../checker/engines/compiled/symmetry/canonicaliser.ts";
+} from "../../../../checker/engines/compiled/symmetry/canonicalizer.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";

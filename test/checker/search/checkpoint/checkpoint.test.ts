@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import { createCompiledSearch } from "../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";

@@ -1,7 +1,7 @@
 // Liveness by definition, on graphs so small that everything can be tried.
 import type { FairnessConstraints } from "../../../../checker/search/liveness/fairness.ts";
-import type { LivenessTable } from "../../../../checker/search/liveness/question.ts";
-import type { StateGraph } from "../../../../checker/search/liveness/state-graph.ts";
+import type { LivenessTable } from "../../../../checker/search/liveness-table.ts";
+import type { StateGraph } from "../../../../checker/search/state-graph.ts";
 
 interface Edge {
   readonly from: number;

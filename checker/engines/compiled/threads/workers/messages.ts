@@ -2,8 +2,8 @@
 
 import type { SpecStamp } from "../../../../loader/digest/spec-stamp.ts";
 import type { InstanceLocator } from "../../../../loader/whereabouts.ts";
-import type { JoinRequest } from "../crew.ts";
-import type { SerializedMemory } from "./sent-memory.ts";
+import type { SharedTable } from "../../kernel/window-kernel.ts";
+import type { JoinRequest } from "../worker-pool.ts";
 
 /** What a worker is to build. */
 export interface WorkerTask {
@@ -37,3 +37,34 @@ export type ToWorker =
       readonly memory: SerializedMemory;
     }
   | { readonly kind: "memory"; readonly memory: SerializedMemory };
+
+// The state table on its way to a worker. Node 20 sends the size of a typed array in 32 bits, so one of 4 GiB or more would arrive
+// cut short, without an error. Its buffer arrives whole.
+
+interface BufferSpan {
+  readonly buffer: ArrayBufferLike;
+  readonly byteOffset: number;
+  readonly length: number;
+}
+
+export type SerializedMemory = Readonly<Record<keyof SharedTable, BufferSpan>>;
+
+const toSpan = ({ buffer, byteOffset, length }: Int32Array): BufferSpan => ({
+  buffer,
+  byteOffset,
+  length,
+});
+const fromSpan = ({ buffer, byteOffset, length }: BufferSpan): Int32Array =>
+  new Int32Array(buffer, byteOffset, length);
+
+export const serializeMemory = ({ arena, parents, table }: SharedTable): SerializedMemory => ({
+  arena: toSpan(arena),
+  parents: toSpan(parents),
+  table: toSpan(table),
+});
+
+export const deserializeMemory = ({ arena, parents, table }: SerializedMemory): SharedTable => ({
+  arena: fromSpan(arena),
+  parents: fromSpan(parents),
+  table: fromSpan(table),
+});

@@ -4,13 +4,13 @@ import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { compareWithStamp } from "../../../../loader/digest/spec-stamp.ts";
 import { loadInstance } from "../../../../loader/whereabouts.ts";
 import { buildModel } from "../../../../model/definition/model-of.ts";
-import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/patience.ts";
+import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/watchdog.ts";
 import { DEFAULT_TUNING } from "../../kernel/pace.ts";
 import type { SharedTable } from "../../kernel/window-kernel.ts";
-import type { ExpansionError, JoinRequest } from "../crew.ts";
-import { runWorkerLoop, SearchWorker } from "../serve.ts";
+import { runWorkerLoop, SearchWorker } from "../search-worker.ts";
+import type { ExpansionError, JoinRequest } from "../worker-pool.ts";
 import type { FromWorker, SerializedError, ToWorker, WorkerTask } from "./messages.ts";
-import { deserializeMemory } from "./sent-memory.ts";
+import { deserializeMemory } from "./messages.ts";
 
 const { task, port } = workerData as { readonly task: WorkerTask; readonly port: MessagePort };
 const send = (message: FromWorker) => port.postMessage(message);

@@ -1,10 +1,10 @@
 // Chunks that the first thread stores while a window is surveyed: the states and their order are those of a search alone.
 import { describe, expect, test } from "vitest";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import {
   DEFAULT_TUNING,
   type Tuning,
 } from "../../../../../checker/engines/compiled/kernel/pace.ts";
-import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../../checker/model/definition/model-of.ts";

@@ -1,8 +1,8 @@
 // Where windows meet limits, and what goes wrong in them: told as a search alone tells it.
 import { describe, expect, test } from "vitest";
-import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
-import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
+import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
 import { ended, PACES, summaryOf, UNLIMITED } from "../summary.ts";

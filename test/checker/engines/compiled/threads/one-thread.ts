@@ -8,15 +8,15 @@ import type { SharedTable } from "../../../../../checker/engines/compiled/kernel
 import {
   CONTROL,
   type ControlBlock,
-} from "../../../../../checker/engines/compiled/threads/board.ts";
+} from "../../../../../checker/engines/compiled/threads/control-block.ts";
+import { SearchWorker } from "../../../../../checker/engines/compiled/threads/search-worker.ts";
 import type {
   BuildResult,
   ExpansionError,
   JoinRequest,
   PoolTuning,
   WorkerPool,
-} from "../../../../../checker/engines/compiled/threads/crew.ts";
-import { SearchWorker } from "../../../../../checker/engines/compiled/threads/serve.ts";
+} from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 
 /** From the first state on, in windows and chunks of few states. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { CandidateRing } from "../../../../../checker/engines/compiled/threads/ring.ts";
+import { CandidateRing } from "../../../../../checker/engines/compiled/threads/phase-runner.ts";
 
 const [START, SIZE] = [40, 40];
 

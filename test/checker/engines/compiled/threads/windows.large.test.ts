@@ -1,8 +1,8 @@
 // A search in windows tells what a search alone tells, down to each run: whatever happens in them, and in however many parts.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { createCompiledSearch } from "../../../../../checker/engines/compiled/search/compiled-search.ts";
-import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/crew.ts";
+import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
+import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { catalogue } from "../../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";

@@ -1,11 +1,11 @@
 // A search in WebAssembly stores the same states in the same order as one in JavaScript, and finds the same. `npm run conformance`
 // also holds it against the reference engine, wherever tests go through PACES.
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import type { Tuning } from "../../../../../../checker/engines/compiled/kernel/pace.ts";
 import { WasmMemo } from "../../../../../../checker/engines/compiled/kernel/wasm/memo.ts";
 import { ANSWER, ROWS } from "../../../../../../checker/engines/compiled/kernel/wasm/plan.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
-import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { hashWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";

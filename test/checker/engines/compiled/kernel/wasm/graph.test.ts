@@ -1,7 +1,7 @@
 // The graph that liveness is decided on is the same, step for step, whether WebAssembly or the reference engine makes it.
 import { describe, expect, test, vi } from "vitest";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import { WasmExpander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
-import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
 import { createReferenceSearch } from "../../../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
-import { createCompiledSearch } from "../../../../../../checker/engines/compiled/search/compiled-search.ts";
+import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import {
   packBlock,
   unpackRow,

@@ -7,7 +7,7 @@ import {
 import {
   deserializeMemory,
   serializeMemory,
-} from "../../../../../../checker/engines/compiled/threads/workers/sent-memory.ts";
+} from "../../../../../../checker/engines/compiled/threads/workers/messages.ts";
 
 // Pages that are not written take no memory.
 test("arrays of 4 GiB and more arrive whole, and are shared", () => {

@@ -1,0 +1,138 @@
+// One check on a cluster, from the first refusal to the removal of its folder.
+
+import { randomUUID } from "node:crypto";
+import { mkdir, rm } from "node:fs/promises";
+import { resolve } from "node:path";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import { hasLiveness, listLivenessNames } from "../../model/definition/liveness-names.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { DEADLOCK } from "../../model/definition/properties.ts";
+import type { CheckOptions, ClusterOptions, Stop } from "../../result.ts";
+import { buildProgress, type SearchOutcome } from "../../search/run-search.ts";
+import type { SearchSummary } from "../../search/search.ts";
+import { ClusterSearch } from "./cluster-search.ts";
+import { Database } from "./database.ts";
+import { Expander } from "./expander.ts";
+import { openQueue } from "./job-queue.ts";
+import { createPlan, writePlan } from "./plan.ts";
+import { ParquetStore } from "./store.ts";
+
+const CLUSTER_OPTIONS = listMembers<ClusterOptions>({ redis: true, store: true, onNotice: true });
+
+/** Refuses what a cluster cannot do, before anything is started. */
+export const validateClusterOptions = (
+  model: Model,
+  cluster: ClusterOptions,
+  options: CheckOptions,
+): void => {
+  if ([cluster?.redis, cluster?.store].some((text) => typeof text !== "string" || text === ""))
+    throw new SpecError(
+      'a cluster needs an address and a folder: { redis: "redis://HOST:PORT", store: "DIR" }.',
+    );
+  rejectUnknownMembers("the options of a cluster", cluster, CLUSTER_OPTIONS);
+  const { engine, workers = 1, memory } = options;
+  if (engine === "reference")
+    throw new SpecError("a cluster cannot use the reference engine. Leave out the engine.");
+  if (workers > 1)
+    throw new SpecError(
+      "a cluster cannot be combined with workers. Start quorate worker once for each core.",
+    );
+  if (memory !== undefined)
+    throw new SpecError(
+      "a cluster cannot be combined with memory. Give --memory to quorate worker.",
+    );
+  for (const option of ["checkpoint", "compress", "hash", "profile"] as const)
+    if (options[option])
+      throw new SpecError(`a cluster cannot be combined with ${option}. Leave out one of them.`);
+  if (hasLiveness(model)) throw createLivenessError(model);
+};
+
+const createLivenessError = (model: Model): SpecError => {
+  const { target, invariants, steps, refinements, fairRefinements, witnesses, deadlock } = model;
+  const refused = listLivenessNames(model).join(", ");
+  const safetyOnly = refinements.filter((refinement) => !fairRefinements.includes(refinement));
+  const others = [
+    ...invariants,
+    ...steps,
+    ...safetyOnly,
+    ...witnesses,
+    ...(deadlock ? [{ name: DEADLOCK }] : []),
+  ];
+  const advice =
+    others.length === 0
+      ? ""
+      : `, and the rest with ${others.map(({ name }) => `--property ${name}`).join(" ")}`;
+  return new SpecError(
+    `a cluster cannot decide liveness: ${refused} of ${target}. Check that on one machine${advice}`,
+  );
+};
+
+/** A batch has at most so many states, and so many words. */
+const MAX_BATCH_STATES = 2 ** 17;
+const MAX_BATCH_WORDS = 2 ** 20;
+const POLL_INTERVAL_MS = 100;
+
+interface ClusterOutcome {
+  readonly search: SearchSummary;
+  readonly ending: SearchOutcome;
+  readonly seconds: number;
+}
+
+export const runClusterCheck = async (
+  model: Model,
+  cluster: ClusterOptions,
+  options: CheckOptions,
+): Promise<ClusterOutcome> => {
+  validateClusterOptions(model, cluster, options);
+  const plan = createPlan(model, options);
+  const { redis, store, onNotice = () => {} } = cluster;
+  const name = `search-${randomUUID()}`;
+  const folder = resolve(store, name);
+  const stop = new AbortController();
+  const undo: (() => unknown)[] = [];
+  try {
+    const database = await Database.open();
+    undo.push(() => database.close());
+    await mkdir(folder, { recursive: true }).catch(({ code }: NodeJS.ErrnoException) => {
+      throw new SpecError(
+        `cannot write into the store ${store} (${code}). Name a folder that all machines can write.`,
+      );
+    });
+    undo.push(() =>
+      rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() =>
+        onNotice(`cannot remove ${folder}`),
+      ),
+    );
+    await writePlan(folder, plan);
+    const queue = await openQueue(redis, name, stop.signal, onNotice);
+    undo.push(queue.close);
+
+    const batch = Math.min(MAX_BATCH_STATES, Math.ceil(MAX_BATCH_WORDS / plan.width));
+    const search = new ClusterSearch(
+      new Expander(model),
+      new ParquetStore(database, folder, plan.width),
+      batch,
+    );
+    const began = performance.now();
+    const seconds = () => (performance.now() - began) / 1_000;
+    const look = () => {
+      if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
+      if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY))
+        stop.abort("time" satisfies Stop);
+      options.onProgress?.(buildProgress(search, seconds()));
+    };
+    const timer = setInterval(look, POLL_INTERVAL_MS);
+    undo.push(() => clearInterval(timer));
+    look();
+    const ending = await search
+      .run(queue.dispatch, options)
+      .catch(
+        (thrown: unknown): SearchOutcome =>
+          thrown === stop.signal.reason ? (thrown as Stop) : { thrown },
+      );
+    return { search, ending, seconds: seconds() };
+  } finally {
+    for (const step of undo.reverse()) await step();
+  }
+};

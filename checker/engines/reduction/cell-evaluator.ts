@@ -1,0 +1,180 @@
+// Recipes and predicates, run over the engine's tracing faces, with what they read and write told in cells.
+
+import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
+import { indexInDomain } from "../../model/definition/positions.ts";
+import { createCheckedActions } from "../compiled/memo/checked-actions.ts";
+import type { ActionInstance } from "../compiled/memo/roots.ts";
+import { requireBooleanResult } from "../compiled/memo/traced-predicate.ts";
+import {
+  discardArrays,
+  LOADED_ARRAYS,
+  writeBackArrays,
+} from "../compiled/state/accessors/array-faces.ts";
+import { getAccessors } from "../compiled/state/accessors/faces.ts";
+import { createSlots, type Slots } from "../compiled/state/accessors/slots.ts";
+import type { Layout, SlotsLayout } from "../compiled/state/encoding/layout.ts";
+import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
+import { runAndRethrowCaught, UNCATCHABLE } from "../compiled/state/encoding/uncatchable.ts";
+import {
+  BOTH_STATES,
+  CURRENT,
+  currentStore,
+  rejectEffectResult,
+  SpecRuleError,
+} from "../compiled/state/encoding/words.ts";
+import {
+  type BitAccess,
+  runTraced,
+  type SlotsOperation,
+  tracingBeforeStore,
+  tracingStore,
+  Untraceable,
+} from "../compiled/state/tracer.ts";
+import {
+  ACTIVE,
+  type Assignment,
+  type CaseEvaluation,
+  type CaseOutcome,
+  INACTIVE,
+} from "./case-tree.ts";
+import type { Cells } from "./cells.ts";
+import { Unproven } from "./unproven.ts";
+
+/** Whether a message that a step receives is there, and the cell that tells. */
+export interface MessageGate {
+  readonly cell: number;
+  isOpen(): boolean;
+}
+
+/** An error is an outcome like any other: it counts only if the search reaches it. */
+const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
+  try {
+    return runAndRethrowCaught(isActive) ? ACTIVE : INACTIVE;
+  } catch (error) {
+    discardArrays();
+    UNCATCHABLE.error = undefined;
+    if (error instanceof Untraceable)
+      throw new Unproven(`${name} reads a set or a network after it has changed it`);
+    return { ...ACTIVE, failure: { error } };
+  }
+};
+
+export class CellEvaluator {
+  readonly #cells: Cells;
+  readonly #width: number;
+  readonly #faces: ReturnType<typeof getAccessors>;
+  readonly #actions: readonly ModelAction[];
+  readonly #before: unknown;
+  readonly #slots = new Map<SlotsLayout, Slots>();
+
+  constructor(model: Model, layout: Layout, cells: Cells) {
+    const { root, words } = layout;
+    this.#actions = createCheckedActions(model, layout, tracingStore);
+    this.#cells = cells;
+    this.#width = words;
+    this.#faces = getAccessors(root, tracingStore);
+    this.#before = getAccessors(root, tracingBeforeStore).view;
+  }
+
+  /** Active where the predicate gives that answer. */
+  forPredicate(
+    name: string,
+    answer: boolean,
+    holds: (state: unknown, before: unknown) => boolean,
+  ): CaseEvaluation {
+    return () => {
+      const { result, reads } = runTraced(undefined, () =>
+        captureOutcome(
+          name,
+          () => requireBooleanResult(holds(this.#faces.view, this.#before)) === answer,
+        ),
+      );
+      return { reads: this.#cells.findDeciding(reads, BOTH_STATES), outcome: result };
+    };
+  }
+
+  forStep(
+    action: ModelAction,
+    root: ActionInstance,
+    gates: readonly MessageGate[],
+  ): CaseEvaluation {
+    const gated = gates.map(({ cell }) => cell);
+    return () => {
+      const closed = gates.findIndex((gate) => !gate.isOpen());
+      if (closed >= 0) return { reads: gated.slice(0, closed + 1), outcome: INACTIVE };
+      const words = CURRENT.slice(0, this.#width);
+      clearLosses();
+      const trace = runTraced(root.received, () =>
+        captureOutcome(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
+      );
+      const written = [
+        ...trace.writes.flatMap(({ word, mask }) => this.#cells.at(word, mask)),
+        ...trace.operations.flatMap(({ part: place }) =>
+          place.slots.slice(0, 1).flatMap(([{ word, shift }]) => this.#cells.at(word, 1 << shift)),
+        ),
+      ].sort((one, other) => one - other);
+      let outcome =
+        trace.result === ACTIVE
+          ? captureOutcome(action.name, () => this.#operate(trace.operations))
+          : trace.result;
+      if (outcome === ACTIVE)
+        outcome = {
+          isActive: true,
+          writes: [...new Set(written)].map(
+            (cell): Assignment => [cell, this.#cells.all[cell].read(CURRENT)],
+          ),
+          ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
+        };
+      CURRENT.set(words);
+      // The new value of a cell that is written in part depends on the old one.
+      const edited = written.filter((cell) => !this.#isReplaced(cell, trace.writes));
+      return {
+        reads: [...gated, ...this.#cells.findDeciding(trace.reads, words), ...edited],
+        outcome,
+      };
+    };
+  }
+
+  #isReplaced(cell: number, writes: readonly BitAccess[]): boolean {
+    return this.#cells.all[cell].parts.every((part) =>
+      writes.some(({ word, mask }) => word === part.word && (part.mask & ~mask) === 0),
+    );
+  }
+
+  #take({ upon, parameters, conditions, effect }: ModelAction, args: Arguments): boolean {
+    const { guardView: view, draft } = this.#faces;
+    const earlier: Record<string, unknown> = {};
+    for (const { name, source } of parameters) {
+      if (source.kind === "from") {
+        const offered = Array.from(source.from(view, Object.freeze({ ...earlier })), (value) =>
+          indexInDomain(source.of, value),
+        );
+        if (offered.includes(-1))
+          throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
+        if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
+      }
+      earlier[name] = args[name];
+    }
+    if (
+      !conditions.every(({ holds }) =>
+        requireBooleanResult(holds(upon === undefined ? view : view[upon], args)),
+      )
+    )
+      return false;
+    const returned = effect(upon === undefined ? draft : draft[upon], args);
+    if (returned !== undefined) rejectEffectResult(returned);
+    if (LOADED_ARRAYS.length !== 0) writeBackArrays();
+    return true;
+  }
+
+  #operate(operations: readonly SlotsOperation[]): true {
+    for (const { part: place, verb, value } of operations) {
+      if (!this.#slots.has(place)) this.#slots.set(place, createSlots(place, currentStore).slots);
+      const mayLose = place.schema.kind === "network" && place.schema.whenFull === "loseNewest";
+      if (this.#slots.get(place)![verb](value) || verb === "take") continue;
+      if (!mayLose) throw new SpecRuleError("full");
+      LOSSES.add(place.schema);
+    }
+    return true;
+  }
+}
