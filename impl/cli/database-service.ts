@@ -1,7 +1,7 @@
 // `quorate ask database`: each command is a transaction of its own, or changes the ranges.
 
 import { natural, type z } from "../kit/fields.ts";
-import { clusterCommands } from "../kit/log/cluster-words.ts";
+import { clusterCommands } from "../kit/log/cluster-commands.ts";
 import type { Database } from "../services/database/client/open.ts";
 import { TransactionFailed } from "../services/database/client/transaction-failed.ts";
 import { connectDatabase } from "../services/database/connect-database.ts";

@@ -3,8 +3,8 @@ import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Command } from "commander";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { findProtocols } from "../kit/protocols-in.ts";
-import type { AnyStateMachine } from "../kit/replicated.ts";
+import { findProtocols } from "../kit/protocol.ts";
+import type { AnyStateMachine } from "../kit/state-machine.ts";
 import type { LoadModule } from "./command-table.ts";
 import type { FixedSettings, Service } from "./kit-commands.ts";
 

@@ -1,7 +1,7 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { parseFlags } from "../kit/flags.ts";
-import { buildNodeOptions } from "../kit/node-options.ts";
 import type { FieldTypes } from "../kit/schema.ts";
+import { buildNodeOptions } from "../kit/start.ts";
 import {
   type QuorumStoreConfig,
   type QuorumStoreOptions,

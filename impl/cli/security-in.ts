@@ -1,9 +1,5 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import {
-  loadTlsCredentials,
-  type TlsCredentials,
-  type TlsOptions,
-} from "../runtime/tcp/security.ts";
+import { loadTlsCredentials, type TlsCredentials, type TlsOptions } from "../runtime/tcp/tls.ts";
 import { withFlagErrors } from "./as-flags.ts";
 import type { TlsFlags } from "./node-options.ts";
 

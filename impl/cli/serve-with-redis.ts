@@ -1,7 +1,7 @@
 // A node that also serves clients of Redis.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { type Calls, createCalls } from "../kit/calls.ts";
+import { type Calls, createCalls } from "../kit/client.ts";
 import type { Protocol } from "../kit/protocol.ts";
 import type { Schema } from "../kit/schema.ts";
 import type { Protocol as RuntimeProtocol } from "../runtime/core.ts";

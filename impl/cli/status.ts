@@ -1,6 +1,6 @@
 // How nodes are: the same for every protocol.
 import type { NodeStatus } from "../runtime/status.ts";
-import { requestStatus } from "../runtime/tcp/ask-status.ts";
+import { requestStatus } from "../runtime/tcp/request-status.ts";
 import { parseAddressFlag } from "./members.ts";
 import type { StatusFlags } from "./node-options.ts";
 import { requireFlag } from "./required.ts";

@@ -1,7 +1,7 @@
 // The disks of the nodes, seen as specs/clocks/lamport-mutex.ts. A letter is on its way until its receiver has it on disk.
 import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type LamportMutexState, lamportMutex } from "./lamport-mutex.ts";

@@ -2,7 +2,7 @@
 // values are "0" and "1".
 import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast.ts";
 import { type Instance, ids as idsOf, type Mapping } from "../../specs/language/index.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type ByzantineBroadcastState, byzantineBroadcast } from "./byzantine-broadcast.ts";

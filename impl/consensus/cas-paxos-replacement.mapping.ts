@@ -3,9 +3,9 @@
 import type { casPaxos as paxosSpec } from "../../specs/consensus/cas-paxos.ts";
 import type { casPaxosReplacement } from "../../specs/consensus/cas-paxos-replacement.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
-import { actionsByNode } from "../runtime/by-node.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
+import { actionsByNode } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { emptyDisk } from "../runtime/host.ts";
 import type { CasPaxosState, casPaxos } from "./cas-paxos.ts";

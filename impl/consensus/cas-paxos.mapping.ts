@@ -8,7 +8,7 @@
 
 import type { casPaxos as specOf } from "../../specs/consensus/cas-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import { onDisk } from "../kit/on-disk.ts";
 import type { Cluster, ClusterActionName, ClusterEvent } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";

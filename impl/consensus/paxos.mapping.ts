@@ -6,7 +6,7 @@ import {
   type Mapping,
   unobserved,
 } from "../../specs/language/index.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type Ballot, ZERO_BALLOT } from "./ballot.ts";

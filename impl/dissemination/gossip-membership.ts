@@ -16,7 +16,7 @@
  */
 
 import { dictionary, interval, natural, node as nodeName, z } from "../kit/fields.ts";
-import { clusterCommands } from "../kit/log/cluster-words.ts";
+import { clusterCommands } from "../kit/log/cluster-commands.ts";
 import { type Node, protocol } from "../kit/protocol.ts";
 import { schema } from "../kit/schema.ts";
 import type { Member as ClusterMember } from "../runtime/core.ts";

@@ -1,7 +1,7 @@
 // The disks of the nodes, for one key, seen as specs/dissemination/gossip.ts. Clients write at the times 1, 2, …: the spec's versions.
 import type { gossip as specOf } from "../../specs/dissemination/gossip.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type GossipState, getItem, gossip } from "./gossip.ts";

@@ -1,7 +1,7 @@
 // `quorate/kit`: to declare protocols and state machines, to run their nodes inside a program, and to ask them.
-export type { Calls, Given } from "../kit/calls.ts";
+export type { Calls, Given } from "../kit/client.ts";
 export { type Client, type ClientOptions, connect } from "../kit/client.ts";
-export type { Refused } from "../kit/core-of.ts";
+export type { Refused } from "../kit/create-core.ts";
 export { dictionary, interval, name, natural, node, text, z } from "../kit/fields.ts";
 export { onDisk } from "../kit/on-disk.ts";
 export {
@@ -17,7 +17,7 @@ export {
   SOON,
 } from "../kit/protocol.ts";
 export { type Rejoining, rejoining, rejoiningWords } from "../kit/rejoining.ts";
-export { replicated, type StateMachine } from "../kit/replicated.ts";
 export { type Schema, schema } from "../kit/schema.ts";
 export { type Started, type StartOptions, start } from "../kit/start.ts";
+export { replicated, type StateMachine } from "../kit/state-machine.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";

@@ -1,7 +1,7 @@
 // `quorate/primary-backup`: a state machine on a primary and its backup.
 export { primaryBackup } from "../consensus/primary-backup/primary-backup.ts";
 export { type Client, connect } from "../kit/client.ts";
-export { replicated } from "../kit/replicated.ts";
 export { type Started, start } from "../kit/start.ts";
+export { replicated } from "../kit/state-machine.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";
 export { keyValue } from "../services/key-value/key-value.ts";

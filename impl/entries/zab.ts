@@ -1,7 +1,7 @@
 // `quorate/zab`: the log of a state machine, replicated by Zab.
 export { zab } from "../consensus/zab/zab.ts";
 export { type Client, connect } from "../kit/client.ts";
-export { replicated } from "../kit/replicated.ts";
 export { type Started, start } from "../kit/start.ts";
+export { replicated } from "../kit/state-machine.ts";
 export { RequestFailed } from "../runtime/tcp/request-failed.ts";
 export { keyValue } from "../services/key-value/key-value.ts";

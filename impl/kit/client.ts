@@ -3,11 +3,55 @@ import { z } from "zod";
 import { type Address, type AddressLike, toAddresses } from "../runtime/tcp/address.ts";
 import { connect as connectTo } from "../runtime/tcp/client.ts";
 import { DEFAULT_LIMITS } from "../runtime/tcp/limits.ts";
-import { loadTlsCredentials, type TlsOptions } from "../runtime/tcp/security.ts";
-import { type Calls, createCalls } from "./calls.ts";
-import type { RuntimeTypes } from "./core-of.ts";
+import { loadTlsCredentials, type TlsOptions } from "../runtime/tcp/tls.ts";
+import type { Refused, RuntimeTypes } from "./create-core.ts";
 import type { Protocol } from "./protocol.ts";
-import { compiledUnionOf, type Schema, type Tagged } from "./schema.ts";
+import {
+  compiledUnionOf,
+  type FieldTypes,
+  type Schema,
+  type Tagged,
+  type Union,
+} from "./schema.ts";
+
+// What asks a protocol's nodes: a method for each of its commands, typed by the declaration.
+
+/** Fields as a caller gives them: those with a default may be left out. */
+export type Given<F extends FieldTypes> = {
+  readonly [K in keyof F as undefined extends z.input<F[K]> ? never : K]: z.input<F[K]>;
+} & {
+  readonly [K in keyof F as undefined extends z.input<F[K]> ? K : never]?:
+    | z.input<F[K]>
+    | undefined;
+};
+
+type ClientSchema = Pick<Schema, "commands" | "results">;
+type CallResult<W extends ClientSchema> = Promise<Union<W["results"]> | Refused>;
+
+/** `put({ key, value })`. Rejects with `RequestFailed` when there is no answer; its `outcome` says whether it may have happened. */
+export type Calls<W extends ClientSchema> = CommandMethods<W> &
+  (W extends { readonly beside: infer B extends ClientSchema } ? CommandMethods<B> : unknown);
+
+type CommandMethods<W extends ClientSchema> = {
+  readonly [T in keyof W["commands"]]: Record<never, never> extends Given<W["commands"][T]>
+    ? (command?: Given<W["commands"][T]>) => CallResult<W>
+    : (command: Given<W["commands"][T]>) => CallResult<W>;
+};
+
+/** A spread with a new field after it would make a hidden class for each command. */
+const withType = (type: string, fields: object): { readonly type: string } =>
+  Object.assign({ type }, fields, { type });
+
+export const createCalls = <W extends ClientSchema>(
+  { schema }: { readonly schema: W },
+  request: (command: { readonly type: string }) => Promise<unknown>,
+): Calls<W> => {
+  const calls = Object.keys(schema.commands).map((type) => [
+    type,
+    (fields: object = {}) => request(withType(type, fields)),
+  ]);
+  return Object.fromEntries(calls) as Calls<W>;
+};
 
 /** `client.put({ key, value })`, and `close`. */
 export type Client<W extends Schema> = Calls<W> & { readonly close: () => Promise<void> };

@@ -2,7 +2,7 @@
 import { type Unobserved, unobserved } from "../../specs/language/mapping.ts";
 import type { Cluster, ClusterActionName } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
-import type { RuntimeTypes } from "./core-of.ts";
+import type { RuntimeTypes } from "./create-core.ts";
 import { onDisk } from "./on-disk.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";

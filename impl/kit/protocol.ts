@@ -248,3 +248,18 @@ export const mutate = <W extends Schema, S>(
   const kept = handlers.checkpoint !== undefined ? others : base;
   return { ...kept, ...Object.fromEntries(replaced), early };
 };
+
+type AnyProtocol = Protocol<Schema, unknown>;
+
+/** What a module exports that was made by `protocol`. */
+export const findProtocols = (module: object): readonly AnyProtocol[] => [
+  ...new Set(Object.values(module).filter(isProtocol)),
+];
+
+const isProtocol = (value: unknown): value is AnyProtocol => {
+  const { schema, receive, early, initial } = (value ?? {}) as Partial<AnyProtocol>;
+  return (
+    [schema, receive, early].every((part) => typeof part === "object") &&
+    typeof initial === "function"
+  );
+};

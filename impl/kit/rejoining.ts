@@ -6,7 +6,7 @@
 import type { NodeId } from "../runtime/core.ts";
 import { natural, z } from "./fields.ts";
 import type { Member, Union } from "./schema.ts";
-import { estimateSize } from "./size-of.ts";
+import { estimateSize } from "./values.ts";
 
 export interface Keyed {
   readonly key: string;

@@ -1,12 +1,11 @@
 // Runs a protocol's handlers on one input. What must hold for every protocol is said here, once: a record changes the state as it is
 // appended, whatever is sent or answered names the record that has to be on disk first, and a request is served once.
 import type { Effect, Input, Lsn, NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
-import { MAX_FRAGMENT_SIZE } from "./fragments.ts";
-import { splitRecord } from "./large-records.ts";
-import { cacheResult, lookUpRequest, markPending, type NodeMemory } from "./memory.ts";
+import { MAX_FRAGMENT_SIZE, splitRecord } from "./fragments.ts";
+import { cacheResult, lookUpRequest, markPending, type NodeMemory } from "./node-memory.ts";
 import { type Pages, type Parts, type RequestId, type SendTiming, SOON } from "./protocol.ts";
 import type { Tagged } from "./schema.ts";
-import { estimateSize } from "./size-of.ts";
+import { estimateSize } from "./values.ts";
 
 type Handler<S, Args extends unknown[]> = (node: Runner<S>, ...args: Args) => void;
 type Serve<S> = Handler<S, [command: Tagged, request: RequestId]>;

@@ -1,12 +1,11 @@
 // The quorum store and two-phase commit export cores with a flat state. `exports` in package.json gives the modules of `impl/legacy/`
 // the paths that programs import.
-import { noCopy } from "../kit/copied.ts";
-import { MAX_FRAGMENT_SIZE } from "../kit/fragments.ts";
-import { splitRecord } from "../kit/large-records.ts";
-import { createRequestCache, type NodeMemory } from "../kit/memory.ts";
+
+import { MAX_FRAGMENT_SIZE, splitRecord } from "../kit/fragments.ts";
+import { createRequestCache, type NodeMemory } from "../kit/node-memory.ts";
 import { type AnyHandlers, Runner } from "../kit/runner.ts";
 import type { Tagged } from "../kit/schema.ts";
-import { estimateSize } from "../kit/size-of.ts";
+import { estimateSize, noCopy } from "../kit/values.ts";
 import type { Effect, Input, Lsn, Protocol } from "../runtime/core.ts";
 
 type Flat = Readonly<

@@ -9,7 +9,7 @@
  *         "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, section 4.7, for its use. The hash does not withstand somebody
  *         who looks for collisions.
  */
-import { fingerprintText } from "../runtime/hashed.ts";
+import { fingerprintText } from "../runtime/fnv1a.ts";
 
 /** Levels below the root. */
 const DEPTH = 3;

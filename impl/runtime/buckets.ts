@@ -2,7 +2,7 @@
 // of all names is long. The buckets stand in rows for the same reason.
 import type { Draft } from "immer";
 import { fnv1a } from "./fnv1a.ts";
-import { undraft } from "./plain.ts";
+import { undraft } from "./plain-data.ts";
 
 /** A name as a property's. With the sign in front none is `__proto__`, or a number that would be sorted. */
 type Slot = `=${string}`;
@@ -85,3 +85,9 @@ const sortedNames = (bucket: Slots<unknown> | undefined): string[] =>
   Object.keys(bucket ?? {})
     .map((slot) => slot.slice(1))
     .sort();
+
+/** The map with this value. It is edited in place, unless it is frozen: then an earlier state shares it, and what changes is copied. */
+export const setValueCopyOnWrite = <V>(buckets: Buckets<V>, name: string, value: V): Buckets<V> =>
+  Object.isFrozen(buckets)
+    ? Object.freeze(copyWithValue(buckets, name, value))
+    : setValueInPlace(buckets, name, value);

@@ -1,6 +1,18 @@
-import { ContractError } from "./contract-error.ts";
 import type { Effect, Lsn, NodeId, Protocol } from "./core.ts";
 import type { Choice } from "./host.ts";
+
+/** A core did what its contract forbids: a mistake in the protocol's code, never the consequence of a fault. */
+export class ContractError extends Error {
+  override readonly name = "ContractError";
+  readonly core: string;
+  readonly node: NodeId;
+
+  constructor(core: string, node: NodeId, what: string) {
+    super(`${core}, node ${node}: ${what}`);
+    this.core = core;
+    this.node = node;
+  }
+}
 
 /** What a host knows when a core wants something. */
 export interface EffectContext {
@@ -64,3 +76,15 @@ const findAfterError = (after: Lsn, last: Lsn): string | undefined =>
   after >= 0 && after <= last
     ? undefined
     : `waits for record ${after}, but the last one appended before it is ${last}`;
+
+export const unrequestedReplyError = (
+  core: string,
+  node: NodeId,
+  session: string,
+  seq: number,
+): ContractError =>
+  new ContractError(
+    core,
+    node,
+    `the effect \`reply\` answers request ${seq} of session "${session}", which nobody made.`,
+  );

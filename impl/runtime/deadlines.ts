@@ -1,3 +1,6 @@
+/** The longest time that Node's timers know, in milliseconds; they take any longer one for none. */
+export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
 /** Deadlines of many requests on one timer. Nearly all are met, and a timer of Node for each costs as much as sending it. */
 export interface Deadlines {
   /** When a request that is made now and may take this long is late, by `performance.now`. */

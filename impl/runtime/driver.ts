@@ -1,4 +1,4 @@
-import { ContractError } from "./contract-error.ts";
+import { ContractError } from "./contract.ts";
 import type { Core, Durable, Input, NodeId, Protocol, Step } from "./core.ts";
 import type { Configs } from "./host.ts";
 import { canonicalText, deepFreeze, isDeepEqual } from "./plain-data.ts";

@@ -1,6 +1,8 @@
 // Plain data: objects without a class, arrays, and what is no object. What a core computes with has to be that, so that states
 // can be compared, frozen and shown.
 
+import { current, type Draft, isDraft } from "immer";
+
 /**
  * The text of plain data: two values have the same exactly when they are equal, whatever the order of their fields.
  * @throws TypeError naming the place of what is not plain data.
@@ -123,3 +125,7 @@ export const deepFreeze = <T>(value: T): T => {
   for (const part of Object.values(value)) deepFreeze(part);
   return value;
 };
+
+/** The value without immer's draft around it: what leaves a step must not be one. */
+export const undraft = <T>(value: T): T =>
+  isDraft(value) ? (current(value as Draft<T>) as T) : value;

@@ -1,5 +1,5 @@
 // The journal closes the write hole: the new block and its new parity are in it before either disk is touched.
-import { checksum, formatChecksum } from "../runtime/wal/checksum.ts";
+import { checksum, formatChecksum } from "../runtime/crc32c.ts";
 import type { Disk } from "./disks.ts";
 
 // Where the blocks of an array are, as in specs/storage/raid-layout.ts. Disks, blocks and stripes are numbered from 0.

@@ -4,8 +4,8 @@ import { chmod, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
 import { requireSupportedPlatform } from "../runtime/platform.ts";
 import type { Files } from "../runtime/wal/files.ts";
+import { replaceFile as replaceIn, UNFINISHED_SUFFIX } from "../runtime/wal/files.ts";
 import { realFiles } from "../runtime/wal/real-files.ts";
-import { replaceFile as replaceIn, UNFINISHED_SUFFIX } from "../runtime/wal/replace-file.ts";
 
 /** The latest save of each file that is being written. Two at once would write to the same second file. */
 const pendingSaves = new Map<string, Promise<void>>();

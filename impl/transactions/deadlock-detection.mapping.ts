@@ -3,7 +3,7 @@
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { deadlockDetection as specOf } from "../../specs/transactions/deadlock-detection.ts";
 import type { Txn } from "../../specs/transactions/programs.ts";
-import type { RuntimeTypes } from "../kit/core-of.ts";
+import type { RuntimeTypes } from "../kit/create-core.ts";
 import { diskSteps, durableStates } from "../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import { type DeadlockDetectionState, deadlockDetection } from "./deadlock-detection.ts";

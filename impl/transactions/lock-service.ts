@@ -12,7 +12,7 @@
  */
 import { z } from "zod";
 import { dictionary, name as nameField, natural } from "../kit/fields.ts";
-import { replicated } from "../kit/replicated.ts";
+import { replicated } from "../kit/state-machine.ts";
 
 const name = nameField(1_024);
 const token = natural.describe("the token that came with the lock");

@@ -2,8 +2,7 @@
 import { Decoder, Encoder } from "@msgpack/msgpack";
 import crcLibrary from "crc-32/crc32c.js";
 import { crc32c, toDataView } from "../../impl/runtime/crc32c.ts";
-import { pack } from "../../impl/runtime/pack.ts";
-import { unpack } from "../../impl/runtime/unpack.ts";
+import { pack, unpack } from "../../impl/runtime/msgpack.ts";
 import { table } from "./table.ts";
 
 const MAX_DEPTH = 48;

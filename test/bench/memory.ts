@@ -10,8 +10,9 @@ const built = <Module>(path: string): Promise<Module> =>
 const { engine } = await built<typeof import("../../impl/runtime/server/engine.ts")>(
   "runtime/server/engine.js",
 );
-const { liveCoreOf } = await built<typeof import("../../impl/kit/core-of.ts")>("kit/core-of.js");
-const { configOf } = await built<typeof import("../../impl/kit/config-of.ts")>("kit/config-of.js");
+const { liveCoreOf } =
+  await built<typeof import("../../impl/kit/create-core.ts")>("kit/core-of.js");
+const { configOf } = await built<typeof import("../../impl/kit/config.ts")>("kit/config-of.js");
 const { raft } =
   await built<typeof import("../../impl/consensus/raft/raft.ts")>("consensus/raft/raft.js");
 const { keyValue } = await built<typeof import("../../impl/services/key-value/key-value.ts")>(

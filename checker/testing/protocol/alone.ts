@@ -1,4 +1,4 @@
-import type { AnyStateMachine } from "../../../impl/kit/replicated.ts";
+import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import type { Model, Tagged } from "./histories.ts";
 
 /** A state machine used alone: carried by several nodes, it must look the same to clients. */

@@ -1,14 +1,14 @@
 // Every interleaving of a protocol of the kit, or random ones, followed step by step in its spec.
 
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
-import { createSystem } from "../../../impl/runtime/system.ts";
-import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
-import type { SystemState } from "../../../impl/runtime/system-state.ts";
+import type { SystemOptions } from "../../../impl/runtime/system/options.ts";
+import type { SystemState } from "../../../impl/runtime/system/state.ts";
+import { createSystem } from "../../../impl/runtime/system/system.ts";
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";

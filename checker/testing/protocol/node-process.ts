@@ -1,6 +1,5 @@
 // The program of a node that `process-cluster.ts` starts. Its argument says what to run; it sends a message when it listens.
-import { type Mistake, mutate } from "../../../impl/kit/protocol.ts";
-import { findProtocols } from "../../../impl/kit/protocols-in.ts";
+import { findProtocols, type Mistake, mutate } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { type StartOptions, start } from "../../../impl/kit/start.ts";
 import { importModule } from "../../loader/import-module.ts";

@@ -1,13 +1,13 @@
 // Runs in which a test says what happens next: for faults that random runs seldom find.
 
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Tagged, Union } from "../../../impl/kit/schema.ts";
 import type { Envelope } from "../../../impl/runtime/cluster.ts";
-import { createSystem, type System } from "../../../impl/runtime/system.ts";
-import type { SystemTransition } from "../../../impl/runtime/system-options.ts";
-import type { SystemState } from "../../../impl/runtime/system-state.ts";
+import type { SystemTransition } from "../../../impl/runtime/system/options.ts";
+import type { SystemState } from "../../../impl/runtime/system/state.ts";
+import { createSystem, type System } from "../../../impl/runtime/system/system.ts";
 import { requireSync, synchronous } from "../../../specs/language/synchronous.ts";
 import { type ClientOperation, extendHistory, findHistoryViolation } from "./histories.ts";
 import { type ClusterShape, NODE_NAMES, type ProtocolChecks } from "./trials.ts";

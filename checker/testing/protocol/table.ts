@@ -1,5 +1,5 @@
 // All tests of a protocol that is declared with the kit, as one table.
-import type { RuntimeTypes } from "../../../impl/kit/core-of.ts";
+import type { RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";

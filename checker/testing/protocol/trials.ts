@@ -1,15 +1,15 @@
 // The ways in which a protocol of the kit is tried: every interleaving at a small size, and random runs with faults.
 
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createPureCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Faults } from "../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
-import { createSystem } from "../../../impl/runtime/system.ts";
-import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
-import type { SystemState } from "../../../impl/runtime/system-state.ts";
+import type { SystemOptions } from "../../../impl/runtime/system/options.ts";
+import type { SystemState } from "../../../impl/runtime/system/state.ts";
+import { createSystem } from "../../../impl/runtime/system/system.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { TransitionSystem } from "../../model/semantics/transition-system.ts";
 import { explore } from "../../search/explore.ts";

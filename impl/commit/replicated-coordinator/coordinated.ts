@@ -1,6 +1,6 @@
 // Runs two-phase commit over resource managers. It keeps nothing itself: if its process dies, any other finishes its transactions.
-import type { Calls } from "../../kit/calls.ts";
-import type { MachineSchema } from "../../kit/replicated.ts";
+import type { Calls } from "../../kit/client.ts";
+import type { MachineSchema } from "../../kit/state-machine.ts";
 import type { ResourceManager } from "../two-phase-commit/resource-manager.ts";
 import type { coordinator } from "./coordinator.ts";
 

@@ -11,7 +11,7 @@
  */
 import { clock } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
-import { replicated } from "../../kit/replicated.ts";
+import { replicated } from "../../kit/state-machine.ts";
 
 const transaction = natural.describe("its number, as begin gave it");
 const participant = name();

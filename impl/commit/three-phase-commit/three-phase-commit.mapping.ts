@@ -1,7 +1,7 @@
 // The disks of the sites, for one transaction, seen as specs/commit/three-phase-commit/. There the first site has no vote of its own.
 import type { threePhaseCommit as specOf } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { ThreePhaseCommitState, threePhaseCommitSchema } from "./schema.ts";

@@ -1,6 +1,7 @@
 // How coordinator and stores are set up, and what is wrong with a set-up. All of them are given the same.
+
+import { parseSettings } from "../../kit/config.ts";
 import type { Frozen, Shape } from "../../kit/schema.ts";
-import { parseSettings } from "../../kit/settings.ts";
 import { commitSchema } from "./schema.ts";
 
 export type CommitConfig = Frozen<Shape<typeof commitSchema.config>>;

@@ -1,10 +1,9 @@
 // What transfers came to, for clients that ask again. The latest alone: they are kept in two generations. Of the others the
 // coordinator knows that there were such.
 
-import { setValueCopyOnWrite } from "../../kit/keyed.ts";
-import { bucketEntries, getValue } from "../../runtime/buckets.ts";
+import { bucketEntries, getValue, setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
-import { fingerprintText } from "../../runtime/hashed.ts";
+import { fingerprintText } from "../../runtime/fnv1a.ts";
 import type { CoordinatorNode } from "./node.ts";
 import type { AccountRef, Outcome, Transfer } from "./schema.ts";
 import type { CoordinatorState, ForgottenIds, RememberedOutcome } from "./state.ts";

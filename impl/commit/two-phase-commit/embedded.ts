@@ -1,9 +1,8 @@
 // Coordinator and stores inside a program, and clients of those elsewhere. All are asked alike; which node can answer its role decides.
 
 import { type ClientOptions, connect } from "../../kit/client.ts";
-import { buildNodeOptions } from "../../kit/node-options.ts";
-import { withStateView } from "../../kit/shown.ts";
-import { type CommonStartOptions, resolveStartOptions } from "../../kit/start.ts";
+import { buildNodeOptions, type CommonStartOptions, resolveStartOptions } from "../../kit/start.ts";
+import { withStateView } from "../../kit/state-view.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { type FixedSettings, withSettings } from "../../runtime/server/settings.ts";
 import { type NodeOptions, type RunningNode, startNode } from "../../runtime/server/start-node.ts";

@@ -1,5 +1,5 @@
 // The kit's node, with the types of one role.
-import type { NodeMemory } from "../../kit/memory.ts";
+import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { NodeOf } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
 import type { Protocol } from "../../runtime/core.ts";

@@ -1,6 +1,5 @@
 // A store in a transaction: it prepares or refuses, and carries out what is decided.
-import { setValueCopyOnWrite } from "../../kit/keyed.ts";
-import { getValue } from "../../runtime/buckets.ts";
+import { getValue, setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { cancelTimer, getRules, getVariant, type ParticipantNode, setTimer } from "./node.ts";
 import type { CommitRules } from "./rules.ts";

@@ -4,8 +4,8 @@ import type { twoPhaseCommitReplacement } from "../../../specs/commit/two-phase-
 import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { ActionHint } from "../../../specs/language/mapping.ts";
-import { actionsByNode } from "../../runtime/by-node.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";
 import type { TwoPhaseCommit } from "./node.ts";

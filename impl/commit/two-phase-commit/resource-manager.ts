@@ -1,7 +1,7 @@
 // A store whose data is in hands of its own: a database, or whatever else can prepare. The core says when to commit and when to abort,
 // and hears of nothing before the resource manager has done its part.
 import { setTimeout as sleep } from "node:timers/promises";
-import { createLiveCore } from "../../kit/core-of.ts";
+import { createLiveCore } from "../../kit/create-core.ts";
 import { mutate } from "../../kit/protocol.ts";
 import type { Core, Effect, Lsn, NodeId } from "../../runtime/core.ts";
 import type { NodeEvent } from "../../runtime/server/node-event.ts";

@@ -1,8 +1,9 @@
 // Whether what came over the wire is a message, a command or a result at all. What it asks for is judged by the core.
+
+import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
+import { createLenientChecks } from "../../kit/lenient-checks.ts";
 import type { Frozen, Schema, Union } from "../../kit/schema.ts";
-import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/settings.ts";
-import { createLenientChecks } from "../../kit/wire.ts";
 import type { TransactionKey } from "./transaction-id.ts";
 import { PRESUMED } from "./variants.ts";
 

@@ -1,6 +1,6 @@
 // What the coordinator knows, and what a participant does.
 
-import type { NodeMemory } from "../../kit/memory.ts";
+import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Buckets } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitConfig } from "./config.ts";

@@ -2,7 +2,7 @@
 // specs/consensus/leader-election/asynchronous-bully.ts.
 import type { asynchronousBully } from "../../../specs/consensus/leader-election/asynchronous-bully.ts";
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent, Envelope } from "../../runtime/cluster.ts";
 import { type BullyState, bullyElection } from "./bully.ts";

@@ -2,7 +2,7 @@
 // and nothing is sent again.
 import type { ringElection as specOf } from "../../../specs/consensus/leader-election/ring.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import type { RingState, ringElection } from "./ring.ts";

@@ -1,10 +1,11 @@
 // Phase 2: acceptors vote, and the leader counts. Requests that arrive together share their messages, but each has its own slot.
-import { deepCopy, freezeDeeply } from "../../kit/copied.ts";
+
 import { dictionary } from "../../kit/fields.ts";
-import { requestKey } from "../../kit/log/answers.ts";
-import { limitToMessageSize } from "../../kit/log/batch.ts";
 import { logForwarder, type PendingRequest } from "../../kit/log/forwarding.ts";
+import { limitToMessageSize } from "../../kit/log/log.ts";
+import { requestKey } from "../../kit/log/sessions.ts";
 import { SOON } from "../../kit/protocol.ts";
+import { deepCopy, freezeDeeply } from "../../kit/values.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
 import { createSnapshot } from "./replica.ts";
 import {

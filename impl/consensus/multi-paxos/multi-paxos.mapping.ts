@@ -4,7 +4,7 @@
  */
 import type { multiPaxos as specOf } from "../../../specs/consensus/multi-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import type { Protocol } from "../../kit/protocol.ts";
 import type { Schema, Tagged } from "../../kit/schema.ts";
 import type { Cluster, ClusterActionName, ClusterEvent } from "../../runtime/cluster.ts";

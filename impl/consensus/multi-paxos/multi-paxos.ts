@@ -10,12 +10,12 @@
  * Simplified: The members are fixed. Reads take a slot, too.
  */
 
-import { freezeDeeply } from "../../kit/copied.ts";
 import { dictionary } from "../../kit/fields.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/state-machine.ts";
+import { freezeDeeply } from "../../kit/values.ts";
 import { type Ballot, isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import {
   acceptLeader,

@@ -1,10 +1,10 @@
 // Every node executes what is chosen, slot by slot, and answers its own clients.
 
 import { dictionary } from "../../kit/fields.ts";
-import { applyOnce, requestKey } from "../../kit/log/answers.ts";
 import { answerIfKnown, type LogNode, logForwarder } from "../../kit/log/forwarding.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { applyOnce, requestKey } from "../../kit/log/sessions.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./schema.ts";
 

@@ -2,8 +2,8 @@
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, type Tagged, unionOf } from "../../kit/schema.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Ballot, ballot } from "../ballot.ts";
 
 const slot = natural;

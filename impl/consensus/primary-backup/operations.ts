@@ -1,8 +1,7 @@
 // What clients ask for. The primary does nothing, not even a read, before its backup has.
 
-import { requestKey } from "../../kit/log/answers.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
-import { isForgotten } from "../../kit/log/sessions.ts";
+import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { getViewServerState, type ServerNode, type ServerState } from "./schema.ts";

@@ -12,11 +12,11 @@
  * Simplified: The nodes are fixed. Reads are operations like all others.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { applyOnce } from "../../kit/log/answers.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
+import { applyOnce } from "../../kit/log/sessions.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Tagged, Variants } from "../../kit/schema.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/state-machine.ts";
 import {
   acceptRequest,
   deliverResult,

@@ -1,7 +1,7 @@
 // The view server: it says who is the primary, and who its backup. It is a state machine, which Raft replicates.
 import { z } from "zod";
 import { natural, node } from "../../kit/fields.ts";
-import { replicated } from "../../kit/replicated.ts";
+import { replicated } from "../../kit/state-machine.ts";
 
 export interface View {
   readonly number: number;

@@ -1,11 +1,10 @@
 // Requests that arrive together share one entry, as JSON. A text is sent, written and kept in one piece, while objects would be walked
 // at each of these steps, and by the garbage collector.
 import { z } from "zod";
-import { deepCopy, isJson } from "../../kit/copied.ts";
 import { natural } from "../../kit/fields.ts";
 import type { Entry, RequestEntry } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { estimateSize } from "../../kit/size-of.ts";
+import { deepCopy, estimateSize, isJson } from "../../kit/values.ts";
 
 /** Requests of one session that follow one another. */
 type SessionRun = readonly [session: string, requests: (readonly [seq: number, command: Tagged])[]];

@@ -2,7 +2,7 @@
 
 import { type Entry, indexBeforeConflict, termAt } from "../../kit/log/log.ts";
 import { SOON } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { createEntriesRecord } from "./bundle.ts";
 import type { Member } from "./configuration.ts";
 import { observeTerm, onLeaderContact } from "./election.ts";

@@ -1,9 +1,10 @@
 // What a leader does when it is answered, and at each heartbeat.
-import { deepCopy } from "../../kit/copied.ts";
-import { isClusterCommand } from "../../kit/log/cluster-words.ts";
+
+import { isClusterCommand } from "../../kit/log/cluster-commands.ts";
 import { termAt } from "../../kit/log/log.ts";
-import { type AnyStateMachine, applyCommand } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { type AnyStateMachine, applyCommand } from "../../kit/state-machine.ts";
+import { deepCopy } from "../../kit/values.ts";
 import { becomeFollower } from "./election.ts";
 import { advanceTransfer, expireTransfer, leaveCluster } from "./leadership-transfer.ts";
 import { advanceMembership, describeMembers, hasLeft } from "./membership.ts";

@@ -1,6 +1,6 @@
 // A leader lets another lead: it takes no more commands until that one has the whole log, and then has it stand for election at once
 // (section 3.10 of Ongaro's thesis).
-import type { ClusterCommand } from "../../kit/log/cluster-words.ts";
+import type { ClusterCommand } from "../../kit/log/cluster-commands.ts";
 import { lastIndex } from "../../kit/log/log.ts";
 import { latestConfiguration, listVoters } from "./configuration.ts";
 import { becomeFollower } from "./election.ts";

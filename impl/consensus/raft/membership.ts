@@ -1,10 +1,9 @@
 // How nodes join and leave: one at a time, so that any majority before meets any after (section 4.1 of Ongaro's thesis). Whoever joins
 // has no vote until it has caught up.
 
-import { requestKey } from "../../kit/log/answers.ts";
-import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-words.ts";
+import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-commands.ts";
 import { indexBefore, lastIndex } from "../../kit/log/log.ts";
-import { findResult } from "../../kit/log/sessions.ts";
+import { findResult, requestKey } from "../../kit/log/sessions.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { latestConfiguration, listVoters, type Member } from "./configuration.ts";
 import { replicate, trackFollower } from "./replication.ts";

@@ -7,7 +7,7 @@
  */
 import type { raft as specOf } from "../../../specs/consensus/raft/raft.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import type { Entry } from "../../kit/log/log.ts";
 import type { Schema } from "../../kit/schema.ts";
 import type { Cluster, ClusterActionName, ClusterEvent } from "../../runtime/cluster.ts";

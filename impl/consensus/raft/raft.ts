@@ -11,11 +11,11 @@ import {
   type clusterCommands,
   type clusterResults,
   isClusterCommand,
-} from "../../kit/log/cluster-words.ts";
+} from "../../kit/log/cluster-commands.ts";
 import { entriesFrom, entryAt, lastIndex, replaceAfter } from "../../kit/log/log.ts";
 import { type Protocol, protocol, SOON } from "../../kit/protocol.ts";
-import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/state-machine.ts";
 import type { CoreStatus } from "../../runtime/status.ts";
 import { createEntriesRecord, prefetchBundle } from "./bundle.ts";
 import {

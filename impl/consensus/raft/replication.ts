@@ -1,13 +1,20 @@
 // The leader sends its log to the others, and commits what a majority has on disk.
-import { deepCopy, freezeDeeply, noCopy } from "../../kit/copied.ts";
-import { applyOnce } from "../../kit/log/answers.ts";
-import { batchFrom } from "../../kit/log/batch.ts";
-import { countAt, dropUpTo, entryAt, indexBefore, lastIndex, termAt } from "../../kit/log/log.ts";
-import { useRing, withoutRings } from "../../kit/log/sessions.ts";
+
+import {
+  batchFrom,
+  countAt,
+  dropUpTo,
+  entryAt,
+  indexBefore,
+  lastIndex,
+  termAt,
+} from "../../kit/log/log.ts";
+import { applyOnce, useRing, withoutRings } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import { undraft } from "../../runtime/plain.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
+import { deepCopy, freezeDeeply, noCopy } from "../../kit/values.ts";
+import { undraft } from "../../runtime/plain-data.ts";
 import { hasBundles, unpackBundle } from "./bundle.ts";
 import { allMembers, configurationAt, latestConfiguration, listVoters } from "./configuration.ts";
 import { removeRequest } from "./request-table.ts";

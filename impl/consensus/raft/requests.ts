@@ -1,12 +1,12 @@
 // Clients may ask any node: it passes their requests on to the leader, again when the leader changes.
 
-import { isClusterCommand } from "../../kit/log/cluster-words.ts";
+import { isClusterCommand } from "../../kit/log/cluster-commands.ts";
 import { createForwarder } from "../../kit/log/forwarding.ts";
 import { lastIndex, type RequestEntry } from "../../kit/log/log.ts";
 import { findResult, isForgotten } from "../../kit/log/sessions.ts";
 import { SOON } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
-import { undraft } from "../../runtime/plain.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
+import { undraft } from "../../runtime/plain-data.ts";
 import { createEntriesRecord, packIntoBundles } from "./bundle.ts";
 import { replicate } from "./replication.ts";
 import { listRequests, putRequest, removeRequest } from "./request-table.ts";

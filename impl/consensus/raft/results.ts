@@ -32,4 +32,4 @@ export const markChangeStarted = (
 };
 
 // Earlier releases exported these from here.
-export { applyOnce as applied, requestKey as nameOf } from "../../kit/log/answers.ts";
+export { applyOnce as applied, requestKey as nameOf } from "../../kit/log/sessions.ts";

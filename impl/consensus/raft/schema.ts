@@ -1,9 +1,9 @@
 // What Raft's nodes say and keep, for a given state machine.
 import { z } from "zod";
 import { interval, natural, node } from "../../kit/fields.ts";
-import { withClusterCommands } from "../../kit/log/cluster-words.ts";
-import { type AnyStateMachine, resultSchema } from "../../kit/replicated.ts";
+import { withClusterCommands } from "../../kit/log/cluster-commands.ts";
 import { schema, unionOf } from "../../kit/schema.ts";
+import { type AnyStateMachine, resultSchema } from "../../kit/state-machine.ts";
 import { bundleField } from "./bundle.ts";
 
 const [term, index] = [natural, natural];

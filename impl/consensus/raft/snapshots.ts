@@ -11,7 +11,7 @@ import {
   sliceLong,
   stringifyLong,
 } from "../../kit/long-json.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 

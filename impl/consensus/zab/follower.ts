@@ -1,10 +1,10 @@
 // What every node does with the history of its leader. The leader is one of them.
 import { dictionary } from "../../kit/fields.ts";
-import { applyOnce, requestKey } from "../../kit/log/answers.ts";
 import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import { applyOnce, requestKey } from "../../kit/log/sessions.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Ballot, isBefore, isSame } from "../ballot.ts";
 import {
   dropUpTo,

@@ -1,9 +1,10 @@
 // Who leads, and what a leader does: it begins an epoch, gives the others its history, and then broadcasts transactions.
-import { freezeDeeply } from "../../kit/copied.ts";
+
 import { dictionary } from "../../kit/fields.ts";
-import { requestKey } from "../../kit/log/answers.ts";
-import { limitToMessageSize } from "../../kit/log/batch.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
+import { limitToMessageSize } from "../../kit/log/log.ts";
+import { requestKey } from "../../kit/log/sessions.ts";
+import { freezeDeeply } from "../../kit/values.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import { createSnapshot } from "./follower.ts";
 import {

@@ -3,8 +3,8 @@ import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import type { Node } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, type Tagged, unionOf } from "../../kit/schema.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Ballot, ballot } from "../ballot.ts";
 import type { History } from "./history.ts";
 

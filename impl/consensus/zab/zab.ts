@@ -10,11 +10,11 @@
  * Simplified: The members are fixed. Reads are transactions, too.
  */
 import { dictionary } from "../../kit/fields.ts";
-import { requestKey } from "../../kit/log/answers.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
+import { requestKey } from "../../kit/log/sessions.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/replicated.ts";
 import type { Variants } from "../../kit/schema.ts";
+import type { AnyStateMachine, MachineSchema, StateMachine } from "../../kit/state-machine.ts";
 import { isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 import {
   acceptEpoch,

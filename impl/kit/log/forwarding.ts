@@ -6,8 +6,7 @@
 // clients.
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
-import { requestKey } from "./answers.ts";
-import { isForgotten, type SessionTable } from "./sessions.ts";
+import { isForgotten, requestKey, type SessionTable } from "./sessions.ts";
 
 /** A client's request that has no answer yet. */
 export interface PendingRequest {

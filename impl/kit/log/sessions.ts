@@ -1,8 +1,11 @@
 // Which answers a replicated log remembers. It follows from the log alone, so all nodes forget the same ones at the same entry.
 
 import { mayDropLateRequests } from "../../runtime/session.ts";
+import { dictionary } from "../fields.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
+import { type AnyStateMachine, applyCommand } from "../state-machine.ts";
+import { deepCopy } from "../values.ts";
 
 /** By session and number. */
 export type SessionTable = Record<string, Record<number, Tagged>>;
@@ -149,4 +152,28 @@ const endPeriod = (answered: SessionTable, periods: Periods): void => {
     used: [],
     usedBefore: periods.used,
   });
+};
+
+// Applies the commands of a replicated log. The results are remembered, so a request that arrives twice runs only once.
+
+/** The key of a request in a table. */
+export const requestKey = ({ session, seq }: RequestId): string => `${seq} ${session}`;
+
+/** Does what an entry says, once, and gives the answer, unless that is forgotten. */
+export const applyOnce = (
+  state: { machine: unknown; answered: SessionTable },
+  machine: AnyStateMachine,
+  request: RequestId,
+  command: Tagged,
+  copy: (command: Tagged) => Tagged = deepCopy,
+): Tagged | undefined => {
+  if (isForgotten(state, request)) return undefined;
+  const { answered } = state;
+  answered[request.session] ??= dictionary();
+  const before = findResult(answered, request);
+  // The state machine may keep what it is given, and edit it. It may also answer with a part of its state, which changes later.
+  const result = before ?? deepCopy(applyCommand(machine, state.machine, copy(command)));
+  evictOldResults(answered, request, before === undefined);
+  if (before === undefined) storeResult(answered, request, result);
+  return result;
 };

@@ -1,4 +1,4 @@
-import { replayLog } from "../../kit/core-of.ts";
+import { replayLog } from "../../kit/create-core.ts";
 import type { QuorumStoreConfig } from "../../replication/quorum-store/config.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
 import type { QuorumRules } from "../../replication/quorum-store/rules.ts";

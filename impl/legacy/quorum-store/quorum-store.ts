@@ -1,5 +1,5 @@
 // The store as a core of the runtime, with a flat state.
-import { coreMetadata } from "../../kit/core-of.ts";
+import { coreMetadata } from "../../kit/create-core.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../replication/quorum-store/rules.ts";
 import { store } from "../../replication/quorum-store/store.ts";

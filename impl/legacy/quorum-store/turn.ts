@@ -1,6 +1,5 @@
 // One step of a node of the store. It is a node of the kit, so the store's handlers take it.
-import { prepareHandlers } from "../../kit/core-of.ts";
-import { setValueCopyOnWrite } from "../../kit/keyed.ts";
+import { prepareHandlers } from "../../kit/create-core.ts";
 import { EARLY } from "../../kit/protocol.ts";
 import type { Message, Result, StoreRecord } from "../../replication/quorum-store/messages.ts";
 import type { StoreTimer } from "../../replication/quorum-store/node.ts";
@@ -9,6 +8,7 @@ import type { QuorumStore, Timer } from "../../replication/quorum-store/protocol
 import type { QuorumRules } from "../../replication/quorum-store/rules.ts";
 import type { Checkpoint, StoreState } from "../../replication/quorum-store/state.ts";
 import { store } from "../../replication/quorum-store/store.ts";
+import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId, Step } from "../../runtime/core.ts";
 import { byRules, FlatTurn, type Writable } from "../flat-turn.ts";
 

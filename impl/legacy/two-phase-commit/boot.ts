@@ -3,7 +3,7 @@ import type { CommitConfig } from "../../commit/two-phase-commit/config.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
 import { getRules, type SiteNode } from "../../commit/two-phase-commit/node.ts";
 import type { CommitRecord } from "../../commit/two-phase-commit/schema.ts";
-import { joinRecords } from "../../kit/large-records.ts";
+import { joinRecords } from "../../kit/fragments.ts";
 import type { Durable, NodeId } from "../../runtime/core.ts";
 
 /** Before its records are replayed. @throws RangeError when the node is none of those that it is configured with. */

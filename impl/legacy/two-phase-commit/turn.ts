@@ -7,10 +7,10 @@ import type { CommitRules } from "../../commit/two-phase-commit/rules.ts";
 import type { CommitRecord, Message, Result, Timer } from "../../commit/two-phase-commit/schema.ts";
 import type { CoordinatorState, ParticipantState } from "../../commit/two-phase-commit/state.ts";
 import { type TransactionId, toKey } from "../../commit/two-phase-commit/transaction-id.ts";
-import { prepareHandlers } from "../../kit/core-of.ts";
-import { setValueCopyOnWrite } from "../../kit/keyed.ts";
+import { prepareHandlers } from "../../kit/create-core.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { byRules, FlatTurn } from "../flat-turn.ts";
 

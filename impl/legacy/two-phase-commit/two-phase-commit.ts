@@ -3,7 +3,7 @@
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
 import { type CommitRules, commitRules } from "../../commit/two-phase-commit/rules.ts";
-import { coreMetadata } from "../../kit/core-of.ts";
+import { coreMetadata } from "../../kit/create-core.ts";
 import type { Core } from "../../runtime/core.ts";
 import { blank, boot } from "./boot.ts";
 import { Turn } from "./turn.ts";

@@ -6,7 +6,7 @@ import {
   unobserved,
 } from "../../../specs/language/index.ts";
 import type { hashPartitioning as specOf } from "../../../specs/partitioning/hash-partitioning.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";

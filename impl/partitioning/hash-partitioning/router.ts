@@ -1,6 +1,6 @@
 // A client that sends each request to the owner of its slot. Its table may be out of date: the nodes correct it.
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Given } from "../../kit/calls.ts";
+import type { Given } from "../../kit/client.ts";
 import { type Client, type ClientOptions, connect } from "../../kit/client.ts";
 import { node, z } from "../../kit/fields.ts";
 import { formatIssues, type Union } from "../../kit/schema.ts";

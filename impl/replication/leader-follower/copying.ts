@@ -1,6 +1,5 @@
 // The leader's log on all nodes: the leader sends what a follower lacks, and the follower drops what the leader does not have.
 
-import { applyOnce, requestKey } from "../../kit/log/answers.ts";
 import {
   dropUpTo,
   type Entry,
@@ -10,10 +9,11 @@ import {
   lastIndex,
   termAt,
 } from "../../kit/log/log.ts";
+import { applyOnce, requestKey } from "../../kit/log/sessions.ts";
 import { type LongJson, stringifyLong } from "../../kit/long-json.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { acceptLeader } from "./failover.ts";
 import type { LeaderFollowerNode, LeaderFollowerState } from "./words.ts";
 

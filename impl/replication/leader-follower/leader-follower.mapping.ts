@@ -3,8 +3,8 @@
 
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
 import type { leaderFollower as specOf } from "../../../specs/replication/high-water-mark.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
-import { requestKey } from "../../kit/log/answers.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
+import { requestKey } from "../../kit/log/sessions.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";

@@ -17,13 +17,13 @@
  */
 
 import { dictionary } from "../../kit/fields.ts";
-import { requestKey } from "../../kit/log/answers.ts";
 import { entriesFrom, lastIndex, replaceAfter, termAt } from "../../kit/log/log.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
+import { requestKey } from "../../kit/log/sessions.ts";
 import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
-import type { AnyStateMachine, StateMachine } from "../../kit/replicated.ts";
 import type { Schema, Variants } from "../../kit/schema.ts";
+import type { AnyStateMachine, StateMachine } from "../../kit/state-machine.ts";
 import {
   appendEntry,
   onAppend,

@@ -2,7 +2,7 @@
 // many steps here and one there, so who leads and what is committed are inferred from these.
 import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { readConcerns } from "../../../specs/replication/read-concerns.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";

@@ -5,12 +5,12 @@
  * Spec:   specs/replication/read-concerns.ts. Its write concerns "1" and "majority" are the modes `async` and `majority`.
  */
 import { createDraft } from "immer";
-import { deepCopy } from "../../kit/copied.ts";
-import { applyOnce } from "../../kit/log/answers.ts";
 import { entriesFrom } from "../../kit/log/log.ts";
+import { applyOnce } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
-import { type AnyStateMachine, applyCommand } from "../../kit/replicated.ts";
 import type { Tagged } from "../../kit/schema.ts";
+import { type AnyStateMachine, applyCommand } from "../../kit/state-machine.ts";
+import { deepCopy } from "../../kit/values.ts";
 import { submitRequest } from "./requests.ts";
 import type { LeaderFollowerNode, LeaderFollowerState } from "./words.ts";
 

@@ -3,8 +3,8 @@
 import { dictionary, interval, natural, node as nodeName, z } from "../../kit/fields.ts";
 import type { Log } from "../../kit/log/log.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
 import { schema, type Tagged, unionOf, type Variants } from "../../kit/schema.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 
 const [epoch, index] = [natural, natural];
 const request = z.object({ session: z.string(), seq: natural });

@@ -1,6 +1,7 @@
 // How a quorum store is set up, and what is wrong with a set-up.
+
+import { parseSettings, wholeNumber } from "../../kit/config.ts";
 import type { Frozen, Shape } from "../../kit/schema.ts";
-import { parseSettings, wholeNumber } from "../../kit/settings.ts";
 import { quorumStoreSchema } from "./words.ts";
 
 export interface QuorumStoreConfig extends Frozen<Shape<typeof quorumStoreSchema.config>> {

@@ -1,6 +1,7 @@
 // A coordinator: it asks R replicas what they hold, has W of them store a copy where one is to be stored, and answers the client.
-import { setValueCopyOnWrite } from "../../kit/keyed.ts";
+
 import { EARLY } from "../../kit/protocol.ts";
+import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { getStored } from "./copies.ts";
 import { hashCommand } from "./digest.ts";

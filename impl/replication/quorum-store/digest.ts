@@ -1,4 +1,4 @@
-import { fingerprintText } from "../../runtime/hashed.ts";
+import { fingerprintText } from "../../runtime/fnv1a.ts";
 import type { KeyCommand } from "./messages.ts";
 
 /** What tells commands apart: a client that has numbered two alike by mistake finds out. */

@@ -1,7 +1,7 @@
 // The store inside a program: a node of its own, or a client of nodes elsewhere. Both are asked alike.
 import { type ClientOptions, connect } from "../../kit/client.ts";
-import { withStateView } from "../../kit/shown.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
+import { withStateView } from "../../kit/state-view.ts";
 import type { RunningNode } from "../../runtime/server/start-node.ts";
 import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
 import type { QuorumStoreConfig, QuorumStoreOptions } from "./config.ts";

@@ -16,8 +16,8 @@ import {
   unobserved,
   type View,
 } from "../../../specs/language/index.ts";
-import { actionsByNode } from "../../runtime/by-node.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import type { Result } from "./messages.ts";
 import {

@@ -1,8 +1,8 @@
 // The store with a node that loses its disk, seen as specs/replication/quorum-replacement.ts: `mapping.ts`, and the two rounds.
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { quorumReplacement } from "../../../specs/replication/quorum-replacement.ts";
-import { actionsByNode } from "../../runtime/by-node.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
+import { actionsByNode } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { isFencing } from "./joining.ts";
 import { viewStore } from "./mapping.ts";

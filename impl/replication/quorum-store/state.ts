@@ -1,5 +1,5 @@
 // What a node of the quorum store knows, as a replica and as a coordinator.
-import type { NodeMemory } from "../../kit/memory.ts";
+import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
 import type { Copies } from "./copies.ts";

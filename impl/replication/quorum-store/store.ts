@@ -11,9 +11,9 @@
  */
 
 import { natural, node, type z } from "../../kit/fields.ts";
-import { setValueCopyOnWrite } from "../../kit/keyed.ts";
 import { inPages, protocol } from "../../kit/protocol.ts";
 import { frozenSchema } from "../../kit/schema.ts";
+import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import {
   beginCatchUp,

@@ -1,5 +1,5 @@
 // Whether what came over the wire is a message, a command or a result at all. What it asks for is judged by the core.
-import { createLenientChecks } from "../../kit/wire.ts";
+import { createLenientChecks } from "../../kit/lenient-checks.ts";
 import type { Command, Message, Result } from "./messages.ts";
 import { quorumStoreSchema } from "./words.ts";
 

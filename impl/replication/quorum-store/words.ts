@@ -1,7 +1,8 @@
 // What the store's nodes say, keep, are asked and answer, and how they are set up.
+
+import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
 import type { Schema } from "../../kit/schema.ts";
-import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/settings.ts";
 
 const text = z.string();
 const key = text.describe("the key");

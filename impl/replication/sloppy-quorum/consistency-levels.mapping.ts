@@ -1,7 +1,7 @@
 // The disks of six replicas of one key and what clients were told, seen as specs/replication/consistency-levels.ts with `repair`.
 import type { Id, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { consistencyLevels } from "../../../specs/replication/consistency-levels.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";

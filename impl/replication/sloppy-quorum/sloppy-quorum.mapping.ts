@@ -3,7 +3,7 @@
 
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { sloppyQuorum as specOf } from "../../../specs/replication/sloppy-quorum.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";

@@ -3,7 +3,7 @@ import type { Core, NodeId, Protocol } from "../core.ts";
 import type { NodeStatus } from "../status.ts";
 import type { Address } from "../tcp/address.ts";
 import type { Limits } from "../tcp/limits.ts";
-import type { TlsCredentials } from "../tcp/security.ts";
+import type { TlsCredentials } from "../tcp/tls.ts";
 import type { NodeEvent } from "./node-event.ts";
 
 export interface NodeOptions<P extends Protocol> {

@@ -5,19 +5,37 @@ import { DEFAULT_LIMITS, LONG_MESSAGES } from "../tcp/limits.ts";
 import { openTransport, type Transport } from "../tcp/transport.ts";
 import type { Log } from "../wal/log.ts";
 import { type LogEnvironment, type OpenedLog, openLog } from "../wal/open-log.ts";
-import { createShutdown } from "./ending.ts";
+import { createBackpressure } from "./backpressure.ts";
 import { type Engine, type EngineContext, startEngine } from "./engine.ts";
-import { handOver } from "./hand-over.ts";
-import { createLocalClient } from "./inside.ts";
+import { createLocalClient } from "./local-client.ts";
+import { type LogProgress, openLogProgress, recordRun } from "./log-progress.ts";
 import { type MembershipTracker, trackMembership } from "./membership.ts";
-import { recordRun } from "./note-start.ts";
-import { canCatchUp, refusalToError, startWithStaleLogRecovery } from "./older-copy.ts";
-import { createBackpressure } from "./pressure.ts";
-import { type LogProgress, openLogProgress } from "./reached.ts";
-import { ensureReplacementRecord, requireReplaceable } from "./replacement.ts";
-import { createRollCall } from "./roll-call.ts";
+import { buildNodeStatus } from "./node-status.ts";
+import {
+  canCatchUp,
+  ensureReplacementRecord,
+  refusalToError,
+  requireReplaceable,
+  startWithStaleLogRecovery,
+} from "./replacement.ts";
 import type { NodeOptions, RunningNode } from "./running-node.ts";
-import { buildNodeStatus } from "./status-of.ts";
+import { createShutdown, handOver } from "./shutdown.ts";
+
+export interface RollCall {
+  heard(node: NodeId): void;
+  /** When each has been heard once. */
+  readonly done: Promise<unknown>;
+}
+
+export const createRollCall = (nodes: readonly NodeId[]): RollCall => {
+  const waiting = new Map<NodeId, () => void>();
+  return {
+    heard: (node) => waiting.get(node)?.(),
+    done: Promise.all(
+      nodes.map((node) => new Promise<void>((resolve) => waiting.set(node, resolve))),
+    ),
+  };
+};
 
 export type { NodeCounts as Counts, NodeOptions, RunningNode } from "./running-node.ts";
 

@@ -1,4 +1,4 @@
-import { MAX_TIMEOUT_MS } from "../longest-wait.ts";
+import { MAX_TIMEOUT_MS } from "../deadlines.ts";
 
 /** A node's timers by name, in real time. */
 export interface Timers<Name extends string> {

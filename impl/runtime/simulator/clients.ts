@@ -1,5 +1,5 @@
 import type { NodeId, Protocol, Request } from "../core.ts";
-import type { SimulatedNode } from "./machine.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 import type { Workload } from "./simulation.ts";
 import type { World } from "./world.ts";
 

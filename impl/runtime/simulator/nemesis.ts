@@ -1,6 +1,6 @@
 import type { NodeId, Protocol } from "../core.ts";
-import type { SimulatedNode } from "./machine.ts";
-import type { SimulatedNetwork } from "./post.ts";
+import type { SimulatedNetwork } from "./network.ts";
+import type { SimulatedNode } from "./simulated-node.ts";
 import type { World } from "./world.ts";
 
 /** Virtual milliseconds between two looks at what could go wrong, on average. */

@@ -1,17 +1,50 @@
-import { ContractError } from "../contract-error.ts";
+import { ContractError } from "../contract.ts";
 import type { NodeId, Protocol } from "../core.ts";
-import { createCheckedDriver, createDirectDriver } from "../driver.ts";
+import { createCheckedDriver, createDirectDriver, type Driver } from "../driver.ts";
+import { canonicalText } from "../plain-data.ts";
 import { Clients } from "./clients.ts";
 import { drawRates, noFaults, resolveFaults } from "./faults.ts";
-import { stopOnThrow } from "./guarded-driver.ts";
-import { SimulatedNode } from "./machine.ts";
 import { Nemesis } from "./nemesis.ts";
-import { SimulatedNetwork } from "./post.ts";
-import type { Simulation, SimulationFailure, SimulationResult } from "./simulation.ts";
-import { createStatistics, type Statistics } from "./statistics.ts";
-import { RunFailure } from "./stop.ts";
+import { SimulatedNetwork } from "./network.ts";
+import { SimulatedNode } from "./simulated-node.ts";
+import {
+  createStatistics,
+  RunFailure,
+  type Simulation,
+  type SimulationFailure,
+  type SimulationResult,
+  type Statistics,
+} from "./simulation.ts";
 import { Tape, type TapeSource } from "./tape.ts";
 import { World } from "./world.ts";
+
+/** What a core throws ends the run, and says on what it was thrown. */
+export const stopOnThrow = <P extends Protocol>(driver: Driver<P>): Driver<P> => ({
+  name: driver.name,
+  nodes: driver.nodes,
+  boot: (node, disk) => {
+    try {
+      return driver.boot(node, disk);
+    } catch (error) {
+      throw toRunFailure(error, `node ${node}, boot`);
+    }
+  },
+  step: (node, state, input) => {
+    try {
+      return driver.step(node, state, input);
+    } catch (error) {
+      throw toRunFailure(error, `node ${node}, step on ${canonicalText(input)}`);
+    }
+  },
+});
+
+const toRunFailure = (error: unknown, where: string): unknown =>
+  error instanceof ContractError
+    ? error
+    : new RunFailure(
+        "threw",
+        `${where}: ${error instanceof Error ? error.message : String(error)}`,
+      );
 
 /**
  * Runs a cluster in virtual time, first with faults, then healed, when it has to make progress. The same source gives the same

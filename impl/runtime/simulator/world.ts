@@ -1,15 +1,79 @@
-import type { Cluster, ClusterAction } from "../cluster.ts";
-import type { Effect, NodeId, Protocol } from "../core.ts";
+import type { Cluster, ClusterAction, Envelope, Reply } from "../cluster.ts";
+import { unrequestedReplyError } from "../contract.ts";
+import type { Effect, NodeId, Protocol, Request } from "../core.ts";
 import type { Driver } from "../driver.ts";
-import type { Host, HostStep, OutgoingEffect } from "../host.ts";
-import { Scheduler } from "./agenda.ts";
+import type { Host, HostStep, OutgoingEffect, ReplyEffect } from "../host.ts";
+import { canonicalText } from "../plain-data.ts";
 import type { Faults } from "./faults.ts";
-import { type InFlightMessage, InFlightMessages } from "./flights.ts";
-import { RequestHistory } from "./ledger.ts";
-import type { Observer } from "./simulation.ts";
-import type { Statistics } from "./statistics.ts";
-import { RunFailure } from "./stop.ts";
+import { Scheduler } from "./scheduler.ts";
+import { type Observer, RunFailure, type Statistics } from "./simulation.ts";
 import type { Tape } from "./tape.ts";
+
+export interface InFlightMessage<P extends Protocol> {
+  readonly envelope: Envelope<P>;
+  /** Messages are numbered as they are sent. */
+  readonly order: number;
+  /** Where it is among those in flight. */
+  index: number;
+}
+
+/** The messages in flight: added and removed without moving the others. */
+export class InFlightMessages<P extends Protocol> {
+  readonly envelopes: Envelope<P>[] = [];
+  private readonly flights: InFlightMessage<P>[] = [];
+  private sent = 0;
+
+  add(envelope: Envelope<P>): InFlightMessage<P> {
+    const flight = { envelope, order: ++this.sent, index: this.flights.length };
+    this.flights.push(flight);
+    this.envelopes.push(envelope);
+    return flight;
+  }
+
+  /** The last one takes its place. */
+  remove({ index }: InFlightMessage<P>): void {
+    const last = this.flights.pop() as InFlightMessage<P>;
+    const envelope = this.envelopes.pop() as Envelope<P>;
+    if (last.index === index) return;
+    last.index = index;
+    this.flights[index] = last;
+    this.envelopes[index] = envelope;
+  }
+}
+
+interface RequestEntry<P extends Protocol> {
+  readonly request: Request<P>;
+  readonly replies: Reply<P>[];
+}
+
+/** What clients have asked for and been told. */
+export class RequestHistory<P extends Protocol> {
+  /** Asked and not answered. */
+  readonly requests: Request<P>[] = [];
+  readonly replies: Reply<P>[] = [];
+  private readonly entries = new Map<string, Map<number, RequestEntry<P>>>();
+
+  /** The same request may be asked again. */
+  asked(request: Request<P>): void {
+    let session = this.entries.get(request.session);
+    if (session === undefined) this.entries.set(request.session, (session = new Map()));
+    if (session.has(request.seq)) return;
+    session.set(request.seq, { request, replies: [] });
+    this.requests.push(request);
+  }
+
+  /** @throws ContractError when nobody asked. */
+  answered(core: string, node: NodeId, { session, seq, result }: ReplyEffect<P>): void {
+    const entry = this.entries.get(session)?.get(seq);
+    if (entry === undefined) throw unrequestedReplyError(core, node, session, seq);
+    const { request, replies } = entry;
+    if (replies.some((known) => canonicalText(known.result) === canonicalText(result))) return;
+    if (replies.length === 0) this.requests.splice(this.requests.indexOf(request), 1);
+    const reply = { session, seq, command: request.command, result };
+    replies.push(reply);
+    this.replies.push(reply);
+  }
+}
 
 const NO_EFFECTS: readonly [] = Object.freeze([]);
 

@@ -2,15 +2,12 @@ import type { Socket } from "node:net";
 import type { NodeId } from "../core.ts";
 import { type Address, formatAddress } from "./address.ts";
 import { type Connection, createConnection } from "./connection.ts";
-import { encodeFrame, type Frame } from "./frame.ts";
-import { limitHandshakes } from "./handshakes.ts";
+import { encodeFrame, type Frame, Malformed, MultipartAssembler } from "./frame.ts";
 import { decodeHello, encodeHello, type Hello, isStatusRequest, type NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
-import { Malformed } from "./malformed.ts";
-import { MultipartAssembler } from "./parts.ts";
 import { encodePayload } from "./payload.ts";
 import type { Refusal } from "./refusal.ts";
-import { createListener, isLoopback, type TlsCredentials } from "./security.ts";
+import { createListener, isLoopback, limitHandshakes, type TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
 export interface AcceptorHandlers {

@@ -1,10 +1,8 @@
 import type { Socket } from "node:net";
-import { encodeFrame, type Frame } from "./frame.ts";
-import { createFrameDecoder } from "./frame-decoder.ts";
+import { createFrameDecoder, encodeFrame, type Frame, Malformed } from "./frame.ts";
 import type { Limits } from "./limits.ts";
-import { Malformed } from "./malformed.ts";
 import { encodeRefusal, type Refusal, type RefusalCode } from "./refusal.ts";
-import { describeSocketError } from "./security.ts";
+import { describeSocketError } from "./tls.ts";
 
 /** Frames over one socket, for either side of it. */
 export interface Connection {

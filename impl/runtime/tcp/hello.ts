@@ -1,8 +1,8 @@
 // What each side of a connection says first. Nothing here is secret or signed: it keeps mistakes out, not attackers.
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
-import { isRunHistory, type RunHistory } from "../starts.ts";
-import { Malformed } from "./malformed.ts";
+import { isRunHistory, type RunHistory } from "../run-history.ts";
+import { Malformed } from "./frame.ts";
 import { decodePayload, encodePayload } from "./payload.ts";
 
 /** What both sides must agree upon. */

@@ -1,6 +1,5 @@
-import { EncodeError, type HeaderWriter, pack } from "../pack.ts";
-import { DecodeError, unpack } from "../unpack.ts";
-import { Malformed } from "./malformed.ts";
+import { DecodeError, EncodeError, type HeaderWriter, pack, unpack } from "../msgpack.ts";
+import { Malformed } from "./frame.ts";
 
 /**
  * How deep lists and maps may nest. What a client asks for is wrapped in messages and in records, and a log takes records 64
@@ -35,3 +34,14 @@ export const decodePayload = (bytes: Uint8Array, depth: number = MAX_DEPTH.messa
     throw error instanceof DecodeError ? new Malformed(`a payload ${error.message}`) : error;
   }
 };
+
+/** A client's request or its reply as it is sent: `[seq, command]` or `[seq, result]`. */
+export const parseNumbered = (said: unknown): { readonly seq: number; readonly value: unknown } => {
+  if (!Array.isArray(said) || said.length !== 2 || !Number.isSafeInteger(said[0]) || said[0] < 0)
+    throw new Malformed("a request or reply is not a number and what goes with it");
+  return { seq: said[0] as number, value: said[1] as unknown };
+};
+
+/** Throws `Malformed` unless the bytes are one value of plain JSON as MessagePack. */
+export const validatePayload = (bytes: Uint8Array, depth: number): void =>
+  void decodePayload(bytes, depth);

@@ -1,16 +1,56 @@
 import type { NodeId } from "../core.ts";
 import { type Address, formatAddress } from "./address.ts";
 import type { Connection } from "./connection.ts";
-import { startDialer } from "./dialler.ts";
-import { encodeFrame } from "./frame.ts";
-import { createFrameQueue } from "./frame-queue.ts";
+import { startDialer } from "./dialer.ts";
+import { encodeFrame, Malformed } from "./frame.ts";
 import type { NodeHello } from "./hello.ts";
 import type { Limits } from "./limits.ts";
-import { Malformed } from "./malformed.ts";
 import { encodePayload } from "./payload.ts";
 import type { Refusal } from "./refusal.ts";
-import type { TlsCredentials } from "./security.ts";
+import type { TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";
+
+/** Frames that wait for a peer. A protocol bears lost messages, and newer ones serve it better: the oldest give way. */
+export interface FrameQueue {
+  /** The number of frames dropped to make room; the frame itself is one of them if it is longer than the queue. */
+  push(frame: Buffer): number;
+  shift(): Buffer | undefined;
+  readonly length: number;
+}
+
+export const createFrameQueue = (mostFrames: number, mostBytes: number): FrameQueue => {
+  let frames: (Buffer | undefined)[] = [];
+  let [first, bytes] = [0, 0];
+
+  const shift = (): Buffer | undefined => {
+    const frame = frames[first];
+    if (!frame) return undefined;
+    frames[first++] = undefined;
+    bytes -= frame.length;
+    // The front is cut off when it is half of the list, so that each frame is moved once on average.
+    if (first * 2 >= frames.length) [frames, first] = [frames.slice(first), 0];
+    return frame;
+  };
+
+  const push = (frame: Buffer): number => {
+    frames.push(frame);
+    bytes += frame.length;
+    let dropped = 0;
+    while (frames.length - first > mostFrames || bytes > mostBytes) {
+      shift();
+      dropped++;
+    }
+    return dropped;
+  };
+
+  return {
+    push,
+    shift,
+    get length() {
+      return frames.length - first;
+    },
+  };
+};
 
 /** What a node sends to one of its peers: over a connection of its own, on which nothing but heartbeats comes back. */
 export interface PeerLink {
@@ -131,3 +171,25 @@ export const openPeerLink = (
     },
   };
 };
+
+// Protocols send again what is not answered soon. A whole state takes so long to encode and store that a node would do nothing else.
+
+/** After a long message, those of its type to that peer are lost for a second for each so many bytes. */
+const THROTTLE_BYTES_PER_SECOND = 2 ** 24;
+
+export class LongMessageThrottle {
+  readonly #last = new Map<NodeId, { readonly type: string; readonly until: number }>();
+
+  encoded(to: NodeId, type: string, bytes: number): void {
+    if (bytes > THROTTLE_BYTES_PER_SECOND)
+      this.#last.set(to, {
+        type,
+        until: performance.now() + (1_000 * bytes) / THROTTLE_BYTES_PER_SECOND,
+      });
+  }
+
+  isUnderWay(to: NodeId, type: string): boolean {
+    const last = this.#last.get(to);
+    return last !== undefined && last.type === type && performance.now() < last.until;
+  }
+}

@@ -1,9 +1,9 @@
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
 import { supersedes } from "../incarnation.ts";
-import { findWritingRun } from "../starts.ts";
+import { findWritingRun } from "../run-history.ts";
+import { Malformed } from "./frame.ts";
 import type { ClusterIdentity, Hello, NodeHello } from "./hello.ts";
-import { Malformed } from "./malformed.ts";
 import { decodePayload, encodePayload } from "./payload.ts";
 
 /** `busy` and `late` pass with time, the others when somebody changes something. */

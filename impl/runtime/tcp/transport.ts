@@ -1,21 +1,23 @@
 // A node among its peers and clients: TCP, frames, hellos and queues. Messages may be lost, repeated by nobody, and overtake one
 // another only across a reconnection: a protocol expects less than that.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
-import { findWritingRun, type RunHistory } from "../starts.ts";
+import { findWritingRun, type RunHistory } from "../run-history.ts";
 import type { PeerStatus } from "../status.ts";
 import { startAcceptor } from "./acceptor.ts";
 import { type Address, formatAddress } from "./address.ts";
-import { createHeaderWriter, encodeFrame, HEADER_BYTES } from "./frame.ts";
+import {
+  createHeaderWriter,
+  encodeFrame,
+  encodeMultipart,
+  HEADER_BYTES,
+  Malformed,
+} from "./frame.ts";
 import type { ClusterIdentity, Hello, NodeHello } from "./hello.ts";
 import { DEFAULT_LIMITS, type Limits } from "./limits.ts";
-import { LongMessageThrottle } from "./long-messages.ts";
-import { Malformed } from "./malformed.ts";
-import { parseNumbered } from "./numbered.ts";
-import { encodeMultipart } from "./parts.ts";
-import { decodePayload, encodePayload, MAX_DEPTH } from "./payload.ts";
-import { DROPPED_NOTICE, openPeerLink, type PeerLink } from "./peer-link.ts";
+import { decodePayload, encodePayload, MAX_DEPTH, parseNumbered } from "./payload.ts";
+import { DROPPED_NOTICE, LongMessageThrottle, openPeerLink, type PeerLink } from "./peer-link.ts";
 import { checkHello, checkLogProgress, type Refusal, unknownNodeRefusal } from "./refusal.ts";
-import type { TlsCredentials } from "./security.ts";
+import type { TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
 export interface TransportOptions<P extends Protocol> extends ClusterIdentity {

@@ -1,11 +1,17 @@
 import { join } from "node:path";
-import { DISCARDED_FILE } from "./discarded.ts";
-import type { Files } from "./files.ts";
-import { IDENTITY_FILE } from "./identity.ts";
+import { type Files, UNFINISHED_SUFFIX } from "./files.ts";
 import { LogError } from "./log-error.ts";
-import { PEERS_FILE } from "./peers.ts";
-import { UNFINISHED_SUFFIX } from "./replace-file.ts";
-import { parseSegmentName, type Segment } from "./segment.ts";
+import {
+  createIdentity,
+  DISCARDED_FILE,
+  IDENTITY_FILE,
+  type LogIdentity,
+  type LogOwner,
+  PEERS_FILE,
+  writeIdentity,
+  writePeers,
+} from "./metadata.ts";
+import { createSegment, parseSegmentName, readSegmentHeader, type Segment } from "./segment.ts";
 
 /** Of the folder in which processes agree who has the log open. */
 export const LOCK_FOLDER = "lock";
@@ -59,4 +65,46 @@ const isUnfinished = (name: string): boolean => {
   if (!name.endsWith(UNFINISHED_SUFFIX)) return false;
   const finished = name.slice(0, -UNFINISHED_SUFFIX.length);
   return METADATA_FILES.includes(finished) || parseSegmentName(finished) !== undefined;
+};
+
+/**
+ * Makes the directory that of a new incarnation, with an empty log. The identity comes last: with it, a directory that has lost
+ * its segments cannot be taken for one that never had any, and without it, initialising starts over.
+ */
+export const initialiseDirectory = async (
+  files: Files,
+  directory: string,
+  owner: LogOwner & { readonly replace?: boolean },
+  listing: DirectoryListing,
+): Promise<LogIdentity> => {
+  for (const { path } of listing.segments) await requireEmptySegment(files, directory, path);
+  const identity = createIdentity(owner, owner.replace ?? false);
+  const { file } = await createSegment(files, directory, identity, 0, 0);
+  await file.close();
+  await writePeers(files, directory, new Map());
+  await writeIdentity(files, directory, identity);
+  return identity;
+};
+
+/** An interrupted attempt leaves one segment without a record; the new one replaces it. */
+const requireEmptySegment = async (
+  files: Files,
+  directory: string,
+  path: string,
+): Promise<void> => {
+  const bytes = Buffer.from((await files.read(path)) ?? []);
+  const header = readSegmentHeader(bytes);
+  if (
+    typeof header !== "string" &&
+    "salt" in header &&
+    header.firstLsn === 1 &&
+    header.size === bytes.length
+  )
+    return;
+  throw new LogError(
+    "corrupt",
+    `${directory} cannot be initialised: ${path} holds records of a log whose ${IDENTITY_FILE} is gone. Bring ` +
+      `${join(directory, IDENTITY_FILE)} back, or name another directory.`,
+    { file: path },
+  );
 };

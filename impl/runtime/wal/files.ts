@@ -1,5 +1,7 @@
 // What the log asks of a file system. Tests put one under it that loses, tears and reorders what was not yet synced.
 
+import { join } from "node:path";
+
 export interface Files {
   /** The names in a folder; nothing if there is no such folder. */
   list(folder: string): Promise<readonly string[] | undefined>;
@@ -25,3 +27,25 @@ export interface OpenFile {
   sync(): Promise<void>;
   close(): Promise<void>;
 }
+
+/** Of a file that is not finished: whoever opens the log removes it. */
+export const UNFINISHED_SUFFIX = ".unfinished";
+
+/** The file has these bytes when done, on disk. Whenever it is interrupted, it has either its old bytes or all of these. */
+export const replaceFile = async (
+  files: Files,
+  directory: string,
+  name: string,
+  bytes: Uint8Array,
+): Promise<void> => {
+  const unfinished = join(directory, name + UNFINISHED_SUFFIX);
+  const file = await files.open(unfinished, "new");
+  try {
+    await file.write(bytes, 0);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await files.rename(unfinished, join(directory, name));
+  await files.syncFolder(directory);
+};

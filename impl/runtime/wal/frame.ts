@@ -5,7 +5,9 @@
 // segment's salt, a random number that no client ever sees: what a client had written into a record cannot pass for a frame, nor
 // can a block of a file that was deleted.
 import type { Lsn } from "../core.ts";
-import { checksum } from "./checksum.ts";
+import { checksum } from "../crc32c.ts";
+import { EncodeError, pack, unpackAll } from "../msgpack.ts";
+import { LogError } from "./log-error.ts";
 
 export const FRAME_HEADER_BYTES = 28;
 
@@ -77,3 +79,23 @@ export const readFramePayload = (
   const records = bytes.subarray(start, start + header.length);
   return checksum(records, salt) === header.recordsSum ? records : undefined;
 };
+
+/** Of lists and objects in one another. */
+const MAX_RECORD_DEPTH = 64;
+
+/** The bytes of a record. What would come back as something else is refused: a log that returns what was not written is worse than none. */
+export const encodeRecord = (record: unknown): Uint8Array => {
+  try {
+    return pack(record, MAX_RECORD_DEPTH);
+  } catch (error) {
+    throw error instanceof EncodeError
+      ? new LogError("misuse", `the record${error.where} ${error.message}. ${PLAIN_JSON_ADVICE}`)
+      : error;
+  }
+};
+
+/** The records of a frame. Throws if the bytes are none, which a right checksum makes impossible but for a mistake in here. */
+export const decodeRecords = (bytes: Uint8Array): unknown[] => unpackAll(bytes, MAX_RECORD_DEPTH);
+
+const PLAIN_JSON_ADVICE =
+  "A record is plain JSON: null, booleans, finite numbers, text, lists and objects of these.";

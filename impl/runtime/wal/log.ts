@@ -1,13 +1,52 @@
 // A log that is open. All that touches the disk runs in one line, one thing after the other: a batch of records, a discard, a
 // change of the peers. While a batch is being synced, records gather for the next, so that many share one fdatasync.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
-import { createRecordQueue } from "./batches.ts";
-import type { LogIdentity } from "./identity.ts";
+import { encodeRecord } from "./frame.ts";
 import type { Lock } from "./lock.ts";
 import { asLogError, LogError } from "./log-error.ts";
-import { type PeerIncarnations, withoutPeer, withPeer, writePeers } from "./peers.ts";
-import { encodeRecord } from "./record-codec.ts";
+import {
+  type LogIdentity,
+  type PeerIncarnations,
+  withoutPeer,
+  withPeer,
+  writePeers,
+} from "./metadata.ts";
 import type { SegmentWriter, WriterOptions } from "./writer.ts";
+
+/** Records that wait to be written. */
+export interface RecordQueue {
+  /** The number of the last record that was added. */
+  readonly lsn: Lsn;
+  add(records: readonly Uint8Array[]): void;
+  /** The oldest, as many as fit into this many bytes, and at least one; none if none waits. */
+  take(bytes: number): readonly Uint8Array[];
+}
+
+export const createRecordQueue = (durable: Lsn): RecordQueue => {
+  let lsn = durable;
+  let waiting: Uint8Array[] = [];
+  return {
+    get lsn() {
+      return lsn;
+    },
+    add: (records) => {
+      for (const record of records) waiting.push(record);
+      lsn += records.length;
+    },
+    take: (bytes) => {
+      let count = 0;
+      for (
+        let taken = 0;
+        count < waiting.length && (count === 0 || taken + waiting[count].length <= bytes);
+        count++
+      )
+        taken += waiting[count].length;
+      const batch = waiting.slice(0, count);
+      waiting = waiting.slice(count);
+      return batch;
+    },
+  };
+};
 
 /**
  * After an error of the file system the log has failed for good: every call that waits, and every later one, ends with that

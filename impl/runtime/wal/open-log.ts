@@ -1,13 +1,22 @@
 import type { Durable, Lsn, Protocol } from "../core.ts";
 import { requireSupportedPlatform } from "../platform.ts";
-import { type DirectoryListing, listDirectory, rejectForeignFiles } from "./directory.ts";
+import {
+  type DirectoryListing,
+  initialiseDirectory,
+  listDirectory,
+  rejectForeignFiles,
+} from "./directory.ts";
 import type { Files } from "./files.ts";
-import { type LogIdentity, type LogOwner, readIdentity, requireOwner } from "./identity.ts";
-import { initialiseDirectory } from "./initialise.ts";
 import { type Lock, lockDirectory } from "./lock.ts";
 import { createLog, type Log } from "./log.ts";
 import { asLogError, LogError } from "./log-error.ts";
-import { readPeers } from "./peers.ts";
+import {
+  type LogIdentity,
+  type LogOwner,
+  readIdentity,
+  readPeers,
+  requireOwner,
+} from "./metadata.ts";
 import { realFiles } from "./real-files.ts";
 import { recover, type TornTail } from "./recover.ts";
 import { createSegmentWriter } from "./writer.ts";

@@ -11,10 +11,9 @@
 //
 // What this cannot tell: the last frame of all may have been durable and have rotted since. That looks torn.
 import type { Lsn } from "../core.ts";
-import { formatChecksum } from "./checksum.ts";
-import { FRAME_HEADER_BYTES, readFrameHeader, readFramePayload } from "./frame.ts";
-import { decodeRecords } from "./record-codec.ts";
-import type { SegmentHeader } from "./segment-header.ts";
+import { formatChecksum } from "../crc32c.ts";
+import { decodeRecords, FRAME_HEADER_BYTES, readFrameHeader, readFramePayload } from "./frame.ts";
+import type { SegmentHeader } from "./segment.ts";
 
 export interface SegmentContents {
   readonly records: readonly unknown[];

@@ -1,15 +1,15 @@
 // What a directory holds when a process starts: the records of its segments, one after the other, and a tail that can be written
 // to. Anything that a crash can leave behind is repaired; anything else is refused.
 import type { Lsn } from "../core.ts";
-import { formatChecksum } from "./checksum.ts";
+import { formatChecksum } from "../crc32c.ts";
 import type { DirectoryListing } from "./directory.ts";
-import { readDiscarded } from "./discarded.ts";
 import type { Files } from "./files.ts";
-import type { LogIdentity } from "./identity.ts";
 import { LogError } from "./log-error.ts";
+import type { LogIdentity } from "./metadata.ts";
+import { readDiscarded } from "./metadata.ts";
 import { readSegment, type SegmentContents } from "./read-segment.ts";
 import type { Segment, TailSegment } from "./segment.ts";
-import { readSegmentHeader, type SegmentHeader } from "./segment-header.ts";
+import { readSegmentHeader, type SegmentHeader } from "./segment.ts";
 
 /** What was cut off the end of the log: a batch that was being written when the process or the machine stopped. */
 export interface TornTail {

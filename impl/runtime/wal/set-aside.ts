@@ -1,14 +1,18 @@
 // Moves a log into a folder inside its directory, which may be a mount point, and begins one that takes its place. Nothing is deleted.
 // The folder gets its final name last, so that the next start finishes what a crash has interrupted.
 import { basename, join } from "node:path";
-import { type DirectoryListing, listDirectory } from "./directory.ts";
-import { DISCARDED_FILE } from "./discarded.ts";
+import { type DirectoryListing, initialiseDirectory, listDirectory } from "./directory.ts";
 import type { Files } from "./files.ts";
-import { IDENTITY_FILE, type LogOwner, readIdentity, requireOwner } from "./identity.ts";
-import { initialiseDirectory } from "./initialise.ts";
 import { asLogError, LogError } from "./log-error.ts";
+import {
+  DISCARDED_FILE,
+  IDENTITY_FILE,
+  type LogOwner,
+  PEERS_FILE,
+  readIdentity,
+  requireOwner,
+} from "./metadata.ts";
 import type { LogEnvironment } from "./open-log.ts";
-import { PEERS_FILE } from "./peers.ts";
 
 const STAGING_FOLDER = ".old-unfinished";
 

@@ -1,8 +1,8 @@
 import type { Lsn } from "../core.ts";
-import { writeDiscarded } from "./discarded.ts";
 import type { Files } from "./files.ts";
 import { encodeLogFrame, FRAME_HEADER_BYTES } from "./frame.ts";
-import type { LogIdentity } from "./identity.ts";
+import type { LogIdentity } from "./metadata.ts";
+import { writeDiscarded } from "./metadata.ts";
 import { createSegment, type Segment, type TailSegment } from "./segment.ts";
 
 /** Writes to the segments of a log: one call at a time, and none after one that failed. */

@@ -24,7 +24,7 @@ import type { RaftState } from "../../consensus/raft/raft.ts";
 import { raft, wordsOf } from "../../consensus/raft/raft.ts";
 import { interval } from "../../kit/fields.ts";
 import { combineGroups } from "../../kit/groups.ts";
-import type { AnyStateMachine } from "../../kit/replicated.ts";
+import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { directory } from "./directory.ts";
 import { shard } from "./shard.ts";
 

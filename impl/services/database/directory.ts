@@ -7,7 +7,7 @@
  */
 import { z } from "zod";
 import { natural } from "../../kit/fields.ts";
-import { replicated } from "../../kit/replicated.ts";
+import { replicated } from "../../kit/state-machine.ts";
 import { type OwnedRange, rangeTable } from "../../partitioning/range-table.ts";
 import { epoch, key } from "./words.ts";
 

@@ -7,7 +7,7 @@
  */
 import { z } from "zod";
 import { dictionary, natural } from "../../kit/fields.ts";
-import { replicated } from "../../kit/replicated.ts";
+import { replicated } from "../../kit/state-machine.ts";
 import { ownedRanges } from "../../partitioning/owned-ranges.ts";
 import { lockManager, overlap } from "../../transactions/lock-manager.ts";
 import { versionedStore } from "../../transactions/versioned-store.ts";

@@ -1,4 +1,4 @@
-import type { Given } from "../../kit/calls.ts";
+import type { Given } from "../../kit/client.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { createGroupClient } from "./client/asking.ts";
 import { type Database, openDatabase } from "./client/open.ts";

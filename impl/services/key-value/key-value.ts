@@ -1,7 +1,7 @@
 // A key-value store on one machine. `quorate run raft` makes it one on several.
 import { clock } from "../../kit/clock.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
-import { replicated } from "../../kit/replicated.ts";
+import { replicated } from "../../kit/state-machine.ts";
 import { parseNarrowTime, parseWideTime } from "./expiry-time.ts";
 import { iterateKeys } from "./orders.ts";
 import { collectKeys, executeCommands } from "./perform.ts";

@@ -2,7 +2,7 @@
 // part of the state. Each order is made when it is first needed, and then kept up to date.
 
 import { EmptyBTree } from "sorted-btree";
-import { checksum } from "../../runtime/wal/checksum.ts";
+import { checksum } from "../../runtime/crc32c.ts";
 import type { ExpiryTime } from "./expiry-time.ts";
 
 interface SortedIndex {

@@ -5,7 +5,7 @@ import { type Instance, type Mapping, unobserved } from "../../../specs/language
 import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
 import { getViewServerState, type ServerState } from "../../consensus/primary-backup/schema.ts";
 import type { View, ViewServerState } from "../../consensus/primary-backup/view-server.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";

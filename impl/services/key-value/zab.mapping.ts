@@ -5,7 +5,7 @@ import { type Instance, type Mapping, unobserved } from "../../../specs/language
 import { isSame } from "../../consensus/ballot.ts";
 import type { ZabState } from "../../consensus/zab/schema.ts";
 import { zab } from "../../consensus/zab/zab.ts";
-import type { RuntimeTypes } from "../../kit/core-of.ts";
+import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "./key-value.ts";

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { requestStatus } from "../../../impl/runtime/tcp/ask-status.ts";
+import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { kill, type Process, started } from "../../impl/processes/processes.ts";
 import { built } from "../built.ts";
 import { KEYS, type Load, type Service, sum, type Timings, VALUE } from "./service.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { uncertainClock } from "../../../impl/clocks/uncertain-clock.ts";
-import { createRandom } from "../../../impl/runtime/simulator/random.ts";
+import { createRandom } from "../../../impl/runtime/simulator/tape.ts";
 
 /** Transactions one after the other, each at a clock that is off by up to `error`: whether their timestamps are in order. */
 const isInOrder = async (seed: number, uncertainty: number, error: number) => {

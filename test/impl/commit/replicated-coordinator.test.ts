@@ -10,7 +10,7 @@ import {
   type ResourceManager,
   raft,
 } from "../../../impl/entries/commit-coordinator.ts";
-import type { AnyStateMachine } from "../../../impl/kit/replicated.ts";
+import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
 import { twoPhaseCommit } from "../../../specs/commit/two-phase-commit.ts";
 import { instance, unobserved } from "../../../specs/language/index.ts";

@@ -2,14 +2,14 @@
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { type CoreOptions, createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { type CoreOptions, createLiveCore, createPureCore } from "../../../impl/kit/create-core.ts";
 import { natural, z } from "../../../impl/kit/fields.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
-import { replicated } from "../../../impl/kit/replicated.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
+import { replicated } from "../../../impl/kit/state-machine.ts";
 import { createSessionId } from "../../../impl/runtime/session.ts";
-import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/record-codec.ts";
+import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/frame.ts";
 
 const tally = replicated({
   name: "tally",

@@ -7,8 +7,8 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/schema.ts";
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createLiveCore } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createLiveCore } from "../../../impl/kit/create-core.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";

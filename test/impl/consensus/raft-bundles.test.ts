@@ -14,11 +14,11 @@ import {
   type RequestTable,
   removeRequest,
 } from "../../../impl/consensus/raft/request-table.ts";
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createLiveCore, createPureCore } from "../../../impl/kit/create-core.ts";
 import { z } from "../../../impl/kit/fields.ts";
-import { replicated } from "../../../impl/kit/replicated.ts";
 import { compiledUnionOf } from "../../../impl/kit/schema.ts";
+import { replicated } from "../../../impl/kit/state-machine.ts";
 import type { Effect, Protocol } from "../../../impl/runtime/core.ts";
 import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
 import { isLarge } from "../../large.ts";

@@ -7,8 +7,8 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { natural } from "../../../impl/kit/fields.ts";
-import { replicated } from "../../../impl/kit/replicated.ts";
 import { type Started, start } from "../../../impl/kit/start.ts";
+import { replicated } from "../../../impl/kit/state-machine.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 
 const counter = raft(

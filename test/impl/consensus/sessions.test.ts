@@ -2,9 +2,8 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { markChangeStarted } from "../../../impl/consensus/raft/results.ts";
 import { natural } from "../../../impl/kit/fields.ts";
-import { applyOnce } from "../../../impl/kit/log/answers.ts";
-import { findResult, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
-import { replicated } from "../../../impl/kit/replicated.ts";
+import { applyOnce, findResult, useRing, withoutRings } from "../../../impl/kit/log/sessions.ts";
+import { replicated } from "../../../impl/kit/state-machine.ts";
 
 const counter = replicated({
   name: "counter",

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import type { CasPaxosState } from "../../../impl/consensus/cas-paxos.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Effect } from "../../../impl/runtime/core.ts";
 
 type Of = RuntimeTypes<typeof casPaxos.schema, CasPaxosState>;

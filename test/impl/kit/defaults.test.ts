@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createPureCore } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createPureCore } from "../../../impl/kit/create-core.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 import { protocol } from "../../../impl/kit/protocol.ts";
-import { replicated } from "../../../impl/kit/replicated.ts";
 import { schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
+import { replicated } from "../../../impl/kit/state-machine.ts";
 import { temporaryFolder } from "../temporary-folder.ts";
 
 const words = schema({

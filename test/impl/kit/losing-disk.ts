@@ -7,8 +7,8 @@ import type { Protocol } from "../../../impl/runtime/core.ts";
 import { type ArmedTimers, type DownHost, emptyDisk } from "../../../impl/runtime/host.ts";
 import { deepFreeze } from "../../../impl/runtime/plain-data.ts";
 import { Tape } from "../../../impl/runtime/simulator/tape.ts";
-import { createSystem, type System } from "../../../impl/runtime/system.ts";
-import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
+import type { SystemOptions } from "../../../impl/runtime/system/options.ts";
+import { createSystem, type System } from "../../../impl/runtime/system/system.ts";
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 
 export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): System<P> => {

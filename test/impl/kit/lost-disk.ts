@@ -1,8 +1,8 @@
 // A protocol whose node b loses its disk at some moment, and takes its place again: what clients saw, for a seed.
 
 import type { ClientOperation } from "../../../checker/testing/protocol/histories.ts";
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createLiveCore } from "../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createLiveCore } from "../../../impl/kit/create-core.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Core, Effect, Input, Protocol as Types } from "../../../impl/runtime/core.ts";

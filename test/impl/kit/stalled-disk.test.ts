@@ -1,7 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { buildNodeOptions } from "../../../impl/kit/node-options.ts";
-import { resolveStartOptions } from "../../../impl/kit/start.ts";
+import { buildNodeOptions, resolveStartOptions } from "../../../impl/kit/start.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import { lockDirectory } from "../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../impl/runtime/wal/real-files.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { mutate, protocol, replicated, schema } from "../../../impl/entries/kit.ts";
-import { createLiveCore, createPureCore } from "../../../impl/kit/core-of.ts";
-import { applyCommand } from "../../../impl/kit/replicated.ts";
+import { createLiveCore, createPureCore } from "../../../impl/kit/create-core.ts";
+import { applyCommand } from "../../../impl/kit/state-machine.ts";
 
 const words = schema({
   config: {},

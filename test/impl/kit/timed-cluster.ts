@@ -1,7 +1,7 @@
 // Nodes with a clock that the test moves, for specs that speak of time. Disks take no time, and timers the least that they may.
-import { resolveConfig } from "../../../impl/kit/config-of.ts";
-import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/core-of.ts";
-import type { NodeMemory } from "../../../impl/kit/memory.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
+import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
+import type { NodeMemory } from "../../../impl/kit/node-memory.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Envelope } from "../../../impl/runtime/cluster.ts";

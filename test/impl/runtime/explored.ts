@@ -1,8 +1,8 @@
 import { type Exploration, explore } from "../../../checker/search/explore.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
-import { createSystem } from "../../../impl/runtime/system.ts";
-import type { SystemOptions, SystemTransition } from "../../../impl/runtime/system-options.ts";
-import type { SystemState } from "../../../impl/runtime/system-state.ts";
+import type { SystemOptions, SystemTransition } from "../../../impl/runtime/system/options.ts";
+import type { SystemState } from "../../../impl/runtime/system/state.ts";
+import { createSystem } from "../../../impl/runtime/system/system.ts";
 
 /** A system explored whole by the checker, which knows nothing of systems. */
 export const explored = <P extends Protocol>(

@@ -8,7 +8,7 @@ import { startEngine } from "../../../impl/runtime/server/engine.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import type { ObservedStep, Simulation } from "../../../impl/runtime/simulator/simulation.ts";
 import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
-import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/record-codec.ts";
+import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/frame.ts";
 
 export interface Moment<P extends Protocol> {
   /** Undefined of the boot. */

@@ -1,7 +1,7 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { canonicalText, deepFreeze, isDeepEqual } from "../../../impl/runtime/plain-data.ts";
-import { Interner } from "../../../impl/runtime/texts.ts";
+import { Interner } from "../../../impl/runtime/system/interner.ts";
 
 const plain = fc.object({ withNullPrototype: false, withMap: false, withSet: false });
 

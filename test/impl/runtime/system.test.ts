@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";
-import { createSystem } from "../../../impl/runtime/system.ts";
-import type { SystemOptions } from "../../../impl/runtime/system-options.ts";
+import type { SystemOptions } from "../../../impl/runtime/system/options.ts";
+import { createSystem } from "../../../impl/runtime/system/system.ts";
 import { explored, stepsOf, walk } from "./explored.ts";
 import { append, ask, reply, type Script, type Scripted, scripted, send } from "./scripted.ts";
 

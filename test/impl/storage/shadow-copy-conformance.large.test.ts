@@ -1,7 +1,7 @@
 // The calls of two saves, and what a reader finds after each, followed in the spec. The power fails at every call of either.
 import { expect, test } from "vitest";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
-import { UNFINISHED_SUFFIX } from "../../../impl/runtime/wal/replace-file.ts";
+import { UNFINISHED_SUFFIX } from "../../../impl/runtime/wal/files.ts";
 import { saveAs } from "../../../impl/storage/shadow-copy.ts";
 import type { Observation } from "../../../specs/language/index.ts";
 import { twice } from "../../../specs/storage/shadow-copy.instances.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import { replicated } from "../../../impl/kit/replicated.ts";
+import { replicated } from "../../../impl/kit/state-machine.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
 import { conformance } from "../kit/conformance.ts";
 

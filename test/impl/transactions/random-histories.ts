@@ -1,5 +1,5 @@
 // Random transactions on a scheduler, one step at a time in any order, and the history that they leave.
-import { createRandom } from "../../../impl/runtime/simulator/random.ts";
+import { createRandom } from "../../../impl/runtime/simulator/tape.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 
 /** `late`: the transaction has to abort. `waits`: it asks again later. Anything else is done. */

@@ -1,5 +1,5 @@
 // How clients ask the groups of the database, by a connection or inside the node's own process.
-import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-words.ts";
+import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-commands.ts";
 import type { Union } from "../../../kit/schema.ts";
 import type { directory } from "../directory.ts";
 import type { shard } from "../shard.ts";

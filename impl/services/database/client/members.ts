@@ -1,6 +1,6 @@
 // How nodes join and leave: one group after the other. Where a group has the change already there is nothing to do, so that whoever was
 // interrupted can ask again.
-import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-words.ts";
+import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-commands.ts";
 import type { ClientContext } from "./surroundings.ts";
 
 export interface Member {

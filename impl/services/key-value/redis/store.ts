@@ -1,5 +1,5 @@
 // The replicated store, as the server asks it.
-import type { Calls } from "../../../kit/calls.ts";
+import type { Calls } from "../../../kit/client.ts";
 import type { Schema } from "../../../kit/schema.ts";
 import { hasWideTime } from "../expiry-time.ts";
 import type { keyValue } from "../key-value.ts";

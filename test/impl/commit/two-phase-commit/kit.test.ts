@@ -6,7 +6,7 @@ import {
 } from "../../../../impl/commit/two-phase-commit/mapping.ts";
 import { flattenState } from "../../../../impl/commit/two-phase-commit/state.ts";
 import type { Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { mappingWithStateView } from "../../../../impl/kit/shown.mapping.ts";
+import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { accounts, next, nodeFor, open, transfer } from "./accounts.ts";
 import { commit, mutants } from "./kit.mutants.ts";

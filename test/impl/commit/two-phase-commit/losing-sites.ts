@@ -12,9 +12,9 @@ import { createStoreReplacementRecord } from "../../../../impl/commit/two-phase-
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { emptyDisk } from "../../../../impl/runtime/host.ts";
 import { deepFreeze } from "../../../../impl/runtime/plain-data.ts";
-import { createSystem, type System } from "../../../../impl/runtime/system.ts";
-import type { SystemTransition } from "../../../../impl/runtime/system-options.ts";
-import type { SystemState } from "../../../../impl/runtime/system-state.ts";
+import type { SystemTransition } from "../../../../impl/runtime/system/options.ts";
+import type { SystemState } from "../../../../impl/runtime/system/state.ts";
+import { createSystem, type System } from "../../../../impl/runtime/system/system.ts";
 import { nodeFor, open, transfer } from "./accounts.ts";
 
 type Sites = SystemState<TwoPhaseCommit>;

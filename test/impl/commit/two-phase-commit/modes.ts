@@ -7,9 +7,9 @@ import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/abstra
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";
 import type { CommitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { PRESUMED } from "../../../../impl/commit/two-phase-commit/variants.ts";
-import { ContractError } from "../../../../impl/runtime/contract-error.ts";
+import { ContractError } from "../../../../impl/runtime/contract.ts";
 import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
-import type { SystemState } from "../../../../impl/runtime/system-state.ts";
+import type { SystemState } from "../../../../impl/runtime/system/state.ts";
 import { commitState } from "../../../../specs/commit/two-phase-commit-recovery/commit-state.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { type InstanceOptions, instance } from "../../../../specs/language/index.ts";

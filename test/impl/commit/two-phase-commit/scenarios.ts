@@ -12,8 +12,8 @@ import { type CommitRules, commitRules } from "../../../../impl/commit/two-phase
 import type { Transfer } from "../../../../impl/commit/two-phase-commit/schema.ts";
 import { PRESUMED, type Presumed } from "../../../../impl/commit/two-phase-commit/variants.ts";
 import { twoPhaseCommit } from "../../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
-import { createSystem } from "../../../../impl/runtime/system.ts";
-import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system-options.ts";
+import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system/options.ts";
+import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { twoPhaseCommitRecovery } from "../../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import { instance } from "../../../../specs/language/index.ts";
 

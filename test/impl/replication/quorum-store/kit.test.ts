@@ -1,5 +1,5 @@
 import { conformance, type Model } from "../../../../checker/testing/protocol/conformance.ts";
-import { mappingWithStateView } from "../../../../impl/kit/shown.mapping.ts";
+import { mappingWithStateView } from "../../../../impl/kit/state-view.mapping.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import {
   type Plan,

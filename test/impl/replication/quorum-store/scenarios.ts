@@ -12,8 +12,8 @@ import {
 import type { KeyRequest } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
-import { createSystem } from "../../../../impl/runtime/system.ts";
-import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system-options.ts";
+import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system/options.ts";
+import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
 

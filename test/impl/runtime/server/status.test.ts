@@ -4,7 +4,7 @@ import { formatStatus } from "../../../../impl/cli/status.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
-import { requestStatus } from "../../../../impl/runtime/tcp/ask-status.ts";
+import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { until } from "../../until.ts";

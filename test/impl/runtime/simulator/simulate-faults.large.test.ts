@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
-import type { FaultKind } from "../../../../impl/runtime/simulator/statistics.ts";
+import type { FaultKind } from "../../../../impl/runtime/simulator/simulation.ts";
 import { counting, watched } from "./watched.ts";
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);

@@ -4,7 +4,7 @@ import { canonicalText } from "../../../../impl/runtime/plain-data.ts";
 import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
-import { createSystem } from "../../../../impl/runtime/system.ts";
+import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { isLarge } from "../../../large.ts";
 import { append, reply, type Script, type Scripted, scripted, send } from "../scripted.ts";
 import type { Tally } from "../tally.ts";

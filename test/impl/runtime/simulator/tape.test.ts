@@ -1,7 +1,6 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { createRandom } from "../../../../impl/runtime/simulator/random.ts";
-import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
+import { type Chooser, createRandom, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 
 const draws = (draw: Chooser) => [
   draw.choose(10),

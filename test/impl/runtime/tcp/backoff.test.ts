@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
-import { attemptTimeoutMs } from "../../../../impl/runtime/tcp/attempt-timeout.ts";
-import { backoffDelayMs } from "../../../../impl/runtime/tcp/backoff.ts";
+import { attemptTimeoutMs, backoffDelayMs } from "../../../../impl/runtime/tcp/dialer.ts";
 
 test("the mean doubles up to the limit, and chance moves it by a half", () => {
   const at = (chance: number) =>

@@ -1,7 +1,7 @@
 // Certificates for one test, made by openssl: of an authority, and of whoever it vouches for.
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import type { TlsOptions } from "../../../../impl/runtime/tcp/security.ts";
+import type { TlsOptions } from "../../../../impl/runtime/tcp/tls.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 
 const NEW = [

@@ -1,7 +1,6 @@
 import { createServer } from "node:net";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { encodeFrame, type Frame } from "../../../../impl/runtime/tcp/frame.ts";
-import { createFrameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
+import { createFrameDecoder, encodeFrame, type Frame } from "../../../../impl/runtime/tcp/frame.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import { until } from "../../until.ts";

@@ -1,8 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { encodeFrame, type FrameType } from "../../../../impl/runtime/tcp/frame.ts";
-import { createFrameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
-import { Malformed } from "../../../../impl/runtime/tcp/malformed.ts";
+import {
+  createFrameDecoder,
+  encodeFrame,
+  type FrameType,
+  Malformed,
+} from "../../../../impl/runtime/tcp/frame.ts";
 
 const MOST = 4096;
 

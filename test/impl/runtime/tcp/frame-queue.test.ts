@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { createFrameQueue } from "../../../../impl/runtime/tcp/frame-queue.ts";
+import { createFrameQueue } from "../../../../impl/runtime/tcp/peer-link.ts";
 
 test("the queue is its last frames that fit, in order, and counts those that gave way", () => {
   const step = fc.oneof(fc.constant("shift" as const), fc.nat(12));

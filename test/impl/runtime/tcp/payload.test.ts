@@ -1,9 +1,9 @@
 import { ExtData, encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { Malformed } from "../../../../impl/runtime/tcp/malformed.ts";
+import { Malformed } from "../../../../impl/runtime/tcp/frame.ts";
 import { decodePayload, encodePayload, MAX_DEPTH } from "../../../../impl/runtime/tcp/payload.ts";
-import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
+import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 
 const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
 

@@ -5,7 +5,7 @@ import { run } from "../../../../checker/cli/program.ts";
 import { z } from "../../../../impl/kit/fields.ts";
 import { formatIssues } from "../../../../impl/kit/schema.ts";
 import { toAddresses } from "../../../../impl/runtime/tcp/address.ts";
-import { loadTlsCredentials } from "../../../../impl/runtime/tcp/security.ts";
+import { loadTlsCredentials } from "../../../../impl/runtime/tcp/tls.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 import { authority } from "./certificates.ts";
 

@@ -2,8 +2,12 @@
 import { connect, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
-import { encodeFrame, type Frame, type FrameType } from "../../../../impl/runtime/tcp/frame.ts";
-import { createFrameDecoder } from "../../../../impl/runtime/tcp/frame-decoder.ts";
+import {
+  createFrameDecoder,
+  encodeFrame,
+  type Frame,
+  type FrameType,
+} from "../../../../impl/runtime/tcp/frame.ts";
 import { encodeHello, type Hello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { decodeRefusal, type Refusal } from "../../../../impl/runtime/tcp/refusal.ts";

@@ -5,12 +5,20 @@ import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { zab } from "../../../../impl/consensus/zab/zab.ts";
-import { resolveConfig } from "../../../../impl/kit/config-of.ts";
-import { freezeDeeply } from "../../../../impl/kit/copied.ts";
-import { type CoreOptions, createLiveCore, createPureCore } from "../../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../../impl/kit/config.ts";
+import {
+  type CoreOptions,
+  createLiveCore,
+  createPureCore,
+} from "../../../../impl/kit/create-core.ts";
 import { z } from "../../../../impl/kit/fields.ts";
-import { joinFragments, MAX_FRAGMENT_SIZE, splitValue } from "../../../../impl/kit/fragments.ts";
-import { joinRecords, splitRecord } from "../../../../impl/kit/large-records.ts";
+import {
+  joinFragments,
+  joinRecords,
+  MAX_FRAGMENT_SIZE,
+  splitRecord,
+  splitValue,
+} from "../../../../impl/kit/fragments.ts";
 import {
   appendSlice,
   lengthOfLong,
@@ -20,12 +28,12 @@ import {
   type stringifyLong,
 } from "../../../../impl/kit/long-json.ts";
 import type { Protocol } from "../../../../impl/kit/protocol.ts";
-import { replicated } from "../../../../impl/kit/replicated.ts";
 import type { Schema, Tagged } from "../../../../impl/kit/schema.ts";
-import { estimateSize } from "../../../../impl/kit/size-of.ts";
 import { start } from "../../../../impl/kit/start.ts";
+import { replicated } from "../../../../impl/kit/state-machine.ts";
+import { estimateSize, freezeDeeply } from "../../../../impl/kit/values.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
-import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
+import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../temporary-folder.ts";
 

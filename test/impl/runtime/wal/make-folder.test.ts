@@ -1,6 +1,6 @@
 import { dirname } from "node:path";
 import { expect, test } from "vitest";
-import { type FolderOperations, makeFolder } from "../../../../impl/runtime/wal/make-folder.ts";
+import { type FolderOperations, makeFolder } from "../../../../impl/runtime/wal/real-files.ts";
 
 /** Folders, those of them that a power failure leaves, and what was called. */
 class Tree {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/record-codec.ts";
+import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 
 const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
 

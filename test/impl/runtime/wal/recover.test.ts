@@ -1,6 +1,6 @@
 // What opening a log makes of a directory that is not as the log left it.
 import { describe, expect, test } from "vitest";
-import { checksum } from "../../../../impl/runtime/wal/checksum.ts";
+import { checksum } from "../../../../impl/runtime/crc32c.ts";
 import { encodeLogFrame, FRAME_HEADER_BYTES } from "../../../../impl/runtime/wal/frame.ts";
 import type { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import type { LogOptions } from "../../../../impl/runtime/wal/open-log.ts";

@@ -1,7 +1,7 @@
 // The real database in memory: its nodes in the simulator's virtual time, with faults drawn from a seed, and the real client.
 
-import { resolveConfig } from "../../../../impl/kit/config-of.ts";
-import { createLiveCore, type RuntimeTypes } from "../../../../impl/kit/core-of.ts";
+import { resolveConfig } from "../../../../impl/kit/config.ts";
+import { createLiveCore, type RuntimeTypes } from "../../../../impl/kit/create-core.ts";
 import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
 import {
   drawRates,
@@ -9,10 +9,10 @@ import {
   noFaults,
   resolveFaults,
 } from "../../../../impl/runtime/simulator/faults.ts";
-import { SimulatedNode } from "../../../../impl/runtime/simulator/machine.ts";
 import { Nemesis } from "../../../../impl/runtime/simulator/nemesis.ts";
-import { SimulatedNetwork } from "../../../../impl/runtime/simulator/post.ts";
-import { createStatistics } from "../../../../impl/runtime/simulator/statistics.ts";
+import { SimulatedNetwork } from "../../../../impl/runtime/simulator/network.ts";
+import { SimulatedNode } from "../../../../impl/runtime/simulator/simulated-node.ts";
+import { createStatistics } from "../../../../impl/runtime/simulator/simulation.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { World } from "../../../../impl/runtime/simulator/world.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";

@@ -1,0 +1,170 @@
+// Makes a protocol declared with the kit run on `impl/runtime`: in the explorer, in the simulator, and as a process.
+
+import { current, isDraft, produce } from "immer";
+import type { z } from "zod";
+import type { Core, Durable, NodeId, Protocol as RuntimeProtocol, Step } from "../runtime/core.ts";
+import { joinRecords } from "./fragments.ts";
+import { createRequestCache, type NodeMemory } from "./node-memory.ts";
+import type { ConfigOf, Protocol } from "./protocol.ts";
+import { type AnyHandlers, Runner } from "./runner.ts";
+import { compiledUnionOf, formatIssues, type Schema, type Tagged, type Union } from "./schema.ts";
+import { guardHandlers } from "./synchronous.ts";
+import { copyUnlessFrozen, deepCopy, noCopy } from "./values.ts";
+
+/** The types of a protocol by role, as the runtime wants them. */
+export interface RuntimeTypes<W extends Schema, S> extends RuntimeProtocol {
+  readonly config: ConfigOf<W>;
+  readonly state: NodeMemory<S>;
+  readonly message: Union<W["messages"]>;
+  readonly record: Union<W["records"]>;
+  readonly command: Union<W["commands"]>;
+  readonly result: Union<W["results"]> | Refused;
+}
+
+/** What every protocol of the kit answers to a command that makes no sense. */
+export interface Refused {
+  readonly type: "refused";
+  readonly why: string;
+}
+
+export interface CoreOptions {
+  /** Records that the log may hold beyond twice its checkpoint, before it is written anew. */
+  readonly slack?: number;
+  /** The same in bytes, in its place: records differ in size, and a large state must not be written anew for a few small changes. */
+  readonly slackBytes?: number;
+  /** Other inputs may come before a timer that expires `SOON`, as in a server. */
+  readonly gathers?: boolean;
+  /** A larger record is written in fragments. The default is about 16 MiB. */
+  readonly maxRecordSize?: number;
+}
+
+/** A pure core: it never changes the state that it is given. For the explorer and the simulator. */
+export const createPureCore = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  options: CoreOptions = {},
+): Core<RuntimeTypes<W, S>> => {
+  const handlers = prepareHandlers(protocol);
+  const step = (memory: NodeMemory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
+    let effects: Step<RuntimeProtocol>["effects"] = [];
+    const state = produce(memory, (draft) => {
+      const runner = new Runner(handlers, draft as NodeMemory<S>, copyFromDraft, options);
+      run(runner);
+      effects = runner.effects;
+    });
+    return { state, effects };
+  };
+  return {
+    ...coreMetadata(protocol),
+    boot: (config, self, disk) =>
+      step(replayLog(handlers, config, self, disk), (runner) => runner.start(disk.records)),
+    step: (state, input) => step(state, (runner) => runner.take(input as never)),
+  } as Core<RuntimeTypes<W, S>>;
+};
+
+/**
+ * A core that edits its state in place: for servers, where nobody looks at an earlier state, and a copy for each step would cost more
+ * than the protocol itself.
+ */
+export const createLiveCore = <W extends Schema, S>(
+  protocol: Protocol<W, S>,
+  options: CoreOptions = {},
+): Core<RuntimeTypes<W, S>> => {
+  const handlers = prepareHandlers(protocol);
+  const copy = protocol.shares ? noCopy : copyUnlessFrozen;
+  const step = (state: NodeMemory<S>, run: (runner: Runner<S>) => void): Step<RuntimeProtocol> => {
+    const runner = new Runner(handlers, state, copy, options);
+    run(runner);
+    return { state, effects: runner.effects };
+  };
+  return {
+    ...coreMetadata(protocol),
+    boot: (config, self, disk) =>
+      step(replayLog(handlers, config, self, disk), (runner) => runner.start(disk.records)),
+    step: (state, input) => step(state, (runner) => runner.take(input as never)),
+  } as Core<RuntimeTypes<W, S>>;
+};
+
+export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
+  const {
+    name,
+    version,
+    opens,
+    members,
+    isServing,
+    stopping,
+    standing,
+    replacing,
+    missed,
+    isRedundant,
+    ifLost,
+  } = guardHandlers(protocol.name, protocol);
+  return {
+    ...{ name, version, opens },
+    ...(replacing && { replacing }),
+    ...(missed && { missed }),
+    ...(isRedundant && { isRedundant }),
+    ...(ifLost && { ifLost }),
+    ...(members && { members: ({ state }: NodeMemory<S>) => members(state) }),
+    ...(isServing && { isServing: ({ state }: NodeMemory<S>) => isServing(state) }),
+    ...(stopping && {
+      stopping: {
+        message: stopping.message,
+        isDone: ({ state }: NodeMemory<S>) => stopping.isDone(state),
+      },
+    }),
+    ...(standing && { standing: ({ state }: NodeMemory<S>) => standing(state) }),
+  };
+};
+
+export const prepareHandlers = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHandlers<S> => {
+  let commands: z.ZodType<Tagged> | undefined;
+  const read: AnyHandlers<S>["read"] = (command) => {
+    if (protocol.checks) return { command };
+    commands ??= compiledUnionOf(protocol.schema.commands);
+    const { data, error } = commands.safeParse(command);
+    return error === undefined ? { command: data } : { why: formatIssues(error, command) };
+  };
+  return {
+    ...(guardHandlers(protocol.name, protocol) as unknown as Omit<AnyHandlers<S>, "read">),
+    read,
+  };
+};
+
+/** What a node knows once its log has been replayed. */
+export const replayLog = <S>(
+  handlers: AnyHandlers<S>,
+  config: unknown,
+  self: NodeId,
+  { lsn, records }: Pick<Durable<RuntimeProtocol>, "lsn" | "records">,
+): NodeMemory<S> => {
+  const state = handlers.initial(config, self);
+  for (const record of joinRecords(records))
+    handlers.apply[record.type](state, handlers.shares ? record : deepCopy(record));
+  const discarded = lsn - records.length;
+  return {
+    config,
+    self,
+    state,
+    lsn,
+    durable: lsn,
+    discarded,
+    checkpoint: 0,
+    rewriting: null,
+    toItself: [],
+    requests: createRequestCache(),
+  };
+};
+
+/** As it is now: what a handler takes from a draft changes later, and dies with the handler. */
+const copyFromDraft = <T>(value: T): T => {
+  if (typeof value !== "object" || value === null) return value;
+  if (isDraft(value)) return current(value as object) as T;
+  if (Array.isArray(value)) return value.map(copyFromDraft) as T;
+  return mapValues(value, copyFromDraft);
+};
+
+const mapValues = <T extends object>(value: T, each: (part: unknown) => unknown): T => {
+  const copy: Record<string, unknown> = {};
+  for (const name in value) copy[name] = each(value[name]);
+  return copy as T;
+};

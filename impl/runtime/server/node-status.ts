@@ -1,0 +1,68 @@
+// How a running node is, in numbers.
+import { readdir, stat } from "node:fs/promises";
+import { join } from "node:path";
+import type { Core, Protocol } from "../core.ts";
+import type { NodeStatus } from "../status.ts";
+import { formatAddress } from "../tcp/address.ts";
+import type { Transport } from "../tcp/transport.ts";
+import type { Log } from "../wal/log.ts";
+
+/** Of the files in it. One that is deleted meanwhile counts as nothing. */
+export const folderBytes = async (folder: string): Promise<number> => {
+  const names = await readdir(folder).catch(() => []);
+  const sizes = await Promise.all(
+    names.map((name) =>
+      stat(join(folder, name)).then(
+        ({ size }) => size,
+        () => 0,
+      ),
+    ),
+  );
+  return sizes.reduce((sum, size) => sum + size, 0);
+};
+
+export interface StatusSources<P extends Protocol> {
+  readonly core: Pick<Core<P>, "standing">;
+  readonly state: P["state"];
+  readonly log: Pick<Log<P>, "identity" | "lsn" | "durableLsn" | "syncs">;
+  readonly transport: Pick<Transport<P>, "address" | "peers" | "clients">;
+  readonly data: string;
+  /** Of `performance.now`. */
+  readonly startedAt: number;
+  readonly taken: number;
+  readonly answered: number;
+  readonly rejected: number;
+}
+
+export const buildNodeStatus = async <P extends Protocol>(
+  measured: StatusSources<P>,
+): Promise<NodeStatus> => {
+  const { core, state, log, transport, data, startedAt, taken, answered, rejected } = measured;
+  const { node, protocol, version, cluster, incarnation } = log.identity;
+  const { behind = {}, ...standing } = core.standing?.(state) ?? {};
+  const peers = Object.entries(transport.peers()).map(([peer, status]) => {
+    return [peer, peer in behind ? { ...status, behind: behind[peer] } : status];
+  });
+  return {
+    ...{
+      schema: 1,
+      node,
+      protocol,
+      version,
+      cluster,
+      incarnation,
+      address: formatAddress(transport.address),
+    },
+    ...standing,
+    seconds: Math.round((performance.now() - startedAt) / 1000),
+    peers: Object.fromEntries(peers),
+    log: {
+      last: log.lsn,
+      durable: log.durableLsn,
+      syncs: log.syncs,
+      bytes: await folderBytes(data),
+    },
+    requests: { taken, answered, clients: transport.clients },
+    rejected,
+  };
+};
