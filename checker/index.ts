@@ -9,19 +9,13 @@ export type {
   ConformProgress,
   ConformResult,
   ConformVerdict,
-  Coverage,
   Inconclusive,
 } from "./conform/conform-result.ts";
 export { conforms } from "./conform/conforms.ts";
+export type { Coverage } from "./conform/coverage.ts";
 export type { Divergence, DivergenceClass } from "./conform/divergence.ts";
-export type { Outcome } from "./conform/follower.ts";
-export type { ConformSystem } from "./conform/implementation.ts";
-export {
-  type FollowOptions,
-  Matcher,
-  type MatcherOptions,
-  type RunReport,
-} from "./conform/matcher.ts";
+export type { ConformSystem } from "./conform/implementation-graph.ts";
+export type { Outcome } from "./conform/run-follower.ts";
 export {
   type Driver,
   type NotOffered,
@@ -29,9 +23,16 @@ export {
   replayTours,
   type TourDivergence,
   type ToursResult,
-} from "./conform/replay-tours.ts";
-export { type Tour, type Tours, tours } from "./conform/tours.ts";
-export { type Watch, watch } from "./conform/watch.ts";
+} from "./conform/tours/replay-tours.ts";
+export { type Tour, type Tours, tours } from "./conform/tours/tours.ts";
+export {
+  type FollowOptions,
+  Matcher,
+  type MatcherOptions,
+  type RunReport,
+  type Watch,
+  watch,
+} from "./conform/watch.ts";
 export {
   type CustomHistoryOptions,
   checkHistory,
@@ -39,9 +40,9 @@ export {
   type HistoryProgress,
 } from "./history/check-history.ts";
 export type { Consistency } from "./history/consistency.ts";
-export type { CustomModel, ModelCall } from "./history/custom-model.ts";
 export type { HistoryResult, HistoryVerdict, Violation } from "./history/history-result.ts";
 export type { Model as HistoryModel } from "./history/models.ts";
+export type { CustomModel, ModelCall } from "./history/objects/custom-model.ts";
 export type { HistoryEvent, Operation as HistoryOperation } from "./history/operation.ts";
 export type { Transition, TransitionSystem } from "./model/semantics/transition-system.ts";
 export { conformanceText, runText, toursText } from "./report/conformance-text.ts";
@@ -71,6 +72,5 @@ export type {
   SimulateProgress,
   SimulateResult,
 } from "./simulate/simulate-result.ts";
-export { assertHolds, assertKilled } from "./testing/assertions.ts";
-export { specMatchers } from "./testing/matchers.ts";
+export { assertHolds, assertKilled, specMatchers } from "./testing/assertions.ts";
 export { assertAvoids, assertBreaks, type WrittenRun } from "./testing/run-assertions.ts";

@@ -15,7 +15,7 @@ import {
 import type { Search, SearchSummary } from "../search/search.ts";
 import { validateOptions } from "../search/validate-options.ts";
 import { WATCHDOG_MS } from "../search/watchdog.ts";
-import { buildTrace } from "../trace/trace-of.ts";
+import { buildTrace } from "../trace/build-trace.ts";
 import { createEngine, type Engine } from "./engine.ts";
 import { rememberInstance } from "./verdict/checked-instances.ts";
 import { concludeSearch } from "./verdict/concluded.ts";

@@ -3,9 +3,8 @@ import type { Model } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { PropertyEvaluator } from "../model/semantics/judge.ts";
 import type { Trace } from "../result.ts";
-import { confirmEnd } from "../trace/confirm-end.ts";
-import { findFormatError } from "../trace/malformed.ts";
-import { ReplayMismatch, replaySteps } from "../trace/replay-steps.ts";
+import { confirmEnd, ReplayMismatch, replaySteps } from "../trace/confirm-trace.ts";
+import { findFormatError } from "../trace/validate-trace.ts";
 
 /** Whether a trace shows again what it says, and if not, where it differs. */
 export interface ReplayResult {

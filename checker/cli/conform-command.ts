@@ -1,9 +1,9 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { EtcdBoundsScanner, EtcdTranslator } from "../conform/logs/etcd-raft.ts";
+import type { LogOptions, LogResult } from "../conform/logs/follow-log.ts";
 import { followLog } from "../conform/logs/follow-log.ts";
 import { followInterleavedLogs } from "../conform/logs/interleave.ts";
-import type { LogOptions, LogResult } from "../conform/logs/log-result.ts";
-import { combineFiles, splitByNode } from "../conform/logs/pool.ts";
+import { combineFiles, splitByNode } from "../conform/logs/node-logs.ts";
 import { readLog } from "../conform/logs/read-log.ts";
 import { createReportContext } from "../report/around.ts";
 import type { ConformanceContext } from "../report/conform-surroundings.ts";

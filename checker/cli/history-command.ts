@@ -4,8 +4,8 @@ import {
   type HistoryProgress,
 } from "../history/check-history.ts";
 import type { HistoryResult } from "../history/history-result.ts";
+import { readHistory } from "../history/input/read-history.ts";
 import { printable } from "../history/printable.ts";
-import { readHistory } from "../history/read-history.ts";
 import { formatHistoryResult } from "../report/history-text.ts";
 import { chooseColors } from "../report/paint.ts";
 import { formatError, reportError } from "./complain.ts";

@@ -8,8 +8,8 @@ import {
   positiveNumberParser,
 } from "../../impl/cli/command-table.ts";
 import { type Consistency, ISOLATION_LEVELS, SESSION_GUARANTEES } from "../history/consistency.ts";
+import type { KeyStyle } from "../history/input/read-history.ts";
 import { MODEL_NAMES, type Model } from "../history/models.ts";
-import type { KeyStyle } from "../history/read-history.ts";
 import { protectBigIntegers } from "../history/values.ts";
 import type { Json } from "../result.ts";
 import { checkOptions } from "./options.ts";

@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { formatAction } from "../report/value-text.ts";
 import type { Trace } from "../result.ts";
-import { importItfRun } from "../trace/itf-run.ts";
+import { importItfRun } from "../trace/itf-import.ts";
 import type { TargetSources } from "./catalogue.ts";
 import type { AnyInstance } from "./exports.ts";
 import { findTargets } from "./find-targets.ts";

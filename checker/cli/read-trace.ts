@@ -3,8 +3,8 @@ import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { escapeControlCharacters } from "../report/printable.ts";
 import type { Trace } from "../result.ts";
-import { type Itf, isItf } from "../trace/itf-run.ts";
-import { findFormatError } from "../trace/malformed.ts";
+import { type Itf, isItf } from "../trace/itf-import.ts";
+import { findFormatError } from "../trace/validate-trace.ts";
 
 /** A trace from a file: one that was saved, or the first in what `check --json` or `simulate --json` printed. */
 export const readTrace = (file: string, cwd: string): Trace => {

@@ -1,28 +1,13 @@
 // What holding an implementation against a spec finds: data, and no wording.
+
+import type { Coverage } from "./coverage.ts";
 import type { Divergence } from "./divergence.ts";
-import type { Sensitivity } from "./sensitivity.ts";
-import type { MatchCounts } from "./tally.ts";
 
 /** `conforms` only if everything was checked; `inconclusive` if something was left out, or nothing was checked. */
 export type ConformVerdict = "conforms" | "diverges" | "inconclusive";
 
 /** Why a result is inconclusive: a limit, the signal, too many candidates, or no action of the spec was ever matched. */
 export type Inconclusive = "states" | "time" | "interrupted" | "candidates" | "nothing-matched";
-
-/** How strong a pass is. */
-export interface Coverage {
-  readonly actions: { readonly [action: string]: MatchCounts };
-  readonly neverMatched: readonly string[];
-  readonly sensitivity: Sensitivity;
-  /** Observed fields in which a wrong value would not have been noticed at once. */
-  readonly insensitive: readonly string[];
-  /** Fields of the spec's state that were never observed. */
-  readonly unseen: readonly string[];
-  /** The greatest number of states that the spec could be in at the same time. */
-  readonly mostCandidates: number;
-  /** The number of states of the spec that were visited. */
-  readonly specStates: number;
-}
 
 export interface ConformResult extends Coverage {
   readonly schema: 1;

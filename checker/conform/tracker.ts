@@ -4,17 +4,22 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { getVariableSchemas } from "../model/semantics/conform.ts";
-import { type ExpectedAction, HintParser, type HintSet } from "./hinted.ts";
-import { matchesObservation } from "./leaf-holds.ts";
-import { listFields, type StatePart, splitIntoParts } from "./part.ts";
+import { type ExpectedAction, HintParser, type HintSet } from "./hints.ts";
+import {
+  isBlank,
+  matchesObservation,
+  NOTHING_OBSERVED,
+  type ObservedValues,
+  parseView,
+} from "./observation.ts";
 import {
   findMatchingPaths,
   type MatchingPaths,
   type MatchSettings,
   type ObservedStep,
-} from "./paths.ts";
-import { isBlank, NOTHING_OBSERVED, type ObservedValues, parseView } from "./seen.ts";
-import { type SpecState, SpecStateCache } from "./spec-states.ts";
+} from "./path-search.ts";
+import { type SpecState, SpecStateCache } from "./spec-state-cache.ts";
+import { listFields, type StatePart, splitIntoParts } from "./state-parts.ts";
 
 /** States that the spec may be in. Equal sets are one object, as long as none was forgotten. */
 export interface Candidates {

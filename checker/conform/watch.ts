@@ -1,10 +1,17 @@
-import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
-import type { Happened } from "../../specs/language/mapping.ts";
+import type {
+  AnySpec,
+  Glimpse,
+  Instance,
+  Mapping,
+  Observation,
+} from "../../specs/language/index.ts";
+import type { Happened, HiddenSteps } from "../../specs/language/mapping.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
-import { DEFAULT_SAMPLES, measureCoverage } from "./coverage.ts";
-import { type Outcome, RunFollower } from "./follower.ts";
-import type { FollowOptions, RunReport } from "./matcher.ts";
-import { MappingAdapter } from "./sight.ts";
+import { requireSync } from "../../specs/language/synchronous.ts";
+import type { Read } from "../../specs/language/type.ts";
+import { type Coverage, DEFAULT_SAMPLES, measureCoverage } from "./coverage.ts";
+import { MappingAdapter } from "./mapping-adapter.ts";
+import { type Outcome, RunFollower } from "./run-follower.ts";
 import { Tracker } from "./tracker.ts";
 
 const WATCH_OPTIONS = listMembers<FollowOptions>({ candidates: true, window: true, eager: true });
@@ -50,3 +57,85 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
     },
   };
 };
+
+/** The outcome of a run, and how much of the spec it covered. */
+export interface RunReport extends Coverage {
+  readonly steps: number;
+  /** `inconclusive` if no step named an action or showed any state. */
+  readonly outcome: Outcome;
+}
+
+export interface FollowOptions {
+  /** The most states that the spec may be in at the same time (default: 4,096). */
+  readonly candidates?: number;
+  /** The least number of steps before a divergence that its report shows (default: 50). */
+  readonly window?: number;
+  /** Follows all hidden steps. By default only those are followed that are needed at once, and others are looked for in the window. */
+  readonly eager?: boolean;
+}
+export interface MatcherOptions<D extends AnySpec> extends FollowOptions, HiddenSteps<D> {}
+
+const DEFAULT_WINDOW = 50;
+const OBSERVATION_FIELDS = listMembers<Observation<AnySpec>>({
+  does: true,
+  before: true,
+  after: true,
+});
+const MATCHER_OPTIONS = listMembers<MatcherOptions<AnySpec>>({
+  candidates: true,
+  window: true,
+  eager: true,
+  hidden: true,
+  maxHidden: true,
+});
+
+/** Follows one run from its log. It keeps all states that the spec may be in. */
+export class Matcher<D extends AnySpec> {
+  private readonly tracker: Tracker;
+  private readonly follower: RunFollower;
+
+  /** @throws SpecError if the spec or an option is wrong. */
+  constructor(instance: Instance<D>, options: MatcherOptions<NoInfer<D>> = {}) {
+    rejectUnknownMembers("the options of a matcher", options, MATCHER_OPTIONS);
+    const { window = DEFAULT_WINDOW, hidden, ...limits } = options;
+    this.tracker = new Tracker(instance, { ...limits, hidden });
+    this.follower = new RunFollower(this.tracker, window);
+  }
+
+  /** Starts a run. The observation of its initial state may be empty. */
+  start(looks: Glimpse<D["state"]> = {} as Glimpse<D["state"]>): Outcome {
+    return this.follower.begin(this.tracker.internView(looks, "the beginning"));
+  }
+
+  /** Takes one observation. Reports show it under the name `called`. */
+  step(
+    observation: Observation<D>,
+    called: { readonly action: string; readonly args?: unknown } = UNNAMED_STEP,
+  ): Outcome {
+    const place = `step ${this.follower.steps + 1}`;
+    rejectUnknownMembers(
+      place,
+      requireSync(observation, `the observer of ${place}`),
+      OBSERVATION_FIELDS,
+    );
+    const { does, before, after } = observation;
+    const seen = this.tracker.internStep(
+      this.tracker.parseHints(does, place),
+      this.tracker.internView(before, `${place}, before`),
+      this.tracker.internView(after, `${place}, after`),
+    );
+    return this.follower.follow({ action: called.action, args: called.args ?? {}, observed: seen });
+  }
+
+  /** The states that the spec may be in. */
+  get candidates(): readonly Read<D["state"]>[] {
+    return this.follower.candidates.map(({ state }) => state as Read<D["state"]>);
+  }
+
+  report(samples = DEFAULT_SAMPLES): RunReport {
+    const { steps, finalOutcome: outcome } = this.follower;
+    return { steps, outcome, ...measureCoverage(this.tracker, this.follower, samples) };
+  }
+}
+
+const UNNAMED_STEP = { action: "step" };

@@ -2,15 +2,14 @@
 import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { Budget } from "./budget.ts";
 import { createChecker, type HistoryChecker, type LevelFinding } from "./checkers.ts";
-import { OperationCollector } from "./collect-operations.ts";
 import { type Consistency, validateLevels } from "./consistency.ts";
-import type { CustomModel } from "./custom-model.ts";
-import { parseHistoryEvent } from "./history-event.ts";
 import type { HistoryResult, HistoryVerdict, Violation } from "./history-result.ts";
+import { OperationCollector, parseHistoryEvent } from "./input/events.ts";
 import type { Model } from "./models.ts";
+import type { CustomModel } from "./objects/custom-model.ts";
 import type { HistoryEvent, Operation } from "./operation.ts";
+import { Budget } from "./search/budget.ts";
 import { normalizeValue } from "./values.ts";
 
 export interface HistoryProgress {

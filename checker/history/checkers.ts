@@ -1,9 +1,6 @@
 // Chooses the model of a history, and the algorithms that decide its consistency levels.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { groupIntoRegisters } from "./accesses.ts";
-import { createBankModel } from "./bank.ts";
-import { type Budget, findViolation } from "./budget.ts";
 import {
   type Consistency,
   type Isolation,
@@ -11,10 +8,7 @@ import {
   OBJECT_CONSISTENCY,
   type SessionGuarantee,
 } from "./consistency.ts";
-import { createCounterModel } from "./counter.ts";
-import { adaptCustomModel, type CustomModel } from "./custom-model.ts";
 import type { Violation } from "./history-result.ts";
-import { findLinearizabilityViolation } from "./linearizable.ts";
 import {
   inferModel,
   type Model,
@@ -22,16 +16,26 @@ import {
   validateModelName,
   validateOperations,
 } from "./models.ts";
-import { checkMultiRegister, hasRepeatedWrites, inferInitialValue } from "./multi-register.ts";
-import { mutexModel } from "./mutex.ts";
-import { checkLinearizable, checkSequential, type ObjectModel } from "./object-checker.ts";
+import { createBankModel } from "./objects/bank.ts";
+import { createCounterModel } from "./objects/counter.ts";
+import { adaptCustomModel, type CustomModel } from "./objects/custom-model.ts";
+import { mutexModel } from "./objects/mutex.ts";
+import { checkLinearizable, checkSequential, type ObjectModel } from "./objects/object-checker.ts";
+import { queueModel } from "./objects/queue.ts";
+import { setModel } from "./objects/set.ts";
+import { createStringAppendModel } from "./objects/string-append.ts";
 import { type Operation, withKey } from "./operation.ts";
-import { queueModel } from "./queue-model.ts";
-import { findSequentialViolation } from "./sequential-registers.ts";
-import { findSessionViolation } from "./session-guarantees.ts";
-import { setModel } from "./set.ts";
-import { createStringAppendModel } from "./string-append.ts";
+import { groupIntoRegisters } from "./registers/accesses.ts";
+import { findLinearizabilityViolation } from "./registers/linearizable.ts";
+import { findSequentialViolation } from "./registers/sequential.ts";
+import { findSessionViolation } from "./registers/session-guarantees.ts";
+import { type Budget, findViolation } from "./search/budget.ts";
 import { createIsolationCheck } from "./transactions/isolation.ts";
+import {
+  checkMultiRegister,
+  hasRepeatedWrites,
+  inferInitialValue,
+} from "./transactions/multi-register.ts";
 
 /** A violation, "unknown" if it could not be decided, or undefined if the level holds. */
 export type LevelFinding = Omit<Violation, "consistency"> | "unknown" | undefined;

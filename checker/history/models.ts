@@ -2,7 +2,7 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
-import { isBalances, isTransfer } from "./bank.ts";
+import { isBalances, isTransfer } from "./objects/bank.ts";
 import { type Operation, toCanonicalText } from "./operation.ts";
 
 /** Each model with its operations. */

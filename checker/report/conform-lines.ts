@@ -1,6 +1,7 @@
 // What came of holding an implementation against its spec, a block a result.
-import type { ConformResult, Coverage, Inconclusive } from "../conform/conform-result.ts";
-import type { RunReport } from "../conform/matcher.ts";
+import type { ConformResult, Inconclusive } from "../conform/conform-result.ts";
+import type { Coverage } from "../conform/coverage.ts";
+import type { RunReport } from "../conform/watch.ts";
 import { formatDivergence } from "./conform-divergence.ts";
 import type { ConformanceContext } from "./conform-surroundings.ts";
 import type { Colors } from "./paint.ts";

@@ -1,4 +1,4 @@
-import type { Refusal, ToursResult } from "../conform/replay-tours.ts";
+import type { Refusal, ToursResult } from "../conform/tours/replay-tours.ts";
 import { formatFieldChanges, formatFields, formatValueAtPath } from "./conform-fields.ts";
 import type { ConformanceContext } from "./conform-surroundings.ts";
 import { formatRows, indent } from "./rows.ts";

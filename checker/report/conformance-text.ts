@@ -1,7 +1,7 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ConformResult } from "../conform/conform-result.ts";
-import type { RunReport } from "../conform/matcher.ts";
-import type { ToursResult } from "../conform/replay-tours.ts";
+import type { ToursResult } from "../conform/tours/replay-tours.ts";
+import type { RunReport } from "../conform/watch.ts";
 import { findInstanceModule } from "./around.ts";
 import { formatConformResult, formatRunReport } from "./conform-lines.ts";
 import type { ConformanceContext } from "./conform-surroundings.ts";

@@ -1,7 +1,7 @@
+import { formatDependencies, formatTimeline } from "../history/format-operations.ts";
 import type { HistoryResult, Violation } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { showValue } from "../history/values.ts";
-import { formatDependencies, formatTimeline } from "../history/window-lines.ts";
 import { type Colors, NO_COLORS } from "./paint.ts";
 
 /** What came of `checkHistory`, for a reader: the operations that break the promise, drawn over time, and a last line that greps. */

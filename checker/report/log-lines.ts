@@ -1,6 +1,6 @@
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import type { Outcome } from "../conform/follower.ts";
-import type { LogLine, LogResult } from "../conform/logs/log-result.ts";
+import type { LogLine, LogResult } from "../conform/logs/follow-log.ts";
+import type { Outcome } from "../conform/run-follower.ts";
 import { printable } from "../history/printable.ts";
 import { formatRunReport } from "./conform-lines.ts";
 import type { ConformanceContext } from "./conform-surroundings.ts";

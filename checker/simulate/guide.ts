@@ -1,7 +1,7 @@
 // Which of the steps that lead on from a state is taken.
-import type { StateCache } from "./known-states.ts";
+
 import type { Random } from "./random.ts";
-import type { VisitCounts } from "./visits.ts";
+import type { StateCache } from "./state-cache.ts";
 
 export const GUIDES = ["mixed", "uniform", "rare", "swarm", "fresh"] as const;
 export type Guide = (typeof GUIDES)[number];
@@ -124,3 +124,22 @@ export const createPickerFactory = (
   const all = Object.values(ways);
   return (run) => all[(run - 1) % all.length]();
 };
+
+const SLOT_BITS = 20;
+const MAX_VISITS = 0xffff;
+
+/** How often runs came by a state, by its hash: states that share a slot count as one, which of a million is seldom. */
+export class VisitCounts {
+  readonly #counts = new Uint16Array(1 << SLOT_BITS);
+
+  get(hash: number): number {
+    return this.#counts[hash & (this.#counts.length - 1)];
+  }
+
+  /** Adds the states of a run that has ended. */
+  add(hashes: readonly number[]): void {
+    const last = this.#counts.length - 1;
+    for (const hash of hashes)
+      if (this.#counts[hash & last] < MAX_VISITS) this.#counts[hash & last]++;
+  }
+}

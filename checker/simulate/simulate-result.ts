@@ -84,3 +84,6 @@ export interface SimulateResult {
   readonly stoppedBy?: Extract<Stop, "time" | "interrupted">;
   readonly message?: string;
 }
+
+/** Why no further runs were taken. */
+export type SimulationStop = "done" | "violated" | "time" | "interrupted";

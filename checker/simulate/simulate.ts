@@ -1,13 +1,88 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { buildModel } from "../model/definition/model-of.ts";
 import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
+import {
+  formatOptionValue,
+  validateLimits,
+  validatePropertyNames,
+} from "../search/validate-options.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "../search/watchdog.ts";
-import { type ResolvedOptions, resolveOptions, type SimulationStop } from "./settled-options.ts";
+import { GUIDES, type Guide } from "./guide.ts";
 import type { ShrunkRun } from "./shrink.ts";
-import type { SimulateOptions, SimulateResult } from "./simulate-result.ts";
+import type { SimulateOptions, SimulateResult, SimulationStop } from "./simulate-result.ts";
 import type { Simulator } from "./simulator.ts";
+
+/** The options with what stands for those that were left out. */
+export interface ResolvedOptions {
+  readonly seed: number;
+  readonly runs: number;
+  /** The run that is to be shown. */
+  readonly run: number | undefined;
+  readonly depth: number;
+  readonly guide: Guide;
+  readonly memory: number;
+  readonly seconds: number;
+}
+
+export const DEFAULTS = { runs: 1_000, depth: 100, guide: "mixed", memory: 128 } as const;
+const RANDOM_SEED_RANGE = 2 ** 32;
+
+const OPTIONS = listMembers<SimulateOptions>({
+  seed: true,
+  runs: true,
+  depth: true,
+  run: true,
+  guide: true,
+  seconds: true,
+  memory: true,
+  properties: true,
+  signal: true,
+  onProgress: true,
+});
+
+/** Refuses options that there are not or that mean nothing, before a run is begun. */
+export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
+  rejectUnknownMembers("the options of simulate", options, OPTIONS);
+  validatePropertyNames(options.properties);
+  const { seed, seconds, run } = options;
+  const { runs, depth, guide, memory } = { ...DEFAULTS, ...omitUndefined(options) };
+  for (const [name, value] of Object.entries({ runs, depth, run: run ?? 1 })) {
+    if (!Number.isSafeInteger(value) || value < 1)
+      throw new SpecError(
+        `${name} is ${formatOptionValue(value)}. Give a whole number, at least 1, or leave it out.`,
+      );
+  }
+  if (seed !== undefined && (!Number.isSafeInteger(seed) || seed < 0))
+    throw new SpecError(
+      `the seed is ${formatOptionValue(seed)}. Give a whole number from 0 to 2^53 - 1, or leave it out.`,
+    );
+  validateLimits({ memory, seconds });
+  if (!GUIDES.includes(guide))
+    throw new SpecError(`there is no guide "${String(guide)}"; there are ${GUIDES.join(", ")}.`);
+  return {
+    seed: seed ?? Math.floor(Math.random() * RANDOM_SEED_RANGE),
+    runs: run === undefined ? runs : run - 1,
+    run,
+    depth,
+    guide,
+    memory,
+    seconds: seconds ?? Number.POSITIVE_INFINITY,
+  };
+};
+
+/** What is undefined counts as left out. */
+const omitUndefined = ({
+  runs,
+  depth,
+  guide,
+  memory,
+}: SimulateOptions): Partial<Pick<ResolvedOptions, "runs" | "depth" | "guide" | "memory">> =>
+  Object.fromEntries(
+    Object.entries({ runs, depth, guide, memory }).filter(([, value]) => value !== undefined),
+  );
 
 type AnyInstance = Instance<AnySpec>;
 
@@ -39,7 +114,7 @@ export const simulateWithWatchdog = async (
   }
   const empty = createEmptyResult(instance, settled);
   try {
-    const { buildSimulateResult: concludedRuns } = await import("./concluded-runs.ts");
+    const { buildSimulateResult: concludedRuns } = await import("./build-result.ts");
     const { ending, seconds } = await runAll(simulator, settled, options, patience);
     const shrunk = await shrinkFailingRun(simulator, seconds, options);
     return concludedRuns(model, simulator, { ending, seconds, empty, shrunk });

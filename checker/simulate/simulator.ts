@@ -1,4 +1,5 @@
 // Random runs of one model, one after the other, over packed words.
+
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Tuning } from "../engines/compiled/kernel/pace.ts";
 import { discardArrays } from "../engines/compiled/state/accessors/array-faces.ts";
@@ -7,17 +8,54 @@ import { buildLayout, type Layout } from "../engines/compiled/state/encoding/lay
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { StepReplayer, type StepSequence } from "./follow.ts";
-import { createPickerFactory, type Guide } from "./guide.ts";
-import type { EnabledStep } from "./offered-step.ts";
-import { SuccessorGenerator } from "./offers.ts";
-import { DifferentialSampler } from "./sampling.ts";
-import { TraceRecorder } from "./shown-run.ts";
-import { type ShrunkRun, shrinkRun } from "./shrink.ts";
-import { type RunEnd, RunStatistics } from "./tally.ts";
-import { type RunFailure, StateSpace } from "./terrain.ts";
-import { VisitCounts } from "./visits.ts";
-import { RandomRun } from "./walk.ts";
+import { buildState } from "../model/semantics/build.ts";
+import type { PlainState } from "../model/semantics/plain.ts";
+import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
+import { applyAction, enabled } from "../model/semantics/step.ts";
+import type { Trace, TraceStep } from "../result.ts";
+import { buildTrace } from "../trace/build-trace.ts";
+import { createPickerFactory, type Guide, VisitCounts } from "./guide.ts";
+import { RandomRun, type RunEnd, RunStatistics } from "./random-run.ts";
+import { type ShrunkRun, StepReplayer, type StepSequence, shrinkRun } from "./shrink.ts";
+import { type RunFailure, StateSpace } from "./state-space.ts";
+import { DifferentialSampler, type EnabledStep, SuccessorGenerator } from "./successors.ts";
+
+/** A run that is to be shown, taken along through the reference engine step by step: wherever it is ended, what there is can be shown. */
+export class TraceRecorder {
+  readonly #model: Model;
+  readonly #initial: PlainState;
+  #state: PlainState;
+  readonly #steps: TraceStep[] = [];
+
+  /** From an initial state, by its place among all. */
+  constructor(model: Model, initial: number) {
+    this.#model = model;
+    this.#initial = buildState(
+      model.variables,
+      model.initials[initial],
+      `${model.spec.name}: init`,
+    );
+    this.#state = this.#initial;
+  }
+
+  add({ name, args }: EnabledStep): void {
+    const { target, actions, variables } = this.#model;
+    const action = actions.find((one) => one.name === name)!;
+    const json = argumentsToJson(action, args);
+    const given = argumentsFromJson(action, json);
+    if (!enabled(this.#model, action, this.#state, given))
+      throw new Error(
+        `internal error in ${target}: a run takes a step that is not enabled. Please report it with the spec.`,
+      );
+    this.#state = applyAction(this.#model, action, this.#state, given);
+    this.#steps.push({ action: name, args: json, state: stateToJson(variables, this.#state) });
+  }
+
+  trace(): Trace {
+    const begun = buildTrace(this.#model, [this.#initial], { verdict: "incomplete" });
+    return { ...begun, steps: begun.steps.concat(this.#steps) };
+  }
+}
 
 /** Which runs: numbered from 1. Each depends on the seed and its number, and where rare actions are preferred on those before it. */
 export interface SimulationPlan {

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { PropertyOf } from "../../specs/language/instance.ts";
 import type { CheckOptions } from "../result.ts";
-import { specMatchers } from "./matchers.ts";
+import { specMatchers } from "./assertions.ts";
 import { buildSpecTests, type SpecTestOptions } from "./spec-tests.ts";
 
 export type { SpecTestOptions };

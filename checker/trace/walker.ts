@@ -13,11 +13,10 @@ import {
   listSteps,
   type StepOptions,
 } from "../search/enabled-steps.ts";
-import { endsAsClaimed } from "./confirm-end.ts";
-import type { RunStep, SpecRun } from "./retrace.ts";
-import { explainDeadlock } from "./stuck.ts";
-import { buildTraceHeader, toTraceSteps } from "./trace-of.ts";
-import { explainViolation } from "./why.ts";
+import { buildTraceHeader, toTraceSteps } from "./build-trace.ts";
+import { endsAsClaimed } from "./confirm-trace.ts";
+import { explainDeadlock, explainViolation } from "./explain/explain-violation.ts";
+import type { RunStep, SpecRun } from "./reconstruct-run.ts";
 
 /** Steps through a model by hand. `walk` is the same with the types of a spec. */
 export class Walker {

@@ -5,7 +5,7 @@ import type { PlainState } from "../../model/semantics/plain.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchSummary } from "../../search/search.ts";
-import { buildTrace } from "../../trace/trace-of.ts";
+import { buildTrace } from "../../trace/build-trace.ts";
 import { measureStrength } from "./strength-of.ts";
 
 type Conclusion = Pick<Result, "verdict"> & Partial<Result>;

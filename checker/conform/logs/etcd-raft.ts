@@ -5,7 +5,7 @@
 // initial state, so that terms and indices are counted from there.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
-import type { LogEvent } from "./log-event.ts";
+import type { LogEvent } from "./read-log.ts";
 
 interface EtcdMessage {
   readonly type: string;

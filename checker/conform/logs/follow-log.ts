@@ -1,12 +1,12 @@
 // One log, whose lines are in the order in which things happened: followed in constant memory.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { DEFAULT_SAMPLES, measureCoverage } from "../coverage.ts";
-import { RunFollower } from "../follower.ts";
+import { type Coverage, DEFAULT_SAMPLES, measureCoverage } from "../coverage.ts";
+import type { Divergence } from "../divergence.ts";
+import { RunFollower } from "../run-follower.ts";
 import { EMPTY_VIEW, Tracker } from "../tracker.ts";
-import type { LogEntry } from "./log-event.ts";
-import type { LogOptions, LogResult } from "./log-result.ts";
-import { EventDecoder } from "./observer.ts";
+import { EventDecoder } from "./event-decoder.ts";
+import type { LogEntry } from "./read-log.ts";
 
 const DEFAULT_WINDOW = 50;
 
@@ -73,3 +73,35 @@ export const followLog = async (
 };
 
 export const toLogLine = ({ file, line, text }: LogEntry) => ({ file, line, text });
+
+// What holding logs against a spec came to: data, and no wording.
+
+/** A line that the spec could not follow. */
+export interface LogLine {
+  readonly file: string;
+  readonly line: number;
+  readonly text: string;
+}
+
+export interface LogResult extends Coverage {
+  readonly schema: 1;
+  readonly target: string;
+  /** `inconclusive` where the search was given up, where nothing was matched, or where part of the log was not looked at. */
+  readonly verdict: "conforms" | "diverges" | "inconclusive";
+  /** Events that the spec could follow. */
+  readonly steps: number;
+  readonly because?: string;
+  readonly at?: LogLine;
+  /** Of several logs: where each of the others stood, since its next event could not happen yet either. */
+  readonly waiting?: readonly LogLine[];
+  readonly divergence?: Divergence;
+}
+
+export interface LogOptions {
+  /** Actions that nobody logs. */
+  readonly hidden?: readonly string[];
+  readonly maxHidden?: number;
+  readonly candidates?: number;
+  readonly window?: number;
+  readonly eager?: boolean;
+}

@@ -4,17 +4,16 @@
  * still possible, and then tries some other orders.
  */
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { DEFAULT_SAMPLES, measureCoverage } from "../coverage.ts";
+import { DEFAULT_SAMPLES, MatchTally, measureCoverage } from "../coverage.ts";
 import type { Divergence } from "../divergence.ts";
-import { explainDivergence, type LabeledStep } from "../explain.ts";
-import type { ObservedValues } from "../seen.ts";
-import { MatchTally } from "../tally.ts";
+import { explainDivergence, type LabeledStep } from "../explain-divergence.ts";
+import type { ObservedValues } from "../observation.ts";
 import { type Candidates, EMPTY_VIEW, type MatchOutcome, Tracker } from "../tracker.ts";
+import { EventDecoder } from "./event-decoder.ts";
+import type { LogOptions, LogResult } from "./follow-log.ts";
 import { toLogLine } from "./follow-log.ts";
-import type { LogEntry } from "./log-event.ts";
-import type { LogOptions, LogResult } from "./log-result.ts";
-import { EventDecoder } from "./observer.ts";
-import type { LogSet, NodeLog } from "./pool.ts";
+import type { LogSet, NodeLog } from "./node-logs.ts";
+import type { LogEntry } from "./read-log.ts";
 
 /** So many steps can be taken back at least. */
 const BACKTRACK_WINDOW = 1_000;

@@ -1,7 +1,7 @@
 // What the versions of each key say of the order of transactions, as a graph whose size is linear in that of the history.
 import type { Json } from "../../result.ts";
-import { Graph } from "../graph.ts";
 import type { Operation } from "../operation.ts";
+import { Graph } from "../search/graph.ts";
 
 /**
  * The kinds of dependencies, as bits. `overwrote` and `missed` follow from time, and count only where time does: there, what was
@@ -144,3 +144,19 @@ export const addRealTimeOrder = (
     for (const one of earlier) link(one, node);
   }
 };
+
+/** What is known of each key. It begins when the key is first named. */
+export class DefaultMap<K> extends Map<string, K> {
+  readonly #begin: () => K;
+
+  constructor(begin: () => K) {
+    super();
+    this.#begin = begin;
+  }
+
+  getOrCreate(name: string): K {
+    const key = this.get(name) ?? this.#begin();
+    this.set(name, key);
+    return key;
+  }
+}

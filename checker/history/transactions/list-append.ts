@@ -8,6 +8,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type Operation, toCanonicalText } from "../operation.ts";
 import {
+  DefaultMap,
   type Dependencies,
   DependencyBuilder,
   type DirectAnomaly,
@@ -15,8 +16,7 @@ import {
   KIND,
   type Severity,
 } from "./dependencies.ts";
-import { DefaultMap } from "./keys.ts";
-import { parseSteps } from "./transaction.ts";
+import { parseSteps } from "./steps.ts";
 
 interface Append {
   readonly by: Operation;

@@ -8,14 +8,14 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type Operation, toCanonicalText } from "../operation.ts";
 import {
   addRealTimeOrder,
+  DefaultMap,
   type Dependencies,
   DependencyBuilder,
   type DirectAnomaly,
   type InferenceOptions,
   KIND,
 } from "./dependencies.ts";
-import { DefaultMap } from "./keys.ts";
-import { parseSteps } from "./transaction.ts";
+import { parseSteps } from "./steps.ts";
 
 interface Write {
   readonly by: Operation;

@@ -6,7 +6,7 @@
  * Source: Papadimitriou, "The Serializability of Concurrent Database Updates", JACM 26(4), 1979, for the choices;
  *         Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016, for the cycles that the snapshot levels forbid.
  */
-import type { Budget } from "../budget.ts";
+import type { Budget } from "../search/budget.ts";
 import { type Dependencies, KIND, type UnorderedVersions } from "./dependencies.ts";
 import { type Arc, TopologicalOrder } from "./topological-order.ts";
 import { type Assignment, type Choice, reverse, VersionSolver } from "./version-solver.ts";

@@ -5,9 +5,9 @@ import type { AnySpec } from "../../../specs/language/index.ts";
 import type { Table } from "./table.ts";
 import { buildTableTests } from "./table-tests.ts";
 
-export { alone } from "./alone.ts";
 export type { Model } from "./histories.ts";
-export type { Script, Scripted } from "./scripts.ts";
+export { alone } from "./histories.ts";
+export type { Script, Scripted } from "./scripted.ts";
 export type { Mutant, Scene, Table } from "./table.ts";
 
 /** For what hangs. */

@@ -1,13 +1,14 @@
 // What clients of a cluster saw, while every interleaving is explored: the system's states, with the history that led to them.
 
+import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import { canonicalText } from "../../../impl/runtime/plain-data.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
-import { Budget } from "../../history/budget.ts";
-import { createMachine } from "../../history/machines.ts";
-import { findOrder } from "../../history/order-search.ts";
-import { buildOrder, type OrderEdge } from "../../history/partial-orders.ts";
+import { Budget } from "../../history/search/budget.ts";
+import { createMachine } from "../../history/search/machines.ts";
+import { findOrder } from "../../history/search/order-search.ts";
+import { buildOrder, type OrderEdge } from "../../history/search/partial-orders.ts";
 import type { Transition, TransitionSystem } from "../../model/semantics/transition-system.ts";
 
 export interface Tagged {
@@ -182,4 +183,16 @@ export const withHistory = <State extends Cluster<Protocol>>(
   },
   key: ({ state, history }) =>
     `${system.key(state)} ${history.map(({ id, result, after }) => `${id}:${result === undefined ? "" : canonicalText(result)}:${[...after].sort()}`).sort()}`,
+});
+
+/** A state machine used alone: carried by several nodes, it must look the same to clients. */
+export const alone = (machine: AnyStateMachine): Model<unknown> => ({
+  initial: machine.initial(),
+  apply: (state, command) => {
+    const copy = structuredClone(state);
+    return { result: machine.apply[command.type](copy, command) as Tagged, state: copy };
+  },
+  open: [],
+  partOf: () => "",
+  isBeside: ({ type }) => !(type in machine.commands),
 });

@@ -6,11 +6,11 @@ import { type AnySpec, instance } from "../../../specs/language/index.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { conforms } from "../../conform/conforms.ts";
-import { runGuidedTour } from "../../conform/guided-tour.ts";
+import { runGuidedTour } from "../../conform/tours/guided-tour.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
 import { buildClientScene, type FollowedRow, followInSpec } from "./followed.ts";
 import { runProcessesRow } from "./processes.ts";
-import { runScriptedRow } from "./scripts.ts";
+import { runScriptedRow } from "./scripted.ts";
 import type { Scene, Table, TouredRow } from "./table.ts";
 import {
   buildScene,

@@ -8,7 +8,7 @@ import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.t
 import type { FollowedRow } from "./followed.ts";
 import type { Model } from "./histories.ts";
 import type { ProcessesRow } from "./processes.ts";
-import type { Scripted } from "./scripts.ts";
+import type { Scripted } from "./scripted.ts";
 import type { BoundedRow, ExploredRow, ProtocolChecks, SimulatedRow } from "./trials.ts";
 
 /** The nodes of a row, and what its clients ask. */

@@ -1,7 +1,7 @@
 // Runs that check nothing must not pass: callbacks that return promises, and observations that are empty.
 import { describe, expect, test } from "vitest";
-import { runGuidedTour } from "../../../checker/conform/guided-tour.ts";
 import { followLog } from "../../../checker/conform/logs/follow-log.ts";
+import { runGuidedTour } from "../../../checker/conform/tours/guided-tour.ts";
 import {
   conforms,
   explore,

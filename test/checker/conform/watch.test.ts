@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { RunFollower } from "../../../checker/conform/follower.ts";
+import { RunFollower } from "../../../checker/conform/run-follower.ts";
 import { EMPTY_VIEW, Tracker } from "../../../checker/conform/tracker.ts";
 import {
   instance,

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { checkOperations } from "../../../checker/history/check-history.ts";
-import { readHistory } from "../../../checker/history/read-history.ts";
+import { readHistory } from "../../../checker/history/input/read-history.ts";
 import { historyText } from "../../../checker/report/history-text.ts";
 
 let folder: string;

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { Budget } from "../../../checker/history/budget.ts";
 import { checkHistory } from "../../../checker/history/check-history.ts";
 import { ISOLATION_LEVELS, type Isolation } from "../../../checker/history/consistency.ts";
+import { Budget } from "../../../checker/history/search/budget.ts";
 import { createIsolationCheck } from "../../../checker/history/transactions/isolation.ts";
 import { TopologicalOrder } from "../../../checker/history/transactions/topological-order.ts";
 import {

@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
-import { dropUnobservedWrites, groupIntoRegisters } from "../../../checker/history/accesses.ts";
-import { Budget } from "../../../checker/history/budget.ts";
 import { checkOperations } from "../../../checker/history/check-history.ts";
-import { findLinearizabilityViolation } from "../../../checker/history/linearizable.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
-import { searchOrder } from "../../../checker/history/register-search.ts";
+import {
+  dropUnobservedWrites,
+  groupIntoRegisters,
+} from "../../../checker/history/registers/accesses.ts";
+import { findLinearizabilityViolation } from "../../../checker/history/registers/linearizable.ts";
+import { searchOrder } from "../../../checker/history/registers/register-search.ts";
+import { Budget } from "../../../checker/history/search/budget.ts";
 import { type CustomModel, checkHistory, type Json } from "../../../checker/index.ts";
 import { linearizable } from "../../../specs/histories/consistency.ts";
 import { isLarge } from "../../large.ts";

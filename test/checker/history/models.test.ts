@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Budget, findViolation } from "../../../checker/history/budget.ts";
+import { Budget, findViolation } from "../../../checker/history/search/budget.ts";
 import {
   type CustomModel,
   checkHistory,

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { groupIntoRegisters } from "../../../checker/history/accesses.ts";
-import { Budget } from "../../../checker/history/budget.ts";
 import type { Operation } from "../../../checker/history/operation.ts";
-import { findSequentialViolation } from "../../../checker/history/sequential-registers.ts";
-import { findSessionViolation } from "../../../checker/history/session-guarantees.ts";
+import { groupIntoRegisters } from "../../../checker/history/registers/accesses.ts";
+import { findSequentialViolation } from "../../../checker/history/registers/sequential.ts";
+import { findSessionViolation } from "../../../checker/history/registers/session-guarantees.ts";
+import { Budget } from "../../../checker/history/search/budget.ts";
 import {
   monotonicReads,
   readYourWrites,

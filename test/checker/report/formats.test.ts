@@ -5,7 +5,7 @@ import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { exportTrace } from "../../../checker/report/formats/run-as.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
-import { importItfRun } from "../../../checker/trace/itf-run.ts";
+import { importItfRun } from "../../../checker/trace/itf-import.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";

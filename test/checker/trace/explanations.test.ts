@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { collectExplanations } from "../../../checker/trace/explanations.ts";
+import { collectExplanations } from "../../../checker/trace/explain/explain-violation.ts";
 import { explain, ids, instance, listOf, spec } from "../../../specs/language/index.ts";
 
 const Node = ids("node", 2);

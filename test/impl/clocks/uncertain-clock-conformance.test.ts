@@ -1,8 +1,7 @@
 // Commit wait, led along every step of its spec: the timestamps are the same, and a wait is over exactly when the spec may commit.
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { planTours } from "../../../checker/conform/plan-tours.ts";
-import { buildStateGraph } from "../../../checker/conform/state-graph.ts";
+import { buildStateGraph, planTours } from "../../../checker/conform/tours/tours.ts";
 import { uncertainClock } from "../../../impl/clocks/uncertain-clock.ts";
 import { type Id, instance, type Read } from "../../../specs/language/index.ts";
 import { commitWait } from "../../../specs/transactions/commit-wait.ts";

@@ -2,7 +2,7 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { watch } from "../../../checker/conform/watch.ts";
-import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { alone } from "../../../checker/testing/protocol/histories.ts";
 import {
   type Coordinator,
   coordinated,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Script } from "../../../checker/testing/protocol/scripts.ts";
+import type { Script } from "../../../checker/testing/protocol/scripted.ts";
 import { createTrials } from "../../../checker/testing/protocol/trials.ts";
 import type { ThreePhaseCommitState } from "../../../impl/commit/three-phase-commit/schema.ts";
 import { threePhaseCommit } from "../../../impl/commit/three-phase-commit/three-phase-commit.ts";

@@ -1,7 +1,7 @@
 // With exact timeouts, the bully election ends as its spec does, after each sequence of faults. The two number terms differently, so
 // they are compared when they have come to rest. bully-election.test.ts follows single steps, with any timing.
 import { expect, test } from "vitest";
-import { buildStateGraph, type GraphEdge } from "../../../checker/conform/state-graph.ts";
+import { buildStateGraph, type GraphEdge } from "../../../checker/conform/tours/tours.ts";
 import { bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { majority } from "../../../specs/consensus/leader-election/leader-election.instances.ts";

@@ -1,5 +1,5 @@
 // Runs that a log replicated by a leader has to pass, whatever its protocol: on nodes a, b and c.
-import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: what the state machine is asked does not matter here.
 export type AnySchema = any;

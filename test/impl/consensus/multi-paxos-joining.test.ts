@@ -2,9 +2,8 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { alone } from "../../../checker/testing/protocol/alone.ts";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
+import { alone, isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/schema.ts";
 import { resolveConfig } from "../../../impl/kit/config.ts";

@@ -1,4 +1,4 @@
-import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { alone } from "../../../checker/testing/protocol/histories.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
 import { startPhase1 } from "../../../impl/consensus/multi-paxos/leader.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";

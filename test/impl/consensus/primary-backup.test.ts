@@ -1,4 +1,4 @@
-import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { alone } from "../../../checker/testing/protocol/histories.ts";
 import {
   executeUpTo,
   isServingPrimary,

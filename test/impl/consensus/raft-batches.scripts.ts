@@ -1,5 +1,5 @@
 // Runs of Raft with requests that arrive together.
-import type { Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { all, begin, elect, get, put } from "./raft-script.ts";

@@ -1,6 +1,6 @@
 // Runs of Raft in which members come and go while leaders fail.
 
-import type { Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { all, begin, elect, get, keepToItself, put } from "./raft-script.ts";

@@ -1,6 +1,6 @@
 // What scripts of Raft have in common.
 
-import type { Script } from "../../../checker/testing/protocol/scripts.ts";
+import type { Script } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 

@@ -1,6 +1,6 @@
 // Runs of Raft in which a mistake would show. With nodes a, b and c, unless it says otherwise.
 
-import type { Scripted, ScriptMessage } from "../../../checker/testing/protocol/scripts.ts";
+import type { Scripted, ScriptMessage } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { batchScripts } from "./raft-batches.scripts.ts";

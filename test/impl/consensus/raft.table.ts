@@ -1,4 +1,4 @@
-import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { alone } from "../../../checker/testing/protocol/histories.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";

@@ -1,6 +1,6 @@
 // Runs of Zab on nodes a, b and c that random ones seldom take.
 
-import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";
 import type { ZabState } from "../../../impl/consensus/zab/schema.ts";
 import { type AnySchema, beat, begin, logScripts, put } from "./log-scripts.ts";

@@ -1,4 +1,4 @@
-import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { alone } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";
 import { beginEpoch } from "../../../impl/consensus/zab/leader.ts";

@@ -1,7 +1,7 @@
 // The failure detector, led along every step of its spec: node a watches node b.
 import { expect, test } from "vitest";
-import { replayTours } from "../../../checker/conform/replay-tours.ts";
-import { tours } from "../../../checker/conform/tours.ts";
+import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
+import { tours } from "../../../checker/conform/tours/tours.ts";
 import { toursText } from "../../../checker/index.ts";
 import { failureDetector } from "../../../impl/dissemination/failure-detector.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";

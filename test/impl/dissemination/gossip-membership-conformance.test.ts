@@ -1,7 +1,7 @@
 // Gossip membership, led along every step of its spec: the other nodes watch node m.
 import { expect, test } from "vitest";
-import { replayTours } from "../../../checker/conform/replay-tours.ts";
-import { tours } from "../../../checker/conform/tours.ts";
+import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
+import { tours } from "../../../checker/conform/tours/tours.ts";
 import { toursText } from "../../../checker/index.ts";
 import {
   type GossipMembershipState,

@@ -1,5 +1,5 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
-import type { Script, Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";
 import { type GossipState, getItem, gossip } from "../../../impl/dissemination/gossip.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";

@@ -1,4 +1,4 @@
-import { Matcher, type MatcherOptions } from "../../../checker/conform/matcher.ts";
+import { Matcher, type MatcherOptions } from "../../../checker/conform/watch.ts";
 import { runText } from "../../../checker/report/conformance-text.ts";
 import type { AnySpec, Instance, Observation } from "../../../specs/language/index.ts";
 

@@ -1,5 +1,5 @@
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
-import type { Scripted } from "../../../checker/testing/protocol/scripts.ts";
+import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import { deadlockDetectionMapping } from "../../../impl/transactions/deadlock-detection.mapping.ts";
 import {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { alone } from "../../../checker/testing/protocol/alone.ts";
+import { alone } from "../../../checker/testing/protocol/histories.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";

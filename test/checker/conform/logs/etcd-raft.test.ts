@@ -5,8 +5,8 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { EtcdBoundsScanner, EtcdTranslator } from "../../../../checker/conform/logs/etcd-raft.ts";
+import type { LogResult } from "../../../../checker/conform/logs/follow-log.ts";
 import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
-import type { LogResult } from "../../../../checker/conform/logs/log-result.ts";
 import { raft } from "../../../../specs/consensus/raft/raft.ts";
 import type { Constants } from "../../../../specs/consensus/raft/raft-state.ts";
 import { instance } from "../../../../specs/language/index.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { followLog } from "../../../../checker/conform/logs/follow-log.ts";
 import { followInterleavedLogs } from "../../../../checker/conform/logs/interleave.ts";
-import type { LogEvent } from "../../../../checker/conform/logs/log-event.ts";
-import { combineFiles, splitByNode } from "../../../../checker/conform/logs/pool.ts";
+import { combineFiles, splitByNode } from "../../../../checker/conform/logs/node-logs.ts";
+import type { LogEvent } from "../../../../checker/conform/logs/read-log.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import {
   boolean,

@@ -1,5 +1,5 @@
 // Logs of random runs of a spec, as a program that keeps to it would write them.
-import type { LogEntry, LogEvent } from "../../../../checker/conform/logs/log-event.ts";
+import type { LogEntry, LogEvent } from "../../../../checker/conform/logs/read-log.ts";
 import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { buildState } from "../../../../checker/model/semantics/build.ts";
 import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";

@@ -1,7 +1,7 @@
 // The ways in which the implementation is held to its spec, and to what it promises; each looks for what is wrong with some rules.
 import { conforms } from "../../../../checker/conform/conforms.ts";
-import { replayTours } from "../../../../checker/conform/replay-tours.ts";
-import { type Tours, tours } from "../../../../checker/conform/tours.ts";
+import { replayTours } from "../../../../checker/conform/tours/replay-tours.ts";
+import { type Tours, tours } from "../../../../checker/conform/tours/tours.ts";
 import { explore } from "../../../../checker/search/explore.ts";
 import type { CommitSpec } from "../../../../impl/commit/two-phase-commit/abstraction.mapping.ts";
 import type { TwoPhaseCommit } from "../../../../impl/commit/two-phase-commit/node.ts";

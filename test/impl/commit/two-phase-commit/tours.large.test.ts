@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { replayTours } from "../../../../checker/conform/replay-tours.ts";
+import { replayTours } from "../../../../checker/conform/tours/replay-tours.ts";
 import { toursText } from "../../../../checker/report/conformance-text.ts";
 import { commitRules } from "../../../../impl/commit/two-phase-commit/rules.ts";
 import { expectGolden } from "../../../golden.ts";

@@ -1,5 +1,5 @@
 // A simulated run held against the spec, after it is over: then it is known who was heard, and in which order versions were made.
-import type { Outcome } from "../../../../checker/conform/follower.ts";
+import type { Outcome } from "../../../../checker/conform/run-follower.ts";
 import { watch } from "../../../../checker/conform/watch.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import {

@@ -1,8 +1,8 @@
 // The ways in which conformance looks for mistakes, each as far as it gets with one seeded bug.
 import * as fc from "fast-check";
 import { conforms } from "../../../../checker/conform/conforms.ts";
-import { replayTours } from "../../../../checker/conform/replay-tours.ts";
-import { type Tours, tours } from "../../../../checker/conform/tours.ts";
+import { replayTours } from "../../../../checker/conform/tours/replay-tours.ts";
+import { type Tours, tours } from "../../../../checker/conform/tours/tours.ts";
 import type { Register } from "../../../../impl/replication/quorum-store/mapping.ts";
 import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
 import { type BugName, bugs, rulesWith } from "./bugs.ts";

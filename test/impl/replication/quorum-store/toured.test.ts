@@ -1,7 +1,7 @@
 // Every step of small instances of the spec, as a test of the store.
 import { expect, test } from "vitest";
-import { replayTours } from "../../../../checker/conform/replay-tours.ts";
-import { tours } from "../../../../checker/conform/tours.ts";
+import { replayTours } from "../../../../checker/conform/tours/replay-tours.ts";
+import { tours } from "../../../../checker/conform/tours/tours.ts";
 import { quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import { expectGolden } from "../../../golden.ts";
 import { isLarge } from "./sizes.ts";

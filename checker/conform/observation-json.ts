@@ -1,0 +1,65 @@
+// Observations and the spec's steps as JSON, for whoever reads a divergence.
+import { getMessageSchema } from "../model/definition/message-schema.ts";
+import type { Arguments, ModelAction, Untyped } from "../model/definition/model.ts";
+import { toJson } from "../model/semantics/json.ts";
+import { formatUnknown, formatValue } from "../model/semantics/show.ts";
+import { argumentsToJson } from "../model/semantics/state-json.ts";
+import type { Json } from "../result.ts";
+import type { Difference, NamedStep, ObservedFields } from "./divergence.ts";
+import type { ExpectedAction } from "./hints.ts";
+import type { ObservedPart, ObservedValues } from "./observation.ts";
+import { listMismatches, readActualValue } from "./observation.ts";
+
+export const toNamedStep = (action: ModelAction, args: Arguments): NamedStep => ({
+  action: action.name,
+  args: argumentsToJson(action, args),
+});
+
+/** Any value of an implementation: as JSON where it is some. */
+export const toJsonOrText = (value: unknown): Json => {
+  try {
+    return JSON.parse(JSON.stringify(value) ?? "null");
+  } catch {
+    return formatUnknown(value);
+  }
+};
+
+export const toObservedFields = ({ leaves }: ObservedValues): ObservedFields => {
+  const fields: Record<string, Json> = {};
+  for (const leaf of leaves)
+    fields[leaf.asked === "is" ? leaf.part.path : `${leaf.part.path} ${leaf.asked}`] =
+      observedPartToJson(leaf);
+  return fields;
+};
+
+export const listDifferences = (seen: ObservedValues, whole: Untyped): readonly Difference[] =>
+  listMismatches(seen, whole).map((leaf) => {
+    const actual = readActualValue(leaf, whole);
+    return {
+      path: leaf.part.path,
+      asked: leaf.asked,
+      observed: observedPartToJson(leaf),
+      ...(actual === undefined ? {} : { spec: toJson(leaf.part.schema, actual) }),
+      ...(leaf.foreign === undefined ? {} : { foreign: leaf.foreign }),
+    };
+  });
+
+const observedPartToJson = ({ part: { schema }, asked, value, foreign }: ObservedPart): Json => {
+  if (foreign !== undefined || asked === "size") return toJsonOrText(value);
+  if (asked === "is") return toJson(schema, value);
+  const of = schema.kind === "set" ? schema.of : getMessageSchema(schema as Untyped);
+  return value.map((member: unknown) => toJson(of, member));
+};
+
+/** An action with what is known of its arguments: `rmPrepare(rm1)`, `phase1b(m.type=1a, m.bal=1)`, `rmPrepare(any)`. */
+export const formatExpectedAction = ({
+  action: { name, parameters },
+  args: { leaves },
+}: ExpectedAction): string => {
+  if (leaves.length === 0) return `${name}(${parameters.length > 0 ? "any" : ""})`;
+  const valueOf = ({ part, value, foreign }: ObservedPart) =>
+    foreign === undefined ? formatValue(part.schema, value) : formatUnknown(value);
+  if (parameters.length === 1 && leaves[0].part.path === parameters[0].name)
+    return `${name}(${valueOf(leaves[0])})`;
+  return `${name}(${leaves.map((leaf) => `${leaf.part.path}=${valueOf(leaf)}`).join(", ")})`;
+};

@@ -1,0 +1,231 @@
+// Reads a history from a file: JSON, EDN, or Jepsen's text. The beginning of the file tells which.
+import { SpecError } from "../../../specs/language/spec-error.ts";
+import type { Operation } from "../operation.ts";
+import { abbreviate } from "../printable.ts";
+import { normalizeValue, protectBigIntegers } from "../values.ts";
+import { OperationCollector, parseHistoryEvent } from "./events.ts";
+import {
+  isBareLine,
+  isExportedOperation,
+  type JepsenOperation,
+  parseEdnOperation,
+  parseTextOperation,
+  toEvent,
+} from "./jepsen.ts";
+import { looksLikeKeyPairs, readsNameKeys, splitKeyPairs } from "./key-pairs.ts";
+import { type Line, parseJsonLine, readLines } from "./read-lines.ts";
+
+// Splits JSON or EDN into its records, however they are spread over lines, and whether or not one array holds them all.
+
+export class RecordSplitter {
+  private readonly file: string;
+  private readonly onRecord: (record: Line) => void;
+  /** The line that opened the array of all records, while it is open. */
+  private arrayLine: number | undefined;
+  /** The text of the current record in earlier lines. */
+  private record: { readonly number: number; text: string } | undefined;
+  private depth = 0;
+  private isInString = false;
+
+  /** `onRecord` gets the text of each record, with the number of its first line. */
+  constructor(file: string, onRecord: (record: Line) => void) {
+    this.file = file;
+    this.onRecord = onRecord;
+  }
+
+  add({ number, text }: Line): void {
+    let start = 0;
+    for (let i = 0; i < text.length; i++) {
+      const char = text[i];
+      if (char === ";" && !this.isInString) break;
+      if (!this.record) {
+        if (this.skipsBetweenRecords(char, number)) continue;
+        this.record = { number, text: "" };
+        start = i;
+      }
+      if (char === "\\") i++;
+      else if (char === '"') this.isInString = !this.isInString;
+      else if (this.isInString) continue;
+      else if (char === "{" || char === "[" || char === "(") this.depth++;
+      else if ((char === "}" || char === "]" || char === ")") && --this.depth <= 0)
+        this.emit(text.slice(start, i + 1), false);
+    }
+    if (this.record) this.record.text += `${text.slice(start)}\n`;
+  }
+
+  /** An unfinished record is passed on, so that its parser can say what is wrong with it. */
+  end(): void {
+    if (this.record) this.emit("", true);
+    if (this.arrayLine !== undefined)
+      throw new SpecError(
+        `${this.file}:${this.arrayLine}: the array that begins here has no end. The file may be cut off.`,
+      );
+  }
+
+  private skipsBetweenRecords(char: string, line: number): boolean {
+    if (this.arrayLine === undefined && (char === "[" || char === "(")) this.arrayLine = line;
+    else if (this.arrayLine !== undefined && (char === "]" || char === ")"))
+      this.arrayLine = undefined;
+    else return /[\s,]/.test(char);
+    return true;
+  }
+
+  private emit(rest: string, isOpen: boolean): void {
+    const { number, text } = this.record as { number: number; text: string };
+    this.record = undefined;
+    this.depth = 0;
+    this.onRecord({ number, text: (text + rest).trimEnd(), isUnterminated: isOpen });
+  }
+}
+
+export interface RecordedHistory {
+  readonly operations: readonly Operation[];
+  /** Names a line in errors. */
+  readonly locate: (line: number) => string;
+  /** What was assumed about the file. */
+  readonly notes: readonly string[];
+}
+
+/** Where operations have their keys: in a field of their own, or in values that are `[key, value]` pairs. */
+export type KeyStyle = "field" | "pairs";
+
+/** Beyond this, a history is refused as soon as it is known to be longer. */
+const MAX_EVENTS = 2_000_000;
+/** The number of lines, other than blank ones and comments, that tell the format. */
+const HEAD_LINES = 3;
+
+export const readHistory = async (
+  file: string,
+  cwd: string,
+  keys?: KeyStyle,
+): Promise<RecordedHistory> => {
+  const name = file === "-" ? "stdin" : file;
+  const events = new EventReader(name);
+  const head: Line[] = [];
+  let parser: Parser | undefined;
+  let significant = 0;
+  for await (const lines of readLines(file, cwd)) {
+    for (const line of lines) {
+      if (parser) parser.add(line);
+      else head.push(line);
+      if (!parser && isSignificant(line) && ++significant === HEAD_LINES)
+        parser = startParser(head, events);
+    }
+  }
+  (parser ?? startParser(head, events)).end();
+  const { locate: place } = events;
+  const operations = events.collector.operations();
+  if (operations.length === 0) throw new SpecError(`${name} holds no operations of clients`);
+  const mayGuess =
+    keys === undefined && operations.every(({ key }) => key === undefined || key === null);
+  const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
+  if (!isCertain && !(mayGuess && events.isFromJepsen && looksLikeKeyPairs(operations)))
+    return { operations, locate: place, notes: [] };
+  const notes = isCertain
+    ? []
+    : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
+  return { operations: splitKeyPairs(operations, place), locate: place, notes };
+};
+
+interface Parser {
+  add(line: Line): void;
+  end(): void;
+}
+
+const isSignificant = ({ text }: Line): boolean => !/^[\s,]*(;|$)/.test(text);
+
+const startParser = (head: readonly Line[], events: EventReader): Parser => {
+  const parser = chooseParser(head.filter(isSignificant), events);
+  for (const line of head) parser.add(line);
+  return parser;
+};
+
+const chooseParser = (head: readonly Line[], events: EventReader): Parser => {
+  const start = head.map(({ text }) => text.slice(0, 1000)).join("\n");
+  if (isJsonObject(head[0]?.text ?? ""))
+    return { add: (line) => line.text.trim() !== "" && events.addJson(line), end: () => {} };
+  if (/^\s*(\[\s*)?\{\s*["}]/.test(start))
+    return new RecordSplitter(events.file, (record) => events.addJson(record));
+  if (/^[\s,]*([[(][\s,]*)?([#{;\])]|$)/.test(start))
+    return new RecordSplitter(events.file, (record) =>
+      events.addJepsen(parseEdnOperation(record, events.file), record.number),
+    );
+  return createTextParser(head[0], events);
+};
+
+const isJsonObject = (text: string): boolean => {
+  try {
+    return /^\s*\{/.test(text) && typeof JSON.parse(text) === "object";
+  } catch {
+    return false;
+  }
+};
+
+/** A log has many other lines between its operations. In history.txt, every line must be one. */
+const createTextParser = (first: Line, events: EventReader): Parser => {
+  const isLog = !isBareLine(first.text);
+  return {
+    add: (line) => {
+      const operation = parseTextOperation(line, events.file);
+      if (!operation && !isLog && isSignificant(line))
+        throw new SpecError(
+          `${events.locate(line.number)}: expected an operation such as "0 :invoke :read nil": ${abbreviate(line.text)}`,
+        );
+      events.addJepsen(operation, line.number);
+    },
+    end: () => {
+      if (events.isFromJepsen) return;
+      throw new SpecError(
+        `${events.locate(first.number)}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen's: ${abbreviate(first.text)}`,
+      );
+    },
+  };
+};
+
+class EventReader {
+  readonly file: string;
+  readonly locate = (line: number): string => `${this.file}:${line}`;
+  readonly collector = new OperationCollector(this.locate);
+  isFromJepsen = false;
+  private count = 0;
+
+  constructor(file: string) {
+    this.file = file;
+  }
+
+  addJson(line: Line): void {
+    let record = parseJsonLine(line, this.file);
+    if (/\d{16}/.test(line.text)) record = JSON.parse(protectBigIntegers(line.text));
+    const location = this.locate(line.number);
+    if (isExportedOperation(record)) {
+      this.addJepsen(normalizeValue(record, location) as JepsenOperation, line.number);
+      return;
+    }
+    this.countEvent();
+    const event = parseHistoryEvent(record, location);
+    const isFault =
+      event.process === "nemesis" && event.type === "info" && event.start === undefined;
+    if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
+  }
+
+  /** Leaves out the nemesis, and messages of other named processes that are no operations: an info without an invocation. */
+  addJepsen(operation: JepsenOperation | undefined, line: number): void {
+    if (!operation) return;
+    this.countEvent();
+    this.isFromJepsen = true;
+    const { process, type } = operation;
+    if (
+      process === "nemesis" ||
+      (typeof process === "string" && type === "info" && !this.collector.isPending(process))
+    )
+      return;
+    this.collector.add(toEvent(operation, this.locate(line)), line);
+  }
+
+  private countEvent(): void {
+    if (++this.count > MAX_EVENTS)
+      throw new SpecError(
+        `${this.file} has more than ${MAX_EVENTS} events. Give a part of the run, or record fewer keys: each key is judged by itself.`,
+      );
+  }
+}
