@@ -61,19 +61,19 @@ export const addOptions = <F>(command: Command, table: OptionTable<F>): Command 
 
 const addOption = <T>(
   command: Command,
-  { flags, description: says, parse }: OptionRow<T>,
+  { flags, description, parse }: OptionRow<T>,
 ): Command =>
   parse === undefined
-    ? command.option(flags, says)
-    : command.option<T | undefined>(flags, says, parse);
+    ? command.option(flags, description)
+    : command.option<T | undefined>(flags, description, parse);
 
 /** Adds a flag for each field of a schema. `valuesOf` parses what the user gives. */
 export const addFields = (command: Command, fields: FieldTypes): Command => {
   for (const [field, type] of Object.entries(fields)) {
     const { success, data } = type.safeParse(undefined);
-    const says = type.description ?? "";
+    const description = type.description ?? "";
     const help =
-      success && data !== undefined ? `${says} (default: ${formatDefault(data)})`.trim() : says;
+      success && data !== undefined ? `${description} (default: ${formatDefault(data)})`.trim() : description;
     command.option(`${flagName(field)} <value>`, help);
   }
   return command;

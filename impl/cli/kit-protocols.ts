@@ -172,10 +172,10 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
 
 /** Protocols that are run by commands of their own. */
 const askOnlyServices: Readonly<
-  Record<string, { readonly says: string; readonly load: () => Promise<Service> }>
+  Record<string, { readonly description: string; readonly load: () => Promise<Service> }>
 > = {
   "quorum-store": {
-    says: "a replicated key-value store with quorums of your choice",
+    description: "a replicated key-value store with quorums of your choice",
     load: async () => ({
       name: "quorum-store",
       commands: (await import("../replication/quorum-store/words.ts")).quorumStoreSchema.commands,
@@ -227,12 +227,12 @@ export const installKit = async (
   done: (status: number) => void,
 ): Promise<void> => {
   const { verb, called, machine } = parseSelection(argv);
-  for (const [name, { says, load }] of Object.entries(askOnlyServices)) {
+  for (const [name, { description, load }] of Object.entries(askOnlyServices)) {
     if (called === name && verb === "ask")
       (await import("./kit-commands.ts")).installAsk(asking, name, await load(), done);
-    else asking.command(name).description(says);
+    else asking.command(name).description(description);
   }
-  for (const [name, { description: says, load, service, fixed }] of Object.entries({
+  for (const [name, { description, load, service, fixed }] of Object.entries({
     ...kitProtocols,
     ...createUserProtocolRow(called, loadModule),
   })) {
@@ -248,8 +248,8 @@ export const installKit = async (
       if (verb === "run") installRun(running, name, protocol, done, fixed);
       else installAsk(asking, name, service ? await service() : serviceOf(protocol), done);
     } else {
-      running.command(name).description(says);
-      asking.command(name).description(says);
+      running.command(name).description(description);
+      asking.command(name).description(description);
     }
   }
 };

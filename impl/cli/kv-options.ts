@@ -40,7 +40,7 @@ export const kvOptions: OptionTable<KvFlags> = {
 
 const ttl = {
   flags: "--ttl <s>",
-  says: "seconds after which the key expires (default: it stays)",
+  description: "seconds after which the key expires (default: it stays)",
   parse: positiveNumberParser("a number of seconds above 0"),
 };
 

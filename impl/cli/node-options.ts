@@ -129,12 +129,12 @@ export const runOptions: OptionTable<RunFlags> = {
 const parseReplicaCount = positiveIntegerParser("a whole number of replicas, at least 1");
 const read = {
   flags: "--read <n>",
-  says: "number of replicas to read from (default: a majority)",
+  description: "number of replicas to read from (default: a majority)",
   parse: parseReplicaCount,
 };
 const write = {
   flags: "--write <n>",
-  says: "number of replicas that must store a write (default: a majority)",
+  description: "number of replicas that must store a write (default: a majority)",
   parse: parseReplicaCount,
 };
 
@@ -192,13 +192,13 @@ export const statusOptions: OptionTable<StatusFlags> = {
 
 export const anyNodeOption = {
   flags: "--at <list>",
-  says: "comma-separated host:port of one or more nodes; the first that is up is asked",
+  description: "comma-separated host:port of one or more nodes; the first that is up is asked",
 };
 const NODE_DEFAULT = "(default: as configured at the node)";
-const requestRead = { ...read, says: `number of replicas to read from ${NODE_DEFAULT}` };
+const requestRead = { ...read, description: `number of replicas to read from ${NODE_DEFAULT}` };
 const requestWrite = {
   ...write,
-  says: `number of replicas that must store the value ${NODE_DEFAULT}`,
+  description: `number of replicas that must store the value ${NODE_DEFAULT}`,
 };
 
 export const putOptions: OptionTable<PutFlags> = {
