@@ -1,5 +1,5 @@
 import { type CommandRow, type CommonFlags, commonOptions } from "../../impl/cli/command-table.ts";
-import { tuneForSearch } from "../../impl/cli/tuned.ts";
+import { tuneForSearch } from "../../impl/cli/v8-flags.ts";
 import type {
   CheckFlags,
   ExploreFlags,

@@ -1,7 +1,7 @@
 // The commands that read what programs have recorded.
 
 import type { CommandRow } from "../../impl/cli/command-table.ts";
-import { tuneForSearch } from "../../impl/cli/tuned.ts";
+import { tuneForSearch } from "../../impl/cli/v8-flags.ts";
 import {
   type ConformFlags,
   conformOptions,

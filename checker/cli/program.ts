@@ -15,7 +15,7 @@ import {
   status as statusOf,
   transfer,
 } from "../../impl/cli/node-commands.ts";
-import { createQueryRow } from "../../impl/cli/query/query-row.ts";
+import { createQueryRow } from "../../impl/cli/query-command.ts";
 import { redactSecrets } from "../../impl/runtime/redact.ts";
 import { check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
 import { reportError } from "./complain.ts";

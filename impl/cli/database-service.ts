@@ -2,10 +2,10 @@
 
 import { natural, type z } from "../kit/fields.ts";
 import { clusterCommands } from "../kit/log/cluster-commands.ts";
+import { TransactionFailed } from "../services/database/client/errors.ts";
 import type { Database } from "../services/database/client/open.ts";
-import { TransactionFailed } from "../services/database/client/transaction-failed.ts";
-import { connectDatabase } from "../services/database/connect-database.ts";
-import { row } from "../services/database/words.ts";
+import { connectDatabase } from "../services/database/embedded.ts";
+import { row } from "../services/database/schema.ts";
 import type { Service } from "./kit-commands.ts";
 
 const { key } = row.shape;

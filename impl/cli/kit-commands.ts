@@ -9,9 +9,7 @@ import type { FieldTypes, Schema, Tagged, Variants } from "../kit/schema.ts";
 import { buildNodeOptions } from "../kit/start.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
-import { withFlagErrors } from "./as-flags.ts";
 import { addFields, addOptions, type OptionTable } from "./command-table.ts";
-import { DEFAULT_CLUSTER, parseAddressFlag, parseMembers } from "./members.ts";
 import {
   type AskFlags,
   anyNodeOption,
@@ -21,9 +19,16 @@ import {
   runOptions,
   runStoreOptions,
 } from "./node-options.ts";
-import { requireFlag } from "./required.ts";
-import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./say.ts";
-import { loadTlsFiles, parseTlsFlags } from "./security-in.ts";
+import {
+  DEFAULT_CLUSTER,
+  loadTlsFiles,
+  parseAddressFlag,
+  parseMembers,
+  parseTlsFlags,
+  requireFlag,
+  withFlagErrors,
+} from "./parse-flags.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./request.ts";
 import { serve } from "./serve.ts";
 
 type AnyProtocol = Protocol<Schema, unknown>;

@@ -178,7 +178,7 @@ const askOnlyServices: Readonly<
     description: "a replicated key-value store with quorums of your choice",
     load: async () => ({
       name: "quorum-store",
-      commands: (await import("../replication/quorum-store/words.ts")).quorumStoreSchema.commands,
+      commands: (await import("../replication/quorum-store/schema.ts")).quorumStoreSchema.commands,
       connect: (await import("../replication/quorum-store/embedded.ts")).connectStore as never,
     }),
   },

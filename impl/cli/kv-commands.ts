@@ -27,7 +27,7 @@ const get: CommandRow<KvFlags> = {
   description: "print the value of a key",
   helpText: `Examples:\n  quorate kv get colour ${EXAMPLE_AT}\n\n${formatExitStatuses("the value is on stdout", "there is no such key")}`,
   options: kvOptions,
-  load: async () => (await import("./kv.ts")).kvGet,
+  load: async () => (await import("./kv-client.ts")).kvGet,
 };
 
 const put: CommandRow<KvPutFlags> = {
@@ -39,7 +39,7 @@ const put: CommandRow<KvPutFlags> = {
 
 ${formatExitStatuses("the value is written", REFUSED)}`,
   options: kvPutOptions,
-  load: async () => (await import("./kv.ts")).kvPut,
+  load: async () => (await import("./kv-client.ts")).kvPut,
 };
 
 const remove: CommandRow<KvFlags> = {
@@ -47,7 +47,7 @@ const remove: CommandRow<KvFlags> = {
   description: "delete a key",
   helpText: formatExitStatuses("there is no such key now", REFUSED),
   options: kvOptions,
-  load: async () => (await import("./kv.ts")).kvDelete,
+  load: async () => (await import("./kv-client.ts")).kvDelete,
 };
 
 const cas: CommandRow<KvCasFlags> = {
@@ -60,7 +60,7 @@ const cas: CommandRow<KvCasFlags> = {
 
 ${formatExitStatuses("the value is changed", "the key has another value, which is on stderr, and nothing is changed")}`,
   options: kvCasOptions,
-  load: async () => (await import("./kv.ts")).kvCas,
+  load: async () => (await import("./kv-client.ts")).kvCas,
 };
 
 const list: CommandRow<KvListFlags> = {
@@ -72,7 +72,7 @@ const list: CommandRow<KvListFlags> = {
 
 ${formatExitStatuses("the keys are on stdout", "it was refused")}`,
   options: kvListOptions,
-  load: async () => (await import("./kv.ts")).kvList,
+  load: async () => (await import("./kv-client.ts")).kvList,
 };
 
 type Install = <F extends object>(program: Command, row: CommandRow<F>) => void;

@@ -99,7 +99,7 @@ Exit status:
   3  unknown: the value may be written now or later; check with get, or put again
   2  an error in the call`,
   options: putOptions,
-  load: async () => (await import("./put.ts")).putCommand,
+  load: async () => (await import("./quorum-store-client.ts")).putCommand,
 };
 
 export const get: CommandRow<GetFlags> = {
@@ -115,7 +115,7 @@ Exit status:
   3  no answer: no node could be reached, or too few replicas answered in time
   2  an error in the call`,
   options: getOptions,
-  load: async () => (await import("./get.ts")).getCommand,
+  load: async () => (await import("./quorum-store-client.ts")).getCommand,
 };
 
 export const transfer: CommandRow<TransferFlags> = {
@@ -131,7 +131,7 @@ Exit status:
      look at the accounts
   2  an error in the call`,
   options: transferOptions,
-  load: async () => (await import("./transfer.ts")).transferCommand,
+  load: async () => (await import("./two-phase-commit-client.ts")).transferCommand,
 };
 
 const ACCOUNT_STATUS = `Exit status:
@@ -148,7 +148,7 @@ export const openAccount: CommandRow<OpenFlags> = {
 
 ${ACCOUNT_STATUS}`,
   options: openOptions,
-  load: async () => (await import("./account.ts")).openCommand,
+  load: async () => (await import("./two-phase-commit-client.ts")).openCommand,
 };
 
 export const balance: CommandRow<AskFlags> = {
@@ -159,7 +159,7 @@ export const balance: CommandRow<AskFlags> = {
 
 ${ACCOUNT_STATUS}`,
   options: balanceOptions,
-  load: async () => (await import("./account.ts")).balanceCommand,
+  load: async () => (await import("./two-phase-commit-client.ts")).balanceCommand,
 };
 
 const IN_DOUBT_STATUS = `Exit status:
@@ -176,7 +176,7 @@ export const listInDoubt: CommandRow<AskFlags> = {
 
 ${IN_DOUBT_STATUS}`,
   options: inDoubtOptions,
-  load: async () => (await import("./in-doubt.ts")).listInDoubtCommand,
+  load: async () => (await import("./two-phase-commit-client.ts")).listInDoubtCommand,
 };
 
 export const resolveInDoubt: CommandRow<AskFlags> = {
@@ -190,5 +190,5 @@ Examples:
 
 ${IN_DOUBT_STATUS}`,
   options: inDoubtOptions,
-  load: async () => (await import("./in-doubt.ts")).resolveInDoubtCommand,
+  load: async () => (await import("./two-phase-commit-client.ts")).resolveInDoubtCommand,
 };

@@ -7,14 +7,12 @@ import {
   type QuorumStoreOptions,
   quorumStoreConfig,
 } from "../replication/quorum-store/config.ts";
+import { quorumStoreSchema } from "../replication/quorum-store/schema.ts";
 import { store } from "../replication/quorum-store/store.ts";
-import { quorumStoreSchema } from "../replication/quorum-store/words.ts";
 import type { NodeId } from "../runtime/core.ts";
 import { fixedPeers } from "../runtime/server/settings.ts";
-import { withFlagErrors } from "./as-flags.ts";
-import { DEFAULT_CLUSTER, parseMembers } from "./members.ts";
 import type { RunStoreFlags } from "./node-options.ts";
-import { requireFlag } from "./required.ts";
+import { DEFAULT_CLUSTER, parseMembers, requireFlag, withFlagErrors } from "./parse-flags.ts";
 import { serve } from "./serve.ts";
 
 const { nodes: _nodes, ...settings } = quorumStoreSchema.config;

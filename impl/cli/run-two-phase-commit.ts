@@ -7,10 +7,8 @@ import { commitSchema } from "../commit/two-phase-commit/schema.ts";
 import { parseFlags } from "../kit/flags.ts";
 import type { FieldTypes } from "../kit/schema.ts";
 import { buildNodeOptions } from "../kit/start.ts";
-import { withFlagErrors } from "./as-flags.ts";
-import { DEFAULT_CLUSTER, parseMembers } from "./members.ts";
 import type { RunCommitFlags } from "./node-options.ts";
-import { requireFlag } from "./required.ts";
+import { DEFAULT_CLUSTER, parseMembers, requireFlag, withFlagErrors } from "./parse-flags.ts";
 import { serve } from "./serve.ts";
 
 const { participants: _participants, ...settings } = commitSchema.config;

@@ -9,8 +9,8 @@ import type { RunOptions } from "../runtime/server/run-node.ts";
 import { formatAddress } from "../runtime/tcp/address.ts";
 import { keyValue } from "../services/key-value/key-value.ts";
 import { startRedis } from "../services/key-value/redis/start-redis.ts";
-import type { KeyValueNode } from "../services/key-value/redis/store.ts";
-import { parseAddressFlag } from "./members.ts";
+import type { KeyValueNode } from "../services/key-value/redis/store-client.ts";
+import { parseAddressFlag } from "./parse-flags.ts";
 import { serve } from "./serve.ts";
 import type { Settings } from "./settings.ts";
 

@@ -1,13 +1,51 @@
-import type { Protocol } from "../runtime/core.ts";
+import type { NodeId, Protocol } from "../runtime/core.ts";
+import type { NodeEvent } from "../runtime/server/node-event.ts";
 import { NODE_EXIT_STATUS, type RunOptions, runNode } from "../runtime/server/run-node.ts";
 import type { RunningNode } from "../runtime/server/start-node.ts";
 import { formatAddress } from "../runtime/tcp/address.ts";
 import { LogError } from "../runtime/wal/log-error.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
-import { createReadinessTracker } from "./readiness.ts";
-import { loadTlsFiles } from "./security-in.ts";
+import { loadTlsFiles } from "./parse-flags.ts";
 import { keep, requireSame, type Settings } from "./settings.ts";
-import { tuneForServing } from "./tuned.ts";
+import { tuneForServing } from "./v8-flags.ts";
+
+interface ReadinessListener {
+  ready(): void;
+  /** Every other node refuses this one; it goes on trying. */
+  refused(why: string): void;
+}
+
+/**
+ * A node that all others refuse is not ready, whatever it may do itself. So each is heard first, unless one is away: then nothing is
+ * known against this node. `listening` is to be called once it runs.
+ */
+export const createReadinessTracker = (peers: readonly NodeId[], telling: ReadinessListener) => {
+  const refusing = new Set<NodeId>();
+  let isReady = false;
+  const ready = (): void => {
+    if (!isReady) telling.ready();
+    isReady = true;
+  };
+  return {
+    event: <P extends Protocol>(event: NodeEvent<P>): void => {
+      if (isReady) return;
+      if (event.kind === "connected") return ready();
+      if (event.kind !== "unreachable") return;
+      const { peer, refusal, why } = event;
+      if (refusal === undefined || refusal.code === "busy" || refusal.code === "late")
+        return ready();
+      if (refusing.has(peer)) return;
+      refusing.add(peer);
+      if (refusing.size === peers.length) telling.refused(why);
+    },
+    listening: (patienceMs: number): void => {
+      if (peers.length === 0) return ready();
+      setTimeout(() => {
+        if (refusing.size < peers.length) ready();
+      }, patienceMs).unref();
+    },
+  };
+};
 
 /** Runs a node as this process, says on stdout when it is ready, and gives the status to exit with once it has ended. */
 export const serve = async <P extends Protocol>(

@@ -1,11 +1,9 @@
 // How nodes are: the same for every protocol.
 import type { NodeStatus } from "../runtime/status.ts";
 import { requestStatus } from "../runtime/tcp/request-status.ts";
-import { parseAddressFlag } from "./members.ts";
 import type { StatusFlags } from "./node-options.ts";
-import { requireFlag } from "./required.ts";
-import { EXIT_DONE, EXIT_UNKNOWN } from "./say.ts";
-import { loadTlsFiles } from "./security-in.ts";
+import { loadTlsFiles, parseAddressFlag, requireFlag } from "./parse-flags.ts";
+import { EXIT_DONE, EXIT_UNKNOWN } from "./request.ts";
 
 export const statusCommand = async (_: readonly string[], flags: StatusFlags): Promise<number> => {
   const { at, timeout = 10, json } = flags;

@@ -21,7 +21,7 @@ import {
   getLeafPath,
   isLeaf,
   updateDigests,
-} from "../replication/digest-tree.ts";
+} from "../replication/merkle-tree.ts";
 
 const key = name(1_024);
 const value = text(65_536);

@@ -1,8 +1,8 @@
 // `quorate/crdt`: replicated data types. Their states, or their operations, can arrive in any order, any number of times.
 
-export type { Operation, Replica, Updated } from "../replication/crdts/by-operations.ts";
 export { type GCounter, gCounter } from "../replication/crdts/g-counter.ts";
 export { type LwwRegister, lwwRegister } from "../replication/crdts/lww-register.ts";
+export type { Operation, Replica, Updated } from "../replication/crdts/operation-based.ts";
 export {
   type OpCounter,
   type OpRegister,
@@ -12,7 +12,7 @@ export {
   opRegister,
   opSequence,
   opSet,
-} from "../replication/crdts/operation-types.ts";
+} from "../replication/crdts/operation-based.ts";
 export { type OrSet, orSet } from "../replication/crdts/or-set.ts";
 export { type PnCounter, pnCounter } from "../replication/crdts/pn-counter.ts";
 export { type Item, type ItemId, type Sequence, sequence } from "../replication/crdts/sequence.ts";

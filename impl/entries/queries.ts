@@ -10,5 +10,5 @@ export {
 export type { Move } from "../services/queries/plan.ts";
 export { QueryError } from "../services/queries/query-error.ts";
 export type { Ran, Step } from "../services/queries/run-plan.ts";
-export type { StrategyName } from "../services/queries/strategy-name.ts";
-export type { TablesFile } from "../services/queries/tables-file.ts";
+export type { StrategyName } from "../services/queries/strategies.ts";
+export type { TablesFile } from "../services/queries/table.ts";

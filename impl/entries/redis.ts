@@ -5,4 +5,4 @@ export {
   type RedisServer,
   startRedis,
 } from "../services/key-value/redis/start-redis.ts";
-export type { KeyValueNode } from "../services/key-value/redis/store.ts";
+export type { KeyValueNode } from "../services/key-value/redis/store-client.ts";

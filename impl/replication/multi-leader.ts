@@ -25,7 +25,7 @@ import {
   getLeafPath,
   isLeaf,
   updateDigests,
-} from "./digest-tree.ts";
+} from "./merkle-tree.ts";
 
 const key = name(1_024);
 const value = text(65_536);

@@ -1,11 +1,10 @@
 // One step of a node of the store. It is a node of the kit, so the store's handlers take it.
 import { prepareHandlers } from "../../kit/create-core.ts";
 import { EARLY } from "../../kit/protocol.ts";
-import type { Message, Result, StoreRecord } from "../../replication/quorum-store/messages.ts";
-import type { StoreTimer } from "../../replication/quorum-store/node.ts";
-import { createCheckpointPages } from "../../replication/quorum-store/pages.ts";
-import type { QuorumStore, Timer } from "../../replication/quorum-store/protocol.ts";
+import { createCheckpointPages } from "../../replication/quorum-store/checkpoint.ts";
+import type { QuorumStore, StoreTimer, Timer } from "../../replication/quorum-store/protocol.ts";
 import type { QuorumRules } from "../../replication/quorum-store/rules.ts";
+import type { Message, Result, StoreRecord } from "../../replication/quorum-store/schema.ts";
 import type { Checkpoint, StoreState } from "../../replication/quorum-store/state.ts";
 import { store } from "../../replication/quorum-store/store.ts";
 import { setValueCopyOnWrite } from "../../runtime/buckets.ts";

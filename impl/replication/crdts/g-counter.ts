@@ -13,7 +13,7 @@ import {
   mergeRecords,
   type SortedRecord,
   toSortedRecord,
-} from "./by-name.ts";
+} from "./sorted-record.ts";
 
 /** How much each replica has added. */
 export type GCounter = SortedRecord<number>;

@@ -8,7 +8,7 @@
  *         INRIA RR-7506, 2011, section 3.2.1.
  * Spec:   specs/replication/crdts/crdt-register.ts
  */
-import { assertReplicaName } from "./by-name.ts";
+import { assertReplicaName } from "./sorted-record.ts";
 
 export interface LwwRegister<V> {
   readonly value: V;

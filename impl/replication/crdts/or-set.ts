@@ -16,7 +16,7 @@ import {
   mergeRecords,
   type SortedRecord,
   toSortedRecord,
-} from "./by-name.ts";
+} from "./sorted-record.ts";
 
 export interface OrSet {
   /** The number of the last addition that was seen of each replica. */

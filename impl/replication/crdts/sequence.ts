@@ -9,7 +9,7 @@
  * Source: Roh, Jeon, Kim and Lee, "Replicated abstract data types: Building blocks for collaborative applications", JPDC 71(3), 2011.
  * Spec:   specs/replication/crdts/crdt-sequence.ts
  */
-import { assertReplicaName } from "./by-name.ts";
+import { assertReplicaName } from "./sorted-record.ts";
 
 /** The time and the replica of an insertion. */
 export type ItemId = readonly [time: number, by: string];

@@ -5,7 +5,7 @@ import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import { resendRequests } from "./requests.ts";
-import { countRequiredCopies, type LeaderFollowerNode } from "./words.ts";
+import { countRequiredCopies, type LeaderFollowerNode } from "./schema.ts";
 
 /** Epochs are numbers of which each node has its own, so that no two nodes claim the same. */
 const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {

@@ -9,7 +9,7 @@ import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
 import { leaderFollower } from "./leader-follower.ts";
-import type { LeaderFollowerState } from "./words.ts";
+import type { LeaderFollowerState } from "./schema.ts";
 
 const store = leaderFollower(keyValue);
 

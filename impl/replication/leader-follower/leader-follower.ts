@@ -24,6 +24,7 @@ import { parseLong } from "../../kit/long-json.ts";
 import { type Protocol, protocol } from "../../kit/protocol.ts";
 import type { Schema, Variants } from "../../kit/schema.ts";
 import type { AnyStateMachine, StateMachine } from "../../kit/state-machine.ts";
+import { onClaim, onClaimed, onClaimTimer, onLater, setLeader, startClaim } from "./failover.ts";
 import {
   appendEntry,
   onAppend,
@@ -32,10 +33,8 @@ import {
   onStored,
   sendHeartbeats,
   takeSnapshot,
-} from "./copying.ts";
-import { onClaim, onClaimed, onClaimTimer, onLater, setLeader, startClaim } from "./failover.ts";
-import { serveRead } from "./read-concerns.ts";
-import { retryRequests, submitRequest } from "./requests.ts";
+} from "./replication.ts";
+import { retryRequests, serveRead, submitRequest } from "./requests.ts";
 import {
   acceptsReadConcern,
   countRequiredCopies,
@@ -46,7 +45,7 @@ import {
   type ownCommands,
   type ownResults,
   type readConcernField,
-} from "./words.ts";
+} from "./schema.ts";
 
 const createLeaderFollower = (machine: AnyStateMachine) =>
   protocol(

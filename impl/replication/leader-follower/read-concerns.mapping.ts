@@ -9,7 +9,7 @@ import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { keyValue } from "../../services/key-value/key-value.ts";
 import { viewClients } from "../planned-clients.mapping.ts";
 import { leaderFollower } from "./leader-follower.ts";
-import type { LeaderFollowerState } from "./words.ts";
+import type { LeaderFollowerState } from "./schema.ts";
 
 const store = leaderFollower(keyValue);
 

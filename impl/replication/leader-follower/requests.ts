@@ -1,8 +1,14 @@
 // Forwards client requests to the leader. A node answers its own clients once it has applied their requests.
+
+import { createDraft } from "immer";
 import { createForwarder, type PendingRequest, waitingByName } from "../../kit/log/forwarding.ts";
+import { entriesFrom } from "../../kit/log/log.ts";
+import { applyOnce } from "../../kit/log/sessions.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
-import type { LeaderFollowerNode } from "./words.ts";
+import { type AnyStateMachine, applyCommand } from "../../kit/state-machine.ts";
+import { deepCopy } from "../../kit/values.ts";
+import type { LeaderFollowerNode, LeaderFollowerState } from "./schema.ts";
 
 const forwarder = createForwarder<LeaderFollowerNode, PendingRequest>({
   ...waitingByName,
@@ -29,3 +35,41 @@ export const resendRequests: (node: LeaderFollowerNode) => void = forwarder.rese
 
 /** Handles the retry timer. */
 export const retryRequests: (node: LeaderFollowerNode) => void = forwarder.retry;
+
+/**
+ * How certain a read must be. `local` and `majority` are answered by the node that is asked, also while there is no leader.
+ *
+ * Source: MongoDB manual, "Read Concern".
+ * Spec:   specs/replication/read-concerns.ts. Its write concerns "1" and "majority" are the modes `async` and `majority`.
+ */
+
+export const serveRead = (
+  node: LeaderFollowerNode,
+  machine: AnyStateMachine,
+  asked: Tagged & { readonly readConcern?: string },
+  request: RequestId,
+): void => {
+  const { readConcern, ...command } = asked;
+  const { state, config } = node;
+  if (readConcern === undefined) return submitRequest(node, request, command);
+  if (readConcern !== "local" && state.copies <= config.nodes.length / 2) {
+    const why = `readConcern: ${readConcern} needs writes on a majority, but the mode ${config.mode} waits for ${state.copies} of ${config.nodes.length} nodes; use local, or the mode majority`;
+    return node.reply(request, { type: "refused", why } as never);
+  }
+  if (readConcern === "linearizable") return submitRequest(node, request, command);
+  const seen = readConcern === "local" ? previewUncommitted(state, machine) : state.machine;
+  node.reply(request, deepCopy(applyCommand(machine, seen, command)) as never);
+};
+
+/** The state after all entries of the log. Those that are not acknowledged may be dropped yet, so they are done on a draft. */
+const previewUncommitted = (state: LeaderFollowerState, machine: AnyStateMachine): unknown => {
+  const writes = entriesFrom(state.log, state.committed + 1).flatMap(({ request, command }) =>
+    request === undefined || command === undefined || machine.reads.includes(command.type)
+      ? []
+      : [{ request, command }],
+  );
+  if (writes.length === 0) return state.machine;
+  const draft = createDraft({ machine: state.machine, answered: state.answered });
+  for (const { request, command } of writes) applyOnce(draft, machine, request, command);
+  return draft.machine;
+};

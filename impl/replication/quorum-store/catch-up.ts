@@ -4,14 +4,13 @@
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import { discardRepliesFrom } from "./coordinator.ts";
-import { getStored, listKeysAfter } from "./copies.ts";
+import { getStored, isNewer, listKeysAfter } from "./copies.ts";
 import { createProgress, FENCE, isFencing, isJoining, onCaughtUpWith } from "./joining.ts";
 import { answerRange, onRange } from "./listing.ts";
-import type { KeyCopy, KeyVersion, Message } from "./messages.ts";
-import { getRules, type StoreNode } from "./node.ts";
+import { getRules, type StoreNode } from "./protocol.ts";
 import { getCopy, storeCopy } from "./replica.ts";
+import type { KeyCopy, KeyVersion, Message } from "./schema.ts";
 import type { CatchUp } from "./state.ts";
-import { isNewer } from "./version.ts";
 
 type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 

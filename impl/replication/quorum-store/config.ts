@@ -2,7 +2,7 @@
 
 import { parseSettings, wholeNumber } from "../../kit/config.ts";
 import type { Frozen, Shape } from "../../kit/schema.ts";
-import { quorumStoreSchema } from "./words.ts";
+import { quorumStoreSchema } from "./schema.ts";
 
 export interface QuorumStoreConfig extends Frozen<Shape<typeof quorumStoreSchema.config>> {
   /** R: how many must answer, unless a request says otherwise. */

@@ -3,10 +3,16 @@
 import { EARLY } from "../../kit/protocol.ts";
 import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { getStored } from "./copies.ts";
-import { hashCommand } from "./digest.ts";
-import type { Delete, KeyRequest, Message, Put, Result } from "./messages.ts";
-import { getRules, type StoreNode } from "./node.ts";
+import {
+  type Copy,
+  compareVersions,
+  createCopy,
+  getCopyValue,
+  getStored,
+  isNewer,
+  maxVersion,
+  type Version,
+} from "./copies.ts";
 import {
   copyOperation,
   createOperation,
@@ -18,17 +24,10 @@ import {
   startPhase,
   startStoring,
 } from "./operations.ts";
+import { getRules, type StoreNode } from "./protocol.ts";
+import type { Delete, KeyRequest, Message, Put, Result } from "./schema.ts";
 import type { Answer, Operation } from "./state.ts";
-import {
-  type Copy,
-  compareVersions,
-  createCopy,
-  getCopyValue,
-  isNewer,
-  maxVersion,
-  type Version,
-} from "./version.ts";
-import { createWrite, findWrite, type Write, withWrite } from "./writes.ts";
+import { createWrite, findWrite, hashCommand, type Write, withWrite } from "./writes.ts";
 
 export { beginOperation as begin } from "./operations.ts";
 

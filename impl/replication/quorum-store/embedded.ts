@@ -5,11 +5,11 @@ import { withStateView } from "../../kit/state-view.ts";
 import type { RunningNode } from "../../runtime/server/start-node.ts";
 import { type Limits, limitsForText } from "../../runtime/tcp/limits.ts";
 import type { QuorumStoreConfig, QuorumStoreOptions } from "./config.ts";
-import type { Command, Result } from "./messages.ts";
 import type { QuorumStore } from "./protocol.ts";
+import type { Command, Result } from "./schema.ts";
 import { flattenState } from "./state.ts";
 import { store } from "./store.ts";
-import { wire } from "./wire.ts";
+import { wire } from "./validation.ts";
 
 type CommandFields<T extends Command["type"]> = Omit<Extract<Command, { type: T }>, "type">;
 type Answer<T extends Result["type"]> = Promise<

@@ -2,7 +2,7 @@
 // all others stop counting what it said. Each copy that was acknowledged by then W replicas had, so that of any N - W + 1 others one
 // still has it, if these have not lost theirs. Only then does it go through their keys. Spec: specs/replication/quorum-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
-import type { StoreNode } from "./node.ts";
+import type { StoreNode } from "./protocol.ts";
 import type { CatchUp, Replica } from "./state.ts";
 
 export const isJoining = ({ state }: StoreNode): boolean => state.joining !== null;

@@ -3,13 +3,11 @@
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId, Request } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
-import { listCopies } from "./copies.ts";
-import type { KeyVersion, List, Message, OperationId, Result } from "./messages.ts";
-import type { StoreNode } from "./node.ts";
+import { compareVersions, listCopies } from "./copies.ts";
 import { operationTimer, takeOperationNumber } from "./operations.ts";
-import type { QuorumStore } from "./protocol.ts";
+import type { QuorumStore, StoreNode } from "./protocol.ts";
+import type { KeyVersion, List, Message, OperationId, Result } from "./schema.ts";
 import type { Listing, RangeAnswer } from "./state.ts";
-import { compareVersions } from "./version.ts";
 
 type ListRequest = Pick<Request<QuorumStore>, "session" | "seq"> & { readonly command: List };
 

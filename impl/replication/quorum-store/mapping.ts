@@ -19,7 +19,7 @@ import {
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import { actionsByNode } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import type { Result } from "./messages.ts";
+import { buildHints, type DeliveryOracle } from "./hints.mapping.ts";
 import {
   createSpecNames,
   findDurableCopy,
@@ -31,11 +31,11 @@ import {
   type Register,
   type SpecNames,
   type Store,
-} from "./planned.mapping.ts";
+} from "./plan.mapping.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { buildHints, type DeliveryOracle } from "./ways.mapping.ts";
+import type { Result } from "./schema.ts";
 
-export { type Plan, type Register, registerConstants, type Store } from "./planned.mapping.ts";
+export { type Plan, type Register, registerConstants, type Store } from "./plan.mapping.ts";
 
 /**
  * @param nodes in the order of the spec's replicas

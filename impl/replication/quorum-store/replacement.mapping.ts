@@ -4,11 +4,11 @@ import type { quorumReplacement } from "../../../specs/replication/quorum-replac
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import { actionsByNode } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
+import { buildHints } from "./hints.mapping.ts";
 import { isFencing } from "./joining.ts";
 import { viewStore } from "./mapping.ts";
-import { createSpecNames, type Plan, type Register, type Store } from "./planned.mapping.ts";
+import { createSpecNames, type Plan, type Register, type Store } from "./plan.mapping.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { buildHints } from "./ways.mapping.ts";
 
 type Replacement = Mapping<ReturnType<typeof quorumReplacement>, Store, ClusterEvent<QuorumStore>>;
 

@@ -2,11 +2,17 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
-import { getStored, type StoredCopy } from "./copies.ts";
+import {
+  ABSENT,
+  type Copy,
+  compareVersions,
+  getStored,
+  type StoredCopy,
+  type Version,
+} from "./copies.ts";
 import { isJoining } from "./joining.ts";
-import type { Message } from "./messages.ts";
-import { getRules, type StoreNode } from "./node.ts";
-import { ABSENT, type Copy, compareVersions, type Version } from "./version.ts";
+import { getRules, type StoreNode } from "./protocol.ts";
+import type { Message } from "./schema.ts";
 
 type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 

@@ -2,16 +2,14 @@
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { Request } from "../../runtime/core.ts";
-import { validateCommand } from "./complaint.ts";
 import { resumeWrite } from "./coordinator.ts";
-import { hashCommand } from "./digest.ts";
 import { beginListing } from "./listing.ts";
-import type { KeyRequest, Result } from "./messages.ts";
-import { getRules, type StoreNode } from "./node.ts";
-import { beginOperation } from "./operations.ts";
+import { beginOperation, getOperationIndex } from "./operations.ts";
 import type { QuorumStore } from "./protocol.ts";
-import { getOperationIndex } from "./under-way.ts";
-import { findWrite, type Write } from "./writes.ts";
+import { getRules, type StoreNode } from "./protocol.ts";
+import type { KeyRequest, Result } from "./schema.ts";
+import { validateCommand } from "./validation.ts";
+import { findWrite, hashCommand, type Write } from "./writes.ts";
 
 /**
  * A write that is asked for again, of the same node, is the same write, though the node has restarted since: it has one version

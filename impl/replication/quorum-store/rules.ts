@@ -1,9 +1,9 @@
 // What the protocol decides, each decision by its name, so that a test can put a wrong one in its place.
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { StoredCopy } from "./copies.ts";
-import type { Command, OperationId, Result, StoreRecord } from "./messages.ts";
+import { type Copy, compareVersions, isNewer, type Version } from "./copies.ts";
+import type { Command, OperationId, Result, StoreRecord } from "./schema.ts";
 import type { Answer, Phase } from "./state.ts";
-import { type Copy, compareVersions, isNewer, type Version } from "./version.ts";
 import type { Write } from "./writes.ts";
 
 type Newer = (one: Copy | null, other: Copy | null) => boolean;

@@ -2,9 +2,8 @@
 import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
-import type { Copies } from "./copies.ts";
-import type { KeyCommand, KeyVersion, Message } from "./messages.ts";
-import type { Copy, Version } from "./version.ts";
+import type { Copies, Copy, Version } from "./copies.ts";
+import type { KeyCommand, KeyVersion, Message } from "./schema.ts";
 import type { Writes } from "./writes.ts";
 
 export interface Answer {

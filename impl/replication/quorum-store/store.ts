@@ -24,18 +24,17 @@ import {
   onVersions,
   retryCatchUp,
 } from "./catch-up.ts";
+import { createCheckpointPages, needsCheckpoint } from "./checkpoint.ts";
 import { quorumStoreConfig } from "./config.ts";
 import { onReply, onTimeout } from "./coordinator.ts";
-import { getStored } from "./copies.ts";
+import { ABSENT, type Copy, getStored, isNewer, maxVersion, type Version } from "./copies.ts";
 import { isListing, onListingTimeout } from "./listing.ts";
-import { createCheckpointPages, needsCheckpoint } from "./pages.ts";
 import { onAsk, onRepair, onStore } from "./replica.ts";
 import { onRequest } from "./requests.ts";
 import { quorumRules } from "./rules.ts";
+import { quorumStoreSchema } from "./schema.ts";
 import type { Replica } from "./state.ts";
-import { ABSENT, type Copy, isNewer, maxVersion, type Version } from "./version.ts";
-import { isBound, isCommand, isMessage, isOnce, isResult } from "./wire.ts";
-import { quorumStoreSchema } from "./words.ts";
+import { isBound, isCommand, isMessage, isOnce, isResult } from "./validation.ts";
 import { createWrite, replayWrites, withWrite } from "./writes.ts";
 
 /** Its default is a majority, which `quorumStoreConfig` fills in. */

@@ -8,8 +8,9 @@ import {
   setValueInPlace,
 } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
-import type { StoreRecord } from "./messages.ts";
-import type { Version } from "./version.ts";
+import { fingerprintText } from "../../runtime/fnv1a.ts";
+import type { Version } from "./copies.ts";
+import type { KeyCommand, StoreRecord } from "./schema.ts";
 
 export interface Write {
   readonly session: string;
@@ -110,3 +111,14 @@ export const toWriteRecord = ({
   version,
   digest,
 });
+
+/** What tells commands apart: a client that has numbered two alike by mistake finds out. */
+export const hashCommand = (command: KeyCommand): string => {
+  const { type, key, r = "", w = "" } = command;
+  return fingerprintText(`${type} ${r} ${w} ${key.length} ${key}${formatValues(command)}`);
+};
+
+const formatValues = (command: KeyCommand): string => {
+  if (command.type === "put") return command.value;
+  return command.type === "cas" ? JSON.stringify([command.expected, command.value]) : "";
+};

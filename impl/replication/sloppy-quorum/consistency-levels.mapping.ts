@@ -6,8 +6,8 @@ import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
 import { viewClients } from "../planned-clients.mapping.ts";
+import type { SloppyQuorumState, sloppyQuorumSchema } from "./schema.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
-import type { SloppyQuorumState, sloppyQuorumSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof consistencyLevels>;
 type Types = RuntimeTypes<typeof sloppyQuorumSchema, SloppyQuorumState>;

@@ -6,8 +6,8 @@ import type { sloppyQuorum as specOf } from "../../../specs/replication/sloppy-q
 import type { RuntimeTypes } from "../../kit/create-core.ts";
 import { diskSteps, durableStates } from "../../kit/on-disk.mapping.ts";
 import type { Cluster, ClusterEvent } from "../../runtime/cluster.ts";
+import type { SloppyQuorumState, sloppyQuorumSchema } from "./schema.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
-import type { SloppyQuorumState, sloppyQuorumSchema } from "./words.ts";
 
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof sloppyQuorumSchema, SloppyQuorumState>;

@@ -14,7 +14,7 @@
  */
 import { dictionary } from "../../kit/fields.ts";
 import { protocol } from "../../kit/protocol.ts";
-import { beginOperation, onFound, onStored, onTimeout, storeHint } from "./operations.ts";
+import { beginOperation, onFound, onStored, onTimeout, storeHint } from "./coordinator.ts";
 import {
   type Copy,
   isLater,
@@ -22,7 +22,7 @@ import {
   type SloppyQuorumNode,
   type SloppyQuorumState,
   sloppyQuorumSchema,
-} from "./words.ts";
+} from "./schema.ts";
 
 /** Copies that are handed off to a node at a time. */
 const MAX_HANDOFF_BATCH = 100;

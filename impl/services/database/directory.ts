@@ -9,7 +9,7 @@ import { z } from "zod";
 import { natural } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 import { type OwnedRange, rangeTable } from "../../partitioning/range-table.ts";
-import { epoch, key } from "./words.ts";
+import { epoch, key } from "./schema.ts";
 
 export type Isolation = "serializable" | "snapshot";
 

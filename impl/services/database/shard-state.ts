@@ -2,7 +2,7 @@
 import { type OwnedRanges, ownedRanges } from "../../partitioning/owned-ranges.ts";
 import { type LockTable, lockManager, onKey, type Span } from "../../transactions/lock-manager.ts";
 import { type VersionedStore, versionedStore } from "../../transactions/versioned-store.ts";
-import type { KeyValue } from "./words.ts";
+import type { KeyValue } from "./schema.ts";
 
 interface Commit {
   /** The number of the commit; 0 where there are no snapshots. */

@@ -11,6 +11,7 @@ import { replicated } from "../../kit/state-machine.ts";
 import { ownedRanges } from "../../partitioning/owned-ranges.ts";
 import { lockManager, overlap } from "../../transactions/lock-manager.ts";
 import { versionedStore } from "../../transactions/versioned-store.ts";
+import { epoch, row, span, transaction } from "./schema.ts";
 import {
   aborted,
   begin,
@@ -24,7 +25,6 @@ import {
   type Shard,
   toWaitsResult,
 } from "./shard-state.ts";
-import { epoch, row, span, transaction } from "./words.ts";
 
 const names = z.array(transaction);
 const versions = z.array(

@@ -1,5 +1,5 @@
 // Patterns for keys, as Redis has them: `*`, `?`, `[a-z]`, `[^a-z]`, and `\` before a character that is meant as it is.
-import { textToBytes } from "./texts.ts";
+import { textToBytes } from "./binary-text.ts";
 
 /** Whether one byte fits, and where the pattern goes on. */
 interface Token {

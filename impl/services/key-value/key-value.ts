@@ -2,9 +2,10 @@
 import { clock } from "../../kit/clock.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
-import { parseNarrowTime, parseWideTime } from "./expiry-time.ts";
-import { iterateKeys } from "./orders.ts";
-import { collectKeys, executeCommands } from "./perform.ts";
+import { toStoredKey } from "./binary-text.ts";
+import { collectKeys, executeCommands } from "./execute.ts";
+import { iterateKeys } from "./indexes.ts";
+import { parseNarrowTime, parseWideTime } from "./integers.ts";
 import { reply } from "./reply.ts";
 import {
   advanceTime,
@@ -18,8 +19,7 @@ import {
   setKey,
   watchKey,
 } from "./store.ts";
-import { toStoredKey } from "./texts.ts";
-import { MAX_VALUE_BYTES } from "./values.ts";
+import { MAX_VALUE_BYTES } from "./string-commands.ts";
 
 const key = name(1_024);
 const value = text(MAX_VALUE_BYTES).describe(`text of up to ${MAX_VALUE_BYTES} UTF-16 units`);

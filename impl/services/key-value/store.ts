@@ -1,8 +1,8 @@
 // What the nodes of a key-value store keep, and how it changes. Time is what the log says: it moves on with each command that brings a
 // later one, and never goes back.
 import { dictionary } from "../../kit/fields.ts";
-import type { ExpiryTime } from "./expiry-time.ts";
-import { countKeys, formatSortableTime, iterateKeys, updateIndexes } from "./orders.ts";
+import { countKeys, formatSortableTime, iterateKeys, updateIndexes } from "./indexes.ts";
+import type { ExpiryTime } from "./integers.ts";
 
 export interface StoredValue {
   readonly value: string;

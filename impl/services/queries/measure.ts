@@ -1,6 +1,6 @@
 // How much of a relation each site would send. The sites count it, or it follows from the sizes that are declared.
 import type { Node } from "libpg-query";
-import type { Selection } from "./read-query.ts";
+import type { Selection } from "./analyze-query.ts";
 import { formatSelections, formatSiteSource, type Relation } from "./relation.ts";
 import { getSiteSchema, quoteName, type Sql, useSchema } from "./sites.ts";
 

@@ -1,13 +1,13 @@
 // Tables whose fragments are at several sites, and queries over them.
 import type { PGlite } from "@electric-sql/pglite";
 import type { SelectStmt } from "libpg-query";
+import type { Column } from "./analyze-query.ts";
+import { analyzeQuery, type Functions, parseQuery, type Query } from "./analyze-query.ts";
 import { type MeasuredRelation, measureRelation } from "./measure.ts";
 import { type Plan, planGather, planJoinAtSites } from "./plan.ts";
 import { QueryError } from "./query-error.ts";
-import { analyzeQuery, type Functions, parseQuery, type Query } from "./read-query.ts";
 import { buildJoinEdges, buildRelations, type Relation } from "./relation.ts";
 import { type PlannedQuery, runPlan, type Step } from "./run-plan.ts";
-import type { Column } from "./scope.ts";
 import {
   GLOBAL_SCHEMA,
   getSiteSchema,
@@ -18,10 +18,9 @@ import {
 } from "./sites.ts";
 import { type Describe, splitQuery } from "./split-query.ts";
 import { storeTables } from "./store-tables.ts";
-import { STRATEGIES, type StrategyName } from "./strategy-name.ts";
+import { STRATEGIES, type StrategyName } from "./strategies.ts";
 import { findNodes, formatSql } from "./syntax.ts";
-import { resolveTables, type Table } from "./table.ts";
-import { parseTablesFile, type TablesFile } from "./tables-file.ts";
+import { parseTablesFile, resolveTables, type Table, type TablesFile } from "./table.ts";
 
 export interface QueryOptions {
   /** The site that needs the answer. The default is that of the first fragment. */

@@ -2,7 +2,7 @@
 import { countFilterBytes, FALSE_POSITIVE_RATE, isHashable } from "./bloom-filter.ts";
 import type { MeasuredRelation, Portion } from "./measure.ts";
 import type { JoinEdge, Relation } from "./relation.ts";
-import type { StrategyName } from "./strategy-name.ts";
+import type { StrategyName } from "./strategies.ts";
 
 export interface Move {
   readonly from: string;

@@ -1,7 +1,7 @@
 // A table of a query as its sites store it: one relation, or several if it is divided by columns, which are joined by the key.
 
-import { listNeededColumns, type Query, type Selection } from "./read-query.ts";
-import type { Column, TableReference } from "./scope.ts";
+import type { Column, TableReference } from "./analyze-query.ts";
+import { listNeededColumns, type Query, type Selection } from "./analyze-query.ts";
 import { quoteName, quoteNames } from "./sites.ts";
 import { formatSql } from "./syntax.ts";
 import { type Fragment, findCoveringFragments, findFragmentsWith } from "./table.ts";

@@ -1,5 +1,6 @@
 // Runs a plan at the sites, and counts the bytes that it moves.
 import type { SelectStmt } from "libpg-query";
+import type { Query, TableReference } from "./analyze-query.ts";
 import {
   countFilterBits,
   createFilter,
@@ -8,9 +9,7 @@ import {
 } from "./bloom-filter.ts";
 import type { MeasuredRelation } from "./measure.ts";
 import type { Move, Plan, Reducer } from "./plan.ts";
-import type { Query } from "./read-query.ts";
 import { formatSiteSelect, type Relation } from "./relation.ts";
-import type { TableReference } from "./scope.ts";
 import {
   copyIn,
   copyOut,

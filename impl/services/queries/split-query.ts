@@ -1,6 +1,6 @@
 // Splits a query into one for each site and one for their answers: sites join their own rows, and count and add up what they can.
 import { type Node, parseSync, type SelectStmt } from "libpg-query";
-import type { Functions, Query } from "./read-query.ts";
+import type { Functions, Query } from "./analyze-query.ts";
 import {
   createColumnRef,
   findNodes,

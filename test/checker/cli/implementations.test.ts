@@ -9,7 +9,7 @@ import {
 import { loadModule } from "../../../checker/cli/load-module.ts";
 import { kitProtocols } from "../../../impl/cli/kit-protocols.ts";
 import { runCommit, runStore } from "../../../impl/cli/node-commands.ts";
-import { createQueryRow } from "../../../impl/cli/query/query-row.ts";
+import { createQueryRow } from "../../../impl/cli/query-command.ts";
 import { catalogue } from "../../../specs/index.ts";
 
 const TOP = resolve(import.meta.dirname, "../../..");

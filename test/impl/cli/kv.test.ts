@@ -7,8 +7,8 @@ import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { type Started, start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { bytesToText } from "../../../impl/services/key-value/binary-text.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { bytesToText } from "../../../impl/services/key-value/texts.ts";
 
 const config = { election: [5, 10] as [number, number] };
 const store = raft(keyValue);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { parseMembers } from "../../../impl/cli/members.ts";
+import { parseMembers } from "../../../impl/cli/parse-flags.ts";
 
 const at = (port: number, host = "127.0.0.1") => ({ host, port });
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createReadinessTracker } from "../../../impl/cli/readiness.ts";
+import { createReadinessTracker } from "../../../impl/cli/serve.ts";
 
 const told = (peers: readonly string[]) => {
   const lines: string[] = [];

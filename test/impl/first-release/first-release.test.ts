@@ -8,7 +8,7 @@ import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";
-import * as storeWire from "../../../impl/replication/quorum-store/wire.ts";
+import * as storeWire from "../../../impl/replication/quorum-store/validation.ts";
 import type { Core, Effect, Protocol } from "../../../impl/runtime/core.ts";
 
 const linesOf = (file: string): string[] =>

@@ -1,7 +1,7 @@
 // A bank of two stores whose processes are killed, and what its clients know of it.
 
 import { expect, onTestFinished } from "vitest";
-import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/node.ts";
 import type { Outcome, Result } from "../../../impl/commit/two-phase-commit/schema.ts";
 import { isResult } from "../../../impl/commit/two-phase-commit/schema.ts";

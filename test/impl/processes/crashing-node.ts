@@ -1,12 +1,12 @@
 // A node as a process that kills itself where it is told to: `crashing-node.ts SETUP`, in JSON.
-import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
 import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";
-import * as storeWire from "../../../impl/replication/quorum-store/wire.ts";
+import * as storeWire from "../../../impl/replication/quorum-store/validation.ts";
 import type { NodeId, Protocol } from "../../../impl/runtime/core.ts";
 import { type RunOptions, runNode } from "../../../impl/runtime/server/run-node.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";

@@ -1,5 +1,5 @@
 // What the logs of a bank's sites say was decided.
-import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/node.ts";
 import { toKey } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
 import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";

@@ -1,8 +1,8 @@
 // kill -9 of a replica that coordinates a put, and of one that is asked to store it, at each record of their logs.
 
 import { expect, test } from "vitest";
-import type { KeyCommand } from "../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";
+import type { KeyCommand } from "../../../impl/replication/quorum-store/schema.ts";
 import type { Client } from "../../../impl/runtime/tcp/client.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
 import { isLarge } from "../../large.ts";

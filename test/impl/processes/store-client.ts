@@ -1,8 +1,8 @@
 import { onTestFinished } from "vitest";
-import { DEFAULT_CLUSTER } from "../../../impl/cli/members.ts";
+import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
 import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
 import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";
-import { isBound, isResult } from "../../../impl/replication/quorum-store/wire.ts";
+import { isBound, isResult } from "../../../impl/replication/quorum-store/validation.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";
 

@@ -11,7 +11,7 @@ import { leaderFollower } from "../../../impl/replication/leader-follower/leader
 import type {
   createLeaderFollowerSchema,
   LeaderFollowerState,
-} from "../../../impl/replication/leader-follower/words.ts";
+} from "../../../impl/replication/leader-follower/schema.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { anyCommand } from "../consensus/any-command.ts";

@@ -3,7 +3,7 @@ import type { FollowedRow } from "../../../checker/testing/protocol/followed.ts"
 import type { Mistake } from "../../../impl/kit/protocol.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { readConcernsMapping } from "../../../impl/replication/leader-follower/read-concerns.mapping.ts";
-import type { LeaderFollowerState } from "../../../impl/replication/leader-follower/words.ts";
+import type { LeaderFollowerState } from "../../../impl/replication/leader-follower/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { type ReadConcerns, readConcerns } from "../../../specs/replication/read-concerns.ts";
 import { recordByRecord } from "../kit/record-by-record.ts";

@@ -1,11 +1,11 @@
 import { describe } from "vitest";
 import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import { hashRing } from "../../../impl/partitioning/consistent-hashing.ts";
-import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import type {
   SloppyQuorumState,
   sloppyQuorumSchema,
-} from "../../../impl/replication/sloppy-quorum/words.ts";
+} from "../../../impl/replication/sloppy-quorum/schema.ts";
+import { sloppyQuorum } from "../../../impl/replication/sloppy-quorum/sloppy-quorum.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 import { conformance } from "../kit/conformance.ts";
 

@@ -4,7 +4,7 @@ import { describe, expect, test, vi } from "vitest";
 import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import { quorumRules } from "../../../impl/replication/quorum-store/rules.ts";
-import * as storeWire from "../../../impl/replication/quorum-store/wire.ts";
+import * as storeWire from "../../../impl/replication/quorum-store/validation.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { Simulation } from "../../../impl/runtime/simulator/simulation.ts";
 import * as bank from "../commit/two-phase-commit/simulated.ts";

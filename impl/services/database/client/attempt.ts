@@ -1,12 +1,11 @@
 // What both isolation levels have in common: a transaction has a name and a home, takes part in shards, and ends in all of them.
-import { formatTransactionName, getHomeShard, type KeyValue } from "../words.ts";
-import { HEARTBEAT_MS } from "./abandoned.ts";
-import { Again } from "./again.ts";
-import type { ShardAnswer } from "./asking.ts";
-import { resumeStalledMoves } from "./moving.ts";
-import type { ClientContext } from "./surroundings.ts";
+import { formatTransactionName, getHomeShard, type KeyValue } from "../schema.ts";
+import { HEARTBEAT_MS } from "./cleanup.ts";
+import type { ClientContext } from "./context.ts";
+import { Again, toTransactionFailure } from "./errors.ts";
+import type { ShardAnswer } from "./group-client.ts";
+import { resumeStalledMoves } from "./range-moves.ts";
 import { backoff } from "./timing.ts";
-import { toTransactionFailure } from "./transaction-failed.ts";
 
 /** One try of a transaction, as an isolation level runs it. */
 export interface IsolatedAttempt {
@@ -102,3 +101,22 @@ export class Attempt {
     }
   }
 }
+
+/** UTF-16 units in a request at most: a node takes 1 MB. */
+const MAX_REQUEST_LENGTH = 300_000;
+
+/** A list of writes, in parts that fit into a request each. At least one, which may be empty. */
+export const splitWrites = (writes: readonly KeyValue[]): KeyValue[][] => {
+  const parts: KeyValue[][] = [[]];
+  let length = 0;
+  for (const write of writes) {
+    const own = write.key.length + (write.value?.length ?? 0);
+    if (length + own > MAX_REQUEST_LENGTH) {
+      parts.push([]);
+      length = 0;
+    }
+    parts[parts.length - 1].push(write);
+    length += own;
+  }
+  return parts;
+};

@@ -4,13 +4,51 @@
  *
  * Spec: specs/transactions/two-phase-locking.ts, and specs/commit/two-phase-commit.ts for the end.
  */
-import type { KeyValue } from "../words.ts";
-import { Again } from "./again.ts";
-import { awaitAll } from "./all.ts";
-import type { Attempt, IsolatedAttempt } from "./attempt.ts";
-import { earlierEnd } from "./earlier-end.ts";
-import { waitForLock } from "./line.ts";
-import { splitWrites } from "./parts-of.ts";
+import { lockManager, type Wait } from "../../../transactions/lock-manager.ts";
+import type { KeyValue } from "../schema.ts";
+import { type Attempt, type IsolatedAttempt, splitWrites } from "./attempt.ts";
+import type { ClientContext } from "./context.ts";
+import { Again } from "./errors.ts";
+import { earlierEnd } from "./spans.ts";
+import { awaitAll, backoff } from "./timing.ts";
+
+/**
+ * A transaction stands in line for a lock. Once that takes a while it looks whether it waits for itself, in a circle, and whether those
+ * in front are still there.
+ *
+ * Spec: specs/transactions/deadlock-detection.ts, with a centre. Here each transaction that waits is one.
+ */
+
+/** Turns after which it asks why it still waits: most locks are held for less. */
+const POLLS_BEFORE_DEADLOCK_CHECK = 5;
+
+const fetchWaits = async ({ ask }: ClientContext, shard: number): Promise<readonly Wait[]> => {
+  const answer = await ask.shard(shard, { type: "waits" });
+  return answer.type === "graph" ? answer.waits : [];
+};
+
+/** Done when the transaction waits for nobody at the shard. Throws `Again` if it is the victim of a deadlock. */
+export const waitForLock = async (
+  surroundings: ClientContext,
+  { name, shard }: { readonly name: string; readonly shard: number },
+): Promise<void> => {
+  for (let turn = 1; ; turn++) {
+    await backoff(surroundings, turn);
+    const here = await fetchWaits(surroundings, shard);
+    const inFront = here.filter(({ from }) => from === name).map(({ to }) => to);
+    if (inFront.length === 0) return;
+    if (turn < POLLS_BEFORE_DEADLOCK_CHECK) continue;
+    const { shards } = await surroundings.routes.table();
+    const others = Array.from({ length: shards }, (_, of) => of).filter((of) => of !== shard);
+    const graph = [
+      here,
+      ...(await Promise.all(others.map((of) => fetchWaits(surroundings, of)))),
+    ].flat();
+    if (lockManager.victimOf(lockManager.deadlockOf(graph, name)) === name)
+      throw new Again("deadlock");
+    await Promise.all(inFront.map((other) => surroundings.abandoned.look(other, shard)));
+  }
+};
 
 type CommitDecision = { readonly at: number; readonly shards: number[] } | null;
 

@@ -1,7 +1,7 @@
 // How nodes join and leave: one group after the other. Where a group has the change already there is nothing to do, so that whoever was
 // interrupted can ask again.
 import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-commands.ts";
-import type { ClientContext } from "./surroundings.ts";
+import type { ClientContext } from "./context.ts";
 
 export interface Member {
   readonly id: string;

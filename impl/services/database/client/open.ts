@@ -1,20 +1,18 @@
 // The database as a program uses it, whichever way its nodes are asked.
 import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Isolation } from "../directory.ts";
-import { AbandonedTransactions } from "./abandoned.ts";
-import { Again, type Reason } from "./again.ts";
-import type { DirectoryAnswer, GroupClient } from "./asking.ts";
 import { Attempt } from "./attempt.ts";
-import { BackgroundCleanup } from "./endings.ts";
+import { AbandonedTransactions, BackgroundCleanup } from "./cleanup.ts";
+import type { ClientContext } from "./context.ts";
+import { Again, type Reason, TransactionFailed, toTransactionFailure } from "./errors.ts";
+import type { DirectoryAnswer, GroupClient } from "./group-client.ts";
 import { createLockingAttempt } from "./locking.ts";
 import { addMember, listMembers, type Member, removeMember } from "./members.ts";
-import { moveRange, resumeStalledMoves } from "./moving.ts";
+import { moveRange, resumeStalledMoves } from "./range-moves.ts";
 import { Routes, type RoutingTable } from "./routes.ts";
 import { createSnapshotAttempt } from "./snapshots.ts";
-import type { ClientContext } from "./surroundings.ts";
 import { backoff, realTime, type Timing } from "./timing.ts";
 import { beginTransaction, type Transaction } from "./transaction.ts";
-import { TransactionFailed, toTransactionFailure } from "./transaction-failed.ts";
 
 export interface TransactionOptions {
   /** Milliseconds after which it no longer waits for others, and is not tried again: 30,000. */

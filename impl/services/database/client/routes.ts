@@ -2,9 +2,9 @@
 import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Span } from "../../../transactions/lock-manager.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
-import type { KeyValue } from "../words.ts";
-import type { GroupClient } from "./asking.ts";
-import { earlierEnd } from "./earlier-end.ts";
+import type { KeyValue } from "../schema.ts";
+import type { GroupClient } from "./group-client.ts";
+import { earlierEnd } from "./spans.ts";
 
 export interface RoutingTable {
   readonly isolation: Isolation;

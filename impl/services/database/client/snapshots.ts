@@ -3,12 +3,11 @@
  *
  * Spec: specs/transactions/snapshot-isolation.ts, and specs/commit/two-phase-commit.ts for the end.
  */
-import type { KeyValue } from "../words.ts";
-import { Again } from "./again.ts";
-import { awaitAll } from "./all.ts";
+import type { KeyValue } from "../schema.ts";
 import type { Attempt, IsolatedAttempt } from "./attempt.ts";
-import { splitWrites } from "./parts-of.ts";
-import { backoff } from "./timing.ts";
+import { splitWrites } from "./attempt.ts";
+import { Again } from "./errors.ts";
+import { awaitAll, backoff } from "./timing.ts";
 
 export const createSnapshotAttempt = (attempt: Attempt): IsolatedAttempt => {
   const { surroundings } = attempt;

@@ -28,3 +28,9 @@ export const backoff = async (
   const longest = Math.min(2 ** Math.min(turn, 16), most);
   await time.sleep(longest * (0.5 + time.random() / 2));
 };
+
+/** All of them have ended before the first error is thrown: none does anything afterwards. */
+export const awaitAll = async (promises: readonly Promise<void>[]): Promise<void> => {
+  const ended = await Promise.allSettled(promises);
+  for (const one of ended) if (one.status === "rejected") throw one.reason;
+};

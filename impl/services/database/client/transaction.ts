@@ -1,9 +1,8 @@
 // What a program sees of a transaction. Writes stay here until it commits; reads find them.
 import { onKey, type Span } from "../../../transactions/lock-manager.ts";
-import { type KeyValue, row } from "../words.ts";
-import { getPrefixEnd } from "./after.ts";
+import { type KeyValue, row } from "../schema.ts";
 import type { IsolatedAttempt } from "./attempt.ts";
-import { earlierEnd } from "./earlier-end.ts";
+import { earlierEnd, getPrefixEnd } from "./spans.ts";
 
 /** The keys that begin with `prefix`, are at least `from`, and are less than `until`. Each condition is optional. */
 export interface Wanted {

@@ -1,6 +1,7 @@
 // What clients are answered, and its bytes in both versions of the protocol (RESP2 and RESP3).
+
+import { isText, textToBytes } from "../binary-text.ts";
 import type { Reply } from "../reply.ts";
-import { isText, textToBytes } from "../texts.ts";
 
 /** More than the store says: what the server tells of itself, and that a transaction was not done. */
 export type Answer =

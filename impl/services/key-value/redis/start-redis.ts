@@ -4,9 +4,8 @@ import { createServer, type Socket } from "node:net";
 import { type Address, type AddressLike, toAddress } from "../../../runtime/tcp/address.ts";
 import { serveConnection } from "./connection.ts";
 import { REDIS_LIMITS, type RedisLimits } from "./limits.ts";
-import { createServerInfo } from "./server-facts.ts";
-import { createSession } from "./session.ts";
-import { createRedisStore, type KeyValueNode } from "./store.ts";
+import { createServerInfo, createSession } from "./server-state.ts";
+import { createRedisStore, type KeyValueNode } from "./store-client.ts";
 
 export interface RedisOptions {
   /** Where clients connect: a port of this machine alone, or `host:port`. Port 0, the default, lets the system choose. */

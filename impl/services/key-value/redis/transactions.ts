@@ -1,11 +1,11 @@
 // MULTI, EXEC, DISCARD and WATCH: commands that are done together, or not at all.
-import { findStoreCommand, isTooLong } from "../perform.ts";
+import { findStoreCommand, isTooLong } from "../execute.ts";
 import { CallError, OK } from "../reply.ts";
-import { VALUE_TOO_LONG } from "../values.ts";
+import { VALUE_TOO_LONG } from "../string-commands.ts";
 import type { Answer } from "./answer.ts";
 import type { Command } from "./command-reader.ts";
-import type { Session } from "./session.ts";
-import type { RedisStore } from "./store.ts";
+import type { Session } from "./server-state.ts";
+import type { RedisStore } from "./store-client.ts";
 
 /** Answers a command with an error instead of running or queueing it. If a transaction is open, its EXEC will fail. */
 export const rejectCommand = (session: Session, error: string): Answer => {

@@ -11,7 +11,7 @@ import {
   type Replica,
   type Updated,
 } from "../../../../impl/entries/crdt.ts";
-import { getSequenceNumber } from "../../../../impl/replication/crdts/by-operations.ts";
+import { getSequenceNumber } from "../../../../impl/replication/crdts/operation-based.ts";
 import { type Chooser, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { crdtOperations } from "../../../../specs/replication/crdts/crdt-operations.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import { hashCommand } from "../../../../impl/replication/quorum-store/digest.ts";
-import type { StoreRecord } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { StoreRecord } from "../../../../impl/replication/quorum-store/schema.ts";
+import { hashCommand } from "../../../../impl/replication/quorum-store/writes.ts";
 import { copy, get, Node, op, put, versionOf } from "./transcript.ts";
 
 const kept = (version: string): StoreRecord => ({

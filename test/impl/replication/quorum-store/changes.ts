@@ -8,9 +8,9 @@ import {
 } from "../../../../checker/testing/protocol/histories.ts";
 import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
+import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Chooser } from "../../../../impl/runtime/simulator/tape.ts";

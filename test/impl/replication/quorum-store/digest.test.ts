@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { hashCommand } from "../../../../impl/replication/quorum-store/digest.ts";
-import type { KeyCommand } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
+import { hashCommand } from "../../../../impl/replication/quorum-store/writes.ts";
 import { get, put } from "./transcript.ts";
 
 test("equal commands have the same digest, in whatever order their fields stand", () => {

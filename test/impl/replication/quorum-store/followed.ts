@@ -2,18 +2,15 @@
 import type { Outcome } from "../../../../checker/conform/run-follower.ts";
 import { watch } from "../../../../checker/conform/watch.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
+import { compareVersions, type Version } from "../../../../impl/replication/quorum-store/copies.ts";
+import { toKeyRequests } from "../../../../impl/replication/quorum-store/hints.mapping.ts";
 import {
   type Plan,
   quorumStoreMapping,
   registerConstants,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
-import type { KeyRequest } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
-import {
-  compareVersions,
-  type Version,
-} from "../../../../impl/replication/quorum-store/version.ts";
-import { toKeyRequests } from "../../../../impl/replication/quorum-store/ways.mapping.ts";
+import type { KeyRequest } from "../../../../impl/replication/quorum-store/schema.ts";
 import type { NodeId, Request } from "../../../../impl/runtime/core.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { Result } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import { notLinearizable, type Operation } from "./histories.ts";
 import { versionOf } from "./transcript.ts";
 

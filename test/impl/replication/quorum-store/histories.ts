@@ -1,7 +1,7 @@
 // What clients asked and were told, and whether registers that are used one operation at a time could have told them the same.
 import { checkHistory } from "../../../../checker/history/check-history.ts";
 import type { HistoryEvent } from "../../../../checker/history/operation.ts";
-import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 
 /** Times are any numbers that grow; an operation without a return may take effect at any time after its call, or never. */
 export interface Operation {

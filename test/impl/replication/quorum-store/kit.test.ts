@@ -6,7 +6,7 @@ import {
   quorumStoreMapping,
   registerConstants,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
-import type { Command, KeyCommand } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { Command, KeyCommand } from "../../../../impl/replication/quorum-store/schema.ts";
 import { flattenState } from "../../../../impl/replication/quorum-store/state.ts";
 import { quorumRegister } from "../../../../specs/replication/quorum-register.ts";
 import { register, registerCommand } from "../../kit/register.ts";

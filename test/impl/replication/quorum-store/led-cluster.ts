@@ -1,13 +1,13 @@
 // A cluster that goes nowhere by itself: messages and results stay where they are until somebody takes them further.
 
+import { type Copy, compareVersions } from "../../../../impl/replication/quorum-store/copies.ts";
+import { findDurableCopy } from "../../../../impl/replication/quorum-store/plan.mapping.ts";
+import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type {
   Command,
   Result,
   StoreRecord,
-} from "../../../../impl/replication/quorum-store/messages.ts";
-import { findDurableCopy } from "../../../../impl/replication/quorum-store/planned.mapping.ts";
-import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
-import { type Copy, compareVersions } from "../../../../impl/replication/quorum-store/version.ts";
+} from "../../../../impl/replication/quorum-store/schema.ts";
 import type { Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../../impl/runtime/core.ts";
 import type { Driver } from "../../../../impl/runtime/driver.ts";

@@ -1,8 +1,9 @@
 // A client's operation in a cluster that is led: what of it the spec has seen to, and the store may know of.
-import type { Message, Result } from "../../../../impl/replication/quorum-store/messages.ts";
+
+import type { Copy } from "../../../../impl/replication/quorum-store/copies.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
+import type { Message, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import type { Operation } from "../../../../impl/replication/quorum-store/state.ts";
-import type { Copy } from "../../../../impl/replication/quorum-store/version.ts";
 import type { Envelope } from "../../../../impl/runtime/cluster.ts";
 import type { NodeId, Request } from "../../../../impl/runtime/core.ts";
 import type { LedCluster } from "./led-cluster.ts";

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { liveQuorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.ts";
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
-import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
+import type { KeyCommand, Result } from "../../../../impl/replication/quorum-store/schema.ts";
 import type { Core } from "../../../../impl/runtime/core.ts";
 import { casRegister } from "../../../../specs/histories/cas-register.ts";
 import { linearizable } from "../../../../specs/histories/consistency.ts";

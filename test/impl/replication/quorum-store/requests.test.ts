@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Command } from "../../../../impl/replication/quorum-store/messages.ts";
+import type { Command } from "../../../../impl/replication/quorum-store/schema.ts";
 import { copy, get, Node, op, put } from "./transcript.ts";
 
 const alone = { nodes: ["a"] };

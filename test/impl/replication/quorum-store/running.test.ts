@@ -7,7 +7,11 @@ import { quorumStore } from "../../../../impl/legacy/quorum-store/quorum-store.t
 import { quorumStoreConfig } from "../../../../impl/replication/quorum-store/config.ts";
 import { getStored } from "../../../../impl/replication/quorum-store/copies.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
-import { isCommand, isMessage, isResult } from "../../../../impl/replication/quorum-store/wire.ts";
+import {
+  isCommand,
+  isMessage,
+  isResult,
+} from "../../../../impl/replication/quorum-store/validation.ts";
 import { type RunningNode, startNode } from "../../../../impl/runtime/server/start-node.ts";
 import { connect } from "../../../../impl/runtime/tcp/client.ts";
 import { loopback, nowhere, quick } from "../../runtime/tcp/parrots.ts";

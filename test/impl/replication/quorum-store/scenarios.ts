@@ -9,9 +9,9 @@ import {
   quorumStoreMapping,
   registerConstants,
 } from "../../../../impl/replication/quorum-store/mapping.ts";
-import type { KeyRequest } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
+import type { KeyRequest } from "../../../../impl/replication/quorum-store/schema.ts";
 import type { ClientRequest, SystemOptions } from "../../../../impl/runtime/system/options.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { instance } from "../../../../specs/language/index.ts";

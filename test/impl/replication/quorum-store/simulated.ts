@@ -5,9 +5,9 @@ import {
   type QuorumStoreOptions,
   quorumStoreConfig,
 } from "../../../../impl/replication/quorum-store/config.ts";
-import type { Command } from "../../../../impl/replication/quorum-store/messages.ts";
 import type { QuorumStore } from "../../../../impl/replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
+import type { Command } from "../../../../impl/replication/quorum-store/schema.ts";
 import type { Cluster } from "../../../../impl/runtime/cluster.ts";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";

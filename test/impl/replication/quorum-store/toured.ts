@@ -14,7 +14,7 @@ import type {
 import {
   createSpecNames,
   type SpecNames,
-} from "../../../../impl/replication/quorum-store/planned.mapping.ts";
+} from "../../../../impl/replication/quorum-store/plan.mapping.ts";
 import type { QuorumRules } from "../../../../impl/replication/quorum-store/rules.ts";
 import { createDirectDriver } from "../../../../impl/runtime/driver.ts";
 import { type Instance, unobserved } from "../../../../specs/language/index.ts";

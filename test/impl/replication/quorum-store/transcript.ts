@@ -5,6 +5,8 @@ import {
   type QuorumStoreOptions,
   quorumStoreConfig,
 } from "../../../../impl/replication/quorum-store/config.ts";
+import type { Copy, Version } from "../../../../impl/replication/quorum-store/copies.ts";
+import type { QuorumStore, Timer } from "../../../../impl/replication/quorum-store/protocol.ts";
 import type {
   Command,
   Get,
@@ -13,10 +15,8 @@ import type {
   Put,
   Result,
   StoreRecord,
-} from "../../../../impl/replication/quorum-store/messages.ts";
-import type { QuorumStore, Timer } from "../../../../impl/replication/quorum-store/protocol.ts";
+} from "../../../../impl/replication/quorum-store/schema.ts";
 import type { StoreState } from "../../../../impl/replication/quorum-store/state.ts";
-import type { Copy, Version } from "../../../../impl/replication/quorum-store/version.ts";
 import type { Durable, Effect, Input } from "../../../../impl/runtime/core.ts";
 import { effectLine } from "../../effect-line.ts";
 

@@ -1,5 +1,5 @@
 // Clients that move money between accounts in all shards, and look at all of them now and then.
-import { TransactionFailed } from "../../../../impl/services/database/client/transaction-failed.ts";
+import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import type { Cluster } from "./cluster.ts";
 
 const ACCOUNTS = ["ann", "bob", "kim", "lee", "tom", "zoe"];

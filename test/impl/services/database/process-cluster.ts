@@ -5,7 +5,7 @@ import { findFreeAddress } from "../../../../checker/testing/protocol/free-addre
 import { connect } from "../../../../impl/kit/client.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { type Address, formatAddress } from "../../../../impl/runtime/tcp/address.ts";
-import { createGroupClient } from "../../../../impl/services/database/client/asking.ts";
+import { createGroupClient } from "../../../../impl/services/database/client/group-client.ts";
 import { openDatabase } from "../../../../impl/services/database/client/open.ts";
 import { realTime } from "../../../../impl/services/database/client/timing.ts";
 import { database } from "../../../../impl/services/database/database.ts";

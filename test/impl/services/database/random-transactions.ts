@@ -1,7 +1,8 @@
 // Random transactions against the database, and the history that they leave. Each write appends the name of its transaction to the
 // value, so that a value tells who wrote it, and the last one in which order all versions came.
+
+import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
-import { TransactionFailed } from "../../../../impl/services/database/client/transaction-failed.ts";
 import type {
   Committed,
   TransactionHistory,

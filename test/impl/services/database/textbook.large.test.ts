@@ -1,7 +1,7 @@
 // Bank transfers and the textbook anomalies against processes, while nodes are killed, links are cut and ranges move.
 import { expect, test } from "vitest";
+import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
-import { TransactionFailed } from "../../../../impl/services/database/client/transaction-failed.ts";
 import { bank } from "./bank.ts";
 import { moveRanges } from "./moving-ranges.ts";
 import { type ProcessCluster, processCluster } from "./process-cluster.ts";

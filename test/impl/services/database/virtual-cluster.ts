@@ -16,8 +16,8 @@ import { createStatistics } from "../../../../impl/runtime/simulator/simulation.
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 import { World } from "../../../../impl/runtime/simulator/world.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import type { GroupClient } from "../../../../impl/services/database/client/asking.ts";
-import { createGroupClient } from "../../../../impl/services/database/client/asking.ts";
+import type { GroupClient } from "../../../../impl/services/database/client/group-client.ts";
+import { createGroupClient } from "../../../../impl/services/database/client/group-client.ts";
 import { openDatabase } from "../../../../impl/services/database/client/open.ts";
 import type { Timing } from "../../../../impl/services/database/client/timing.ts";
 import { database } from "../../../../impl/services/database/database.ts";

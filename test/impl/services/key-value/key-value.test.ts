@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import { bytesToText, textToBytes } from "../../../../impl/services/key-value/binary-text.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import type { Store } from "../../../../impl/services/key-value/store.ts";
-import { bytesToText, textToBytes } from "../../../../impl/services/key-value/texts.ts";
 
 const { put, get, delete: remove, cas, list, run, read } = keyValue.apply;
 const ask = { calls: [["GET", "a"]], whole: false };

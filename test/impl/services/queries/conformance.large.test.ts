@@ -3,7 +3,7 @@ import { PGlite } from "@electric-sql/pglite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { getSiteSchema } from "../../../../impl/services/queries/sites.ts";
-import { STRATEGIES } from "../../../../impl/services/queries/strategy-name.ts";
+import { STRATEGIES } from "../../../../impl/services/queries/strategies.ts";
 import {
   fragmentOf,
   isComplete,

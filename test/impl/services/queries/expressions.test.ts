@@ -2,8 +2,8 @@
 import { PGlite } from "@electric-sql/pglite";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { parseQuery } from "../../../../impl/services/queries/analyze-query.ts";
 import { type OpenTables, openTables } from "../../../../impl/services/queries/open-tables.ts";
-import { parseQuery } from "../../../../impl/services/queries/read-query.ts";
 import { createColumnRef, formatSql } from "../../../../impl/services/queries/syntax.ts";
 import { isLarge } from "../../../large.ts";
 import { anyExpression, anyQuery } from "./any-query.ts";

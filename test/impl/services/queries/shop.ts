@@ -1,6 +1,6 @@
 // Customers and their orders, divided in every way, and queries over them.
 import fc from "fast-check";
-import type { TablesFile } from "../../../../impl/services/queries/tables-file.ts";
+import type { TablesFile } from "../../../../impl/services/queries/table.ts";
 
 const cities = ["London", "Tokyo", "New York"];
 

@@ -1,0 +1,177 @@
+// What the commands of `quorate kv` do.
+import { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
+import { primaryBackup } from "../consensus/primary-backup/primary-backup.ts";
+import { raft } from "../consensus/raft/raft.ts";
+import { zab } from "../consensus/zab/zab.ts";
+import { type ClientOptions, connect } from "../kit/client.ts";
+import type { Address } from "../runtime/tcp/address.ts";
+import { RequestFailed } from "../runtime/tcp/request-failed.ts";
+import { requestStatus } from "../runtime/tcp/request-status.ts";
+import type { TlsCredentials } from "../runtime/tcp/tls.ts";
+import { isText, textToBytes } from "../services/key-value/binary-text.ts";
+import { keyValue } from "../services/key-value/key-value.ts";
+import {
+  type KvCasFlags,
+  type KvFlags,
+  type KvListFlags,
+  type KvPutFlags,
+  PROTOCOLS,
+} from "./kv-options.ts";
+import {
+  assertUtf8Arguments,
+  DEFAULT_CLUSTER,
+  loadTlsFiles,
+  parseAddressFlag,
+  parseTlsFlags,
+  requireFlag,
+} from "./parse-flags.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./request.ts";
+
+const logProtocols = { raft, "multi-paxos": multiPaxos, zab, "primary-backup": primaryBackup };
+
+/** To a client they differ only in their names. */
+const connectKv = (name: keyof typeof logProtocols, options: ClientOptions) =>
+  connect((logProtocols[name] as typeof multiPaxos)(keyValue), options);
+
+/** What the first node to answer runs. If none does, the client keeps trying, and reports why. */
+const detectProtocol = async (
+  addresses: readonly Address[],
+  timeoutMs: number,
+  security?: TlsCredentials,
+): Promise<keyof typeof logProtocols> => {
+  const status = await Promise.any(
+    addresses.map((address) => requestStatus(address, timeoutMs, security)),
+  ).catch(() => undefined);
+  return PROTOCOLS.find((name) => status?.protocol === `${name}-${keyValue.name}`) ?? "raft";
+};
+
+type KvClient = ReturnType<typeof connectKv>;
+type Answer = Awaited<ReturnType<KvClient["get"]>>;
+/** Without a text there is nothing to print, not even an empty line. */
+type Output = readonly [status: number, text?: string];
+
+/** Asks any of the nodes, which passes it on to the leader. */
+const runKvCommand = async <A extends Answer>(
+  { at, cluster = DEFAULT_CLUSTER, timeout = 10, protocol, ...flags }: KvFlags,
+  key: string | undefined,
+  ask: (store: KvClient) => Promise<A>,
+  told: (answer: A) => Output,
+): Promise<number> => {
+  assertUtf8Arguments();
+  const nodes = requireFlag(at, "--at 127.0.0.1:7601")
+    .split(",")
+    .map((one) => parseAddressFlag("--at", one.trim()));
+  const security = loadTlsFiles(flags);
+  const store = connectKv(
+    protocol ?? (await detectProtocol(nodes, Math.min(timeout * 1000, 2_000), security)),
+    {
+      ...parseTlsFlags(flags),
+      at: nodes,
+      cluster,
+      timeoutMs: timeout * 1000,
+    },
+  );
+  try {
+    const answer = await ask(store);
+    const [status, text]: Output =
+      answer.type === "refused" ? [EXIT_NOT_DONE, `refused: ${answer.why}`] : told(answer);
+    if (text === undefined && !flags.json) return status;
+    return printResult(
+      status,
+      text ?? "",
+      { ...(key !== undefined && { key }), ...toJsonAnswer(answer) },
+      flags,
+    );
+  } catch (error) {
+    if (!(error instanceof RequestFailed)) throw error;
+    return printResult(
+      EXIT_UNKNOWN,
+      error.message,
+      { type: "no-answer", why: error.message, sent: error.outcome === "unknown" },
+      flags,
+    );
+  } finally {
+    await store.close();
+  }
+};
+
+/** JSON has no bytes, so that a value that is no text is written as base64. */
+const toJsonAnswer = (answer: Answer): object => {
+  if (!("value" in answer) || answer.value === null || isText(answer.value)) return answer;
+  return { ...answer, value: textToBytes(answer.value).toString("base64"), encoding: "base64" };
+};
+
+export const kvGet = ([key]: readonly string[], flags: KvFlags): Promise<number> =>
+  runKvCommand(
+    flags,
+    key,
+    (store) => store.get({ key }),
+    (answer) => {
+      const value = "value" in answer ? answer.value : null;
+      if (value === null) return [EXIT_NOT_DONE, `there is no key ${JSON.stringify(key)}`];
+      return isText(value) || flags.json
+        ? [EXIT_DONE, value]
+        : [EXIT_NOT_DONE, "the value is not text; --json prints it as base64"];
+    },
+  );
+
+const reportWritten = (answer: Answer): Output => [
+  EXIT_DONE,
+  `written, as version ${"version" in answer ? answer.version : 0}`,
+];
+const getTtlMs = ({ ttl }: KvPutFlags): number | undefined =>
+  ttl === undefined ? undefined : Math.ceil(ttl * 1000);
+
+export const kvPut = ([key, value]: readonly string[], flags: KvPutFlags): Promise<number> =>
+  runKvCommand(
+    flags,
+    key,
+    (store) => store.put({ key, value, ttl: getTtlMs(flags) }),
+    reportWritten,
+  );
+
+export const kvDelete = ([key]: readonly string[], flags: KvFlags): Promise<number> =>
+  runKvCommand(
+    flags,
+    key,
+    (store) => store.delete({ key }),
+    () => [EXIT_DONE, "deleted"],
+  );
+
+export const kvCas = ([key]: readonly string[], flags: KvCasFlags): Promise<number> => {
+  const { expected = null, value = null } = flags;
+  return runKvCommand(
+    flags,
+    key,
+    (store) => store.cas({ key, expected, value, ttl: getTtlMs(flags) }),
+    (answer) => {
+      if (answer.type !== "different")
+        return value === null ? [EXIT_DONE, "deleted"] : reportWritten(answer);
+      const found =
+        answer.value === null
+          ? "there is no such key"
+          : `the value is ${JSON.stringify(answer.value)}`;
+      return [EXIT_NOT_DONE, `not changed: ${found}`];
+    },
+  );
+};
+
+/** Keys that a node gives at a time. */
+const PAGE_SIZE = 1_000;
+
+export const kvList = ([prefix = ""]: readonly string[], flags: KvListFlags): Promise<number> => {
+  const { after = "", most = Number.POSITIVE_INFINITY } = flags;
+  const all = async (store: KvClient): Promise<Answer> => {
+    const keys: string[] = [];
+    for (;;) {
+      const page = Math.min(PAGE_SIZE, most - keys.length);
+      const answer = await store.list({ prefix, after: keys.at(-1) ?? after, most: page });
+      if (answer.type !== "keys") return answer;
+      keys.push(...answer.keys);
+      if (answer.keys.length < page || keys.length === most) return { type: "keys", keys };
+    }
+  };
+  return runKvCommand(flags, undefined, all, (answer) =>
+    "keys" in answer && answer.keys.length > 0 ? [EXIT_DONE, answer.keys.join("\n")] : [EXIT_DONE],
+  );
+};

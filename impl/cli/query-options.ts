@@ -1,0 +1,40 @@
+// The options of `quorate query`.
+import { InvalidArgumentError } from "commander";
+import { STRATEGIES, type StrategyName } from "../services/queries/strategies.ts";
+import { type CommonFlags, commonOptions, type OptionTable } from "./command-table.ts";
+
+export interface QueryFlags extends CommonFlags {
+  readonly tables?: string;
+  readonly site?: string;
+  readonly strategy?: StrategyName;
+  readonly explain?: true;
+  readonly json?: true;
+}
+
+const parseStrategy = (text: string): StrategyName => {
+  const found = STRATEGIES.find((name) => name === text);
+  if (found !== undefined) return found;
+  throw new InvalidArgumentError(`Allowed choices are ${STRATEGIES.join(", ")}.`);
+};
+
+export const queryOptions: OptionTable<QueryFlags> = {
+  ...commonOptions,
+  tables: {
+    flags: "--tables <file>",
+    description: "the tables, as JSON or as a TypeScript module that exports them",
+  },
+  site: {
+    flags: "--site <name>",
+    description: "the site that needs the answer (default: that of the first fragment)",
+  },
+  strategy: {
+    flags: "--strategy <name>",
+    description: `${STRATEGIES.join(", ")} (default: what moves the fewest bytes)`,
+    parse: parseStrategy,
+  },
+  explain: {
+    flags: "--explain",
+    description: "show what runs where, and the bytes that move, instead of the answer",
+  },
+  json: { flags: "--json", description: "print the answer, its plan and its steps as JSON" },
+};

@@ -1,0 +1,63 @@
+import { match, P } from "ts-pattern";
+import type { QuorumStore } from "../replication/quorum-store/protocol.ts";
+import { store } from "../replication/quorum-store/store.ts";
+import { isBound, isResult } from "../replication/quorum-store/validation.ts";
+import type { GetFlags, PutFlags } from "./node-options.ts";
+import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult, sendRequest } from "./request.ts";
+
+export const getCommand = async ([key]: readonly string[], flags: GetFlags): Promise<number> => {
+  const command: QuorumStore["command"] = {
+    ...{ type: "get", key },
+    ...(flags.read === undefined ? {} : { r: flags.read }),
+    ...(flags.write === undefined ? {} : { w: flags.write }),
+    // Commander says true where nothing was said.
+    ...(flags.writeBack === false ? { writeBack: false } : {}),
+  };
+  const answer = await sendRequest<QuorumStore>({ core: store, command, isResult }, flags);
+  const [status, text] = match(answer)
+    .with({ type: "value", value: P.string }, ({ value }) => [EXIT_DONE, value] as const)
+    .with({ type: "value" }, () => [EXIT_NOT_DONE, `${JSON.stringify(key)} has no value`] as const)
+    .with({ type: "refused" }, ({ why }) => [EXIT_NOT_DONE, `refused: ${why}`] as const)
+    .with(
+      { type: P.union("unavailable", "unknown") },
+      ({ why }) => [EXIT_UNKNOWN, `no answer: ${why}`] as const,
+    )
+    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
+    .otherwise(
+      ({ type }) =>
+        [EXIT_UNKNOWN, `the node answered with a ${type}, which is no answer to a get`] as const,
+    );
+  return printResult(status, text, { key, ...answer }, flags);
+};
+
+export const putCommand = async (
+  [key, value]: readonly string[],
+  flags: PutFlags,
+): Promise<number> => {
+  const command: QuorumStore["command"] = {
+    ...{ type: "put", key, value },
+    ...(flags.read === undefined ? {} : { r: flags.read }),
+    ...(flags.write === undefined ? {} : { w: flags.write }),
+  };
+  const answer = await sendRequest<QuorumStore>({ core: store, command, isResult, isBound }, flags);
+  const [status, text] = match(answer)
+    .with(
+      { type: "written" },
+      ({ version }) =>
+        [EXIT_DONE, `written, as version ${version.counter} by ${version.node}`] as const,
+    )
+    .with(
+      { type: P.union("unavailable", "refused") },
+      ({ why }) => [EXIT_NOT_DONE, `not written: ${why}`] as const,
+    )
+    .with(
+      { type: "unknown" },
+      ({ why }) => [EXIT_UNKNOWN, `not known to be written: ${why}; it may be, or be yet`] as const,
+    )
+    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
+    .otherwise(
+      ({ type }) =>
+        [EXIT_UNKNOWN, `the node answered with a ${type}, which is no answer to a put`] as const,
+    );
+  return printResult(status, text, { key, ...answer }, flags);
+};

@@ -1,0 +1,122 @@
+// Calls about keys, whatever their values are.
+import { ALL_KEYS, type CommandHandler, ONE_KEY, type StoreCommands, TWO_KEYS } from "./command.ts";
+import { compileGlob } from "./glob.ts";
+import { countKeys, formatSortableHash, hashKey, iterateKeys } from "./indexes.ts";
+import { parseInteger } from "./integers.ts";
+import { CallError, OK, type Reply, syntaxError } from "./reply.ts";
+import { emptyStore, findKey, getVersion, removeKey, type Store, setKey } from "./store.ts";
+
+const count = (keys: readonly string[], isCounted: (key: string) => boolean): number =>
+  keys.filter(isCounted).length;
+
+const del: CommandHandler = (store, keys) => count(keys, (key) => removeKey(store, key));
+const exists: CommandHandler = (store, keys) =>
+  count(keys, (key) => findKey(store, key) !== undefined);
+
+/** Deletes a key only if it has this value: so that a lock is released by its holder alone. */
+const deleteIf = (store: Store, key: string, expected: string): Reply =>
+  findKey(store, key)?.value === expected && removeKey(store, key) ? 1 : 0;
+
+const delex: CommandHandler = (store, [key, condition, expected, ...rest]) => {
+  if (condition === undefined) return del(store, [key], 0);
+  if (condition.toUpperCase() !== "IFEQ" || expected === undefined || rest.length > 0)
+    throw syntaxError();
+  return deleteIf(store, key, expected);
+};
+
+/** The key takes its time along. */
+const rename = (store: Store, from: string, to: string): void => {
+  const held = findKey(store, from);
+  if (held === undefined) throw new CallError("ERR no such key");
+  if (from === to) return;
+  removeKey(store, from);
+  setKey(store, to, held.value, held.expires);
+};
+
+const flush: CommandHandler = (store, words) => {
+  if (words.length > 1 || words.some((word) => !["ASYNC", "SYNC"].includes(word.toUpperCase())))
+    throw syntaxError();
+  store.held = emptyStore().held;
+  store.version++;
+  return OK;
+};
+
+/**
+ * The keys in the order of their hashes, some at a time. The cursor is the least hash that is still to come, so that it means the same
+ * on every node, and a key that stays is found whatever else changes.
+ */
+const scan = (store: Store, [cursor, ...options]: readonly string[]): Reply => {
+  if (!/^\d+$/.test(cursor)) throw new CallError("ERR invalid cursor");
+  let [most, matches, type] = [10, (_: string): boolean => true, "string"];
+  for (let at = 0; at < options.length; at += 2) {
+    const [option, value] = [options[at].toUpperCase(), options[at + 1]];
+    if (value === undefined) throw syntaxError();
+    if (option === "MATCH") matches = compileGlob(value);
+    else if (option === "TYPE") type = value.toLowerCase();
+    else if (option === "COUNT") most = Number(parseInteger(value));
+    else throw syntaxError();
+  }
+  if (most < 1) throw syntaxError();
+  const found: string[] = [];
+  let last: string | undefined;
+  let seen = 0;
+  for (const [, name] of iterateKeys(store.held, "hash", formatSortableHash(Number(cursor)))) {
+    // Keys with the same hash belong to the same page.
+    if (seen >= most && last !== undefined && hashKey(name) !== hashKey(last))
+      return [String(hashKey(name)), found];
+    last = name;
+    seen++;
+    if (type === "string" && matches(name)) found.push(name);
+  }
+  return ["0", found];
+};
+
+export const keyCommands: StoreCommands = {
+  DEL: { arity: -2, keys: ALL_KEYS, run: del },
+  UNLINK: { arity: -2, keys: ALL_KEYS, run: del },
+  DELIFEQ: {
+    arity: 3,
+    keys: ONE_KEY,
+    run: (store, [key, expected]) => deleteIf(store, key, expected),
+  },
+  DELEX: { arity: -2, keys: ONE_KEY, run: delex },
+  RENAME: {
+    ...{ arity: 3, keys: TWO_KEYS },
+    run: (store, [from, to]) => {
+      rename(store, from, to);
+      return OK;
+    },
+  },
+  RENAMENX: {
+    ...{ arity: 3, keys: TWO_KEYS },
+    run: (store, [from, to]) => {
+      const isTaken = findKey(store, from) !== undefined && findKey(store, to) !== undefined;
+      if (!isTaken) rename(store, from, to);
+      return isTaken ? 0 : 1;
+    },
+  },
+  EXISTS: { arity: -2, isRead: true, keys: ALL_KEYS, run: exists },
+  TOUCH: { arity: -2, isRead: true, keys: ALL_KEYS, run: exists },
+  TYPE: {
+    arity: 2,
+    isRead: true,
+    keys: ONE_KEY,
+    run: (store, [key]) => ({ status: findKey(store, key) ? "string" : "none" }),
+  },
+  DBSIZE: { arity: 1, isRead: true, run: ({ held }) => countKeys(held) },
+  KEYS: {
+    arity: 2,
+    isRead: true,
+    run: ({ held }, [pattern]) => Object.keys(held).filter(compileGlob(pattern)),
+  },
+  SCAN: { arity: -2, isRead: true, run: scan },
+  FLUSHDB: { arity: -1, run: flush },
+  FLUSHALL: { arity: -1, run: flush },
+  /** The versions of keys: a transaction can ask that they are still the same. */
+  WATCH: {
+    arity: -2,
+    isRead: true,
+    keys: ALL_KEYS,
+    run: (store, names) => names.map((name) => getVersion(store, name)),
+  },
+};
