@@ -37,8 +37,8 @@ const propertySource = (model: Model, framed: PropertyBits): string => {
 
 /** What is told of in a window, and to whom, changes. */
 const windowSettersSource = ({ witnesses }: Model): string => `
-  window.sees = (witnessed) => { ${witnesses.map((_, i) => `seen${i} = witnessed[${i}] === 1;`).join(" ")} };
-  window.listenTo = (other) => { listener = other; };`;
+  window.setWitnessed = (witnessed) => { ${witnesses.map((_, i) => `seen${i} = witnessed[${i}] === 1;`).join(" ")} };
+  window.setListener = (other) => { listener = other; };`;
 
 /** Which properties of steps are not known to hold of a step that changes nothing. */
 const stutterSource = (model: Model, framed: PropertyBits): string => {
@@ -145,7 +145,7 @@ export const kernelSource = (
   ${isShared ? windowSource(layout, { isIndexed, hasStateProperties: asked !== "", statePropertyBits: unionStatePropertyBits(framed) }) : "const window = undefined;"}
   ${isShared ? windowSettersSource(model) : ""}
   return {
-    start(ordinal = 0) {
+    addInitial(ordinal = 0) {
       staged = 0; stageCurrent();
       const before = count, index = insert(0, -1), isNew = index === before;
       staged = 0;
@@ -169,7 +169,7 @@ export const kernelSource = (
       staged = 0; head = headKept;
       return found;
     },
-    steps(index, step) {
+    forEachStep(index, step) {
       const headKept = head, done = [];
       head = index; staged = 0; load(head); keep();
       ${needsBefore ? "loadBefore(head);" : ""}
@@ -180,7 +180,7 @@ export const kernelSource = (
       });
       staged = 0; head = headKept;
     },
-    adopt(from, states, next) {
+    copyStatesFrom(from, states, next) {
       for (let index = 0; index < states; index++) {
         from.load(index);
         staged = 0; stageCurrent();
@@ -193,25 +193,25 @@ export const kernelSource = (
       for (const cleared of [T, taken, withinCut, allowCut]) cleared.fill(0);
       ${model.witnesses.map((_, i) => `seen${i} = witnessed[${i}];`).join(" ")}
     },
-    frames: FRAMES,
-    load, loadBefore, parentOf, arena, placesOf,
+    dependencies: FRAMES,
+    load, loadBefore, parentOf, arena, findIndexes: placesOf,
     words() { return W.slice(0, ${words}); },
     get count() { return count; },
     get head() { return batches === undefined ? head : head + batches.ahead; },
-    store(states) { most = states; if (count < most) isFull = false; },
+    setMaxStates(states) { most = states; if (count < most) isFull = false; },
     get isFull() { return isFull; },
     get isHalfExpanded() { return settled < staged; },
-    get at() { return at; },
-    set at(action) { at = action; },
-    takeStepsBy(quick, recorded = quick) { steps = quick; recordedSteps = recorded; },
+    get currentAction() { return at; },
+    set currentAction(action) { at = action; },
+    setStepFunctions(quick, recorded = quick) { steps = quick; recordedSteps = recorded; },
     stage: (${[...stageParameters, "asked = -1"].join(", ")}) => { ordinal++; stage(${[...stageParameters, "asked"].join(", ")}); },
-    takeBatchesBy(given) { batches = given; if (given !== undefined) together = ${unionStatePropertyBits(framed)}; },
+    setBatchExpander(given) { batches = given; if (given !== undefined) together = ${unionStatePropertyBits(framed)}; },
     witnessed() { return [${model.witnesses.map((_, i) => `seen${i}`).join(", ")}]; },
-    codePredicates, predicateMeters, questions, countLosses,
-    tookSteps(action, n, isLive) { taken[action] += n; if (isLive) live = true; },
-    untraced: [${model.actions.map(({ index }) => `a${index}`).join(", ")}],
-    done: [${model.actions.map(({ index }) => `done${index}`).join(", ")}],
+    compilePredicates: codePredicates, predicateMeters, queries: questions, countLosses,
+    countSteps(action, n, isLive) { taken[action] += n; if (isLive) live = true; },
+    runUnmemoized: [${model.actions.map(({ index }) => `a${index}`).join(", ")}],
+    finishStep: [${model.actions.map(({ index }) => `done${index}`).join(", ")}],
     firstCondition: ${JSON.stringify(firstCondition)},
-    bytes, bytesGrown, taken, withinCut, allowCut, falsified: F, evaluated: E, premisesHeld, window,
+    bytes, bytesAfterGrowth: bytesGrown, taken, withinCut, allowCut, falsified: F, evaluated: E, premisesHeld, window,
   };`;
 };

@@ -67,22 +67,22 @@ export const windowSource = (
   }
   const window = {
     get memory() { return { arena: A, parents: P, table: T }; },
-    adopt({ arena, parents, table }) {
+    adoptMemory({ arena, parents, table }) {
       A = arena; P = parents; T = table;
       capacity = P.length;
       mask = T.length / ${perSlot} - 1;
       bits = 32 - Math.clz32(mask);
       mostInTable = Math.floor(mask * ${MAX_LOAD});
     },
-    shares(candidates, share) {
+    join(candidates, share) {
       ({ words: CW, hashes: CH, parents: CP, won, slots, wonBefore } = candidates);
       ({ thread, threads, regions } = share);
       list = (thread * (won.length / threads)) | 0;
       together = ${ofStates};
     },
-    stand(stored, next) { count = stored; head = next; staged = 0; settled = 0; },
-    remembers(now, from) { if (from !== since) batches?.forgetRecent(); mark = now; since = from; },
-    survey(from, to, at, end) {
+    setPosition(stored, next) { count = stored; head = next; staged = 0; settled = 0; },
+    setEpoch(now, from) { if (from !== since) batches?.forgetRecent(); mark = now; since = from; },
+    expand(from, to, at, end) {
       for (head = from; head < to && at >= 0; head++) {
         const isBatched = batches !== undefined && !recording;
         if (isBatched) {
@@ -98,17 +98,17 @@ export const windowSource = (
       staged = 0; settled = 0;
       return at;
     },
-    surveyRecorded(state, at, end) {
+    expandRecorded(state, at, end) {
       recording = true; recorder = listener.record;
-      try { return window.survey(state, state + 1, at, end); } finally { recording = false; }
+      try { return window.expand(state, state + 1, at, end); } finally { recording = false; }
     },
-    triedRecorded(state) {
+    dryRunRecorded(state) {
       recording = true; recorder = listener.record;
-      try { return window.tried(state); } finally { recording = false; }
+      try { return window.dryRun(state); } finally { recording = false; }
     },
     store(from, to, mostStored) {
       if (count + to - from > Math.min(mostStored, mostInTable)) return false;
-      window.widerArena(count + to - from);
+      window.growArena(count + to - from);
       const before = count;
       for (let first = from; first < to; first += batch) {
         const n = Math.min(batch, to - first), hashes = CH.subarray(first, first + n);
@@ -121,7 +121,7 @@ export const windowSource = (
       }
       return true;
     },
-    unstore(stored) {
+    rollBack(stored) {
       // The last first: the search for a state passes only slots that were taken before it.
       while (count > stored) {
         const index = --count, a = index * ${words};
@@ -139,7 +139,7 @@ export const windowSource = (
       wonBefore[(chunk + 1) * threads + thread] = claimed;
       return hasRoom;
     },
-    settle(chunk, from, to, index) {
+    storeClaimed(chunk, from, to, index) {
       if (settling.length < to - from) settling = new Int32Array(2 * (to - from));
       settling.fill(-1, 0, to - from);
       makeRoom(to - from);
@@ -158,18 +158,18 @@ export const windowSource = (
         index++;
       }
     },
-    clear(from, to) {
+    releaseClaims(from, to) {
       for (let t = 0; t < threads; t++) for (let i = wonFrom(from, t); i < wonFrom(to, t); i++) ${ways.clear("slots[i]")}
     },
-    needsArena(stored) { return stored > capacity; },
-    needsTable(stored) { return stored > mostInTable; },
-    tableGrowth() { return (grownTable() - T.length) * 4; },
-    widerTable: widen,
-    widerArena(stored) { while (stored > capacity) growArena(); },
-    fill(former) {
+    needsLargerArena(stored) { return stored > capacity; },
+    needsLargerIndex(stored) { return stored > mostInTable; },
+    indexGrowthBytes() { return (grownTable() - T.length) * 4; },
+    growIndex: widen,
+    growArena(stored) { while (stored > capacity) growArena(); },
+    rebuildIndex(former) {
       ${ways.fill}
     },
-    tried(state) {
+    dryRun(state) {
       head = state;
       takeSteps(false);
       ${isAsked ? "ask(state, 0);" : ""}
