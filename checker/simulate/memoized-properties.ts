@@ -81,7 +81,7 @@ export class MemoizedProperties {
     this.#refinedAnew = () =>
       model.refinements.map((refinement) => {
         const step = new RefinedStep(refinement);
-        const { holds } = step.remembered(tracingViewBefore, tracingView);
+        const { holds } = step.memoize(tracingViewBefore, tracingView);
         return { step, allows: () => holds(viewBefore, view, { name: "", args: {} }) };
       });
     this.#refined = this.#refinedAnew();

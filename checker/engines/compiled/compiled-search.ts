@@ -285,7 +285,7 @@ class CompiledSearch implements Search {
   get #bytesGrown(): number {
     const beside = (this.#together?.bytes ?? 0) + this.#stepper.batching.bytes;
     return this.#refined.reduce(
-      (sum, { bytesGrown }) => sum + bytesGrown,
+      (sum, { bytesAfterGrowth }) => sum + bytesAfterGrowth,
       this.#kernel.bytesAfterGrowth() + beside,
     );
   }

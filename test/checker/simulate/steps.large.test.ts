@@ -18,8 +18,8 @@ import { wideNetworks } from "../engines/compiled/specimens/wide-networks.ts";
 const ALL = {
   comparedSteps: Number.POSITIVE_INFINITY,
   comparedStates: 1,
-  codedFirst: 1,
-  siftedFrom: 0,
+  compileFrom: 1,
+  recentCacheFrom: 0,
 };
 const SOME = { ...ALL, comparedSteps: 0, comparedStates: 7 };
 

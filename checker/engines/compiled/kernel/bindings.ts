@@ -136,7 +136,7 @@ export const createBindings = (
     );
     predicates.push(remembered);
     const untraced = (taken: InternedStep) => remembered.holds(viewBefore, view, taken);
-    return Object.assign(remembered, { question: { ...remembered.query, untraced } });
+    return Object.assign(remembered, { query: { ...remembered.query, holdsUntraced: untraced } });
   };
   model.steps.forEach((step, i) => {
     const bit = frames.add(() => remembered);

@@ -20,7 +20,7 @@ export interface TableOptions {
   /** Not together with `isShared`. */
   readonly isCompressed?: boolean;
   /** How many states are stored before successors that were met a little before are left out; as a rule none ever are. */
-  readonly siftedFrom?: number;
+  readonly recentCacheFrom?: number;
 }
 
 const propertySource = (model: Model, framed: PropertyBits): string => {
@@ -58,7 +58,7 @@ export const kernelSource = (
     canonical,
     isShared = false,
     isCompressed = false,
-    siftedFrom = Number.POSITIVE_INFINITY,
+    recentCacheFrom = Number.POSITIVE_INFINITY,
   }: TableOptions,
 ): string => {
   const { words } = layout;
@@ -91,7 +91,7 @@ export const kernelSource = (
   const record = (action, args) => recorder(action, args);
   const stepViolated = (step) => listener.stepViolated(step, head, ordinal);
   const outsideViolated = (invariant) => listener.outsideViolated(invariant, head, ordinal);
-  ${tableSource(layout, { isIndexed, isSymmetric: canonical !== undefined, isShared, isCompressed, siftedFrom })}
+  ${tableSource(layout, { isIndexed, isSymmetric: canonical !== undefined, isShared, isCompressed, recentCacheFrom })}
   ${actions.join("\n")}
   function ask(index, ordinal, asked = -1) { at = -1; asked |= UNSURE[0] | together; ${asked} }
   function settle() {

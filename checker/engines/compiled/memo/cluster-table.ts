@@ -26,7 +26,7 @@ const findSource = (words: readonly number[]): string => {
       ${isSame}
       slot = (slot + 1) & t.mask;
     }
-    return t.remember(cluster, slot, spare);`;
+    return t.addEntry(cluster, slot, spare);`;
   if (n <= MAX_UNROLLED_WORDS) {
     return `(cluster, spare) => {
       const m = cluster * ${n};

@@ -7,7 +7,7 @@ import { formatScalar } from "../../../model/semantics/show.ts";
 import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, PartLayout } from "../state/encoding/layout.ts";
-import { computeMasks, fieldsOf } from "../state/encoding/masks.ts";
+import { computeMasks, listBitFields } from "../state/encoding/masks.ts";
 
 interface StateField {
   /** `rm[rm1].state`. */
@@ -100,7 +100,7 @@ const findUnseenValues = (
     if (!schema) return [];
     if (!seen.has(pattern))
       seen.set(pattern, { schema, ranks: new Uint8Array(schema.values.length) });
-    return [{ ...fieldsOf(place)[0], ranks: seen.get(pattern)!.ranks }];
+    return [{ ...listBitFields(place)[0], ranks: seen.get(pattern)!.ranks }];
   });
   for (const run of readBlocks(kernel)) {
     for (const { word, shift, width, ranks } of open) {

@@ -91,13 +91,13 @@ export class Stepper {
     this.layout = buildLayout(model.variables);
     this.symmetry = SymmetryReduction.create(model, this.layout);
     const isIndexed = hasLiveness(model);
-    const { recentCacheFrom: siftedFrom, isCompressed = false } = pace;
+    const { recentCacheFrom, isCompressed = false } = pace;
     const table = {
       isIndexed,
       canonical: this.symmetry?.canonicalize,
       isShared,
       isCompressed,
-      siftedFrom,
+      recentCacheFrom,
     };
     this.kernel = createKernel(
       model,
@@ -116,11 +116,11 @@ export class Stepper {
       this.symmetry?.equivariance,
     );
     this.#coding = new CompileScheduler(this.kernel, this.#traced, pace.compileFrom);
-    const batchedFrom =
+    const wasmFrom =
       (this.symmetry === undefined ? pace.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY;
     this.batching = new WasmSwitch(
       { model, layout: this.layout, kernel: this.kernel, actions: this.#traced, tuning: pace },
-      batchedFrom,
+      wasmFrom,
     );
   }
 

@@ -70,10 +70,10 @@ export const UNCOMPARED: Tuning = {
 
 /** WebAssembly from the first state on: beside JavaScript at every state, by itself, and with memos that soon become trees. */
 export const BATCHED = {
-  "batched and compared": { ...COMPARED, batchedFrom: 0 },
-  batched: { ...UNCOMPARED, batchedFrom: 0 },
-  "batched by rows": { ...UNCOMPARED, batchedFrom: 0, rowsFrom: 0 },
-  "batched by trees": { ...UNCOMPARED, batchedFrom: 0, askedOnTrial: 1 },
+  "batched and compared": { ...COMPARED, wasmFrom: 0 },
+  batched: { ...UNCOMPARED, wasmFrom: 0 },
+  "batched by rows": { ...UNCOMPARED, wasmFrom: 0, rowsFromBytes: 0 },
+  "batched by trees": { ...UNCOMPARED, wasmFrom: 0, memoReviewCost: 1 },
 };
 
 /** As it is; compared to the end though made code at once; and never compared, by code that is made again and again, and sifted. */

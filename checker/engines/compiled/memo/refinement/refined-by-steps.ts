@@ -50,7 +50,7 @@ export class RefinedStep implements StepProperty {
     return this.abstraction.bytes + this.#known.bytes;
   }
   /** With what the next growth would bring. */
-  get bytesGrown(): number {
+  get bytesAfterGrowth(): number {
     return this.abstraction.bytesAfterGrowth + this.#known.bytesAfterGrowth;
   }
 
@@ -63,7 +63,7 @@ export class RefinedStep implements StepProperty {
     this.abstraction.allows(this.abstraction.imageOf(before), this.abstraction.imageOf(after));
 
   /** The same of the words at hand, whose mapping is run once for each value of the bits that it reads, over views that trace it. */
-  remembered(
+  memoize(
     before: unknown,
     after: unknown,
     learnt: () => void = () => {},

@@ -1,14 +1,14 @@
 import type { BitField } from "./allocator.ts";
 import type { Layout, PartLayout } from "./layout.ts";
 
-export const fieldsOf = (place: PartLayout): readonly BitField[] => {
+export const listBitFields = (place: PartLayout): readonly BitField[] => {
   switch (place.kind) {
     case "value":
       return place.fields;
     case "record":
-      return place.fields.flatMap(fieldsOf);
+      return place.fields.flatMap(listBitFields);
     case "map":
-      return place.items.flatMap(fieldsOf);
+      return place.items.flatMap(listBitFields);
     case "array":
       return [...(place.length ? [place.length] : []), ...place.items.flat()];
     case "bits":
@@ -27,7 +27,7 @@ export type WordMasks = readonly { readonly word: number; readonly mask: number 
 /** The bits of a state that hold this part. */
 export const computeMasks = (place: PartLayout): WordMasks => {
   const masks = new Map<number, number>();
-  for (const { word, shift, width } of fieldsOf(place))
+  for (const { word, shift, width } of listBitFields(place))
     if (width > 0) masks.set(word, (masks.get(word) ?? 0) | ((2 ** width - 1) << shift));
   return Array.from(masks, ([word, mask]) => ({ word, mask }));
 };

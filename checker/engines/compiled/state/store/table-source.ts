@@ -72,7 +72,7 @@ export interface TableConfig {
   readonly isShared: boolean;
   readonly isCompressed: boolean;
   /** How many states are stored before successors are sifted. */
-  readonly siftedFrom: number;
+  readonly recentCacheFrom: number;
 }
 
 /**
@@ -197,7 +197,7 @@ const pointerIndexSource = (words: number, arena: ArenaSource): string => {
  */
 export const tableSource = (
   layout: Layout,
-  { isIndexed, isSymmetric, isShared, isCompressed, siftedFrom }: TableConfig,
+  { isIndexed, isSymmetric, isShared, isCompressed, recentCacheFrom }: TableConfig,
 ): string => {
   const { words } = layout;
   const inlined = !isCompressed && canInlineStates(layout, isIndexed);
@@ -219,7 +219,7 @@ export const tableSource = (
     const b = new Int32Array(batch * ${words}), h = new Int32Array(batch), n = new Int32Array(batch), m = new Int32Array(batch);
     b.set(B); h.set(H); n.set(O); m.set(M); B = b; H = h; O = n; M = m;
   }
-  ${recentCacheSource(wordParameters(words), siftedFrom)}
+  ${recentCacheSource(wordParameters(words), recentCacheFrom)}
   ${stageSource(words, isSymmetric)}
   ${inlined ? inlineIndexSource(words, arena) : pointerIndexSource(words, arena)}
   /** In place: an index that is replaced would take up memory until V8 collects it, which may be never. */

@@ -73,8 +73,8 @@ describe.each([
   { words: 3, beside: 2 ** 16, slot: 1 },
 ])("states of $words words", ({ words, beside, slot }) => {
   describe.each([
-    ["JavaScript", { ...TRUSTING, batchedFrom: Number.POSITIVE_INFINITY }],
-    ["WebAssembly", { ...TRUSTING, batchedFrom: 1 }],
+    ["JavaScript", { ...TRUSTING, wasmFrom: Number.POSITIVE_INFINITY }],
+    ["WebAssembly", { ...TRUSTING, wasmFrom: 1 }],
   ])("expanded in %s", (_, pace) => {
     const agree = (bad?: string, limits = UNLIMITED) => {
       const model = buildModel(instance(() => counters(beside, bad), {}));

@@ -223,7 +223,7 @@ test("without WebAssembly the search is the same", () => {
 
 test("WebAssembly begins once enough states are stored, though fewer are expanded", () => {
   const model = grid({}, {}, 100);
-  const pace = { ...UNCOMPARED, batchedFrom: 1_030 };
+  const pace = { ...UNCOMPARED, wasmFrom: 1_030 };
   const limits = { ...UNLIMITED, states: 1_065 };
   const search = createCompiledSearch(model, pace);
   const came = ended(search, limits);

@@ -13,7 +13,7 @@ const tableOf = (words: number, isIndexed: boolean) => {
     isSymmetric: false,
     isShared: false,
     isCompressed: false,
-    siftedFrom: 2 ** 30,
+    recentCacheFrom: 2 ** 30,
   };
   const source = `let ordinal = 0;
     ${tableSource({ words, bits: words * 32 - 1 } as never, keeping)}
