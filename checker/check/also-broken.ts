@@ -1,5 +1,5 @@
 import type { AnySpec, Mutant } from "../../specs/language/index.ts";
-import { buildModel } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { CheckOptions, Verdict } from "../result.ts";
 import { check } from "./check.ts";

@@ -1,8 +1,8 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
-import { buildModel } from "../model/definition/model-of.ts";
 import type { CheckOptions, ClusterOptions, Result } from "../result.ts";
 import type { Checkpointer } from "../search/checkpoint/checkpointer.ts";
 import {

@@ -58,7 +58,7 @@ const createWorkerPool = async (
   workers: number,
 ): Promise<WorkerPool | SingleThreadReason> => {
   const { isCloneable: canBeSent, createLocator: whereaboutsOf } = await import(
-    "../loader/whereabouts.ts"
+    "../loader/instance-locator.ts"
   );
   const where = whereaboutsOf(model.instance);
   if (where === undefined) return { why: "unaddressed" };
@@ -66,6 +66,6 @@ const createWorkerPool = async (
   const { ThreadCrew: ThreadPool } = await import(
     "../engines/compiled/threads/workers/thread-pool.ts"
   );
-  const { stampSpec } = await import("../loader/digest/spec-stamp.ts");
+  const { stampSpec } = await import("../loader/digest/spec-digest.ts");
   return new ThreadCrew(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
 };

@@ -1,7 +1,7 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
-import { buildModel } from "../model/definition/model-of.ts";
-import { PropertyEvaluator } from "../model/semantics/judge.ts";
+import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import type { Trace } from "../result.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "../trace/confirm-trace.ts";
 import { findFormatError } from "../trace/validate-trace.ts";

@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { findExportedInstances } from "../loader/exported-instances.ts";
 import { importModule } from "../loader/import-module.ts";
-import { buildModel } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import { formatTestFile, type InstanceImport } from "../report/formats/test-file.ts";
 import type { Trace } from "../result.ts";
 import { buildRoute } from "../trace/route.ts";

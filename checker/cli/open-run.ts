@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { buildModel } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import { formatAction } from "../report/value-text.ts";
 import type { Trace } from "../result.ts";
 import { importItfRun } from "../trace/itf-import.ts";

@@ -1,8 +1,8 @@
 // Many targets are checked by all processors: this thread takes one after another, and so do others once that is worth it.
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
+import { createLocator, isCloneable } from "../loader/instance-locator.ts";
 import { startWorker } from "../loader/start-worker.ts";
-import { createLocator, isCloneable } from "../loader/whereabouts.ts";
 import type { Progress, Result } from "../result.ts";
 import type { AnyInstance } from "./exports.ts";
 import type {

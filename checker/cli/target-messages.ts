@@ -1,6 +1,6 @@
 // What a command that checks many targets and its threads say to each other.
 
-import type { InstanceLocator } from "../loader/whereabouts.ts";
+import type { InstanceLocator } from "../loader/instance-locator.ts";
 import type { CheckOptions, Progress, Result } from "../result.ts";
 
 /** Options that can be handed over. */

@@ -1,7 +1,7 @@
 // A thread that checks whole targets, one after another, each by itself.
 import { parentPort } from "node:worker_threads";
 import { check } from "../check/check.ts";
-import { type InstanceLocator, loadInstance } from "../loader/whereabouts.ts";
+import { type InstanceLocator, loadInstance } from "../loader/instance-locator.ts";
 import type {
   CapturedOutput,
   CloneableOptions,

@@ -1,7 +1,7 @@
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
-import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { ConformOptions, ConformResult, Inconclusive } from "./conform-result.ts";
 import { DEFAULT_SAMPLES, MatchTally, measureCoverage } from "./coverage.ts";
 import type { Divergence } from "./divergence.ts";

@@ -1,7 +1,7 @@
-import { getMessageSchema } from "../model/definition/message-schema.ts";
-import type { Model, Untyped } from "../model/definition/model.ts";
-import { isScalar, type Schema } from "../model/definition/schema.ts";
-import { getValueKey } from "../model/semantics/key-of.ts";
+import type { Model } from "../model/definition/model.ts";
+import type { Untyped } from "../model/schema/schema.ts";
+import { getMessageSchema, isScalar, type Schema } from "../model/schema/schema.ts";
+import { getValueKey } from "../model/state/state-key.ts";
 import { type ObservedPart, type ObservedValues, observePart } from "./observation.ts";
 import type { ObservedStep } from "./path-search.ts";
 import type { Candidates, MatchOutcome, Tracker } from "./tracker.ts";

@@ -2,8 +2,8 @@
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { GuardCondition } from "../model/definition/model.ts";
-import { argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
-import { argumentsOf, enabled, findFailedCondition } from "../model/semantics/step.ts";
+import { argumentsToJson, stateToJson } from "../model/semantics/json.ts";
+import { enabled, findFailedCondition, listArguments } from "../model/semantics/step.ts";
 import type { Json } from "../result.ts";
 import type {
   Attempt,
@@ -123,7 +123,7 @@ const describeCondition = ({
 /** None of them is taken: what the implementation did not do may lead beyond the bounds that the spec's variables have. */
 const listEnabledSteps = ({ model }: SpecStateCache, { state }: SpecState): readonly NamedStep[] =>
   model.actions.flatMap((action) =>
-    argumentsOf(model, action, state)
+    listArguments(model, action, state)
       .filter((args) => enabled(model, action, state, args))
       .map((args) => toNamedStep(action, args)),
   );

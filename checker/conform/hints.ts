@@ -1,13 +1,14 @@
 // What a mapping or a log says that the spec may have done, made ready to be looked for.
 
 import { unobserved } from "../../specs/language/mapping.ts";
-import { rejectUnknownMembers } from "../../specs/language/members.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import type { Model, ModelAction, Untyped } from "../model/definition/model.ts";
-import { formatUnknown } from "../model/semantics/show.ts";
-import { getParameterSchema } from "../model/semantics/step-text.ts";
+import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
+import type { Model, ModelAction } from "../model/definition/model.ts";
+import { getParameterSchema } from "../model/definition/model.ts";
+import { formatUnknown } from "../model/schema/format.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./observation.ts";
 import { type StatePart, splitIntoParts } from "./state-parts.ts";
 

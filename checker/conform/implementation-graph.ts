@@ -3,7 +3,7 @@
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { formatUnknown } from "../model/semantics/show.ts";
+import { formatUnknown } from "../model/schema/format.ts";
 import type { MappingAdapter } from "./mapping-adapter.ts";
 import type { ObservedStep } from "./path-search.ts";
 import type { InternedView } from "./tracker.ts";

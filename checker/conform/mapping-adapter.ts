@@ -2,7 +2,7 @@ import type { Happened, Mapping } from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Untyped } from "../model/definition/model.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import type { ObservedStep } from "./path-search.ts";
 import { EMPTY_VIEW, type InternedView, type Tracker } from "./tracker.ts";
 

@@ -1,9 +1,10 @@
 // Observations and the spec's steps as JSON, for whoever reads a divergence.
-import { getMessageSchema } from "../model/definition/message-schema.ts";
-import type { Arguments, ModelAction, Untyped } from "../model/definition/model.ts";
-import { toJson } from "../model/semantics/json.ts";
-import { formatUnknown, formatValue } from "../model/semantics/show.ts";
-import { argumentsToJson } from "../model/semantics/state-json.ts";
+
+import type { Arguments, ModelAction } from "../model/definition/model.ts";
+import { formatUnknown, formatValue } from "../model/schema/format.ts";
+import type { Untyped } from "../model/schema/schema.ts";
+import { getMessageSchema } from "../model/schema/schema.ts";
+import { argumentsToJson, toJson } from "../model/semantics/json.ts";
 import type { Json } from "../result.ts";
 import type { Difference, NamedStep, ObservedFields } from "./divergence.ts";
 import type { ExpectedAction } from "./hints.ts";

@@ -1,25 +1,21 @@
 import { unobserved } from "../../specs/language/mapping.ts";
-import { rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
-import { getMessageSchema } from "../model/definition/message-schema.ts";
-import type { Untyped } from "../model/definition/model.ts";
+import { rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
+import { formatSchema, formatUnknown } from "../model/schema/format.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import {
+  getMessageSchema,
   isScalar,
   type NetworkSchema,
   type Schema,
   type SetSchema,
-} from "../model/definition/schema.ts";
-import {
-  createPlainBag,
-  createPlainChannels,
-  createPlainSent,
-  createPlainSet,
-} from "../model/semantics/collections.ts";
-import { matchesSchema } from "../model/semantics/fits.ts";
-import { getValueKey } from "../model/semantics/key-of.ts";
-import { formatSchema, formatUnknown } from "../model/semantics/show.ts";
-import { canonicalize } from "../model/semantics/values.ts";
+} from "../model/schema/schema.ts";
+import { matchesSchema } from "../model/schema/type-check.ts";
+import { canonicalize } from "../model/schema/values.ts";
+import { createPlainSet } from "../model/state/collections.ts";
+import { createPlainBag, createPlainChannels, createPlainSent } from "../model/state/networks.ts";
+import { getValueKey } from "../model/state/state-key.ts";
 import type { StatePart } from "./state-parts.ts";
 
 // What was observed, as the parts of a state that were given and what each was said to be.

@@ -1,10 +1,11 @@
 // The spec's states that were ever looked at, each once, with the steps that were looked for from it.
+
+import { evaluatePredicate } from "../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { buildState } from "../model/semantics/build.ts";
-import { evaluatePredicate } from "../model/semantics/decided.ts";
-import { getStateKey } from "../model/semantics/key-of.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
-import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
+import { applyAction, enabled, listArguments } from "../model/semantics/step.ts";
+import { buildState } from "../model/state/build-state.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import { getStateKey } from "../model/state/state-key.ts";
 import type { ExpectedAction } from "./hints.ts";
 import { matchesObservation } from "./observation.ts";
 
@@ -65,7 +66,7 @@ export class SpecStateCache {
 
   /** The arguments that the action can be given there and that are what is wanted, whether or not it is enabled. */
   listArguments({ state }: SpecState, wanted: ExpectedAction): readonly Arguments[] {
-    const all = argumentsOf(this.model, wanted.action, state);
+    const all = listArguments(this.model, wanted.action, state);
     const known = this.argumentCache.get(wanted);
     if (known?.[0] === all) return known[1];
     const fitting =

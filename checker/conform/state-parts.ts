@@ -1,12 +1,13 @@
 // A spec's state cut into the parts that can be observed one by one, each with its path.
+
+import { formatScalar } from "../model/schema/format.ts";
 import {
   isDense,
   isScalar,
   type ScalarSchema,
   type Schema,
   type VariantsSchema,
-} from "../model/definition/schema.ts";
-import { formatScalar } from "../model/semantics/show.ts";
+} from "../model/schema/schema.ts";
 
 /** A part of a state: one that is compared as a whole, or one whose parts are looked at one by one. */
 export interface StatePart {

@@ -1,9 +1,9 @@
 // The subset construction: the set of states that the spec may be in, after everything that was observed.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
-import { buildModel } from "../model/definition/model-of.ts";
-import { getVariableSchemas } from "../model/semantics/conform.ts";
+import { getVariableSchemas } from "../model/schema/variables.ts";
 import { type ExpectedAction, HintParser, type HintSet } from "./hints.ts";
 import {
   isBlank,

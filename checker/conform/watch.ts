@@ -6,9 +6,9 @@ import type {
   Observation,
 } from "../../specs/language/index.ts";
 import type { Happened, HiddenSteps } from "../../specs/language/mapping.ts";
-import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Read } from "../../specs/language/type.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { type Coverage, DEFAULT_SAMPLES, measureCoverage } from "./coverage.ts";
 import { MappingAdapter } from "./mapping-adapter.ts";
 import { type Outcome, RunFollower } from "./run-follower.ts";

@@ -1,6 +1,7 @@
 // The question that people ask: does what clients saw keep the promise of the store?
-import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
+
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { Json } from "../result.ts";
 import { createChecker, type HistoryChecker, type LevelFinding } from "./checkers.ts";
 import { type Consistency, validateLevels } from "./consistency.ts";

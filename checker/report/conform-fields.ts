@@ -1,5 +1,5 @@
 import type { ObservedFields } from "../conform/divergence.ts";
-import { asSchema, isScalar, type Schema } from "../model/definition/schema.ts";
+import { asSchema, isScalar, type Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
 import type { ConformanceContext } from "./conform-surroundings.ts";
 import { findCommonValue, formatValue } from "./value-text.ts";

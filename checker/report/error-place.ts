@@ -10,7 +10,7 @@ const isInternal = (path: string): boolean =>
   path.startsWith("node:");
 /** Behind these stands no recipe, but whoever asked for the check. */
 const CHECKER_ENTRY_FILES =
-  /[/\\]checker[/\\](model[/\\]semantics[/\\]blamed|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
+  /[/\\]checker[/\\](model[/\\]call-spec|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
 
 /** Where an error came from, as a person would look it up: `lease.ts:29`; undefined where nothing tells. */
 export type ErrorLocator = (message: string, stack: string | undefined) => string | undefined;

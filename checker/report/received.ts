@@ -1,6 +1,6 @@
 // What a step received of a network that keeps what was sent: no change of the state tells it.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { buildModel } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import type { Trace } from "../result.ts";
 import { type TracedMessage, TraceEvents } from "./page/happened.ts";
 import { findProcesses, getVariableShapes, isSameJson } from "./page/shape.ts";

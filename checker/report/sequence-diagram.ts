@@ -1,6 +1,6 @@
 // A run as a sequence diagram in the language of Mermaid, which GitHub and many editors draw.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import { buildModel } from "../model/definition/model-of.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import type { Trace } from "../result.ts";
 import { type TracedMessage, TraceEvents } from "./page/happened.ts";
 import { findProcesses, getVariableShapes } from "./page/shape.ts";

@@ -1,6 +1,6 @@
 import { relative } from "node:path";
 import { readModuleSources, type SourceText } from "../loader/source-text.ts";
-import type { Untyped } from "../model/definition/model.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import { findOriginalText, sliceDedentedEntry, sliceEntry } from "./source-slice.ts";
 import {
   type DeclaredSpec,

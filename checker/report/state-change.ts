@@ -1,5 +1,5 @@
 import type { Fields } from "../../specs/language/type.ts";
-import type { Schema } from "../model/definition/schema.ts";
+import type { Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
 import { getVariableSchema, type JsonState } from "./state-text.ts";
 import {

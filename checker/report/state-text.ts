@@ -1,5 +1,5 @@
 import type { Fields } from "../../specs/language/type.ts";
-import { asSchema, type Schema } from "../model/definition/schema.ts";
+import { asSchema, type Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
 import { findCommonValue, formatValue, isObject } from "./value-text.ts";
 

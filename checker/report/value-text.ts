@@ -1,4 +1,4 @@
-import type { Schema } from "../model/definition/schema.ts";
+import type { Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
 import { escapeControlCharacters } from "./printable.ts";
 

@@ -1,6 +1,6 @@
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
-import type { Schema } from "../model/definition/schema.ts";
+import type { Schema } from "../model/schema/schema.ts";
 import type { AbstractFair, Because, DisabledAction, Part, Trace, Why } from "../result.ts";
 import { formatRows, indent, type Row } from "./rows.ts";
 import type { Definition } from "./source-location.ts";

@@ -1,9 +1,9 @@
 // What can be done in a state, and what refuses the rest: what somebody who steps through a spec by hand is offered.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
-import type { PropertyEvaluator } from "../model/semantics/judge.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
-import { applyAction, argumentsOf, findFailedCondition } from "../model/semantics/step.ts";
+import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
+import { applyAction, findFailedCondition, listArguments } from "../model/semantics/step.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
 
 /** A step that can be taken now. */
 export interface EnabledStep {
@@ -46,7 +46,7 @@ export const listSteps = (
   const refused: DisabledStep[] = [];
   for (const action of actions) {
     try {
-      const offered = argumentsOf(model, action, state);
+      const offered = listArguments(model, action, state);
       if (offered.length === 0)
         refused.push({ action, reason: explainNoArguments(model, action, state) });
       for (const args of offered) {
@@ -102,7 +102,8 @@ const explainNoArguments = (model: Model, action: ModelAction, state: PlainState
   const { parameters } = action;
   const at = parameters.findIndex(
     (_, i) =>
-      argumentsOf(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length === 0,
+      listArguments(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length ===
+      0,
   );
   return describeEmptyParameter(parameters[at]);
 };

@@ -1,8 +1,8 @@
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { callSpec } from "../model/call-spec.ts";
 import type { LivenessProperty } from "../model/definition/model.ts";
-import { callSpec } from "../model/semantics/blamed.ts";
-import { formatUnknown } from "../model/semantics/show.ts";
+import { formatUnknown } from "../model/schema/format.ts";
 
 export const LIVENESS_KINDS = [
   "eventually",

@@ -1,6 +1,6 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { hasLiveness } from "../model/definition/liveness-names.ts";
 import type { Model } from "../model/definition/model.ts";
+import { hasLiveness } from "../model/definition/model.ts";
 import type { CheckOptions, Progress, Stop } from "../result.ts";
 import type { Finding, Search, SearchSummary } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";

@@ -2,7 +2,7 @@
 
 import type { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments } from "../model/definition/model.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
 import type { PropertyKind, SingleThreadReason, Why } from "../result.ts";
 import type { LivenessTable } from "./liveness-table.ts";
 import type { GraphBuilder } from "./state-graph.ts";

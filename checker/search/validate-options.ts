@@ -1,5 +1,5 @@
-import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { CheckOptions } from "../result.ts";
 
 /** The state table is divided into so many parts. */

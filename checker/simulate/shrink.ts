@@ -1,7 +1,7 @@
 // A run made short: steps are left out as long as it still runs into the same breach.
 import { InternedStep } from "../engines/compiled/memo/shared-step.ts";
 import type { Model } from "../model/definition/model.ts";
-import { formatStep } from "../model/semantics/step-text.ts";
+import { formatStep } from "../model/semantics/step.ts";
 import type { RunFailure, StateSpace } from "./state-space.ts";
 import type { EnabledStep } from "./successors.ts";
 

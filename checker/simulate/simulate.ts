@@ -1,8 +1,8 @@
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
-import { listMembers, rejectUnknownMembers } from "../../specs/language/members.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
+import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
-import { buildModel } from "../model/definition/model-of.ts";
 import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
 import {
   formatOptionValue,

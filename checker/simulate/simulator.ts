@@ -8,10 +8,10 @@ import { buildLayout, type Layout } from "../engines/compiled/state/encoding/lay
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { buildState } from "../model/semantics/build.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
-import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
+import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/json.ts";
 import { applyAction, enabled } from "../model/semantics/step.ts";
+import { buildState } from "../model/state/build-state.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import { buildTrace } from "../trace/build-trace.ts";
 import { createPickerFactory, type Guide, VisitCounts } from "./guide.ts";

@@ -31,8 +31,8 @@ import {
   rejectEffectResult,
   SpecRuleError,
 } from "../engines/compiled/state/encoding/words.ts";
-import { listLossyNetworks } from "../model/definition/lossy-networks.ts";
 import type { Model, ModelAction, Parameter } from "../model/definition/model.ts";
+import { listLossyNetworks } from "../model/state/leaves.ts";
 
 /** A step as properties see it. */
 export interface EnabledStep {

@@ -1,10 +1,10 @@
 import type { Mutant } from "../../specs/language/mutant.ts";
 import type { Model } from "../model/definition/model.ts";
-import { PropertyEvaluator } from "../model/semantics/judge.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
-import { argumentsToJson, stateToJson } from "../model/semantics/state-json.ts";
-import { createNondeterministicPropertyError } from "../model/semantics/unsteady.ts";
-import { createAsymmetricTraceError } from "../model/symmetry/asymmetric.ts";
+import { createNondeterministicPropertyError } from "../model/semantics/determinism.ts";
+import { argumentsToJson, stateToJson } from "../model/semantics/json.ts";
+import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import { createAsymmetricTraceError } from "../model/symmetry/symmetry-check.ts";
 import type { Json, PropertyKind, Trace, TraceStep, Verdict, Why } from "../result.ts";
 import type { Finding } from "../search/search.ts";
 import { endsAsClaimed } from "./confirm-trace.ts";

@@ -1,18 +1,23 @@
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { buildState } from "../model/semantics/build.ts";
-import type { PropertyEvaluator } from "../model/semantics/judge.ts";
-import { getStateKey } from "../model/semantics/key-of.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
 import {
   argumentsFromJson,
   argumentsToJson,
   stateFromJson,
   stateToJson,
-} from "../model/semantics/state-json.ts";
-import { applyAction, argumentsOf, enabled, findFailedCondition } from "../model/semantics/step.ts";
-import { formatStep } from "../model/semantics/step-text.ts";
+} from "../model/semantics/json.ts";
+import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
+import {
+  applyAction,
+  enabled,
+  findFailedCondition,
+  formatStep,
+  listArguments,
+} from "../model/semantics/step.ts";
+import { buildState } from "../model/state/build-state.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import { getStateKey } from "../model/state/state-key.ts";
 import type { Trace, TraceStep } from "../result.ts";
 import { violatesAbstractFairness } from "../search/liveness/abstract-fairness.ts";
 import { StepLabels } from "../search/liveness/labels.ts";
@@ -106,7 +111,7 @@ const findRecordedArguments = (
 ): Arguments => {
   const text = (args: Arguments) => JSON.stringify(argumentsToJson(action, args));
   const given = argumentsFromJson(action, recorded.args ?? {});
-  const offered = argumentsOf(model, action, before).find((args) => text(args) === text(given));
+  const offered = listArguments(model, action, before).find((args) => text(args) === text(given));
   if (!offered)
     throw new ReplayMismatch(
       `${formatStep(model, action, given)} has arguments that the state does not offer.`,
@@ -192,7 +197,7 @@ const listEnabledLabels = (model: Model, labels: StepLabels, state: PlainState):
   const key = getStateKey(model.variables, state);
   const found = new Set<number>();
   for (const action of model.actions) {
-    for (const args of argumentsOf(model, action, state)) {
+    for (const args of listArguments(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
       if (getStateKey(model.variables, applyAction(model, action, state, args)) !== key)
         found.add(labels.intern(action.index, args));
@@ -309,7 +314,7 @@ const canAct = (model: Model, state: PlainState): boolean =>
   model.actions.some(
     (action) =>
       !action.environment &&
-      argumentsOf(model, action, state).some((args) => enabled(model, action, state, args)),
+      listArguments(model, action, state).some((args) => enabled(model, action, state, args)),
   );
 
 /** Why the state cannot be judged or expanded; undefined when it can. */
@@ -325,7 +330,7 @@ const findSpecError = (
     if (judge.findFailedWithin(state) !== undefined) return undefined;
     judge.findWitnesses(state);
     for (const action of model.actions) {
-      for (const args of argumentsOf(model, action, state)) {
+      for (const args of listArguments(model, action, state)) {
         if (enabled(model, action, state, args))
           evaluateStep(judge, state, applyAction(model, action, state, args), {
             name: action.name,

@@ -2,8 +2,8 @@
 // found again.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { buildState } from "../model/semantics/build.ts";
-import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/state-json.ts";
+import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
+import { buildState } from "../model/state/build-state.ts";
 import type { Json, Trace } from "../result.ts";
 import type { EnabledStep } from "../search/enabled-steps.ts";
 import { buildTraceHeader } from "./build-trace.ts";

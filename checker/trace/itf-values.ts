@@ -1,14 +1,14 @@
 // Converts values of the Informal Trace Format to the JSON of saved traces, guided by the types of the spec. A value of the wrong
 // shape is passed on unchanged, so that reading the JSON reports it.
 import { SpecError } from "../../specs/language/spec-error.ts";
+import { formatScalar } from "../model/schema/format.ts";
 import {
   isScalar,
   type MapSchema,
   type ScalarSchema,
   type Schema,
-} from "../model/definition/schema.ts";
+} from "../model/schema/schema.ts";
 import { toJson } from "../model/semantics/json.ts";
-import { formatScalar } from "../model/semantics/show.ts";
 import type { Json } from "../result.ts";
 
 export type ItfObject = { readonly [name: string]: unknown };

@@ -1,9 +1,9 @@
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { buildState } from "../model/semantics/build.ts";
-import { PropertyEvaluator } from "../model/semantics/judge.ts";
-import { getStateKey } from "../model/semantics/key-of.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
-import { applyAction, argumentsOf, enabled } from "../model/semantics/step.ts";
+import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
+import { applyAction, enabled, listArguments } from "../model/semantics/step.ts";
+import { buildState } from "../model/state/build-state.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
+import { getStateKey } from "../model/state/state-key.ts";
 import type { Finding } from "../search/search.ts";
 
 /** A step of a run, as the reference engine takes it. */
@@ -68,7 +68,7 @@ const findStepTo = (
   const isThere = createStateMatcher(model, state);
   let harmless: RunStep | undefined;
   for (const action of model.actions) {
-    for (const args of argumentsOf(model, action, before)) {
+    for (const args of listArguments(model, action, before)) {
       if (!allowed(action, args) || !enabled(model, action, before, args)) continue;
       const after = applyAction(model, action, before, args);
       const step = { name: action.name, args };

@@ -2,8 +2,8 @@
 // of arguments that the action has in that state, counted from 1, which is left out. Nothing on an address's way encodes these signs.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { buildState } from "../model/semantics/build.ts";
-import { stateToJson } from "../model/semantics/state-json.ts";
+import { stateToJson } from "../model/semantics/json.ts";
+import { buildState } from "../model/state/build-state.ts";
 import type { TraceStep } from "../result.ts";
 import type { EnabledStep } from "../search/enabled-steps.ts";
 import { toNamedStep, Walker } from "./walker.ts";

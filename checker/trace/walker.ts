@@ -2,10 +2,10 @@ import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { buildState } from "../model/semantics/build.ts";
-import { PropertyEvaluator, type ViolatedProperty } from "../model/semantics/judge.ts";
-import type { PlainState } from "../model/semantics/plain.ts";
-import { argumentsToJson } from "../model/semantics/state-json.ts";
+import { argumentsToJson } from "../model/semantics/json.ts";
+import { PropertyEvaluator, type ViolatedProperty } from "../model/semantics/property-evaluator.ts";
+import { buildState } from "../model/state/build-state.ts";
+import type { PlainState } from "../model/state/plain-state.ts";
 import type { Json, Trace } from "../result.ts";
 import {
   type DisabledStep,

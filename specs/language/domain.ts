@@ -1,5 +1,8 @@
 // Finite, ordered sets of values. Scalars hold them, parameters range over them, and quantifiers run through them.
+
+import { createRecordInterner, createVariantInterner, internArray } from "./intern.ts";
 import { count, every, filter, some } from "./quantify.ts";
+import { SpecError } from "./spec-error.ts";
 import type { Type, ValueType } from "./type.ts";
 
 /** A finite set of values in a declared order, such as `ids("node", 3)` or `range(0, 3)`. */
@@ -54,3 +57,190 @@ export const createDomain = <V, More extends object>(
 export const formatTypeName = (type: { readonly kind: string }): string =>
   // Anything that is not a type is refused later, by a message that knows its place.
   (type as { title?: string } | undefined)?.title ?? type?.kind ?? String(type);
+
+type Fields = Readonly<Record<string, Enumerable>>;
+
+/** The types whose values can be listed. Each kind has its own members. */
+type Enumerable =
+  | { readonly kind: "tuple"; readonly items: readonly Enumerable[] }
+  | { readonly kind: "list"; readonly of: Enumerable; readonly atMost: number }
+  | { readonly kind: "record"; readonly fields: Fields }
+  | { readonly kind: "variants"; readonly shapes: Readonly<Record<string, Fields>> };
+
+/** All values of a type, interned and in declared order. Of a record, these are all combinations of its fields. */
+export const listAllValues = (type: ValueType<unknown>, atMost: number): readonly unknown[] => {
+  const valuesOf = (of: Enumerable | Domain<unknown>): readonly unknown[] => {
+    if (of !== undefined && "values" in of) return of.values;
+    switch (of?.kind) {
+      case "tuple":
+        return rows(of.items).map(internArray);
+      case "list":
+        return Array.from({ length: of.atMost + 1 }, (_, length) => rows(Array(length).fill(of.of)))
+          .flat()
+          .map(internArray);
+      case "record":
+        return rows(Object.values(of.fields)).map(createRecordInterner(Object.keys(of.fields)));
+      case "variants":
+        return Object.entries(of.shapes).flatMap(([tag, fields]) =>
+          rows(Object.values(fields)).map(createVariantInterner(of.shapes, tag)),
+        );
+      default:
+        throw new SpecError(
+          `expected a type of immutable values, got ${(of as { kind?: string } | undefined)?.kind ?? String(of)}`,
+        );
+    }
+  };
+
+  /** One value of each. */
+  const rows = (items: readonly Enumerable[]): readonly unknown[][] =>
+    items.reduce<unknown[][]>(
+      (found, item) => {
+        const values = valuesOf(item);
+        if (found.length * values.length > atMost) throw new SpecError(`more than ${atMost.toLocaleString("en")} values`);
+        return found.flatMap((row) => values.map((value) => [...row, value]));
+      },
+      [[]],
+    );
+
+  return valuesOf(type as unknown as Enumerable);
+};
+
+/** One of these words: `oneOf("idle", "waiting", "holding")`. */
+export const oneOf = <const V extends string>(...values: V[]): Domain<V> => {
+  if (!values.every((value) => typeof value === "string"))
+    throw new SpecError(
+      `oneOf takes words: oneOf("a", "b"). For whole numbers use range(0, 3), for true and false use boolean`,
+    );
+  if (new Set(values).size !== values.length) throw new SpecError(`oneOf(${values.join(", ")}): a word is repeated`);
+  return createDomain("oneOf", `oneOf(${values.join(", ")})`, values, {});
+};
+
+/** The integers from `least` to `greatest`, both included. Beyond them is an error, never a silent wrap. */
+export const range = (least: number, greatest: number): Domain<number> => {
+  if (!Number.isSafeInteger(least) || !Number.isSafeInteger(greatest) || greatest < least - 1 || greatest - least > 1_000_000) {
+    throw new SpecError(`range(${least}, ${greatest}): expected two integers, the smaller first, at most a million apart`);
+  }
+  const values = Array.from({ length: greatest - least + 1 }, (_, i) => least + i);
+  return createDomain("range", `range(${least}, ${greatest})`, values, { least, greatest });
+};
+
+/** `true` or `false`. */
+export const boolean: Domain<boolean> = createDomain("boolean", "boolean", [false, true], {});
+
+const MAX_OPTIONAL_VALUES = 65_536;
+
+/**
+ * A value or `null`: `votedFor: optional(Node)`, `at: optional(record({ node: Node, term: Term }))`. Assign a record as a whole:
+ * `s.at = { node, term }`.
+ */
+export const optional = <V>(of: ValueType<V>): Domain<V | null> => {
+  const title = `optional(${formatTypeName(of)})`;
+  const values = listOptionalValues(of, title);
+  const nameOf = (of as Partial<Domain<V>>).nameOf ?? JSON.stringify;
+  return createDomain<V | null, object>("optional", title, [null, ...values], {
+    of,
+    nameOf: (value: V | null) => (value === null ? "null" : nameOf(value)),
+  });
+};
+
+const listOptionalValues = <V>(of: ValueType<V>, title: string): readonly V[] => {
+  const { values } = (of ?? {}) as Partial<Domain<V>>;
+  if (Array.isArray(values)) return values;
+  try {
+    return listAllValues(of, MAX_OPTIONAL_VALUES) as V[];
+  } catch (error) {
+    throw error instanceof SpecError ? new SpecError(`${title}: ${error.message}`) : error;
+  }
+};
+
+declare const brand: unique symbol;
+
+/** Tells the ids of one set from those of another. An interface, since declarations can name it. */
+export interface MemberOf<Name extends string> {
+  readonly [brand]: Name;
+}
+
+/**
+ * A member of a named finite set of identifiers, such as one resource manager. It is a key and is compared for equality,
+ * nothing else: to the compiler it is a symbol, so that `<`, `+` and an id used as an index of a list are errors and symmetry is not lost.
+ */
+export type Id<Name extends string> = symbol & MemberOf<Name>;
+
+/** Ids with an order, as on a ring or in a bully election. They are never symmetric. */
+export interface OrderedIds<V> extends Domain<V> {
+  /** Whether `one` comes before `other`. */
+  precedes(one: V, other: V): boolean;
+}
+
+/** A string in quotes, since it may look like a number. */
+const formatSize = (size: unknown) => (typeof size === "string" ? JSON.stringify(size) : String(size));
+
+const createIdValues = (name: string, size: number) => {
+  if (size === undefined) {
+    throw new SpecError(`ids("${name}", undefined): expected an integer from 0 to 1000. Is the name of the constant misspelt?`);
+  }
+  if (!Number.isInteger(size) || size < 0 || size > 1_000) {
+    throw new SpecError(`ids("${name}", ${formatSize(size)}): expected an integer from 0 to 1000`);
+  }
+  return Array.from({ length: size }, (_, i) => i);
+};
+
+const createIdFormatter = (name: string) => (id: symbol) => `${name}${Number(id as unknown) + 1}`;
+
+/**
+ * `size` interchangeable identifiers: `ids("node", 3)` are node1, node2 and node3. Compare them with `===` and use them as keys,
+ * nothing else. (`console.log` shows them as numbers from 0.)
+ */
+export const ids = <const Name extends string>(name: Name, size: number): Domain<Id<Name>> =>
+  createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {
+    ordered: false,
+    nameOf: createIdFormatter(name),
+  });
+
+/** Identifiers with an order: `Place.precedes(a, b)`. Use `ids` where no order is needed. */
+export const orderedIds = <const Name extends string>(name: Name, size: number): OrderedIds<Id<Name>> =>
+  createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {
+    ordered: true,
+    nameOf: createIdFormatter(name),
+    precedes: (one: Id<Name>, other: Id<Name>) => (one as unknown as number) < (other as unknown as number),
+  });
+
+const listSubsets = <V>(of: Domain<V>): (readonly V[])[] => {
+  if (of.size > 16)
+    throw new SpecError(
+      `subsets of ${formatTypeName(of)}: ${of.size} members have too many subsets; at most 16 members are allowed`,
+    );
+  let subsets: V[][] = [[]];
+  for (const value of of.values) subsets = [...subsets, ...subsets.map((subset) => [...subset, value])];
+  return subsets.map(internArray);
+};
+
+const createSubsetMembers = <V>(of: Domain<V>) => ({
+  of,
+  nameOf: (subset: readonly V[]) => `[${subset.map(of.nameOf).join(", ")}]`,
+});
+
+/** Every subset of the domain, each as an array. */
+export const subsets = <V>(of: Domain<V>): Domain<readonly V[]> =>
+  createDomain("subsets", `subsets(${formatTypeName(of)})`, listSubsets(of), createSubsetMembers(of));
+
+/**
+ * Every subset of more than half of the members, each as an array. The larger ones are included: of three nodes, the three pairs and
+ * all three together. Any two majorities have a member in common.
+ */
+export const majorities = <V>(of: Domain<V>): Domain<readonly V[]> =>
+  createDomain(
+    "subsets",
+    `majorities(${formatTypeName(of)})`,
+    listSubsets(of).filter((subset) => subset.length * 2 > of.size),
+    createSubsetMembers(of),
+  );
+
+/** Every subset of exactly `size` members, each as an array. */
+export const subsetsOfSize = <V>(of: Domain<V>, size: number): Domain<readonly V[]> =>
+  createDomain(
+    "subsets",
+    `subsetsOfSize(${formatTypeName(of)}, ${size})`,
+    listSubsets(of).filter((subset) => subset.length === size),
+    createSubsetMembers(of),
+  );

@@ -1,5 +1,5 @@
 import { isInterned } from "./intern.ts";
-import { PredicateError } from "./truth.ts";
+import { PredicateError } from "./predicate.ts";
 
 /** The property under which a set or a network of the state tells which kind it is. */
 export const COLLECTION_KIND: unique symbol = Symbol.for("quorate.collection-kind");

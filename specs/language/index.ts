@@ -1,11 +1,23 @@
 // The words a spec is written in, and the types that a compiler names in the declarations of a published spec.
 export { type Shapes, tuple, type VariantOf, variants } from "./composite.ts";
 export type { Among, Domain } from "./domain.ts";
+export {
+  boolean,
+  type Id,
+  ids,
+  type MemberOf,
+  majorities,
+  type OrderedIds,
+  oneOf,
+  optional,
+  orderedIds,
+  range,
+  subsets,
+  subsetsOfSize,
+} from "./domain.ts";
 export { equal } from "./equal.ts";
 export { explain } from "./explain.ts";
-export type { Fair, FairTogether } from "./fairness.ts";
 export { crashes, duplicates, type Fault, loses, restarts } from "./fault.ts";
-export { type Id, ids, type MemberOf, type OrderedIds, orderedIds } from "./ids.ts";
 export {
   type Address,
   type Bounds,
@@ -52,7 +64,7 @@ export {
   when,
 } from "./property.ts";
 export { refinement } from "./refinement.ts";
-export { boolean, oneOf, optional, range } from "./scalars.ts";
+export type { Args, Fair, FairTogether, Step } from "./spec.ts";
 export { type Action, type AnySpec, type Choice, type Definition, type Param, type Spec, spec } from "./spec.ts";
 export { SpecError } from "./spec-error.ts";
 export {
@@ -68,8 +80,6 @@ export {
   setOf,
   type WriteSet,
 } from "./state.ts";
-export type { Args, Step } from "./step.ts";
-export { majorities, subsets, subsetsOfSize } from "./subsets.ts";
 export type {
   AnyType,
   Fields,

@@ -1,6 +1,5 @@
-import type { AnySpec, Choice, Spec } from "./spec.ts";
+import type { AnySpec, Choice, Spec, Step } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
-import type { Step } from "./step.ts";
 import { requireSync } from "./synchronous.ts";
 import type { Initial, Read } from "./type.ts";
 

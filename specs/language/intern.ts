@@ -1,7 +1,7 @@
 // Keeps one object for each immutable value, so that ===, includes, indexOf, Set and Map compare such values by content.
 import { suggestion } from "./nearest.ts";
+import { PredicateError } from "./predicate.ts";
 import { createStrictPrototype, declareFields } from "./strict.ts";
-import { PredicateError } from "./truth.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

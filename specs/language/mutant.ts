@@ -1,9 +1,8 @@
-import type { Fair, FairTogether } from "./fairness.ts";
 import type { ActionsOf, Instance, PropertyOf } from "./instance.ts";
-import { listMembers, rejectUnknownMembers } from "./members.ts";
-import type { Action, AnySpec, Choice } from "./spec.ts";
+import type { Action, AnySpec, Choice, Fair, FairTogether } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import type { Initial } from "./type.ts";
+import { listMembers, rejectUnknownMembers } from "./unknown-members.ts";
 
 type Overrides<S, A> = { readonly [K in keyof A]?: Partial<Omit<Action<S, A[K]>, "params">> };
 

@@ -1,10 +1,10 @@
 // Networks: variables that hold messages.
 import type { Shapes, VariantOf } from "./composite.ts";
 import type { Domain } from "./domain.ts";
-import { listMembers, rejectUnknownMembers } from "./members.ts";
 import { SpecError } from "./spec-error.ts";
 import type { ReadSet } from "./state.ts";
 import type { Type } from "./type.ts";
+import { listMembers, rejectUnknownMembers } from "./unknown-members.ts";
 
 type Tag<M> = M extends { readonly type: infer T } ? T : never;
 export type OfType<M, T> = Extract<M, { readonly type: T }>;

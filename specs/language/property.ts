@@ -1,7 +1,7 @@
 // Helpers for properties that are more than a predicate.
 // Each returns a bare function: only then does the compiler wait until it knows the spec's state.
 import type { Among } from "./domain.ts";
-import { PredicateError, requireBoolean } from "./truth.ts";
+import { PredicateError, requireBoolean } from "./predicate.ts";
 
 export type Holds<S> = (state: S) => boolean;
 

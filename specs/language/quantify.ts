@@ -1,4 +1,4 @@
-import { requireBoolean } from "./truth.ts";
+import { requireBoolean } from "./predicate.ts";
 
 /** One quantifier as it was evaluated: over what, its predicate, its result, and the values that decided it. */
 export interface QuantifierResult {

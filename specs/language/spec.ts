@@ -1,9 +1,7 @@
 // A spec is one literal. TypeScript infers its types from `state` and `actions`, and checks every other member against them.
 import type { Among, Domain } from "./domain.ts";
-import type { Fair, FairTogether } from "./fairness.ts";
 import type { Drawn } from "./network.ts";
 import type { Abstract, Obligation } from "./property.ts";
-import type { Args, Step } from "./step.ts";
 import type { Fields, Initial, Nothing, Read, Seen, Verbatim, Write } from "./type.ts";
 
 /** The values of a parameter: a domain, an array, the messages of a network, or the part of a domain that the state offers. */
@@ -125,3 +123,47 @@ export const spec = <
   const declared = { [DECLARED]: new Error("declared here") };
   return { ...definition, ...declared, properties: properties as (I | T | W | R | L)[] };
 };
+
+/** The values that an action's parameters were given. */
+export type Args<P> = { readonly [N in keyof P]: P[N] };
+
+/** A step, as properties see it: the action's name, and its arguments, which the name determines. */
+export type Step<A> = { [K in keyof A]: { readonly name: K; readonly args: Args<A[K]> } }[keyof A];
+
+// Fairness: which steps a run does not put off for ever.
+
+interface ArgumentFilter<P> {
+  /** Limits it to some arguments: `({ n }) => n !== keeper`. */
+  where?(args: Args<P>): boolean;
+}
+
+/**
+ * How fair an action is. `"weak"`: if it is possible from some point on without interruption, it is taken. `"strong"`: if it is possible
+ * again and again, it is taken. `{ weak: ["rm"] }` demands this for each `rm` by itself, so that no `rm` is passed over for ever. Only
+ * steps that change the state count, as in TLA+.
+ */
+export type Fair<P> =
+  | "weak"
+  | "strong"
+  | ({ readonly weak: readonly (keyof P)[] } & ArgumentFilter<P>)
+  | ({ readonly strong: readonly (keyof P)[] } & ArgumentFilter<P>);
+
+type ParameterOf<A> = { [K in keyof A]: keyof A[K] }[keyof A];
+
+interface JointFairnessOptions<A> {
+  /** Demands it for each choice of these parameters by itself. All of the actions must have them. */
+  readonly each?: readonly ParameterOf<A>[];
+  /** Limits it to some steps: `({ name, args }) => ...`. */
+  where?(step: Step<A>): boolean;
+}
+
+/**
+ * Several actions that are fair together, in TLA+ `WF(enter \/ leave)`: if one of them is always possible, one of them is taken.
+ *
+ * ```ts
+ * fairTogether: [{ weak: ["enter", "leave"], each: ["n"] }],
+ * ```
+ */
+export type FairTogether<A> =
+  | ({ readonly weak: readonly (keyof A)[] } & JointFairnessOptions<A>)
+  | ({ readonly strong: readonly (keyof A)[] } & JointFairnessOptions<A>);

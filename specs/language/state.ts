@@ -1,8 +1,8 @@
 // The types of variables, and how they nest.
 import type { Domain } from "./domain.ts";
 import { formatTypeName } from "./domain.ts";
-import { rejectUnknownMembers } from "./members.ts";
 import type { AnyType, Fields, Hidden, Initial, NotAValue, Read, Seen, Type, ValueType, Write, WriteEach } from "./type.ts";
+import { rejectUnknownMembers } from "./unknown-members.ts";
 
 /** A set as guards and properties see it. `[...set]` is an array. */
 export interface ReadSet<V> extends Iterable<V> {

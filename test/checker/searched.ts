@@ -1,6 +1,6 @@
 import { createReferenceSearch } from "../../checker/engines/reference/reference-search.ts";
-import { buildModel } from "../../checker/model/definition/model-of.ts";
-import { getStateKey } from "../../checker/model/semantics/key-of.ts";
+import { buildModel } from "../../checker/model/definition/build-model.ts";
+import { getStateKey } from "../../checker/model/state/state-key.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
 /** Searches with the reference engine to the end, and tells what was found as a table can hold it. */

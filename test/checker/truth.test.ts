@@ -1,7 +1,7 @@
 // A predicate inside a property says true or false, too: what is taken for true because something stands there is green for ever.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
-import type { Untyped } from "../../checker/model/definition/model.ts";
+import type { Untyped } from "../../checker/model/schema/schema.ts";
 import type { Result } from "../../checker/result.ts";
 import {
   eventually,

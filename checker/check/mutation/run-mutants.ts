@@ -1,7 +1,7 @@
 // Checks the generated mutants of one spec against its instances.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Untyped } from "../../model/definition/model.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
 import type { CheckOptions, Result } from "../../result.ts";
 import { check } from "../check.ts";
 import { type EngineOptions, PACE_OPTION } from "../engine.ts";

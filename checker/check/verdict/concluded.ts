@@ -1,7 +1,6 @@
 import type { Model } from "../../model/definition/model.ts";
-import { hashStateKeys } from "../../model/semantics/hash-of.ts";
-import { getStateKey } from "../../model/semantics/key-of.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey, hashStateKeys } from "../../model/state/state-key.ts";
 import type { CheckOptions, Result, Trace, Verdict } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchSummary } from "../../search/search.ts";

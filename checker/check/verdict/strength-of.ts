@@ -1,5 +1,5 @@
 import type { Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import { findConstantLeaves, findConstantMappings } from "../../model/symmetry/never-changed.ts";
 import type { Strength } from "../../result.ts";
 import type { SearchCoverage, SearchSummary } from "../../search/search.ts";

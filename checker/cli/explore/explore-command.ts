@@ -1,5 +1,5 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import { buildRoute, type Route } from "../../trace/route.ts";
 import { createTargetSources } from "../catalogue.ts";
 import type { AnyInstance } from "../exports.ts";

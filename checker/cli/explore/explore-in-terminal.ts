@@ -1,6 +1,6 @@
 // The same walk where there is no browser: a numbered list of what is possible, and a line that says what to do.
 import { createInterface } from "node:readline";
-import { buildModel } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import { formatStateChanges } from "../../report/state-change.ts";
 import { formatState } from "../../report/state-text.ts";
 import { formatAction } from "../../report/value-text.ts";

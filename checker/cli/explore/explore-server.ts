@@ -2,7 +2,7 @@
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import { renderExplorePage } from "../../report/page/explore-page.ts";
 import { createPageSources } from "../../report/page/sources.ts";
 import { followRoute } from "../../trace/route.ts";

@@ -3,19 +3,19 @@
 import { unobserved } from "../../../specs/language/mapping.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { getMessageSchema } from "../../model/definition/message-schema.ts";
-import type { Untyped } from "../../model/definition/model.ts";
-import { memoizeByObject } from "../../model/definition/once-per.ts";
+import { getParameterSchema } from "../../model/definition/model.ts";
+import { formatScalar } from "../../model/schema/format.ts";
+import { memoizeByObject } from "../../model/schema/memoize.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
 import {
+  getMessageSchema,
   isScalar,
   type MapSchema,
   type ScalarSchema,
   type Schema,
-} from "../../model/definition/schema.ts";
-import { getVariableSchemas } from "../../model/semantics/conform.ts";
+} from "../../model/schema/schema.ts";
+import { getVariableSchemas } from "../../model/schema/variables.ts";
 import { fromJson, toJson } from "../../model/semantics/json.ts";
-import { formatScalar } from "../../model/semantics/show.ts";
-import { getParameterSchema } from "../../model/semantics/step-text.ts";
 import type { Json } from "../../result.ts";
 import type { LabeledStep } from "../explain-divergence.ts";
 import type { InternedView, Tracker } from "../tracker.ts";

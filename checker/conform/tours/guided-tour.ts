@@ -4,7 +4,7 @@
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { Happened } from "../../../specs/language/mapping.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { getStateKey } from "../../model/semantics/key-of.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
 import type { ConformSystem } from "../implementation-graph.ts";
 import { MappingAdapter } from "../mapping-adapter.ts";
 import type { ObservedStep } from "../path-search.ts";

@@ -2,11 +2,11 @@ import type { AnySpec, Instance, Step } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Read } from "../../../specs/language/type.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import type { Arguments } from "../../model/definition/model.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
-import { PropertyEvaluator } from "../../model/semantics/judge.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
-import { createTransitionSystem } from "../../model/semantics/system-of.ts";
+import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
+import { createTransitionSystem } from "../../model/semantics/transition-system.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 
 // Tests that take every step of a state graph: a shortest way to a step that is still to be taken, and then on as long as there

@@ -1,7 +1,7 @@
 // The coordinator's breadth-first search: for each depth a round of jobs that expand, and a round of jobs that merge.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import type { CheckOptions } from "../../result.ts";
 import type { SearchOutcome } from "../../search/run-search.ts";
 import type { Finding, SearchCoverage, SearchSummary } from "../../search/search.ts";

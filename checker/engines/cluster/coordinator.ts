@@ -3,10 +3,10 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
 import { resolve } from "node:path";
-import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { hasLiveness, listLivenessNames } from "../../model/definition/liveness-names.ts";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { hasLiveness, listLivenessNames } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
 import type { CheckOptions, ClusterOptions, Stop } from "../../result.ts";
 import { buildProgress, type SearchOutcome } from "../../search/run-search.ts";

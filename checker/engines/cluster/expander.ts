@@ -1,7 +1,7 @@
 // The compiled engine, one batch at a time. Between batches it forgets all states, and keeps what it has learnt of the recipes.
 
 import type { Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import { SLICE_MS } from "../../search/run-search.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";
 import { DEFAULT_TUNING, type Tuning } from "../compiled/kernel/pace.ts";

@@ -6,16 +6,16 @@ import { join, relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { compareWithStamp, type SpecStamp, stampSpec } from "../../loader/digest/spec-stamp.ts";
-import { readModuleSources } from "../../loader/source-text.ts";
+import { compareWithStamp, type SpecStamp, stampSpec } from "../../loader/digest/spec-digest.ts";
 import {
   createLocator,
   type InstanceLocator,
   isCloneable,
   loadInstance,
-} from "../../loader/whereabouts.ts";
+} from "../../loader/instance-locator.ts";
+import { readModuleSources } from "../../loader/source-text.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
 import type { CheckOptions } from "../../result.ts";
 import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import { computeFingerprint } from "../compiled/state/fingerprint.ts";

@@ -1,7 +1,7 @@
 // The compiled engine's breadth-first search: slices, depths, findings; the work is the kernel's.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import type {
   Checkpoint,

@@ -1,6 +1,6 @@
 // All that a function of the state can do: it is run on every combination of values of the cells that it reads.
 
-import type { Schema } from "../../model/definition/schema.ts";
+import type { Schema } from "../../model/schema/schema.ts";
 import { BEFORE, CURRENT } from "../compiled/state/encoding/words.ts";
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";

@@ -1,7 +1,7 @@
 // Recipes and predicates, run over the engine's tracing faces, with what they read and write told in cells.
 
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import { indexInDomain } from "../../model/definition/positions.ts";
+import { indexInDomain } from "../../model/schema/domain-index.ts";
 import { createCheckedActions } from "../compiled/memo/checked-actions.ts";
 import type { ActionInstance } from "../compiled/memo/roots.ts";
 import { requireBooleanResult } from "../compiled/memo/traced-predicate.ts";

@@ -1,5 +1,5 @@
-import { hasLiveness } from "../../model/definition/liveness-names.ts";
 import type { Model } from "../../model/definition/model.ts";
+import { hasLiveness } from "../../model/definition/model.ts";
 import type { CheckOptions, ReductionReport } from "../../result.ts";
 import type { Search } from "../../search/search.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";

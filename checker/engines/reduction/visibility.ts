@@ -1,7 +1,7 @@
 // Bounds, step properties and refinements judge every step of a run. A step may be moved ahead of others only if none of them can tell.
 
 import type { Model, Refinement, StepProperty } from "../../model/definition/model.ts";
-import { buildVariables } from "../../model/definition/variables.ts";
+import { buildVariables } from "../../model/schema/variables.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
 import { buildLayout } from "../compiled/state/encoding/layout.ts";
 import type { CaseTree } from "./case-tree.ts";

@@ -1,10 +1,10 @@
-import { isEnumeration, listLeaves, type StateLeaf } from "../../model/definition/leaves.ts";
 import type { GuardCondition, Model, ModelAction } from "../../model/definition/model.ts";
-import type { ScalarSchema } from "../../model/definition/schema.ts";
-import { getValueKey } from "../../model/semantics/key-of.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import { formatScalar } from "../../model/schema/format.ts";
+import type { ScalarSchema } from "../../model/schema/schema.ts";
 import type { RefinementCheck } from "../../model/semantics/refinement-check.ts";
-import { formatScalar } from "../../model/semantics/show.ts";
+import { isEnumeration, listLeaves, type StateLeaf } from "../../model/state/leaves.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
 import type { SearchCoverage } from "../../search/search.ts";
 
 /** Keeps count of what a search exercises: every guard as it is asked, every state as it is stored. */

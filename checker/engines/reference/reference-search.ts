@@ -1,14 +1,17 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { listLossyNetworks } from "../../model/definition/lossy-networks.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
-import { buildState } from "../../model/semantics/build.ts";
-import { PropertyEvaluator, type ViolatedProperty } from "../../model/semantics/judge.ts";
-import { getStateKey } from "../../model/semantics/key-of.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
-import { recordLosses } from "../../model/semantics/plain-flight.ts";
-import { assertDeterministicStep } from "../../model/semantics/same-twice.ts";
-import { applyAction, argumentsOf, findFailedCondition } from "../../model/semantics/step.ts";
+import { assertDeterministicStep } from "../../model/semantics/determinism.ts";
+import {
+  PropertyEvaluator,
+  type ViolatedProperty,
+} from "../../model/semantics/property-evaluator.ts";
+import { applyAction, findFailedCondition, listArguments } from "../../model/semantics/step.ts";
+import { buildState } from "../../model/state/build-state.ts";
+import { listLossyNetworks } from "../../model/state/leaves.ts";
+import { recordLosses } from "../../model/state/networks.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
 import { LivenessRecorder } from "../../search/liveness-table.ts";
@@ -186,7 +189,7 @@ class ReferenceSearch implements Search {
     let canAct = false;
     for (const action of model.actions) {
       this.doing = action.name;
-      for (const args of argumentsOf(model, action, state)) {
+      for (const args of listArguments(model, action, state)) {
         const refused = findFailedCondition(model, action, state, args);
         this.tally.asked(action, refused);
         if (refused) continue;
@@ -260,7 +263,7 @@ class ReferenceSearch implements Search {
     for (const index of indices) {
       const state = reached.at(index);
       for (const action of model.actions) {
-        for (const args of argumentsOf(model, action, state)) {
+        for (const args of listArguments(model, action, state)) {
           if (findFailedCondition(model, action, state, args)) continue;
           const key = getStateKey(model.variables, applyAction(model, action, state, args));
           builder.addEdge(reached.indexOf(key)!, labelOf(action.index, args));

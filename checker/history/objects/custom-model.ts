@@ -1,6 +1,7 @@
 // A model that the user defines.
-import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
+
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { Json } from "../../result.ts";
 import type { Operation } from "../operation.ts";
 import { createMachine } from "../search/machines.ts";

@@ -1,13 +1,14 @@
 import { formatTypeName } from "../../../specs/language/domain.ts";
 import type { Fault } from "../../../specs/language/fault.ts";
-import { rejectUnknownMembers } from "../../../specs/language/members.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { createListedDomain, resolveDomain } from "./domain-of.ts";
+import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
+import type { Untyped } from "../schema/schema.ts";
+import { isScalar, type NetworkSchema, type ScalarSchema } from "../schema/schema.ts";
+import { findVariable, type Variables } from "../schema/variables.ts";
 import { internListedArguments } from "./listed-arguments.ts";
-import type { GuardCondition, ModelAction, Parameter, ParameterSource, Untyped } from "./model.ts";
-import { isScalar, type NetworkSchema, type ScalarSchema } from "./schema.ts";
-import { findVariable, type Variables } from "./variables.ts";
+import type { GuardCondition, ModelAction, Parameter, ParameterSource } from "./model.ts";
+import { createListedDomain, resolveDomain } from "./parameter-domains.ts";
 
 /** The spec's actions in declared order, without the optional ones that these constants leave out. */
 export const buildActions = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {

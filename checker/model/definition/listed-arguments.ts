@@ -2,11 +2,11 @@
 // The others stay as they are, so that the author can still compare an argument with the constant that it came from. Interned
 // values are also put in place of the originals in the author's array and objects, so that `array.indexOf(argument)` still works.
 import { createRecordInterner, internArray, isInterned } from "../../../specs/language/intern.ts";
-import { matchesSchema } from "../semantics/fits.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import { isScalar, type Schema } from "../schema/schema.ts";
+import { matchesSchema } from "../schema/type-check.ts";
+import type { Variables } from "../schema/variables.ts";
 import type { ModelAction, Parameter } from "./model.ts";
-import { memoizeByObject } from "./once-per.ts";
-import { isScalar, type Schema } from "./schema.ts";
-import type { Variables } from "./variables.ts";
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 

@@ -1,9 +1,13 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Obligation } from "../../../specs/language/property.ts";
-import type { NetworkSchema, ScalarSchema, Schema } from "./schema.ts";
+import {
+  getMessageSchema,
+  type NetworkSchema,
+  type ScalarSchema,
+  type Schema,
+  type Untyped,
+} from "../schema/schema.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: states and arguments are typed where specs are written.
-export type Untyped = any;
 export type Arguments = Readonly<Record<string, unknown>>;
 
 /** Where a parameter's values come from, in the order in which they are tried. */
@@ -124,3 +128,60 @@ export interface Model {
   readonly deadlock: boolean;
   readonly terminal: ((state: Untyped) => boolean) | undefined;
 }
+
+/** The schema of what a parameter can be. */
+export const getParameterSchema = (source: ParameterSource): Schema => {
+  switch (source.kind) {
+    case "domain":
+      return source.domain;
+    case "drawn":
+      return getMessageSchema(source.network);
+    case "from":
+      return source.of;
+  }
+};
+
+// What a model asks of its states and of its steps: whoever samples asks all of it.
+
+/** Of states: properties, bounds, and whether they are terminal. */
+export const listStatePredicates = ({
+  invariants,
+  witnesses,
+  within,
+  terminal,
+}: Model): Model["within"] => [
+  ...invariants,
+  ...witnesses,
+  ...within,
+  ...(terminal ? [{ name: "terminal", holds: terminal }] : []),
+];
+
+/** Of steps: properties and bounds. Of what stands for a refinement its mapping, and the other spec, are to be asked instead. */
+export const listStepPredicates = ({ steps, allow }: Model): Model["allow"] => [
+  ...steps.filter(({ refines }) => refines === undefined),
+  ...allow,
+];
+
+/** Refinements, also those that properties of steps stand for. */
+export const listRefinements = ({ refinements, steps }: Model): readonly Refinement[] => [
+  ...refinements,
+  ...steps.flatMap(({ refines }) => refines ?? []),
+];
+
+/** The model with its refinements as such, where properties of steps stand for them. */
+export const restoreRefinements = (model: Model): Model => ({
+  ...model,
+  steps: model.steps.filter(({ refines }) => refines === undefined),
+  refinements: listRefinements(model),
+});
+
+/** The properties that are about infinite runs, and so need the whole graph of states: liveness, and fair refinements. */
+export const listLivenessNames = ({
+  liveness,
+  fairRefinements,
+}: Pick<Model, "liveness" | "fairRefinements">): string[] => [
+  ...new Set([...liveness, ...fairRefinements].map(({ name }) => name)),
+];
+
+export const hasLiveness = ({ liveness, fairRefinements }: Model): boolean =>
+  liveness.length + fairRefinements.length > 0;

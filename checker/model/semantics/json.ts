@@ -3,24 +3,21 @@
 import { equal } from "../../../specs/language/equal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
-import { getMessageSchema } from "../definition/message-schema.ts";
-import type { Untyped } from "../definition/model.ts";
+import { type Arguments, getParameterSchema, type ModelAction } from "../definition/model.ts";
+import { formatScalar, formatSchema, formatUnknown } from "../schema/format.ts";
 import {
+  getMessageSchema,
   isScalar,
   type NetworkSchema,
   type ScalarSchema,
   type Schema,
-} from "../definition/schema.ts";
-import {
-  createPlainBag,
-  createPlainChannels,
-  createPlainSent,
-  createPlainSet,
-} from "./collections.ts";
-import { createPlainMap } from "./plain-map.ts";
-import { createPlainRecord } from "./plain-record.ts";
-import { formatScalar, formatSchema, formatUnknown } from "./show.ts";
-import { canonicalize } from "./values.ts";
+  type Untyped,
+} from "../schema/schema.ts";
+import { canonicalize } from "../schema/values.ts";
+import type { Variables } from "../schema/variables.ts";
+import { createPlainSet } from "../state/collections.ts";
+import { createPlainBag, createPlainChannels, createPlainSent } from "../state/networks.ts";
+import { createPlainMap, createPlainRecord, type PlainState } from "../state/plain-state.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
@@ -159,3 +156,33 @@ const messagesFromJson = (network: NetworkSchema, json: readonly Json[], path: s
       );
   }
 };
+
+type JsonObject = { readonly [name: string]: Json };
+
+export const stateToJson = (variables: Variables, state: PlainState): JsonObject =>
+  Object.fromEntries(variables.map(({ name, schema }) => [name, toJson(schema, state[name])]));
+
+export const stateFromJson = (variables: Variables, json: JsonObject): PlainState =>
+  createPlainRecord(
+    Object.fromEntries(
+      variables.map(({ name, schema }) => [name, fromJson(schema, json[name], name)]),
+    ),
+  );
+
+export const argumentsToJson = ({ parameters }: ModelAction, args: Arguments): JsonObject =>
+  Object.fromEntries(
+    parameters.map(({ name, source }) => [name, toJson(getParameterSchema(source), args[name])]),
+  );
+
+const argumentFromJson = (schema: Schema, json: Json, name: string): unknown =>
+  canonicalize(schema, fromJson(schema, json, name));
+
+export const argumentsFromJson = ({ parameters }: ModelAction, json: JsonObject): Arguments =>
+  Object.freeze(
+    Object.fromEntries(
+      parameters.map(({ name, source }) => [
+        name,
+        argumentFromJson(getParameterSchema(source), json[name], name),
+      ]),
+    ),
+  );

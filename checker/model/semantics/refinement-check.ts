@@ -1,9 +1,9 @@
+import { callSpec } from "../call-spec.ts";
+import { buildModel } from "../definition/build-model.ts";
 import type { Model, Refinement } from "../definition/model.ts";
-import { buildModel } from "../definition/model-of.ts";
-import { callSpec } from "./blamed.ts";
-import { buildState } from "./build.ts";
-import type { PlainState } from "./plain.ts";
-import { createTransitionSystem } from "./system-of.ts";
+import { buildState } from "../state/build-state.ts";
+import type { PlainState } from "../state/plain-state.ts";
+import { createTransitionSystem } from "./transition-system.ts";
 
 /** Holds a model's states and steps against those of the spec that it refines. The other's bounds do not apply. */
 export class RefinementCheck {

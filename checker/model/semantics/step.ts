@@ -1,23 +1,33 @@
 // One step on a plain state: whether an action is enabled, and the state after it.
+
 import { Immer } from "immer";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type {
-  Arguments,
-  GuardCondition,
-  Model,
-  ModelAction,
-  Untyped,
+import { requireSync } from "../../../specs/language/synchronous.ts";
+import { callSpec } from "../call-spec.ts";
+import {
+  type Arguments,
+  type GuardCondition,
+  getParameterSchema,
+  type Model,
+  type ModelAction,
+  type ParameterSource,
 } from "../definition/model.ts";
-import { memoizeByObject } from "../definition/once-per.ts";
-import type { Variables } from "../definition/variables.ts";
-import { callSpec } from "./blamed.ts";
-import { getVariableSchemas, validateNextState } from "./conform.ts";
-import { DraftGuard, DraftPath } from "./editing.ts";
-import type { PlainState } from "./plain.ts";
-import { formatUnknown } from "./show.ts";
-import { formatStep } from "./step-text.ts";
+import { indexInDomain } from "../schema/domain-index.ts";
+import { formatSchema, formatUnknown, formatValue } from "../schema/format.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import type { Untyped } from "../schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../schema/variables.ts";
+import type { PlainState } from "../state/plain-state.ts";
+import { DraftGuard, DraftPath } from "./draft.ts";
+import { validateNextState } from "./next-state.ts";
 
-export { listArguments as argumentsOf } from "./arguments-of.ts";
+/** A step as errors name it: `raft.timeout(i=server1)`. */
+export const formatStep = (
+  { spec }: Model,
+  { name, parameters }: ModelAction,
+  args: Arguments,
+): string =>
+  `${spec.name}.${name}(${parameters.map((parameter) => `${parameter.name}=${formatValue(getParameterSchema(parameter.source), args[parameter.name])}`).join(", ")})`;
 
 // One of our own: whoever sets immer's global options does not change what a step means.
 const { produce } = new Immer({ autoFreeze: true });
@@ -93,4 +103,73 @@ const rejectEffectResult = (returned: unknown): never => {
   }
   (returned as Promise<unknown>).then(undefined, () => {});
   throw new SpecError("the effect is asynchronous. A step is atomic: remove async and await.");
+};
+
+const NO_ARGUMENTS: readonly Arguments[] = [Object.freeze({})];
+// Those of an action whose parameters range over domains alone are the same in every state.
+const constantArguments = new WeakMap<ModelAction, readonly Arguments[]>();
+
+/** The arguments that an action can be given in a state, before any guard is asked, in declared order. */
+export const listArguments = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+): readonly Arguments[] => {
+  const known = constantArguments.get(action);
+  if (known) return known;
+  let rows = NO_ARGUMENTS;
+  for (const { name, source } of action.parameters) {
+    const place = () => `${model.spec.name}.${action.name}: parameter ${name}`;
+    rows = rows.flatMap((row) =>
+      listParameterValues(source, state, row, place).map((value) =>
+        Object.freeze({ ...row, [name]: value }),
+      ),
+    );
+  }
+  if (action.parameters.every(({ source }) => source.kind === "domain"))
+    constantArguments.set(action, rows);
+  return rows;
+};
+
+const listParameterValues = (
+  source: ParameterSource,
+  state: PlainState,
+  row: Arguments,
+  place: () => string,
+): readonly unknown[] => {
+  switch (source.kind) {
+    case "domain":
+      return source.values;
+    case "drawn":
+      return (state as Untyped)[source.variable].receivable(source.tag);
+    case "from":
+      return listStateDependentValues(source, state, row, place);
+  }
+};
+
+/** Those of the domain that the state offers: in the domain's order, each once. */
+const listStateDependentValues = (
+  { of, from }: ParameterSource & { kind: "from" },
+  state: PlainState,
+  row: Arguments,
+  place: () => string,
+): readonly unknown[] => {
+  const positions = callSpec(
+    place,
+    "guard",
+    () => {
+      const found = new Set<number>();
+      for (const value of requireSync(from(state, row), "from")) {
+        const position = indexInDomain(of, value);
+        if (position < 0)
+          throw new SpecError(
+            `its function of the state gave ${formatUnknown(value)}, outside ${formatSchema(of)}. Give values of the domain alone.`,
+          );
+        found.add(position);
+      }
+      return [...found];
+    },
+    [state],
+  );
+  return positions.sort((a, b) => a - b).map((position) => of.values[position]);
 };

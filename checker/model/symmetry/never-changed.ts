@@ -1,12 +1,12 @@
-import { listLeaves, type StateLeaf } from "../definition/leaves.ts";
 import type { Model } from "../definition/model.ts";
-import { listRefinements } from "../definition/predicates.ts";
-import { getValueKey } from "../semantics/key-of.ts";
-import type { PlainState } from "../semantics/plain.ts";
+import { listRefinements } from "../definition/model.ts";
+import { formatScalar } from "../schema/format.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
-import { formatScalar } from "../semantics/show.ts";
-import { listSwaps } from "./exchange.ts";
-import { permuteState } from "./permuted-state.ts";
+import { listLeaves, type StateLeaf } from "../state/leaves.ts";
+import type { PlainState } from "../state/plain-state.ts";
+import { getValueKey } from "../state/state-key.ts";
+import { listSwaps } from "./permutation.ts";
+import { permuteState } from "./permute.ts";
 
 /** The refinements that map all states to one, given those that map all representatives to one and any one of these. */
 export const findConstantMappings = (

@@ -1,8 +1,8 @@
 import type { Model } from "../definition/model.ts";
-import type { PlainState } from "../semantics/plain.ts";
-import { getPermutedKey } from "./exchanged-text.ts";
+import type { PlainState } from "../state/plain-state.ts";
 import { listPermutations } from "./permutation.ts";
-import { PlainRefinementSymmetry } from "./plain-mirror.ts";
+import { getPermutedKey } from "./permuted-key.ts";
+import { PlainRefinementSymmetry } from "./refinement-symmetry.ts";
 import { SymmetryCheck } from "./symmetry-check.ts";
 
 /** States up to symmetry by definition: of all that ids can be exchanged to, the least. Slow and obvious. */

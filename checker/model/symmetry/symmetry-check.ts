@@ -1,22 +1,94 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import type { Arguments, Model } from "../definition/model.ts";
-import { listStatePredicates, listStepPredicates } from "../definition/predicates.ts";
-import { buildState } from "../semantics/build.ts";
-import type { PlainState } from "../semantics/plain.ts";
-import { applyAction, argumentsOf, enabled } from "../semantics/step.ts";
-import { getParameterSchema } from "../semantics/step-text.ts";
 import {
-  ASYMMETRY_ADVICE,
-  createAsymmetricResultError,
-  createAsymmetricStepError,
-} from "./asymmetric.ts";
-import { type IdSwap, listAdjacentSwaps, listSwaps } from "./exchange.ts";
-import { createPermutedKeyCache, getPermutedValueKey } from "./exchanged-text.ts";
-import { memoizeByPermutation } from "./known-by-object.ts";
-import type { RefinementSymmetry } from "./mirror.ts";
-import { IDENTITY_PERMUTATION, type Permutation } from "./permutation.ts";
-import { permuteState } from "./permuted-state.ts";
-import { SwapSchedule } from "./state-turns.ts";
+  type Arguments,
+  getParameterSchema,
+  listStatePredicates,
+  listStepPredicates,
+  type Model,
+  type ModelAction,
+} from "../definition/model.ts";
+import { applyAction, enabled, formatStep, listArguments } from "../semantics/step.ts";
+import { buildState } from "../state/build-state.ts";
+import type { PlainState } from "../state/plain-state.ts";
+import {
+  IDENTITY_PERMUTATION,
+  type IdSwap,
+  listAdjacentSwaps,
+  listSwaps,
+  memoizeByPermutation,
+  type Permutation,
+} from "./permutation.ts";
+import { permuteState } from "./permute.ts";
+import { createPermutedKeyCache, getPermutedValueKey } from "./permuted-key.ts";
+
+export const ASYMMETRY_ADVICE =
+  "Treat them alike there, take them off symmetric, or search without symmetry.";
+
+/** What says something else of a state or a step when two ids are exchanged. */
+export const createAsymmetricResultError = (what: string, said: string): SpecError =>
+  new SpecError(
+    `${what} is not symmetric: it says something else when ${said} are exchanged. ${ASYMMETRY_ADVICE}`,
+  );
+
+/** What cannot be done, or does something else, when two ids are exchanged. */
+export const createAsymmetricStepError = (
+  model: Model,
+  action: ModelAction,
+  args: Arguments,
+  said: string,
+): SpecError =>
+  new SpecError(
+    `${formatStep(model, action, args)} is not symmetric: with ${said} exchanged, in the state and in the arguments, it cannot be taken, or leads elsewhere. ${ASYMMETRY_ADVICE}`,
+  );
+
+/** No run of the spec does what was found up to symmetry: something tells ids apart that no sample came upon. */
+export const createAsymmetricTraceError = (
+  { spec }: Model,
+  property: string | undefined,
+): SpecError =>
+  new SpecError(
+    property === undefined
+      ? `${spec.name} is not symmetric: a run that was found up to symmetry is none of the spec's. ${ASYMMETRY_ADVICE}`
+      : `${spec.name}: ${property} is not symmetric: at the end of a run it says something else when ids are exchanged. ${ASYMMETRY_ADVICE}`,
+  );
+
+/** Any two ids are exchanged, up to so many pairs, in so many states, then two in so many, and later two in one of so many. */
+const MAX_SWAPS_PER_STATE = 8;
+const STATES_WITH_ALL_SWAPS = 3;
+const STATES_WITH_ONE_SWAP = 21;
+const SAMPLE_INTERVAL = 13;
+
+/** Which ids are exchanged in the first state, the second, and so on: now these, now others. */
+export class SwapSchedule {
+  readonly #exchanges: readonly IdSwap[];
+  #states = 0;
+
+  constructor(exchanges: readonly IdSwap[]) {
+    this.#exchanges = exchanges;
+  }
+
+  next(): readonly IdSwap[] {
+    const nth = this.#states++;
+    if (nth < STATES_WITH_ALL_SWAPS) return this.#exchanges.slice(0, MAX_SWAPS_PER_STATE);
+    if (
+      this.#exchanges.length === 0 ||
+      (nth >= STATES_WITH_ALL_SWAPS + STATES_WITH_ONE_SWAP && nth % SAMPLE_INTERVAL !== 0)
+    )
+      return [];
+    return [this.#exchanges[nth % this.#exchanges.length]];
+  }
+}
+
+/** A spec that is refined, seen through the mapping: it must be symmetric, too, in the ids that it shares. */
+export interface RefinementSymmetry {
+  readonly name: string;
+  /** Throws a SpecError when its initial states are not symmetric. */
+  checkInitialStates(): void;
+  /** Throws a SpecError when, where this state stands for one whose turn it is, ids cannot be exchanged there. */
+  checkState(state: PlainState): void;
+  /** Whether the mapping leads from a state with ids exchanged to the other spec's state with these exchanged. */
+  isMappingSymmetric(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean;
+}
 
 /** A step from a state. */
 export interface EnabledStep {
@@ -172,7 +244,7 @@ export class SymmetryCheck {
     const model = this.#model;
     this.compared.states++;
     return model.actions.flatMap((action) => {
-      const choices = argumentsOf(model, action, state);
+      const choices = listArguments(model, action, state);
       const possible = choices.filter((args) => enabled(model, action, state, args));
       this.compared.choices += choices.length;
       this.compared.steps += possible.length;

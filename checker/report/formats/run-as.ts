@@ -1,5 +1,5 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import type { Trace } from "../../result.ts";
 import { formatSequenceDiagram } from "../sequence-diagram.ts";
 import { formatDot } from "./dot.ts";

@@ -1,6 +1,7 @@
 // Values of a state as TLA+ has them, which is what its tools read: sets, sequences, functions and records.
-import type { ScalarSchema, Schema } from "../../model/definition/schema.ts";
-import { formatScalar } from "../../model/semantics/show.ts";
+
+import { formatScalar } from "../../model/schema/format.ts";
+import type { ScalarSchema, Schema } from "../../model/schema/schema.ts";
 import type { Json } from "../../result.ts";
 import { getFieldSchema, isList, isObject } from "../value-text.ts";
 

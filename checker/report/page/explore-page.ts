@@ -1,6 +1,7 @@
 // The page of a walk: the run so far, and below it what can be done next.
-import { buildState } from "../../model/semantics/build.ts";
-import { stateToJson } from "../../model/semantics/state-json.ts";
+
+import { stateToJson } from "../../model/semantics/json.ts";
+import { buildState } from "../../model/state/build-state.ts";
 import type { Json } from "../../result.ts";
 import { listRouteSegments } from "../../trace/route.ts";
 import { toNamedStep, type Walker } from "../../trace/walker.ts";

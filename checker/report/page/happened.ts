@@ -1,7 +1,7 @@
 // What a saved run does not say of its steps, found by taking each again: who acted, and which messages a step sent, received or lost.
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
-import type { NetworkSchema } from "../../model/definition/schema.ts";
-import { argumentsFromJson, stateFromJson, stateToJson } from "../../model/semantics/state-json.ts";
+import type { NetworkSchema } from "../../model/schema/schema.ts";
+import { argumentsFromJson, stateFromJson, stateToJson } from "../../model/semantics/json.ts";
 import { applyAction, enabled } from "../../model/semantics/step.ts";
 import type { Json, Trace, TraceStep } from "../../result.ts";
 import { getValueAtPath, isSameJson, type Process, subtractValues } from "./shape.ts";

@@ -1,8 +1,8 @@
 // The page of results without a counterexample: what was checked, how much of the spec that exercised, and of small instances every
 // state.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
 import type { Result } from "../../result.ts";
 import { createDefinitionFinder } from "../source-location.ts";
 import { buildStrengthRows } from "../strength-rows.ts";

@@ -1,7 +1,7 @@
 // A run as a page: the verdict, the steps as a space-time diagram, and what each did.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { buildModel } from "../../model/definition/model-of.ts";
 import type { Json, Trace } from "../../result.ts";
 import { renderDocument } from "./document.ts";
 import { TraceEvents } from "./happened.ts";

@@ -1,6 +1,6 @@
 // How values are written depends on their types: a list in brackets, a set in braces. A page has values alone, so it is told the rest.
 import type { Model } from "../../model/definition/model.ts";
-import type { Schema } from "../../model/definition/schema.ts";
+import type { Schema } from "../../model/schema/schema.ts";
 import type { Json, TraceStep } from "../../result.ts";
 
 export interface Shape {

@@ -1,11 +1,11 @@
 // All states of a small instance with the steps between them, and what every guard said on the way.
 
 import type { Model } from "../../model/definition/model.ts";
-import { buildState } from "../../model/semantics/build.ts";
-import { PropertyEvaluator } from "../../model/semantics/judge.ts";
-import { getStateKey } from "../../model/semantics/key-of.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
-import { stateToJson } from "../../model/semantics/state-json.ts";
+import { stateToJson } from "../../model/semantics/json.ts";
+import { PropertyEvaluator } from "../../model/semantics/property-evaluator.ts";
+import { buildState } from "../../model/state/build-state.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
 import type { Json } from "../../result.ts";
 import { listSteps } from "../../search/enabled-steps.ts";
 import { toNamedStep } from "../../trace/walker.ts";

@@ -1,11 +1,11 @@
 // The fairness of a refined spec, as a set of promises about the runs of the spec that refines it. As in TLA+, an abstract action is
 // enabled where the abstract spec could take it, and is taken by any step that changes the abstract state in the same way.
 import type { Arguments, Model, ModelAction, Refinement } from "../../model/definition/model.ts";
-import { getStateKey } from "../../model/semantics/key-of.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import { argumentsToJson } from "../../model/semantics/json.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
-import { argumentsToJson } from "../../model/semantics/state-json.ts";
-import { applyAction, argumentsOf, enabled } from "../../model/semantics/step.ts";
+import { applyAction, enabled, listArguments } from "../../model/semantics/step.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
+import { getStateKey } from "../../model/state/state-key.ts";
 import type { AbstractFair } from "../../result.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import { StepLabels } from "./labels.ts";
@@ -81,7 +81,7 @@ export class AbstractFairness {
         !other.fairness.some(({ actions }) => actions.some((fair) => fair.action === action.index))
       )
         continue;
-      for (const args of argumentsOf(other, action, state)) {
+      for (const args of listArguments(other, action, state)) {
         if (!enabled(other, action, state, args)) continue;
         const successor = this.#intern(applyAction(other, action, state, args));
         // A step that changes nothing does not count for fairness.

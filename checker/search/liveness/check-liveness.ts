@@ -1,6 +1,6 @@
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { listLivenessNames } from "../../model/definition/liveness-names.ts";
 import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
+import { listLivenessNames } from "../../model/definition/model.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import type { Finding, Search } from "../search.ts";

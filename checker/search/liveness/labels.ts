@@ -3,8 +3,8 @@ import type {
   FairnessConstraint as Declared,
   Model,
 } from "../../model/definition/model.ts";
-import { getValueKey } from "../../model/semantics/key-of.ts";
-import { getParameterSchema } from "../../model/semantics/step-text.ts";
+import { getParameterSchema } from "../../model/definition/model.ts";
+import { getValueKey } from "../../model/state/state-key.ts";
 import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 
 /** Numbers the constraints that steps fall under: one for each declaration of fairness, and choice of what it is for. */

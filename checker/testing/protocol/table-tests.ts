@@ -2,9 +2,9 @@
 import { mutate } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import { listMembers, rejectUnknownMembers } from "../../../specs/language/members.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import { type AnyTable, listRows, type ProtocolUnderTest, type RunnableRow } from "./rows.ts";
 import type { Mutant, Table } from "./table.ts";
 

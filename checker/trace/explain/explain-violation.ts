@@ -4,12 +4,12 @@ import type {
   GuardCondition,
   Model,
   ModelAction,
-  Untyped,
 } from "../../model/definition/model.ts";
-import type { PlainState } from "../../model/semantics/plain.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
+import { argumentsToJson, stateToJson } from "../../model/semantics/json.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
-import { argumentsToJson, stateToJson } from "../../model/semantics/state-json.ts";
-import { argumentsOf, findFailedCondition } from "../../model/semantics/step.ts";
+import { findFailedCondition, listArguments } from "../../model/semantics/step.ts";
+import type { PlainState } from "../../model/state/plain-state.ts";
 import type { DisabledAction, PropertyKind, Why } from "../../result.ts";
 import { type FalseParts, findFalseParts } from "./false-part.ts";
 import { createDomainValueEncoder, explainQuantifiers } from "./quantifiers.ts";
@@ -113,7 +113,7 @@ export const explainDeadlock = (model: Model, state: PlainState): Why => {
   }[] = [];
   const refused = model.actions.flatMap((action) => {
     const by = new Map<GuardCondition, number>();
-    const choices = argumentsOf(model, action, state);
+    const choices = listArguments(model, action, state);
     for (const args of choices) {
       const condition = findFailedCondition(model, action, state, args);
       if (condition === undefined)

@@ -1,6 +1,6 @@
 import type { QuantifierResult } from "../../../specs/language/quantify.ts";
-import type { Model, Untyped } from "../../model/definition/model.ts";
-import type { Schema } from "../../model/definition/schema.ts";
+import type { Model } from "../../model/definition/model.ts";
+import type { Schema, Untyped } from "../../model/schema/schema.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import type { Part } from "../../result.ts";
 import { type Expression, parseFunction } from "./expression-parser.ts";

@@ -1,5 +1,5 @@
 import type { QuantifierResult } from "../../../specs/language/quantify.ts";
-import type { Schema } from "../../model/definition/schema.ts";
+import type { Schema } from "../../model/schema/schema.ts";
 import type { Expression } from "./expression-parser.ts";
 
 /** A part of the state that was read: of which object, under which key. */

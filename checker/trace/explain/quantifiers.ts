@@ -1,9 +1,14 @@
 import { type QuantifierResult, withQuantifierListener } from "../../../specs/language/quantify.ts";
-import { getMessageSchema } from "../../model/definition/message-schema.ts";
-import type { Model, Untyped } from "../../model/definition/model.ts";
-import { isScalar, type ScalarSchema, type Schema } from "../../model/definition/schema.ts";
+import type { Model } from "../../model/definition/model.ts";
+import { getParameterSchema } from "../../model/definition/model.ts";
+import type { Untyped } from "../../model/schema/schema.ts";
+import {
+  getMessageSchema,
+  isScalar,
+  type ScalarSchema,
+  type Schema,
+} from "../../model/schema/schema.ts";
 import { toJson } from "../../model/semantics/json.ts";
-import { getParameterSchema } from "../../model/semantics/step-text.ts";
 import type { Because, Json, Part } from "../../result.ts";
 
 const MAX_QUANTIFIERS = 12;

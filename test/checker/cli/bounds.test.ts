@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createLocator, loadInstance } from "../../../checker/loader/whereabouts.ts";
+import { createLocator, loadInstance } from "../../../checker/loader/instance-locator.ts";
 import { lamportMutex, two } from "../../../specs/clocks/lamport-mutex.instances.ts";
 import { instance, instancesOf } from "../../../specs/language/index.ts";
 import { start, top } from "./quorate.ts";

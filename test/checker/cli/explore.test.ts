@@ -11,7 +11,7 @@ import {
   getPort,
   startExploreServer,
 } from "../../../checker/cli/explore/explore-server.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { buildRoute } from "../../../checker/trace/route.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 import { createTargetSources } from "../../../checker/cli/catalogue.ts";
 import { findMutants, findTargets } from "../../../checker/cli/find-targets.ts";
 import { findExportedInstances } from "../../../checker/loader/exported-instances.ts";
-import { createLocator, loadInstance } from "../../../checker/loader/whereabouts.ts";
+import { createLocator, loadInstance } from "../../../checker/loader/instance-locator.ts";
 import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
 import { built } from "../../build.setup.ts";
 import { three, two } from "../testing/lamp.ts";

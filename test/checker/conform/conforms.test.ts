@@ -6,8 +6,8 @@ import {
   type Mapping,
   unobserved,
 } from "../../../checker/index.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { createTransitionSystem } from "../../../checker/model/semantics/system-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import { three } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 import { isLarge } from "../../large.ts";

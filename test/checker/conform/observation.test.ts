@@ -26,8 +26,8 @@ import {
   unordered,
   variants,
 } from "../../../checker/index.ts";
-import type { Schema } from "../../../checker/model/definition/schema.ts";
-import { getVariableSchemas } from "../../../checker/model/semantics/conform.ts";
+import type { Schema } from "../../../checker/model/schema/schema.ts";
+import { getVariableSchemas } from "../../../checker/model/schema/variables.ts";
 
 const Node = ids("node", 3);
 const [one, two, three] = Node.values;

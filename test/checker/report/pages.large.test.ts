@@ -12,7 +12,7 @@ import {
   getPort,
   startExploreServer,
 } from "../../../checker/cli/explore/explore-server.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
 import { renderTracePage } from "../../../checker/report/page/run-page.ts";
 import { createPageSources, NO_SOURCES } from "../../../checker/report/page/sources.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { layOutGraph } from "../../../checker/report/page/graph-layout.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
 import { buildStateGraph } from "../../../checker/report/page/state-graph.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { TraceEvents } from "../../../checker/report/page/happened.ts";
 import { renderTracePage } from "../../../checker/report/page/run-page.ts";
 import { findProcesses, getVariableShapes } from "../../../checker/report/page/shape.ts";

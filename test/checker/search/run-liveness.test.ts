@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../checker/engines/compiled/compiled-search.ts";
 import { createReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { runLiveness, SLICE_MS } from "../../../checker/search/run-search.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { ended } from "../engines/compiled/summary.ts";

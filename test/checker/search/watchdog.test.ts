@@ -2,8 +2,8 @@
 import { expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../checker/engines/compiled/compiled-search.ts";
 import { createReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
 import { runLiveness, runSearch } from "../../../checker/search/run-search.ts";
 import type { Search } from "../../../checker/search/search.ts";
 import { runWithWatchdog, WatchdogTimeout } from "../../../checker/search/watchdog.ts";

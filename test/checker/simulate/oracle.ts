@@ -1,10 +1,10 @@
 // What random runs come to, computed exactly on the reference engine: the oracle of what is drawn.
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { buildState } from "../../../checker/model/semantics/build.ts";
-import { PropertyEvaluator } from "../../../checker/model/semantics/judge.ts";
-import { getStateKey } from "../../../checker/model/semantics/key-of.ts";
-import type { PlainState } from "../../../checker/model/semantics/plain.ts";
-import { applyAction, argumentsOf, enabled } from "../../../checker/model/semantics/step.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { PropertyEvaluator } from "../../../checker/model/semantics/property-evaluator.ts";
+import { applyAction, enabled, listArguments } from "../../../checker/model/semantics/step.ts";
+import { buildState } from "../../../checker/model/state/build-state.ts";
+import type { PlainState } from "../../../checker/model/state/plain-state.ts";
+import { getStateKey } from "../../../checker/model/state/state-key.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 
 interface Step {
@@ -24,7 +24,7 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
     const known = steps.get(key(state));
     if (known !== undefined) return known;
     const found = model.actions.flatMap((action) =>
-      argumentsOf(model, action, state).flatMap((args): Step[] => {
+      listArguments(model, action, state).flatMap((args): Step[] => {
         if (!enabled(model, action, state, args)) return [];
         const to = applyAction(model, action, state, args);
         const isCut =

@@ -2,7 +2,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { Simulator } from "../../../checker/simulate/simulator.ts";
 import { catalogue } from "../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";

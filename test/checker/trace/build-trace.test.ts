@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
-import { createTransitionSystem } from "../../../checker/model/semantics/system-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import { buildTrace } from "../../../checker/trace/build-trace.ts";
 import { reconstructRun } from "../../../checker/trace/reconstruct-run.ts";
 import { instance } from "../../../specs/language/index.ts";

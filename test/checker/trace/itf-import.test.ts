@@ -18,7 +18,7 @@ import {
   subsets,
   variants,
 } from "../../../checker/index.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { exportTrace } from "../../../checker/report/formats/run-as.ts";
 import { formatAction } from "../../../checker/report/value-text.ts";
 import { type Itf, importItfRun } from "../../../checker/trace/itf-import.ts";

@@ -1,11 +1,12 @@
 import { describe, expect, test } from "vitest";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import {
   asSchema,
   type NetworkSchema,
   type SetSchema,
-} from "../../../checker/model/definition/schema.ts";
-import { createPlainSent, createPlainSet } from "../../../checker/model/semantics/collections.ts";
+} from "../../../checker/model/schema/schema.ts";
+import { createPlainSet } from "../../../checker/model/state/collections.ts";
+import { createPlainSent } from "../../../checker/model/state/networks.ts";
 import {
   createDomainValueEncoder,
   explainQuantifiers,

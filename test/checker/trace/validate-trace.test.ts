@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
-import type { Untyped } from "../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../checker/model/schema/schema.ts";
 import { formatReplayResult } from "../../../checker/report/replay-lines.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { findFormatError } from "../../../checker/trace/validate-trace.ts";

@@ -3,7 +3,7 @@
 // tlaplus/Examples: specifications/Paxos and specifications/PaxosHowToWinATuringAward.
 import { expect, test } from "vitest";
 import { createSearch } from "../../../checker/check/engine.ts";
-import { buildModel } from "../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as voting from "../../../specs/consensus/voting.instances.ts";
 import type { AnyInstance } from "../protocol-of.ts";

@@ -1,9 +1,8 @@
 // The compiled engine held against the reference engine: the same steps, in the same order, to the same words.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
-import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
-import { formatStep } from "../../../model/semantics/step-text.ts";
+import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
 import { createStateDecoder } from "../state/encoding/decoded.ts";
 import { encodeChanges } from "../state/encoding/encode-changes.ts";
@@ -55,7 +54,7 @@ export class DifferentialCheck {
     let choices = 0;
     let next = 0;
     for (const action of this.#model.actions) {
-      for (const args of argumentsOf(this.#model, action, state)) {
+      for (const args of listArguments(this.#model, action, state)) {
         choices++;
         const taken = recorded[next];
         const isTaken =

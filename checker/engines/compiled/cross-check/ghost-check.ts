@@ -1,13 +1,11 @@
 // Nothing that the protocol does may depend on its history: with that of another state it must do the same.
 // recall/checked-actions.ts decides that for every step. This sample also tries histories with which an action is never taken.
-import type { Arguments, Model, ModelAction, Untyped } from "../../../model/definition/model.ts";
-import type { Schema } from "../../../model/definition/schema.ts";
-import { getStateKey } from "../../../model/semantics/key-of.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
-import { createPlainMap } from "../../../model/semantics/plain-map.ts";
-import { createPlainRecord } from "../../../model/semantics/plain-record.ts";
-import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
-import { formatStep } from "../../../model/semantics/step-text.ts";
+import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
+import type { Schema, Untyped } from "../../../model/schema/schema.ts";
+import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
+import { createPlainMap, createPlainRecord } from "../../../model/state/plain-state.ts";
+import { getStateKey } from "../../../model/state/state-key.ts";
 import { createGhostError } from "../memo/checked-actions.ts";
 
 /** A step of a state as it is: the state after it, and undefined where its action is disabled. */
@@ -102,7 +100,7 @@ export class GhostCheck {
   /** Undefined when a recipe ends in an error: no run leads to this state, and it need not bear it. */
   #triedAgain(action: ModelAction, state: PlainState): readonly AttemptedStep[] | undefined {
     try {
-      return argumentsOf(this.#model, action, state).map((args) => ({
+      return listArguments(this.#model, action, state).map((args) => ({
         action,
         args,
         after: enabled(this.#model, action, state, args)

@@ -1,15 +1,16 @@
 // Properties asked of plain values and of words alike: one that hangs on which object stands for a value would tell them apart.
+
+import { tryPredicate } from "../../../model/call-spec.ts";
 import type { Model, Refinement } from "../../../model/definition/model.ts";
 import {
   listRefinements,
   listStatePredicates,
   listStepPredicates,
-} from "../../../model/definition/predicates.ts";
-import { buildVariables } from "../../../model/definition/variables.ts";
-import { tryPredicate } from "../../../model/semantics/answered.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
-import { formatStep } from "../../../model/semantics/step-text.ts";
-import { createNondeterministicPropertyError } from "../../../model/semantics/unsteady.ts";
+} from "../../../model/definition/model.ts";
+import { buildVariables } from "../../../model/schema/variables.ts";
+import { createNondeterministicPropertyError } from "../../../model/semantics/determinism.ts";
+import { formatStep } from "../../../model/semantics/step.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
 import { getAccessors } from "../state/accessors/faces.ts";
 import { encode } from "../state/encoding/encode.ts";

@@ -1,6 +1,6 @@
 // What a parameter ranges over at the state at hand, where that is no domain.
 import type { Model, Parameter } from "../../../model/definition/model.ts";
-import { indexInDomain } from "../../../model/definition/positions.ts";
+import { indexInDomain } from "../../../model/schema/domain-index.ts";
 import { SpecRuleError } from "../state/encoding/words.ts";
 
 /** Of the faces of networks, which are made from text, what is asked here. */

@@ -1,6 +1,7 @@
 // The text of a kernel. kernel.ts says what each part of it does.
-import { listLossyNetworks } from "../../../model/definition/lossy-networks.ts";
+
 import type { Model } from "../../../model/definition/model.ts";
+import { listLossyNetworks } from "../../../model/state/leaves.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { tableSource } from "../state/store/table-source.ts";
 import { wordParameters } from "../state/store/words-source.ts";

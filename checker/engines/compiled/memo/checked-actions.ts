@@ -1,9 +1,9 @@
 // Actions that refuse to depend on a ghost, or on which object stands for an argument. The checks are part of the effect, so a
 // traced one is remembered together with all that they read, and every step of the search is covered.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
+import { tryPredicate } from "../../../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { tryPredicate } from "../../../model/semantics/answered.ts";
-import { formatStep } from "../../../model/semantics/step-text.ts";
+import { formatStep } from "../../../model/semantics/step.ts";
 import { GHOST_ACCESS } from "../state/accessors/ghost-stores.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";

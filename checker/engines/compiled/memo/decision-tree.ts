@@ -1,5 +1,5 @@
 // What is known of a recipe with given arguments: a tree over the bits that it reads, with what it does at its leaves.
-import type { Schema } from "../../../model/definition/schema.ts";
+import type { Schema } from "../../../model/schema/schema.ts";
 import type { Slots } from "../state/accessors/slots.ts";
 import type { SlotsLayout } from "../state/encoding/layout.ts";
 import type { BitAccess } from "../state/tracer.ts";

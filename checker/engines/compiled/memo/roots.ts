@@ -1,6 +1,6 @@
 // The ways an action can be taken: one root for each choice of arguments, in declared order.
 import type { ModelAction, Parameter } from "../../../model/definition/model.ts";
-import type { NetworkSchema } from "../../../model/definition/schema.ts";
+import type { NetworkSchema } from "../../../model/schema/schema.ts";
 import { hasNarrowSlots } from "../state/accessors/slots.ts";
 import { isNarrow } from "../state/encoding/codec.ts";
 import { createCodec } from "../state/encoding/codec-of.ts";

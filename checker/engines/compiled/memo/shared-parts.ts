@@ -1,9 +1,9 @@
 // In the reference engine a part that a step leaves alone is the same object before and after. Here it never is, and no read shows
 // that a property asked. So each new path of a property of steps is also tried with every part shared that can be on that path.
 
-import type { Untyped } from "../../../model/definition/model.ts";
-import { memoizeByObject } from "../../../model/definition/once-per.ts";
-import { tryPredicate } from "../../../model/semantics/answered.ts";
+import { tryPredicate } from "../../../model/call-spec.ts";
+import { memoizeByObject } from "../../../model/schema/memoize.ts";
+import type { Untyped } from "../../../model/schema/schema.ts";
 import { getViewLayout } from "../state/accessors/faces.ts";
 import type { PartLayout } from "../state/encoding/layout.ts";
 import { computeMasks } from "../state/encoding/masks.ts";

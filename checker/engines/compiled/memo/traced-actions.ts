@@ -3,8 +3,8 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { indexInDomain } from "../../../model/definition/positions.ts";
-import { formatStep } from "../../../model/semantics/step-text.ts";
+import { indexInDomain } from "../../../model/schema/domain-index.ts";
+import { formatStep } from "../../../model/semantics/step.ts";
 import { discardArrays, LOADED_ARRAYS, writeBackArrays } from "../state/accessors/array-faces.ts";
 import { getAccessors } from "../state/accessors/faces.ts";
 import { QueueHeads, type ReceivableMessages } from "../state/accessors/queue-heads.ts";

@@ -1,9 +1,9 @@
 // What a finished search never saw, read off the states it stored.
 
-import { listLossyNetworks } from "../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { isScalar, type ScalarSchema } from "../../../model/definition/schema.ts";
-import { formatScalar } from "../../../model/semantics/show.ts";
+import { formatScalar } from "../../../model/schema/format.ts";
+import { isScalar, type ScalarSchema } from "../../../model/schema/schema.ts";
+import { listLossyNetworks } from "../../../model/state/leaves.ts";
 import type { SearchCoverage } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, PartLayout } from "../state/encoding/layout.ts";

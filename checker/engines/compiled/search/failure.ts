@@ -1,9 +1,9 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { restoreRefinements } from "../../../model/definition/predicates.ts";
-import { PropertyEvaluator } from "../../../model/semantics/judge.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
-import { applyAction, argumentsOf, enabled } from "../../../model/semantics/step.ts";
+import { restoreRefinements } from "../../../model/definition/model.ts";
+import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
+import { applyAction, enabled, listArguments } from "../../../model/semantics/step.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { TraceReader } from "./trace-reader.ts";
 
@@ -44,7 +44,7 @@ const evaluateState = (judge: PropertyEvaluator, state: PlainState): void => {
 /** Takes every step from the state, likewise. */
 const evaluateSteps = (model: Model, judge: PropertyEvaluator, state: PlainState): void => {
   for (const action of model.actions) {
-    for (const args of argumentsOf(model, action, state)) {
+    for (const args of listArguments(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
       const after = applyAction(model, action, state, args);
       const step = { name: action.name, args };

@@ -1,6 +1,6 @@
 import type { Model } from "../../../model/definition/model.ts";
 import { DEADLOCK } from "../../../model/definition/properties.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { PropertyKind } from "../../../result.ts";
 import type { Finding } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";

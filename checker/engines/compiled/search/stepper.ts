@@ -1,7 +1,7 @@
 // What expands states in one thread: the kernel, what is remembered of the recipes, and what holds both against the reference.
 
-import { hasLiveness } from "../../../model/definition/liveness-names.ts";
 import type { Model } from "../../../model/definition/model.ts";
+import { hasLiveness } from "../../../model/definition/model.ts";
 import { DifferentialCheck, type RecordedStep } from "../cross-check/differential.ts";
 import { createKernel, type Kernel } from "../kernel/kernel.ts";
 import type { KernelListener } from "../kernel/listener.ts";

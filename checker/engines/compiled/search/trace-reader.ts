@@ -1,4 +1,4 @@
-import type { PlainState } from "../../../model/semantics/plain.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { decode } from "../state/encoding/decode.ts";
 import type { Layout } from "../state/encoding/layout.ts";

@@ -1,13 +1,13 @@
 // What a recipe does, as a question that can be asked with ids swapped: in its arguments, in the state, and in what comes of it.
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
-import { getMessageSchema } from "../../../model/definition/message-schema.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import type { Schema } from "../../../model/definition/schema.ts";
-import { createAsymmetricStepError } from "../../../model/symmetry/asymmetric.ts";
-import { getPermutedValueKey } from "../../../model/symmetry/exchanged-text.ts";
+import type { Schema } from "../../../model/schema/schema.ts";
+import { getMessageSchema } from "../../../model/schema/schema.ts";
 import { IDENTITY_PERMUTATION } from "../../../model/symmetry/permutation.ts";
-import { permuteValue } from "../../../model/symmetry/permuted-value.ts";
+import { permuteValue } from "../../../model/symmetry/permute.ts";
+import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
+import { createAsymmetricStepError } from "../../../model/symmetry/symmetry-check.ts";
 import { type DecisionLeaf, DecisionTree, type LeafOperation } from "../memo/decision-tree.ts";
 import type { ActionRunner, StepLabel } from "../memo/equivariance.ts";
 import type { ActionInstance } from "../memo/roots.ts";

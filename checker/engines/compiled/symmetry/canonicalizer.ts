@@ -1,4 +1,4 @@
-import type { ScalarSchema } from "../../../model/definition/schema.ts";
+import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { GeneralCanonicalizer } from "./general-canonicalizer.ts";
 import { SymmetricIds } from "./id-values.ts";

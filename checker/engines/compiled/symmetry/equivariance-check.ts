@@ -1,7 +1,7 @@
 // Whether a spec treats its symmetric ids alike: answers held against those for the same states with the ids in every other order.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
-import { createAsymmetricResultError } from "../../../model/symmetry/asymmetric.ts";
+import { createAsymmetricResultError } from "../../../model/symmetry/symmetry-check.ts";
 import {
   type Equivariance,
   STUTTER_STEP,

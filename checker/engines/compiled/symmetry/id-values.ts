@@ -1,10 +1,14 @@
 // Values with ids in them: what they are but for their ids, and what they become when these are exchanged.
 
-import { usesDomain } from "../../../model/definition/mentions.ts";
-import { indexInDomain } from "../../../model/definition/positions.ts";
-import { isScalar, type ScalarSchema, type Schema } from "../../../model/definition/schema.ts";
+import { indexInDomain } from "../../../model/schema/domain-index.ts";
+import {
+  isScalar,
+  type ScalarSchema,
+  type Schema,
+  usesDomain,
+} from "../../../model/schema/schema.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import { permuteValue } from "../../../model/symmetry/permuted-value.ts";
+import { permuteValue } from "../../../model/symmetry/permute.ts";
 import type { Codec } from "../state/encoding/codec.ts";
 import { hashText } from "./hash.ts";
 

@@ -1,6 +1,6 @@
 // The parts of a state that hold values: what they say of which ids, and what they become when ids are exchanged.
 
-import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/definition/schema.ts";
+import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/schema/schema.ts";
 import type { BitField } from "../state/encoding/allocator.ts";
 import type { Codec } from "../state/encoding/codec.ts";
 import { readField, writeField } from "../state/encoding/fields.ts";

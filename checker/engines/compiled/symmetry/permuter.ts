@@ -1,4 +1,4 @@
-import type { ScalarSchema } from "../../../model/definition/schema.ts";
+import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import { listOrderings, type Permutation } from "../../../model/symmetry/permutation.ts";
 import type { BitField } from "../state/encoding/allocator.ts";
 import type { Layout } from "../state/encoding/layout.ts";

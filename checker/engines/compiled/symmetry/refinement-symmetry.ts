@@ -1,10 +1,15 @@
 import type { Model } from "../../../model/definition/model.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
-import { createAsymmetricResultError } from "../../../model/symmetry/asymmetric.ts";
-import { type IdSwap, listAdjacentSwaps } from "../../../model/symmetry/exchange.ts";
-import { type RefinementSymmetry, SharedDomains } from "../../../model/symmetry/mirror.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
-import { PlainRefinementSymmetry } from "../../../model/symmetry/plain-mirror.ts";
+import { type IdSwap, listAdjacentSwaps } from "../../../model/symmetry/permutation.ts";
+import {
+  PlainRefinementSymmetry,
+  SharedDomains,
+} from "../../../model/symmetry/refinement-symmetry.ts";
+import {
+  createAsymmetricResultError,
+  type RefinementSymmetry,
+} from "../../../model/symmetry/symmetry-check.ts";
 import type { AbstractSpec } from "../memo/refinement/abstraction.ts";
 import { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
 import { decode } from "../state/encoding/decode.ts";

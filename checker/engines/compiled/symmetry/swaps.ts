@@ -1,12 +1,15 @@
 // Two ids that are swapped, and what that does to a state's words and to masks of them.
 
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import type { ScalarSchema } from "../../../model/definition/schema.ts";
-import { getParameterSchema } from "../../../model/semantics/step-text.ts";
-import { listSwaps } from "../../../model/symmetry/exchange.ts";
-import { getPermutedValueKey } from "../../../model/symmetry/exchanged-text.ts";
-import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/symmetry/permutation.ts";
-import { permuteArguments } from "../../../model/symmetry/permuted-arguments.ts";
+import { getParameterSchema } from "../../../model/definition/model.ts";
+import type { ScalarSchema } from "../../../model/schema/schema.ts";
+import {
+  IDENTITY_PERMUTATION,
+  listSwaps,
+  type Permutation,
+} from "../../../model/symmetry/permutation.ts";
+import { permuteArguments } from "../../../model/symmetry/permute.ts";
+import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
 import type { StepLabel } from "../memo/equivariance.ts";
 import { InternedStep } from "../memo/shared-step.ts";
 import type { Layout } from "../state/encoding/layout.ts";

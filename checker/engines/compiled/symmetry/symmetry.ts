@@ -1,10 +1,10 @@
 import type { Arguments, Model } from "../../../model/definition/model.ts";
-import { PropertyEvaluator } from "../../../model/semantics/judge.ts";
-import type { PlainState } from "../../../model/semantics/plain.ts";
-import { createTransitionSystem } from "../../../model/semantics/system-of.ts";
-import { createAsymmetricTraceError } from "../../../model/symmetry/asymmetric.ts";
+import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
+import { createTransitionSystem } from "../../../model/semantics/transition-system.ts";
+import type { PlainState } from "../../../model/state/plain-state.ts";
 import { IDENTITY_PERMUTATION, type Permutation } from "../../../model/symmetry/permutation.ts";
 import {
+  createAsymmetricTraceError,
   type EnabledStep,
   type PermutedKeyFunction,
   SymmetryCheck,

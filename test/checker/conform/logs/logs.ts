@@ -1,9 +1,9 @@
 // Logs of random runs of a spec, as a program that keeps to it would write them.
 import type { LogEntry, LogEvent } from "../../../../checker/conform/logs/read-log.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
-import { buildState } from "../../../../checker/model/semantics/build.ts";
-import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";
-import { applyAction, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/json.ts";
+import { applyAction, enabled, listArguments } from "../../../../checker/model/semantics/step.ts";
+import { buildState } from "../../../../checker/model/state/build-state.ts";
 import type { Json } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 
@@ -18,7 +18,7 @@ export const randomRun = (
   const events: LogEvent[] = [];
   while (events.length < steps) {
     const possible = model.actions.flatMap((action) =>
-      argumentsOf(model, action, state)
+      listArguments(model, action, state)
         .filter((args) => enabled(model, action, state, args))
         .map((args) => ({ action, args })),
     );

@@ -10,8 +10,8 @@ import type { Job, JobResult } from "../../../../checker/engines/cluster/jobs.ts
 import { ParquetStore } from "../../../../checker/engines/cluster/store.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
-import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
+import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
 import { runSearch, type SearchOutcome } from "../../../../checker/search/run-search.ts";
 import type { SearchSummary } from "../../../../checker/search/search.ts";

@@ -1,6 +1,6 @@
 // The two engines step alike: on the catalogue as it is, and on specs written to hold every construct of the language.
 import { describe, expect, test } from "vitest";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";

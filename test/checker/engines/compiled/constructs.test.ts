@@ -1,6 +1,6 @@
 // What recipes may do and what they may not, on both engines: what works, works alike; what is refused says why.
 import { describe, expect, test } from "vitest";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { isLarge } from "../../../large.ts";
 import { COMPILED_ONLY } from "./constructs/compiled-only.ts";
 import { GUARDS, REPLACED } from "./constructs/in-place.ts";

@@ -1,6 +1,6 @@
 // History may be written and asked about; a compiled run finds out when something that is done depends on it.
 import { describe, expect, test } from "vitest";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import {
   boolean,
   ghost,

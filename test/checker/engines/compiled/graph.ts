@@ -18,12 +18,15 @@ import {
   currentStore,
 } from "../../../../checker/engines/compiled/state/encoding/words.ts";
 import type { Arguments, Model } from "../../../../checker/model/definition/model.ts";
-import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
-import { PropertyEvaluator } from "../../../../checker/model/semantics/judge.ts";
-import { getStateKey, getValueKey } from "../../../../checker/model/semantics/key-of.ts";
-import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
-import { getParameterSchema } from "../../../../checker/model/semantics/step-text.ts";
-import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
+import { getParameterSchema } from "../../../../checker/model/definition/model.ts";
+import { PropertyEvaluator } from "../../../../checker/model/semantics/property-evaluator.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import {
+  getStateKey,
+  getValueKey,
+  hashStateKeys,
+} from "../../../../checker/model/state/state-key.ts";
 
 /** What engines are compared by. Hashes are sums over keys: no order, but multiplicity; steps that change nothing included. */
 export interface Graph {

@@ -1,8 +1,8 @@
 // A property that hangs on which object holds a value is told, by a compiled run, from one that hangs on the value.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   eventually,
   ids,

@@ -1,7 +1,7 @@
 // Random specs: both engines find the same graph and say the same of it, or refuse the same action at the same state.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { comparable, compiledGraph, referenceGraph, WAYS } from "./graph.ts";

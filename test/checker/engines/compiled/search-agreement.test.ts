@@ -1,6 +1,6 @@
 // The two searches tell the same, down to each run: what was found, where, in which order, and what was never seen.
 import { describe, expect, test } from "vitest";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";

@@ -1,7 +1,7 @@
 // Sizes at which something changes: bits of a word, words of the index, batches of successors, what is remembered or listed.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import {
   boolean,
   ids,

@@ -1,8 +1,8 @@
 // Searches run in slices, of which other searches may come in between: all models of a thread share the words of the state at hand.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
-import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import { paxos } from "../../../../specs/consensus/paxos.ts";
 import { type AnySpec, type Instance, instance } from "../../../../specs/language/index.ts";
 import { counting } from "../../counter.ts";

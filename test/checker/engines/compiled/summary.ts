@@ -4,9 +4,8 @@ import { createCompiledSearch } from "../../../../checker/engines/compiled/compi
 import type { Tuning } from "../../../../checker/engines/compiled/kernel/pace.ts";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
-import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
-import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
+import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import { getStateKey, hashStateKeys } from "../../../../checker/model/state/state-key.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { isLarge } from "../../../large.ts";
 

@@ -1,8 +1,8 @@
 // With and without the reduction the same properties are violated, and the same witnesses are reached.
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
 import { isLarge } from "../../../large.ts";
 import { catalogued, withoutLiveness } from "../../catalogued.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";

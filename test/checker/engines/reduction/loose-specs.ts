@@ -1,6 +1,6 @@
 // Random specs of processes that share little, so that there is something to reduce. Each has few properties: one hides the next.
 import fc from "fast-check";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   type AnySpec,
   type Instance,

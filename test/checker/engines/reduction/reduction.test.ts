@@ -2,8 +2,8 @@
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { formatResultJson } from "../../../../checker/report/json-line.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import {
   ids,
   instance,

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { describeChange, digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";

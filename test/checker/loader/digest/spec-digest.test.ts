@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { boolean, instance, spec } from "../../../../specs/language/index.ts";
 
 /** The digest of a spec whose invariant is returned by this code, which no compiler has rewritten. */

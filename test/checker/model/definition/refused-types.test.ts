@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   boolean,
   ghost,

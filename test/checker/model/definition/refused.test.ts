@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
   boolean,
   crashes,

@@ -1,9 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { asSchema } from "../../../../checker/model/definition/schema.ts";
-import { buildState } from "../../../../checker/model/semantics/build.ts";
-import { hashStateKeys } from "../../../../checker/model/semantics/hash-of.ts";
-import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
-import { stateFromJson, stateToJson } from "../../../../checker/model/semantics/state-json.ts";
+import { asSchema } from "../../../../checker/model/schema/schema.ts";
+import { stateFromJson, stateToJson } from "../../../../checker/model/semantics/json.ts";
+import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { getStateKey, hashStateKeys } from "../../../../checker/model/state/state-key.ts";
 import {
   boolean,
   ghost,

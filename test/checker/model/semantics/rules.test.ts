@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
-import { assertDeterministicStep } from "../../../../checker/model/semantics/same-twice.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { assertDeterministicStep } from "../../../../checker/model/semantics/determinism.ts";
 import { type Recipe, refusal, step } from "./sample-step.ts";
 
 describe("an effect that breaks a rule is told which, and where", () => {

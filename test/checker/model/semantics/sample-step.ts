@@ -1,7 +1,7 @@
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
-import { applyAction, argumentsOf, enabled } from "../../../../checker/model/semantics/step.ts";
-import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { applyAction, enabled, listArguments } from "../../../../checker/model/semantics/step.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
 import {
   boolean,
   ids,
@@ -62,7 +62,7 @@ export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = ()
   const model = buildModel(instance(sample as Untyped, {}) as Untyped);
   const [before] = createTransitionSystem(model).initial();
   const [action] = model.actions;
-  const [args] = argumentsOf(model, action, before);
+  const [args] = listArguments(model, action, before);
   return {
     model,
     before,

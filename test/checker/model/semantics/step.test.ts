@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
-import type { Untyped } from "../../../../checker/model/definition/model.ts";
-import { asSchema } from "../../../../checker/model/definition/schema.ts";
-import { buildState } from "../../../../checker/model/semantics/build.ts";
-import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { asSchema } from "../../../../checker/model/schema/schema.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
+import { buildState } from "../../../../checker/model/state/build-state.ts";
+import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import { init, type Recipe, state, step } from "./sample-step.ts";
 
 const after = (effect: Recipe): Untyped => step(effect).take();

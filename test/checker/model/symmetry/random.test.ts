@@ -15,17 +15,17 @@ import {
   type Permuter,
   planPermutation,
 } from "../../../../checker/engines/compiled/symmetry/permuter.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
-import { getStateKey } from "../../../../checker/model/semantics/key-of.ts";
-import type { PlainState } from "../../../../checker/model/semantics/plain.ts";
-import { createTransitionSystem } from "../../../../checker/model/semantics/system-of.ts";
-import { getPermutedKey } from "../../../../checker/model/symmetry/exchanged-text.ts";
+import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
+import type { PlainState } from "../../../../checker/model/state/plain-state.ts";
+import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import {
   listPermutations,
   type Permutation,
 } from "../../../../checker/model/symmetry/permutation.ts";
-import { permuteState } from "../../../../checker/model/symmetry/permuted-state.ts";
+import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
+import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.ts";
 import { isLarge } from "../../../large.ts";
 import { instanceOf, plans } from "./random-specs.ts";
 

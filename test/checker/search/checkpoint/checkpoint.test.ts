@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
-import { buildModel } from "../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { CheckpointFolder } from "../../../../checker/search/checkpoint/checkpoint-folder.ts";
 import { four } from "../../../../specs/commit/two-phase-commit.instances.ts";
 import {

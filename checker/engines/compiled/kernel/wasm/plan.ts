@@ -1,8 +1,9 @@
 // What lies where in the memory that the WebAssembly module and JavaScript share. Addresses and offsets are in bytes.
-import { hasLiveness } from "../../../../model/definition/liveness-names.ts";
-import { listLossyNetworks } from "../../../../model/definition/lossy-networks.ts";
+
 import type { Model } from "../../../../model/definition/model.ts";
-import type { Schema } from "../../../../model/definition/schema.ts";
+import { hasLiveness } from "../../../../model/definition/model.ts";
+import type { Schema } from "../../../../model/schema/schema.ts";
+import { listLossyNetworks } from "../../../../model/state/leaves.ts";
 import type { ReceivingInstances } from "../../memo/roots.ts";
 import type { MemoizedActions } from "../../memo/traced-actions.ts";
 import { hasNarrowSlots } from "../../state/accessors/slots.ts";

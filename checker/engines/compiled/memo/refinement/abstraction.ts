@@ -1,7 +1,7 @@
 // A spec that is refined, as the search of the other sees it: what states stand for there, and how that can step.
 import { requireSync } from "../../../../../specs/language/synchronous.ts";
+import { buildModel } from "../../../../model/definition/build-model.ts";
 import type { Model, Refinement } from "../../../../model/definition/model.ts";
-import { buildModel } from "../../../../model/definition/model-of.ts";
 import { NO_OP_LISTENER } from "../../kernel/deaf.ts";
 import { createKernel, type Kernel } from "../../kernel/kernel.ts";
 import { encode } from "../../state/encoding/encode.ts";

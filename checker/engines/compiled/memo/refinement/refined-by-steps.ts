@@ -1,7 +1,7 @@
 // Refinements as properties of steps: a step must lead from what one state stands for to what the next does, or change nothing there.
 import type { Model, Refinement, StepProperty } from "../../../../model/definition/model.ts";
-import { buildState } from "../../../../model/semantics/build.ts";
 import { RefinementCheck } from "../../../../model/semantics/refinement-check.ts";
+import { buildState } from "../../../../model/state/build-state.ts";
 import { MAX_WORDS } from "../../state/encoding/words.ts";
 import { runTraced } from "../../state/tracer.ts";
 import type { Equivariance, TracedResult } from "../equivariance.ts";

@@ -1,5 +1,5 @@
 // The elements of a list, or of a map of values, as an array or as an object by key.
-import { isDense, isScalar } from "../../../../model/definition/schema.ts";
+import { isDense, isScalar } from "../../../../model/schema/schema.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";

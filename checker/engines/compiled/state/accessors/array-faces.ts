@@ -4,7 +4,7 @@ import {
   hasObjectValues,
   unwrapElements,
   withInternedElements,
-} from "../../../../model/semantics/interned-elements.ts";
+} from "../../../../model/semantics/draft.ts";
 import { isNarrow } from "../encoding/codec.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
 import { SpecRuleError, type WordStore } from "../encoding/words.ts";

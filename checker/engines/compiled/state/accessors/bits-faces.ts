@@ -1,6 +1,6 @@
 // Sets and sent messages as one bit for each possible member: what guards read and effects write.
-import type { Schema } from "../../../../model/definition/schema.ts";
-import { findMissingField } from "../../../../model/definition/unknown-field.ts";
+import type { Schema } from "../../../../model/schema/schema.ts";
+import { findMissingField } from "../../../../model/schema/type-check.ts";
 import type { Codec } from "../encoding/codec.ts";
 import type { BitsetLayout } from "../encoding/layout.ts";
 import { SpecRuleError, type WordStore } from "../encoding/words.ts";

@@ -1,5 +1,5 @@
 // Queries by fields over messages kept as bits: one plan for each query that was ever made, which remembers its last answer.
-import type { Schema } from "../../../../model/definition/schema.ts";
+import type { Schema } from "../../../../model/schema/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { createCodec } from "../encoding/codec-of.ts";
 import { RankSource } from "./rank-source.ts";

@@ -1,7 +1,6 @@
 // A set or a network has no properties that hold its members, so reflection would find nothing and compare all as equal.
 import { COLLECTION_KIND } from "../../../../../specs/language/equal.ts";
-import type { Untyped } from "../../../../model/definition/model.ts";
-import type { NetworkSchema, SetSchema } from "../../../../model/definition/schema.ts";
+import type { NetworkSchema, SetSchema, Untyped } from "../../../../model/schema/schema.ts";
 import { throwUncatchable } from "../encoding/uncatchable.ts";
 import { SpecRuleError } from "../encoding/words.ts";
 import { STRICT_OBJECT } from "./strict-faces.ts";

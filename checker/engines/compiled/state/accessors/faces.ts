@@ -1,5 +1,5 @@
 // The state as recipes see it: a tree of faces over one store.
-import { isDense } from "../../../../model/definition/schema.ts";
+import { isDense } from "../../../../model/schema/schema.ts";
 import type { MapLayout, PartLayout, RecordLayout } from "../encoding/layout.ts";
 import { findGhosts } from "../encoding/masks.ts";
 import { currentStore, SpecRuleError, type WordStore } from "../encoding/words.ts";

@@ -1,5 +1,5 @@
 // Ordered networks: a queue from each process to each other, what guards read and effects write.
-import { findMissingField } from "../../../../model/definition/unknown-field.ts";
+import { findMissingField } from "../../../../model/schema/type-check.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
 import type { QueuesLayout } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";

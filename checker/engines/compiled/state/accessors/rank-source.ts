@@ -4,7 +4,7 @@ import {
   isScalar,
   type ScalarSchema,
   type Schema,
-} from "../../../../model/definition/schema.ts";
+} from "../../../../model/schema/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { createCodec } from "../encoding/codec-of.ts";
 

@@ -1,5 +1,5 @@
 // Records: classes whose getters and setters read and write the words, made once for each shape of record.
-import { isDense, isScalar, type Schema } from "../../../../model/definition/schema.ts";
+import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { readFrom, writeTo } from "../encoding/fields.ts";
 import type { ValueLayout } from "../encoding/layout.ts";

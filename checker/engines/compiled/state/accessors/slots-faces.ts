@@ -1,6 +1,6 @@
 // Sets, sent messages and bags over sorted slots: what guards read and effects write.
-import type { NetworkSchema } from "../../../../model/definition/schema.ts";
-import { findMissingField, findUnknownField } from "../../../../model/definition/unknown-field.ts";
+import type { NetworkSchema } from "../../../../model/schema/schema.ts";
+import { findMissingField, findUnknownField } from "../../../../model/schema/type-check.ts";
 import { createCodec } from "../encoding/codec-of.ts";
 import type { SlotsLayout } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";

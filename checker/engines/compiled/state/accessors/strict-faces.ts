@@ -1,8 +1,8 @@
 // The prototypes of what recipes read. The reference engine words the error.
 
 import { createStrictPrototype } from "../../../../../specs/language/strict.ts";
-import { isDense, type MapSchema } from "../../../../model/definition/schema.ts";
-import { SIZE_HINT } from "../../../../model/semantics/misread.ts";
+import { isDense, type MapSchema } from "../../../../model/schema/schema.ts";
+import { SIZE_HINT } from "../../../../model/state/read-errors.ts";
 import { throwUncatchable } from "../encoding/uncatchable.ts";
 import { SpecRuleError } from "../encoding/words.ts";
 

@@ -1,6 +1,6 @@
 import { createRecordInterner, internArray } from "../../../../../specs/language/intern.ts";
-import { indexInDomain } from "../../../../model/definition/positions.ts";
-import { isScalar, type ScalarSchema, type Schema } from "../../../../model/definition/schema.ts";
+import { indexInDomain } from "../../../../model/schema/domain-index.ts";
+import { isScalar, type ScalarSchema, type Schema } from "../../../../model/schema/schema.ts";
 import { type Codec, createNarrowCodec } from "./codec.ts";
 import { createListCodec } from "./list-codec.ts";
 import { createProductCodec } from "./product-codec.ts";

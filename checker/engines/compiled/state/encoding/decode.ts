@@ -1,14 +1,13 @@
 // A state's words as the plain values of the reference engine.
-import type { NetworkSchema, SetSchema } from "../../../../model/definition/schema.ts";
+import type { NetworkSchema, SetSchema } from "../../../../model/schema/schema.ts";
+import { createPlainSet } from "../../../../model/state/collections.ts";
 import {
   createPlainBag,
   createPlainChannels,
   createPlainSent,
-  createPlainSet,
-} from "../../../../model/semantics/collections.ts";
-import type { PlainState } from "../../../../model/semantics/plain.ts";
-import { createPlainMap } from "../../../../model/semantics/plain-map.ts";
-import { createPlainRecord } from "../../../../model/semantics/plain-record.ts";
+} from "../../../../model/state/networks.ts";
+import type { PlainState } from "../../../../model/state/plain-state.ts";
+import { createPlainMap, createPlainRecord } from "../../../../model/state/plain-state.ts";
 import { readField } from "./fields.ts";
 import type {
   ArrayLayout,

@@ -1,4 +1,4 @@
-import type { PlainState } from "../../../../model/semantics/plain.ts";
+import type { PlainState } from "../../../../model/state/plain-state.ts";
 import { decode, decodePart, type PartDecoder } from "./decode.ts";
 import type { Layout, PartLayout } from "./layout.ts";
 import { computeMasks, type WordMasks } from "./masks.ts";

@@ -1,4 +1,4 @@
-import type { Untyped } from "../../../../model/definition/model.ts";
+import type { Untyped } from "../../../../model/schema/schema.ts";
 import type { BitField } from "./allocator.ts";
 import { encodePart } from "./encode.ts";
 import { writeField } from "./fields.ts";

@@ -1,6 +1,7 @@
 // Plain states, and states in the form of `init`, as words.
-import { createCopyCounter } from "../../../../model/definition/copies-of.ts";
-import type { Untyped } from "../../../../model/definition/model.ts";
+
+import type { Untyped } from "../../../../model/schema/schema.ts";
+import { createCopyCounter } from "../../../../model/state/networks.ts";
 import type { BitField } from "./allocator.ts";
 import type { Codec } from "./codec.ts";
 import { writeField } from "./fields.ts";

@@ -10,7 +10,7 @@ import {
   type ScalarSchema,
   type Schema,
   type SetSchema,
-} from "../../../../model/definition/schema.ts";
+} from "../../../../model/schema/schema.ts";
 import { BitAllocator, type BitField, bitsNeeded } from "./allocator.ts";
 import { type Codec, isNarrow } from "./codec.ts";
 import { createCodec } from "./codec-of.ts";

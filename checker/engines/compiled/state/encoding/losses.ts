@@ -1,6 +1,6 @@
-import { listLossyNetworks } from "../../../../model/definition/lossy-networks.ts";
 import type { Model } from "../../../../model/definition/model.ts";
-import type { Schema } from "../../../../model/definition/schema.ts";
+import type { Schema } from "../../../../model/schema/schema.ts";
+import { listLossyNetworks } from "../../../../model/state/leaves.ts";
 
 /** The networks that dropped a message in the current step because they were full. */
 export const LOSSES = new Set<Schema>();

@@ -1,5 +1,5 @@
 // How a message lies in a queue. The queue says who sent it to whom, so that is not stored.
-import type { NetworkSchema, Schema } from "../../../../model/definition/schema.ts";
+import type { NetworkSchema, Schema } from "../../../../model/schema/schema.ts";
 import { type Codec, isNarrow } from "./codec.ts";
 import { createCodec } from "./codec-of.ts";
 import { createVariantCodecs } from "./variants-codec.ts";

@@ -1,5 +1,5 @@
 import { createVariantInterner } from "../../../../../specs/language/intern.ts";
-import type { Schema } from "../../../../model/definition/schema.ts";
+import type { Schema } from "../../../../model/schema/schema.ts";
 import { type Codec, createNarrowCodec, MAX_RANKS } from "./codec.ts";
 import { createProductCodec } from "./product-codec.ts";
 

@@ -1,7 +1,7 @@
 // What a search and its workers say to each other, beside what lies on the board.
 
-import type { SpecStamp } from "../../../../loader/digest/spec-stamp.ts";
-import type { InstanceLocator } from "../../../../loader/whereabouts.ts";
+import type { SpecStamp } from "../../../../loader/digest/spec-digest.ts";
+import type { InstanceLocator } from "../../../../loader/instance-locator.ts";
 import type { SharedTable } from "../../kernel/window-kernel.ts";
 import type { JoinRequest } from "../worker-pool.ts";
 

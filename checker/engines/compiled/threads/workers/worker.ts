@@ -1,9 +1,9 @@
 // A worker: builds the model once more, and takes part in a search until it is ended.
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
-import { compareWithStamp } from "../../../../loader/digest/spec-stamp.ts";
-import { loadInstance } from "../../../../loader/whereabouts.ts";
-import { buildModel } from "../../../../model/definition/model-of.ts";
+import { compareWithStamp } from "../../../../loader/digest/spec-digest.ts";
+import { loadInstance } from "../../../../loader/instance-locator.ts";
+import { buildModel } from "../../../../model/definition/build-model.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/watchdog.ts";
 import { DEFAULT_TUNING } from "../../kernel/pace.ts";
 import type { SharedTable } from "../../kernel/window-kernel.ts";

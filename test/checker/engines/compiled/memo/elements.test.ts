@@ -6,7 +6,7 @@ import { MemoizedActions } from "../../../../../checker/engines/compiled/memo/tr
 import { encode } from "../../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";
-import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import {
   type AnySpec,
   type Instance,

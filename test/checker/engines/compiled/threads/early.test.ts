@@ -6,8 +6,8 @@ import {
   type Tuning,
 } from "../../../../../checker/engines/compiled/kernel/pace.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
+import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
 import { ended, summaryOf, UNLIMITED } from "../summary.ts";
 import { AT_ONCE, OneThread } from "./one-thread.ts";

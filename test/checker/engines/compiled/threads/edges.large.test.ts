@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
-import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { ids, instance, mapOf, range, record, spec } from "../../../../../specs/language/index.ts";
 import { ended, PACES, summaryOf, UNLIMITED } from "../summary.ts";
 import { AT_ONCE, OneThread } from "./one-thread.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
-import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { twoPhaseCommit } from "../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../specs/language/index.ts";
 import { ended, UNLIMITED } from "../summary.ts";

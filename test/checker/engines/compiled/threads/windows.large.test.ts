@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
-import { buildModel } from "../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";
 import { instanceOf, plans } from "../random/plan.ts";

@@ -7,8 +7,8 @@ import { WasmMemo } from "../../../../../../checker/engines/compiled/kernel/wasm
 import { ANSWER, ROWS } from "../../../../../../checker/engines/compiled/kernel/wasm/plan.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
 import { hashWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
+import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
-import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { catalogue } from "../../../../../../specs/index.ts";
 import {

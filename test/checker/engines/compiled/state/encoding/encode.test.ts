@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
-import type { Untyped } from "../../../../../../checker/model/definition/model.ts";
+import type { Untyped } from "../../../../../../checker/model/schema/schema.ts";
 import {
   type AnySpec,
   ids,

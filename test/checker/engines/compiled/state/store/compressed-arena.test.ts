@@ -6,7 +6,7 @@ import {
   packBlock,
   unpackRow,
 } from "../../../../../../checker/engines/compiled/state/store/packed-block.ts";
-import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
+import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../../specs/language/index.ts";
 import { ended, UNCOMPARED } from "../../summary.ts";

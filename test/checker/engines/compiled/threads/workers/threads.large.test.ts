@@ -7,8 +7,8 @@ import { check } from "../../../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import type { PoolTuning } from "../../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { ThreadPool } from "../../../../../../checker/engines/compiled/threads/workers/thread-pool.ts";
-import { createLocator } from "../../../../../../checker/loader/whereabouts.ts";
-import { buildModel } from "../../../../../../checker/model/definition/model-of.ts";
+import { createLocator } from "../../../../../../checker/loader/instance-locator.ts";
+import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Search } from "../../../../../../checker/search/search.ts";
 import {
   commitsEarly,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { createLocator, loadInstance } from "../../../../../../checker/loader/whereabouts.ts";
+import { createLocator, loadInstance } from "../../../../../../checker/loader/instance-locator.ts";
 import * as twins from "./twins.ts";
 
 const { narrow, wide, once } = twins;

@@ -1,0 +1,105 @@
+// Values and domains as messages show them.
+import { ignorePromise } from "../../../specs/language/synchronous.ts";
+import { indexInDomain } from "./domain-index.ts";
+import type { Untyped } from "./schema.ts";
+import { isScalar, type ScalarSchema, type Schema } from "./schema.ts";
+
+/** A value of the schema in one line: ids by name, records as `{ term: 1 }`, messages as `Vote(to=server1)`. */
+export const formatValue = (schema: Schema, value: Untyped): string => {
+  if (isScalar(schema))
+    return indexInDomain(schema, value) < 0 ? formatUnknown(value) : formatScalar(schema, value);
+  switch (schema.kind) {
+    case "tuple":
+      return Array.isArray(value)
+        ? `(${schema.items.map((item, i) => formatValue(item, value[i])).join(", ")})`
+        : formatUnknown(value);
+    case "list":
+      return Array.isArray(value)
+        ? `[${Array.from(value, (item) => formatValue(schema.of, item)).join(", ")}]`
+        : formatUnknown(value);
+    case "record":
+    case "ghost":
+      return isObject(value)
+        ? `{ ${formatFields(schema.fields, value, ": ")} }`
+        : formatUnknown(value);
+    case "variants": {
+      if (!isObject(value) || !Object.hasOwn(schema.shapes, value.type))
+        return formatUnknown(value);
+      const fields = formatFields(schema.shapes[value.type], value, "=");
+      return fields ? `${value.type}(${fields})` : value.type;
+    }
+    default:
+      return formatUnknown(value);
+  }
+};
+
+const isObject = (value: unknown): boolean => typeof value === "object" && value !== null;
+
+const formatFields = (
+  fields: Readonly<Record<string, Schema>>,
+  value: Untyped,
+  sign: string,
+): string =>
+  Object.entries(fields)
+    .map(([name, schema]) => `${name}${sign}${formatValue(schema, value[name])}`)
+    .join(", ");
+
+/** The name of a scalar: `rm1` of an id, `[rm1, rm2]` of a subset. Two values of a domain never share one. */
+export const formatScalar = (schema: ScalarSchema, value: Untyped): string => {
+  if (schema.kind === "ids") return `${schema.title}${indexInDomain(schema, value) + 1}`;
+  if (schema.kind === "optional")
+    return value === null ? "null" : formatValue(schema.of as Schema, value);
+  if (schema.kind === "subsets")
+    return `[${value.map((member: unknown) => formatScalar(schema.of as ScalarSchema, member)).join(", ")}]`;
+  return typeof value === "object" ? JSON.stringify(value) : String(value);
+};
+
+/** A value of no known type; long ones are cut off. */
+export const formatUnknown = (value: unknown): string => {
+  if (typeof value === "function") return "a function";
+  if (ignorePromise(value)) return "a promise";
+  if (typeof value === "bigint" || typeof value === "symbol") return String(value);
+  if (Number.isNaN(value) || value === Infinity || value === -Infinity) return String(value);
+  const text = tryStringify(value);
+  return text.length > 120 ? `${text.slice(0, 117)}...` : text;
+};
+
+const tryStringify = (value: unknown): string => {
+  try {
+    return JSON.stringify(value) ?? "undefined";
+  } catch {
+    return "an object";
+  }
+};
+
+/** What a domain is called where a value is refused: `oneOf(a, b)`, `rm (rm1 to rm3)`. */
+export const formatSchema = (schema: Schema): string => {
+  if (isScalar(schema)) return formatScalarSchema(schema);
+  switch (schema.kind) {
+    case "tuple":
+      return `tuple(${schema.items.map(formatSchema).join(", ")})`;
+    case "list":
+      return `a list of ${formatSchema(schema.of)}, at most ${schema.atMost}`;
+    case "set":
+      return `a set of ${formatSchema(schema.of)}`;
+    case "record":
+    case "ghost":
+      return `a record of ${Object.keys(schema.fields).join(", ")}`;
+    case "variants":
+    case "network":
+      return `those of type ${Object.keys(schema.shapes).join(", ")}`;
+    case "map":
+      return `a map from ${formatSchema(schema.keys)}`;
+  }
+};
+
+const formatScalarSchema = (schema: ScalarSchema): string => {
+  if (schema.kind === "optional") return `optional ${formatSchema(schema.of as Schema)}`;
+  if (schema.kind !== "ids") return schema.title;
+  const { title, values } = schema;
+  return values.length === 0
+    ? `${title} (none)`
+    : values.length === 1
+      ? `${title} (${title}1)`
+      : `${title} (${title}1 to ${title}${values.length})`;
+};

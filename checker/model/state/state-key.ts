@@ -1,0 +1,106 @@
+import { indexInDomain } from "../schema/domain-index.ts";
+import { memoizeByObject } from "../schema/memoize.ts";
+import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema/schema.ts";
+import { getVariableSchemas, type Variables } from "../schema/variables.ts";
+import type { PlainState } from "./plain-state.ts";
+
+/** A text that two states of the same variables share when they are equal, and only then. */
+export const getStateKey = (variables: Variables, state: PlainState): string =>
+  getFieldsEncoder(getVariableSchemas(variables))(state);
+
+export const getValueKey = (schema: Schema, value: Untyped): string => getEncoder(schema)(value);
+
+type KeyEncoder = (value: Untyped) => string;
+
+// Every search asks it of every state that it meets: what follows from the schema alone is settled once.
+const getEncoder = memoizeByObject((schema: Schema): KeyEncoder => createEncoder(schema));
+
+/** Each value ends by itself: with `,` a scalar, with `)` a list, with `}` a collection, and records have a known number of fields. */
+const createEncoder = (schema: Schema): KeyEncoder => {
+  if (isScalar(schema)) return (value) => `${indexInDomain(schema, value)},`;
+  switch (schema.kind) {
+    case "tuple": {
+      const items = schema.items.map(getEncoder);
+      return (value) => concatKeys(items, (item, i) => item(value[i]));
+    }
+    case "list": {
+      const item = getEncoder(schema.of);
+      return (value) => `(${concatKeys(value, item)})`;
+    }
+    case "record":
+    case "ghost":
+      return getFieldsEncoder(schema.fields);
+    case "variants": {
+      const tags = new Map(
+        Object.entries(schema.shapes).map(([tag, fields], i) => [
+          tag,
+          { i, of: getFieldsEncoder(fields) },
+        ]),
+      );
+      return (value) => {
+        const { i, of } = tags.get(value.type)!;
+        return `${i},${of(value)}`;
+      };
+    }
+    case "map": {
+      const keys = schema.keys.values as readonly string[];
+      const of = getEncoder(schema.values);
+      return (value) => concatKeys(keys, (key) => of(value[key]));
+    }
+    case "set": {
+      const member = getEncoder(schema.of);
+      return (value) => `{${concatKeys([...value], member)}}`;
+    }
+    case "network": {
+      const of = getEncoder(getMessageSchema(schema));
+      const isCounted = schema.discipline === "unordered";
+      return (value) =>
+        `{${concatKeys([...value], (message) => (isCounted ? `${value.copies(message)}*${of(message)}` : of(message)))}}`;
+    }
+  }
+};
+
+const getFieldsEncoder = memoizeByObject((shape: Readonly<Record<string, Schema>>): KeyEncoder => {
+  const fields = Object.entries(shape).map(([name, schema]) => ({ name, of: getEncoder(schema) }));
+  return (value) => concatKeys(fields, ({ name, of }) => of(value[name]));
+});
+
+const concatKeys = <T>(items: readonly T[], keyOfItem: (item: T, i: number) => string): string => {
+  let key = "";
+  for (let i = 0; i < items.length; i++) key += keyOfItem(items[i], i);
+  return key;
+};
+
+const WORD_RANGE = 2 ** 32;
+
+/**
+ * A 64-bit hash of a set of keys, as 16 hex digits: the sum of the keys' own, so that neither their order matters nor who
+ * found them.
+ */
+export const hashStateKeys = (keys: Iterable<string>): string => {
+  let high = 0;
+  let low = 0;
+  for (const key of keys) {
+    const [keyHigh, keyLow] = hashKey(key);
+    low += keyLow;
+    high = (high + keyHigh + (low >= WORD_RANGE ? 1 : 0)) >>> 0;
+    low %= WORD_RANGE;
+  }
+  return toHex(high) + toHex(low);
+};
+
+const toHex = (word: number): string => word.toString(16).padStart(8, "0");
+
+/** Two multiplicative hashes side by side, mixed into each other at the end (after cyrb53 by bryc). */
+const hashKey = (key: string): readonly [high: number, low: number] => {
+  let one = 0xdeadbeef;
+  let two = 0x41c6ce57;
+  for (let i = 0; i < key.length; i++) {
+    const unit = key.charCodeAt(i);
+    one = Math.imul(one ^ unit, 0x9e3779b1);
+    two = Math.imul(two ^ unit, 0x5f356495);
+  }
+  one = Math.imul(one ^ (one >>> 16), 0x85ebca6b) ^ Math.imul(two ^ (two >>> 13), 0xc2b2ae35);
+  two = Math.imul(two ^ (two >>> 16), 0x85ebca6b) ^ Math.imul(one ^ (one >>> 13), 0xc2b2ae35);
+  return [two >>> 0, one >>> 0];
+};

@@ -1,0 +1,93 @@
+import { describe, expect, test } from "vitest";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
+import { ids, loses, mapOf, range, record, restarts } from "../../../../specs/language/index.ts";
+import { modelled, network } from "./sample.ts";
+
+const effect = () => undefined;
+const holds = () => true;
+
+describe("what stands under a misspelt name is refused, since nothing would read it", () => {
+  test.each<[string, Untyped, Untyped, string]>([
+    [
+      "of a spec",
+      { more: { invariant: { good: holds } } },
+      {},
+      'sample: unknown member "invariant"; did you mean invariants? The members are name, state, init, actions, invariants, steps, witnesses, refines, liveness, fairness, fairTogether, symmetric, terminal.',
+    ],
+    [
+      "of an action",
+      { actions: { act: { gaurd: holds, effect } } },
+      {},
+      'sample.act: unknown member "gaurd"; did you mean guard? The members are when, by, environment, params, guard, effect.',
+    ],
+    [
+      "of an action that is left out",
+      { actions: { act: { effect }, not: { when: false, effect, evironment: true } } },
+      {},
+      'sample.not: unknown member "evironment"; did you mean environment?',
+    ],
+    [
+      "of an instance",
+      {},
+      { whithin: holds },
+      'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, allow, deadlockAllowed, bounds, outOfReach, symmetry, fairRefinement, expect.',
+    ],
+    [
+      "of an instance, too",
+      {},
+      { expects: { states: 4 } },
+      'options: unknown member "expects"; did you mean expect?',
+    ],
+    [
+      "of what is expected",
+      {},
+      { expect: { state: 4 } },
+      'sample/1: options.expect: unknown member "state"; did you mean states? The members are verdict, breaks, states, generated, depth.',
+    ],
+    [
+      "that is near to none",
+      { more: { assumptions: [] } },
+      {},
+      'sample: unknown member "assumptions"; the members are name, ',
+    ],
+  ])("%s", (_name, parts, options, message) => {
+    expect(() => modelled(parts, options)).toThrow(message);
+  });
+});
+
+test("all that the language has is known, what faults bring with them included", () => {
+  const net = network();
+  const P = ids("p", 2);
+  const node = mapOf(P, record({ n: range(0, 1) }));
+  const actions = {
+    act: { when: true, by: "p", environment: false, params: { p: P }, guard: holds, effect },
+    lose: { ...loses(net), when: true },
+    restart: restarts(node, { n: 0 }),
+  };
+  const parts = {
+    state: { net, node },
+    init: { net: [], node: { n: 0 } },
+    actions,
+    more: {
+      invariants: {},
+      steps: {},
+      witnesses: { seen: holds },
+      refines: {},
+      liveness: {},
+      fairness: {},
+      symmetric: [],
+      terminal: holds,
+    },
+  };
+  const expect_ = { verdict: "verified", states: 1, generated: 1, depth: 1 };
+  const bounds = {
+    within: holds,
+    allow: holds,
+    deadlockAllowed: "it ends",
+    outOfReach: ["seen"],
+    symmetry: false,
+  };
+  expect(() =>
+    modelled(parts, { name: "all", default: false, ...bounds, expect: expect_ }),
+  ).not.toThrow();
+});
