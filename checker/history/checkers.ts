@@ -4,13 +4,13 @@ import type { Json } from "../result.ts";
 import {
   type Consistency,
   type Isolation,
-  listConsistencyLevels,
   OBJECT_CONSISTENCY,
   type SessionGuarantee,
 } from "./consistency.ts";
 import type { Violation } from "./history-result.ts";
 import {
   inferModel,
+  listConsistencyLevels,
   type Model,
   normalizeOperations,
   validateModelName,

@@ -1,7 +1,6 @@
 // What a store can be held to, strongest first, and for which models it can be decided.
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { isRegister, isTransactional, type Model } from "./models.ts";
 
 export const SESSION_GUARANTEES = [
   "read-your-writes",
@@ -25,13 +24,6 @@ export type Isolation = (typeof ISOLATION_LEVELS)[number];
 export type Consistency = "linearizable" | "sequential" | SessionGuarantee | Isolation;
 
 export const OBJECT_CONSISTENCY: readonly Consistency[] = ["linearizable", "sequential"];
-
-/** What can be asked of a history of this model. Session guarantees speak of versions, which only registers have. */
-export const listConsistencyLevels = (model: Model): readonly Consistency[] => {
-  if (model === "multi-register") return ["strict-serializable", "serializable"];
-  if (isTransactional(model)) return ISOLATION_LEVELS;
-  return isRegister(model) ? [...OBJECT_CONSISTENCY, ...SESSION_GUARANTEES] : OBJECT_CONSISTENCY;
-};
 
 /** @throws SpecError where a name is unknown, or says nothing of this model. */
 export const validateLevels = (

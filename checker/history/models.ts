@@ -2,6 +2,12 @@
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
+import {
+  type Consistency,
+  ISOLATION_LEVELS,
+  OBJECT_CONSISTENCY,
+  SESSION_GUARANTEES,
+} from "./consistency.ts";
 import { isBalances, isTransfer } from "./objects/bank.ts";
 import { type Operation, toCanonicalText } from "./operation.ts";
 
@@ -241,4 +247,11 @@ export const validateOperations = (
 export const validateModelName = (model: string): void => {
   if (!Object.hasOwn(MODELS, model))
     throw new SpecError(`unknown model "${model}"; ${suggestion(model, MODEL_NAMES, "models")}`);
+};
+
+/** What can be asked of a history of this model. Session guarantees speak of versions, which only registers have. */
+export const listConsistencyLevels = (model: Model): readonly Consistency[] => {
+  if (model === "multi-register") return ["strict-serializable", "serializable"];
+  if (isTransactional(model)) return ISOLATION_LEVELS;
+  return isRegister(model) ? [...OBJECT_CONSISTENCY, ...SESSION_GUARANTEES] : OBJECT_CONSISTENCY;
 };

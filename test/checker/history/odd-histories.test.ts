@@ -1,8 +1,7 @@
 // Whatever somebody records gets a result, or an error that says what is wrong with it.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { listConsistencyLevels } from "../../../checker/history/consistency.ts";
-import { MODEL_NAMES } from "../../../checker/history/models.ts";
+import { listConsistencyLevels, MODEL_NAMES } from "../../../checker/history/models.ts";
 import {
   checkHistory,
   type HistoryEvent,
