@@ -1,4 +1,4 @@
-import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/pace.ts";
+import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/tuning.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
 import type { Model } from "../model/definition/model.ts";

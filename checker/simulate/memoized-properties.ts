@@ -1,13 +1,13 @@
 // What is asked of the state at hand and of the step to it, each answered once for each of the values that it reads.
 
-import { RefinedStep } from "../engines/compiled/memo/refinement/refined-by-steps.ts";
 import {
   type MemoizedPredicate,
   memoizeStatePredicate,
   memoizeStepProperty,
   requireBooleanResult,
-} from "../engines/compiled/memo/traced-predicate.ts";
-import { getAccessors } from "../engines/compiled/state/accessors/faces.ts";
+} from "../engines/compiled/memo/memoized-predicates.ts";
+import { RefinedStep } from "../engines/compiled/refinement/refined-step.ts";
+import { getAccessors } from "../engines/compiled/state/accessors/accessors.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { beforeStore, currentStore } from "../engines/compiled/state/encoding/words.ts";
 import { tracingBeforeStore, tracingStore } from "../engines/compiled/state/tracer.ts";

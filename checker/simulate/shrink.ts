@@ -1,5 +1,5 @@
 // A run made short: steps are left out as long as it still runs into the same breach.
-import { InternedStep } from "../engines/compiled/memo/shared-step.ts";
+import { InternedStep } from "../engines/compiled/memo/action-instances.ts";
 import type { Model } from "../model/definition/model.ts";
 import { formatStep } from "../model/semantics/step.ts";
 import type { RunFailure, StateSpace } from "./state-space.ts";

@@ -1,8 +1,8 @@
 // Random runs of one model, one after the other, over packed words.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
-import type { Tuning } from "../engines/compiled/kernel/pace.ts";
-import { discardArrays } from "../engines/compiled/state/accessors/array-faces.ts";
+import type { Tuning } from "../engines/compiled/kernel/tuning.ts";
+import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
 import { encode } from "../engines/compiled/state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";

@@ -1,6 +1,5 @@
 // The states that runs have met, each with the steps from it: many runs begin alike. Beyond a limit all of it is forgotten.
-import { hashWords } from "../engines/compiled/state/encoding/hash-of-words.ts";
-import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
+import { CURRENT, hashWords } from "../engines/compiled/state/encoding/words.ts";
 import type { EnabledStep } from "./successors.ts";
 
 /** Beside its words a step has its target, -1 until it is first taken, and its action. */

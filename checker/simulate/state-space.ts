@@ -1,7 +1,7 @@
 // What lies around a state: the steps from it are found once, and each is held against all that was promised.
 
-import { DEFAULT_TUNING, RECOMPILE_FACTOR } from "../engines/compiled/kernel/pace.ts";
-import { discardArrays } from "../engines/compiled/state/accessors/array-faces.ts";
+import { DEFAULT_TUNING, RECOMPILE_FACTOR } from "../engines/compiled/kernel/tuning.ts";
+import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";

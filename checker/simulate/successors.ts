@@ -4,10 +4,7 @@ import {
   DifferentialCheck,
   type RecordedStep,
 } from "../engines/compiled/cross-check/differential.ts";
-import {
-  createArgumentLister,
-  createMessageLister,
-} from "../engines/compiled/kernel/arguments-at.ts";
+import { createArgumentLister, createMessageLister } from "../engines/compiled/kernel/bindings.ts";
 import {
   CHOICES_PER_STEP,
   DEFAULT_TUNING,
@@ -15,22 +12,23 @@ import {
   MIN_RECOMPILE_GROWTH,
   RECOMPILE_FACTOR,
   type Tuning,
-} from "../engines/compiled/kernel/pace.ts";
+} from "../engines/compiled/kernel/tuning.ts";
 import { createCheckedActions } from "../engines/compiled/memo/checked-actions.ts";
-import { MemoizedActions, type StepVerifier } from "../engines/compiled/memo/traced-actions.ts";
+import { MemoizedActions, type StepVerifier } from "../engines/compiled/memo/memoized-actions.ts";
 import { compileOrInterpret } from "../engines/compiled/search/stepper.ts";
-import { LOADED_ARRAYS, writeBackArrays } from "../engines/compiled/state/accessors/array-faces.ts";
-import { getAccessors } from "../engines/compiled/state/accessors/faces.ts";
+import { getAccessors } from "../engines/compiled/state/accessors/accessors.ts";
+import {
+  LOADED_ARRAYS,
+  writeBackArrays,
+} from "../engines/compiled/state/accessors/array-accessors.ts";
+import {
+  rejectEffectResult,
+  runAndRethrowCaught,
+  SpecRuleError,
+} from "../engines/compiled/state/encoding/errors.ts";
 import type { Layout } from "../engines/compiled/state/encoding/layout.ts";
 import { clearLosses, createLossCounter } from "../engines/compiled/state/encoding/losses.ts";
-import { runAndRethrowCaught } from "../engines/compiled/state/encoding/uncatchable.ts";
-import {
-  BEFORE,
-  CURRENT,
-  currentStore,
-  rejectEffectResult,
-  SpecRuleError,
-} from "../engines/compiled/state/encoding/words.ts";
+import { BEFORE, CURRENT, currentStore } from "../engines/compiled/state/encoding/words.ts";
 import type { Model, ModelAction, Parameter } from "../model/definition/model.ts";
 import { listLossyNetworks } from "../model/state/leaves.ts";
 

@@ -4,19 +4,19 @@ import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { SLICE_MS } from "../../search/run-search.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";
-import { DEFAULT_TUNING, type Tuning } from "../compiled/kernel/pace.ts";
-import { findConstantMappings } from "../compiled/memo/refinement/constant-mappings.ts";
+import { DEFAULT_TUNING, type Tuning } from "../compiled/kernel/tuning.ts";
 import {
   convertRefinementsToSteps,
+  findConstantMappings,
   RefinedStep,
-} from "../compiled/memo/refinement/refined-by-steps.ts";
+} from "../compiled/refinement/refined-step.ts";
 import { computeCoverage, countActions, countCuts } from "../compiled/search/coverage.ts";
 import { explainError, locateFailure } from "../compiled/search/failure.ts";
 import { createListener, Findings, type ViolationHandler } from "../compiled/search/findings.ts";
 import { InitialStates } from "../compiled/search/initial-states.ts";
 import { Stepper } from "../compiled/search/stepper.ts";
 import { TraceReader } from "../compiled/search/trace-reader.ts";
-import { discardArrays } from "../compiled/state/accessors/array-faces.ts";
+import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
 import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { BatchReport, StateBatch, SuccessorBatch, TraceEnd } from "./jobs.ts";
 

@@ -3,7 +3,7 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, open, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { hashWords } from "../compiled/state/encoding/hash-of-words.ts";
+import { hashWords } from "../compiled/state/encoding/words.ts";
 import type { Column, Database } from "./database.ts";
 import {
   BUCKETS,

@@ -13,9 +13,12 @@ import type {
 import type { GraphBuilder } from "../../search/state-graph.ts";
 import type { Kernel } from "./kernel/kernel.ts";
 import type { KernelListener } from "./kernel/listener.ts";
-import { DEFAULT_TUNING, type Tuning } from "./kernel/pace.ts";
-import { findConstantMappings } from "./memo/refinement/constant-mappings.ts";
-import { convertRefinementsToSteps, RefinedStep } from "./memo/refinement/refined-by-steps.ts";
+import { DEFAULT_TUNING, type Tuning } from "./kernel/tuning.ts";
+import {
+  convertRefinementsToSteps,
+  findConstantMappings,
+  RefinedStep,
+} from "./refinement/refined-step.ts";
 import {
   createCheckpoint,
   createSavepoint,
@@ -34,7 +37,7 @@ import { InitialStates } from "./search/initial-states.ts";
 import { buildLivenessTables, buildStateGraph } from "./search/liveness-graph.ts";
 import { createStepper, type Stepper, type StepperFactory } from "./search/stepper.ts";
 import { TraceReader } from "./search/trace-reader.ts";
-import { discardArrays } from "./state/accessors/array-faces.ts";
+import { discardArrays } from "./state/accessors/array-accessors.ts";
 import { ParallelSearch } from "./threads/parallel-search.ts";
 import { MAX_POOLS, WorkerLost, type WorkerPool, WorkerStuck } from "./threads/worker-pool.ts";
 

@@ -2,26 +2,25 @@
 
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { indexInDomain } from "../../model/schema/domain-index.ts";
+import type { ActionInstance } from "../compiled/memo/action-instances.ts";
 import { createCheckedActions } from "../compiled/memo/checked-actions.ts";
-import type { ActionInstance } from "../compiled/memo/roots.ts";
-import { requireBooleanResult } from "../compiled/memo/traced-predicate.ts";
+import { requireBooleanResult } from "../compiled/memo/memoized-predicates.ts";
+import { getAccessors } from "../compiled/state/accessors/accessors.ts";
 import {
   discardArrays,
   LOADED_ARRAYS,
   writeBackArrays,
-} from "../compiled/state/accessors/array-faces.ts";
-import { getAccessors } from "../compiled/state/accessors/faces.ts";
+} from "../compiled/state/accessors/array-accessors.ts";
 import { createSlots, type Slots } from "../compiled/state/accessors/slots.ts";
+import {
+  rejectEffectResult,
+  runAndRethrowCaught,
+  SpecRuleError,
+  UNCATCHABLE,
+} from "../compiled/state/encoding/errors.ts";
 import type { Layout, SlotsLayout } from "../compiled/state/encoding/layout.ts";
 import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
-import { runAndRethrowCaught, UNCATCHABLE } from "../compiled/state/encoding/uncatchable.ts";
-import {
-  BOTH_STATES,
-  CURRENT,
-  currentStore,
-  rejectEffectResult,
-  SpecRuleError,
-} from "../compiled/state/encoding/words.ts";
+import { BOTH_STATES, CURRENT, currentStore } from "../compiled/state/encoding/words.ts";
 import {
   type BitAccess,
   runTraced,

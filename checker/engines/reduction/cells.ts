@@ -1,6 +1,6 @@
 // A state as cells, the units that are read and written: a value, a possible member of a small set, a list, a queue, a bag.
 
-import type { BitField } from "../compiled/state/encoding/allocator.ts";
+import type { BitField } from "../compiled/state/encoding/bit-fields.ts";
 import type { Layout, PartLayout } from "../compiled/state/encoding/layout.ts";
 import { MAX_WORDS } from "../compiled/state/encoding/words.ts";
 import type { BitAccess } from "../compiled/state/tracer.ts";

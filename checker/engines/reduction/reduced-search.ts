@@ -6,11 +6,12 @@ import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchd
 import { createCompiledSearch } from "../compiled/compiled-search.ts";
 import { DifferentialCheck } from "../compiled/cross-check/differential.ts";
 import type { KernelListener } from "../compiled/kernel/listener.ts";
-import { DEFAULT_TUNING, STATES_PER_CLOCK_CHECK, type Tuning } from "../compiled/kernel/pace.ts";
+import { DEFAULT_TUNING, STATES_PER_CLOCK_CHECK, type Tuning } from "../compiled/kernel/tuning.ts";
 import { Stepper } from "../compiled/search/stepper.ts";
-import { discardArrays } from "../compiled/state/accessors/array-faces.ts";
+import { discardArrays } from "../compiled/state/accessors/array-accessors.ts";
+import { SpecRuleError } from "../compiled/state/encoding/errors.ts";
 import { clearLosses, LOSSES } from "../compiled/state/encoding/losses.ts";
-import { CURRENT, SpecRuleError } from "../compiled/state/encoding/words.ts";
+import { CURRENT } from "../compiled/state/encoding/words.ts";
 import type { ProofBudget } from "./case-tree.ts";
 import { buildProof, type Proof } from "./proof.ts";
 import { StubbornSets } from "./stubborn-sets.ts";

@@ -6,9 +6,9 @@ import {
   createReceivingInstances,
   listInstances,
   type ReceivingInstances,
-} from "../compiled/memo/roots.ts";
+} from "../compiled/memo/action-instances.ts";
 import { createSlots } from "../compiled/state/accessors/slots.ts";
-import { readField } from "../compiled/state/encoding/fields.ts";
+import { readField } from "../compiled/state/encoding/bit-fields.ts";
 import type { Layout } from "../compiled/state/encoding/layout.ts";
 import { CURRENT, currentStore } from "../compiled/state/encoding/words.ts";
 import { CaseTree } from "./case-tree.ts";

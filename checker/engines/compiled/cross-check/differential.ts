@@ -4,8 +4,8 @@ import type { Arguments, Model, ModelAction } from "../../../model/definition/mo
 import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
-import { createStateDecoder } from "../state/encoding/decoded.ts";
-import { encodeChanges } from "../state/encoding/encode-changes.ts";
+import { createStateDecoder } from "../state/encoding/decode.ts";
+import { encodeChanges } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { type AttemptedStep, GhostCheck } from "./ghost-check.ts";
 import { type ComparedStep, PropertyCheck } from "./property-check.ts";

@@ -12,7 +12,7 @@ import { createNondeterministicPropertyError } from "../../../model/semantics/de
 import { formatStep } from "../../../model/semantics/step.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
-import { getAccessors } from "../state/accessors/faces.ts";
+import { getAccessors } from "../state/accessors/accessors.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { BEFORE, beforeStore, CURRENT, currentStore } from "../state/encoding/words.ts";

@@ -1,5 +1,5 @@
 // The text of how the kernel stores what is expanded for it in batches.
-import type { InternedStep } from "../memo/shared-step.ts";
+import type { InternedStep } from "../memo/action-instances.ts";
 
 /** Expands states at which there is nothing to report, counts their steps, and checks the properties of their successors. */
 export interface BatchExpander {

@@ -1,34 +1,77 @@
 // What the text of a kernel refers to by name: the author's functions over the words at hand, and what is remembered of them.
+
 import { requireSync } from "../../../../specs/language/synchronous.ts";
-import type { Model, ModelAction, StepProperty } from "../../../model/definition/model.ts";
+import type {
+  Model,
+  ModelAction,
+  Parameter,
+  StepProperty,
+} from "../../../model/definition/model.ts";
+import { indexInDomain } from "../../../model/schema/domain-index.ts";
+import type { InternedStep } from "../memo/action-instances.ts";
 import { createCheckedActions } from "../memo/checked-actions.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
-import { PropertyDependencies } from "../memo/frames.ts";
-import type { InternedStep } from "../memo/shared-step.ts";
 import {
   type MemoizedPredicate,
   memoizeStatePredicate,
   memoizeStepProperty,
   requireBooleanResult,
-} from "../memo/traced-predicate.ts";
-import { LOADED_ARRAYS, writeBackArrays } from "../state/accessors/array-faces.ts";
-import { getAccessors } from "../state/accessors/faces.ts";
+} from "../memo/memoized-predicates.ts";
+import { PropertyDependencies } from "../memo/property-dependencies.ts";
+import { getAccessors } from "../state/accessors/accessors.ts";
+import { LOADED_ARRAYS, writeBackArrays } from "../state/accessors/array-accessors.ts";
+import {
+  rejectEffectResult,
+  runAndRethrowCaught,
+  SpecRuleError,
+  UNCATCHABLE,
+} from "../state/encoding/errors.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { clearLosses, createLossCounter } from "../state/encoding/losses.ts";
-import { runAndRethrowCaught, UNCATCHABLE } from "../state/encoding/uncatchable.ts";
-import {
-  BEFORE,
-  beforeStore,
-  CURRENT,
-  currentStore,
-  rejectEffectResult,
-  SpecRuleError,
-} from "../state/encoding/words.ts";
+import { BEFORE, beforeStore, CURRENT, currentStore } from "../state/encoding/words.ts";
 import { tracingBeforeStore, tracingStore } from "../state/tracer.ts";
-import { createArgumentLister, createMessageLister } from "./arguments-at.ts";
-import type { PropertyBits } from "./framed.ts";
+import type { PropertyBits } from "./action-source.ts";
 import type { KernelListener } from "./listener.ts";
-import { buildQueries, type QueriesByKind } from "./questions.ts";
+import { buildQueries, type QueriesByKind } from "./queries.ts";
+
+// What a parameter ranges over at the state at hand, where that is no domain.
+
+/** Of the faces of networks, which are made from text, what is asked here. */
+interface NetworkView {
+  heads(): { readonly type: string }[];
+  members(): unknown[];
+  where(query: { readonly type: string | undefined }): unknown[];
+}
+
+/** The messages that can now be received; undefined of a parameter that is not drawn from a network. */
+export const createMessageLister = (
+  parameter: Parameter,
+  view: Readonly<Record<string, unknown>>,
+): (() => unknown[]) | undefined => {
+  if (parameter.source.kind !== "drawn") return undefined;
+  const { variable, network, tag } = parameter.source;
+  const held = view[variable] as NetworkView;
+  const query = { type: tag };
+  if (network.discipline === "ordered") {
+    return tag === undefined
+      ? () => held.heads()
+      : () => held.heads().filter((message) => message.type === tag);
+  }
+  return tag === undefined ? () => held.members() : () => held.where(query);
+};
+
+/** The values that a function of the state offers, in the order of their domain. */
+export const createArgumentLister = (model: Model) => {
+  return (action: number, parameter: number, view: unknown, earlier: object): unknown[] => {
+    const { name, source } = model.actions[action].parameters[parameter];
+    if (source.kind !== "from") return [];
+    const given = source.from(view, earlier as Readonly<Record<string, unknown>>);
+    const offered = new Set(Array.from(given, (value) => indexInDomain(source.of, value)));
+    if (offered.has(-1))
+      throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
+    return source.of.values.filter((_, position) => offered.has(position));
+  };
+};
 
 /** Names bound for the text, with their values. */
 export const createBindings = (

@@ -5,9 +5,9 @@ import { listLossyNetworks } from "../../../model/state/leaves.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { tableSource } from "../state/store/table-source.ts";
 import { wordParameters } from "../state/store/words-source.ts";
+import type { PropertyBits } from "./action-source.ts";
+import { actionSource, finishStepSource, ifDirtySource } from "./action-source.ts";
 import { batchSource } from "./batch-source.ts";
-import { actionSource, finishStepSource, ifDirtySource } from "./expand-source.ts";
-import type { PropertyBits } from "./framed.ts";
 import { windowSource } from "./window-source.ts";
 
 /** How states are kept. */

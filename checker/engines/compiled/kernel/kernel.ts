@@ -1,10 +1,10 @@
 // The compiled search of one model: generated loops around the author's recipes, over packed words.
 import type { Model } from "../../../model/definition/model.ts";
+import type { CostMeter } from "../memo/cost-meter.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
-import type { PropertyDependencies } from "../memo/frames.ts";
-import type { CostMeter } from "../memo/meter.ts";
-import type { StepSink } from "../memo/traced-actions.ts";
-import { allocateGrowableInts, allocateInts, growInts } from "../state/encoding/arrays.ts";
+import type { StepSink } from "../memo/memoized-actions.ts";
+import type { PropertyDependencies } from "../memo/property-dependencies.ts";
+import { allocateGrowableInts, allocateInts, growInts } from "../state/encoding/int-arrays.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { nextCapacity } from "../state/store/arena-source.ts";
 import { CompressedArena } from "../state/store/compressed-arena.ts";
@@ -12,7 +12,7 @@ import type { BatchExpander } from "./batch-source.ts";
 import { createBindings } from "./bindings.ts";
 import { kernelSource, type TableOptions } from "./kernel-source.ts";
 import type { KernelListener } from "./listener.ts";
-import type { KernelQueries } from "./questions.ts";
+import type { KernelQueries } from "./queries.ts";
 import type { WindowKernel } from "./window-kernel.ts";
 
 export interface Kernel extends StepSink {
@@ -91,4 +91,29 @@ export const createKernel = (
   return new Function(...Object.keys(bindings), kernelSource(model, layout, framed, table))(
     ...Object.values(bindings),
   ) as Kernel;
+};
+
+type StepCounters = Pick<Kernel, "taken" | "withinCut" | "allowCut">;
+
+/** What a kernel counts as it takes steps. */
+export const getCounters = ({
+  taken,
+  withinCut,
+  allowCut,
+}: StepCounters): readonly Float64Array[] => [taken, withinCut, allowCut];
+
+export const clearCounters = (kernel: StepCounters): void => {
+  for (const counts of getCounters(kernel)) counts.fill(0);
+};
+
+/** Takes steps that are not to be counted, or not yet. */
+export const withoutCounting = <T>(kernel: StepCounters, run: () => T): T => {
+  const before = getCounters(kernel).map((counts) => counts.slice());
+  try {
+    return run();
+  } finally {
+    getCounters(kernel).forEach((counts, i) => {
+      counts.set(before[i]);
+    });
+  }
 };

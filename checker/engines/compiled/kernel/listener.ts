@@ -7,3 +7,15 @@ export interface KernelListener {
   witnessed(witness: number, state: number): void;
   record(action: number, args: object): void;
 }
+
+const ignore = () => {};
+
+/** For who takes a kernel's steps and asks nothing of them. */
+export const NO_OP_LISTENER: KernelListener = {
+  invariantViolated: ignore,
+  stepViolated: ignore,
+  outsideViolated: ignore,
+  deadlocked: ignore,
+  witnessed: ignore,
+  record: ignore,
+};

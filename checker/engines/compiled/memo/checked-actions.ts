@@ -4,7 +4,7 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { tryPredicate } from "../../../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
-import { GHOST_ACCESS } from "../state/accessors/ghost-stores.ts";
+import { GHOST_ACCESS } from "../state/accessors/accessors.ts";
 import { encode } from "../state/encoding/encode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { computeGhostBits } from "../state/encoding/masks.ts";

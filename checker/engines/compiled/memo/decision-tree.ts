@@ -3,7 +3,7 @@ import type { Schema } from "../../../model/schema/schema.ts";
 import type { Slots } from "../state/accessors/slots.ts";
 import type { SlotsLayout } from "../state/encoding/layout.ts";
 import type { BitAccess } from "../state/tracer.ts";
-import { popCount } from "./pop-count.ts";
+import { popCount } from "./bit-masks.ts";
 
 /** A member put into slots, or taken out; its rank is undefined when it is wider than a word. */
 export interface LeafOperation {

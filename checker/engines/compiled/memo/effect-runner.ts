@@ -1,9 +1,9 @@
 // Runs an effect again from the same state with something changed, to find out whether it depends on that.
 import type { Arguments, ModelAction } from "../../../model/definition/model.ts";
-import { discardArrays, writeBackArrays } from "../state/accessors/array-faces.ts";
+import { discardArrays, writeBackArrays } from "../state/accessors/array-accessors.ts";
+import { rejectEffectResult, UNCATCHABLE } from "../state/encoding/errors.ts";
 import { LOSSES } from "../state/encoding/losses.ts";
-import { UNCATCHABLE } from "../state/encoding/uncatchable.ts";
-import { CURRENT, rejectEffectResult } from "../state/encoding/words.ts";
+import { CURRENT } from "../state/encoding/words.ts";
 import {
   getTracedChanges,
   recordRead,

@@ -1,6 +1,6 @@
 import type { AccessTrace, BitAccess } from "../state/tracer.ts";
+import type { ActionInstance } from "./action-instances.ts";
 import type { DecisionLeaf } from "./decision-tree.ts";
-import type { ActionInstance } from "./roots.ts";
 
 /** An answer about the states at hand, and the bits that it depends on. */
 export type TracedResult<T = boolean> = Pick<AccessTrace<T>, "result" | "reads">;

@@ -1,7 +1,7 @@
 // The initial states of a search: which are within the bounds, and what is asked of them.
 import type { Model } from "../../../model/definition/model.ts";
-import type { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
-import { requireBooleanResult } from "../memo/traced-predicate.ts";
+import { requireBooleanResult } from "../memo/memoized-predicates.ts";
+import type { RefinedStep } from "../refinement/refined-step.ts";
 import { encode } from "../state/encoding/encode.ts";
 import { CURRENT } from "../state/encoding/words.ts";
 import type { ViolationHandler } from "./findings.ts";

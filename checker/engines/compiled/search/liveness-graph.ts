@@ -3,11 +3,11 @@ import { LivenessRecorder, type LivenessTable } from "../../../search/liveness-t
 import type { StepLabeler } from "../../../search/search.ts";
 import { GraphBuilder } from "../../../search/state-graph.ts";
 import type { BatchExpander } from "../kernel/batch-source.ts";
-import { withoutCounting } from "../kernel/counts.ts";
 import type { Kernel } from "../kernel/kernel.ts";
-import { MAX_BATCH_SUCCESSORS } from "../kernel/wasm/plan.ts";
-import type { InternedStep } from "../memo/shared-step.ts";
-import { runAndRethrowCaught } from "../state/encoding/uncatchable.ts";
+import { withoutCounting } from "../kernel/kernel.ts";
+import { MAX_BATCH_SUCCESSORS } from "../kernel/wasm/memory-layout.ts";
+import type { InternedStep } from "../memo/action-instances.ts";
+import { runAndRethrowCaught } from "../state/encoding/errors.ts";
 import type { Stepper } from "./stepper.ts";
 
 // The graph that liveness is decided on. The search keeps no steps, so each state is expanded once more, in batches where it can be.

@@ -12,13 +12,13 @@ import {
   RECOMPILE_FACTOR,
   STATES_PER_CLOCK_CHECK,
   type Tuning,
-} from "../kernel/pace.ts";
-import { WasmSwitch } from "../kernel/wasm/batching.ts";
-import { MAX_BATCH_STATES } from "../kernel/wasm/plan.ts";
-import type { CostMeter } from "../memo/meter.ts";
-import { MemoizedActions } from "../memo/traced-actions.ts";
-import { compileSteps } from "../memo/tree-source.ts";
-import { getAccessors } from "../state/accessors/faces.ts";
+} from "../kernel/tuning.ts";
+import { MAX_BATCH_STATES } from "../kernel/wasm/memory-layout.ts";
+import { WasmSwitch } from "../kernel/wasm/switch.ts";
+import type { CostMeter } from "../memo/cost-meter.ts";
+import { MemoizedActions } from "../memo/memoized-actions.ts";
+import { compileSteps } from "../memo/steps-source.ts";
+import { getAccessors } from "../state/accessors/accessors.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { currentStore } from "../state/encoding/words.ts";
 import { SymmetryReduction } from "../symmetry/symmetry.ts";

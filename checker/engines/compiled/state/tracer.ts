@@ -1,6 +1,7 @@
 // What a recipe reads and writes, bit by bit: a recipe depends on the bits it reads, so that it need run once for each of their values.
+
+import { runAndRethrowCaught, throwUncatchable } from "./encoding/errors.ts";
 import type { SlotsLayout } from "./encoding/layout.ts";
-import { runAndRethrowCaught, throwUncatchable } from "./encoding/uncatchable.ts";
 import { BEFORE, CURRENT, MAX_WORDS, type WordStore } from "./encoding/words.ts";
 
 /** Bits of one word that a recipe read before it wrote them, and what they were. */

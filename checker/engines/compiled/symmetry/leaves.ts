@@ -1,9 +1,9 @@
 // The parts of a state that hold values: what they say of which ids, and what they become when ids are exchanged.
 
 import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/schema/schema.ts";
-import type { BitField } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/bit-fields.ts";
+import { readField, writeField } from "../state/encoding/bit-fields.ts";
 import type { Codec } from "../state/encoding/codec.ts";
-import { readField, writeField } from "../state/encoding/fields.ts";
 import type { Layout, PartLayout, QueuesLayout } from "../state/encoding/layout.ts";
 import type { Facts } from "./facts.ts";
 import { hashText } from "./hash.ts";

@@ -1,6 +1,6 @@
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import { listOrderings, type Permutation } from "../../../model/symmetry/permutation.ts";
-import type { BitField } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/bit-fields.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { SymmetricIds } from "./id-values.ts";
 import {

@@ -10,8 +10,8 @@ import {
   createAsymmetricResultError,
   type RefinementSymmetry,
 } from "../../../model/symmetry/symmetry-check.ts";
-import type { AbstractSpec } from "../memo/refinement/abstraction.ts";
-import { RefinedStep } from "../memo/refinement/refined-by-steps.ts";
+import type { AbstractSpec } from "../refinement/abstract-spec.ts";
+import { RefinedStep } from "../refinement/refined-step.ts";
 import { decode } from "../state/encoding/decode.ts";
 import { createPermuterCache, type Permuter } from "./permuter.ts";
 

@@ -1,7 +1,7 @@
 // The text of a canonicaliser: of all ways to exchange ids those that put the columns in order, and of what they lead to the least.
 
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
-import type { BitField } from "../state/encoding/allocator.ts";
+import type { BitField } from "../state/encoding/bit-fields.ts";
 import type { SymmetricIds } from "./id-values.ts";
 import { BitsLeaf, type LeafGroup, listFieldBits, listLeafBits } from "./leaves.ts";
 import { groupShifts, type PermutationPlan, type Shift } from "./permuter.ts";

@@ -10,8 +10,8 @@ import {
 } from "../../../model/symmetry/permutation.ts";
 import { permuteArguments } from "../../../model/symmetry/permute.ts";
 import { getPermutedValueKey } from "../../../model/symmetry/permuted-key.ts";
+import { InternedStep } from "../memo/action-instances.ts";
 import type { StepLabel } from "../memo/equivariance.ts";
-import { InternedStep } from "../memo/shared-step.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { SymmetricIds } from "./id-values.ts";
 import { BitsLeaf, groupLeaves, type LeafGroup, listLeafBits } from "./leaves.ts";

@@ -1,5 +1,5 @@
 import type { KernelListener } from "../kernel/listener.ts";
-import { discardArrays } from "../state/accessors/array-faces.ts";
+import { discardArrays } from "../state/accessors/array-accessors.ts";
 import type { ExpansionError } from "./worker-pool.ts";
 
 /** Hears of what is unusual in a window, and keeps no more than that: the search itself will come to it again, alone. */

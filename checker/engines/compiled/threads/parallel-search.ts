@@ -1,6 +1,6 @@
 // How a search comes by other threads: it begins alone, has them made when they are worth it, and goes on meanwhile.
 import type { SingleThreadReason } from "../../../result.ts";
-import { withoutCounting } from "../kernel/counts.ts";
+import { withoutCounting } from "../kernel/kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { computeFingerprint } from "../state/fingerprint.ts";
 import {

@@ -1,6 +1,6 @@
 // One thread's part in a window.
 
-import { clearCounters, getCounters } from "../kernel/counts.ts";
+import { clearCounters, getCounters } from "../kernel/kernel.ts";
 import type { WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { REGIONS } from "../state/store/table-source.ts";

@@ -1,10 +1,10 @@
 // What a thread beside the search's own does, from its model to its last duty.
 import type { Model } from "../../../model/definition/model.ts";
-import { clearCounters } from "../kernel/counts.ts";
-import { NO_OP_LISTENER } from "../kernel/deaf.ts";
-import type { Tuning } from "../kernel/pace.ts";
+import { clearCounters } from "../kernel/kernel.ts";
+import { NO_OP_LISTENER } from "../kernel/listener.ts";
+import type { Tuning } from "../kernel/tuning.ts";
 import type { SharedTable } from "../kernel/window-kernel.ts";
-import { convertRefinementsToSteps } from "../memo/refinement/refined-by-steps.ts";
+import { convertRefinementsToSteps } from "../refinement/refined-step.ts";
 import { Stepper } from "../search/stepper.ts";
 import { computeFingerprint } from "../state/fingerprint.ts";
 import { CONTROL, reportPhaseDone, waitForNextPhase } from "./control-block.ts";

@@ -4,7 +4,7 @@
 // then settle it. At the first chunk in which anything unusual happens a window ends, and what it did there is undone: the search
 // deals with that chunk alone, and so tells of it as ever.
 
-import { clearCounters, getCounters, withoutCounting } from "../kernel/counts.ts";
+import { clearCounters, getCounters, withoutCounting } from "../kernel/kernel.ts";
 import type { SharedTable, WindowKernel } from "../kernel/window-kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
 import { nextCapacity } from "../state/store/arena-source.ts";

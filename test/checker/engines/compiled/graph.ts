@@ -1,13 +1,13 @@
 // The whole graph of a model, by each way of taking its steps: they must agree to the last edge.
 
-import { NO_OP_LISTENER } from "../../../../checker/engines/compiled/kernel/deaf.ts";
 import { createKernel, type Kernel } from "../../../../checker/engines/compiled/kernel/kernel.ts";
 import type { KernelListener } from "../../../../checker/engines/compiled/kernel/listener.ts";
-import { MemoizedActions } from "../../../../checker/engines/compiled/memo/traced-actions.ts";
-import { compileSteps } from "../../../../checker/engines/compiled/memo/tree-source.ts";
-import { discardArrays } from "../../../../checker/engines/compiled/state/accessors/array-faces.ts";
-import { getAccessors } from "../../../../checker/engines/compiled/state/accessors/faces.ts";
-import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decoded.ts";
+import { NO_OP_LISTENER } from "../../../../checker/engines/compiled/kernel/listener.ts";
+import { MemoizedActions } from "../../../../checker/engines/compiled/memo/memoized-actions.ts";
+import { compileSteps } from "../../../../checker/engines/compiled/memo/steps-source.ts";
+import { getAccessors } from "../../../../checker/engines/compiled/state/accessors/accessors.ts";
+import { discardArrays } from "../../../../checker/engines/compiled/state/accessors/array-accessors.ts";
+import { createStateDecoder } from "../../../../checker/engines/compiled/state/encoding/decode.ts";
 import { encode } from "../../../../checker/engines/compiled/state/encoding/encode.ts";
 import {
   buildLayout,

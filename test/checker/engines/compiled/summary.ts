@@ -1,7 +1,7 @@
 // All that a search tells, as data: what the two engines must tell alike.
 
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
-import type { Tuning } from "../../../../checker/engines/compiled/kernel/pace.ts";
+import type { Tuning } from "../../../../checker/engines/compiled/kernel/tuning.ts";
 import { createReferenceSearch } from "../../../../checker/engines/reference/reference-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { PlainState } from "../../../../checker/model/state/plain-state.ts";

@@ -1,18 +1,16 @@
 // Expands batches of states in WebAssembly. It handles only states at which nothing happens: at a violation, a witness, an error or
 // a recipe that is not known yet it stops, and the kernel expands that state in JavaScript.
 import type { Model } from "../../../../model/definition/model.ts";
-import type { InternedStep } from "../../memo/shared-step.ts";
-import type { MemoizedActions } from "../../memo/traced-actions.ts";
-import { discardArrays } from "../../state/accessors/array-faces.ts";
+import type { InternedStep } from "../../memo/action-instances.ts";
+import type { MemoizedActions } from "../../memo/memoized-actions.ts";
+import { discardArrays } from "../../state/accessors/array-accessors.ts";
 import type { Layout } from "../../state/encoding/layout.ts";
 import type { BatchExpander } from "../batch-source.ts";
-import { getCounters } from "../counts.ts";
 import type { Kernel } from "../kernel.ts";
-import type { Tuning } from "../pace.ts";
-import { HeapFull, WasmHeap } from "./heap.ts";
-import { instantiate, type WasmInstance } from "./instantiate.ts";
-import { WasmMemos } from "./memos.ts";
-import { moduleSource } from "./module-source.ts";
+import { getCounters } from "../kernel.ts";
+import type { Tuning } from "../tuning.ts";
+import { HeapFull, instantiate, WasmHeap, type WasmInstance } from "./instance.ts";
+import { WasmMemos } from "./memo-groups.ts";
 import {
   buildMemoryLayout,
   EXPANDED,
@@ -20,7 +18,8 @@ import {
   MAX_BATCH_SUCCESSORS,
   type MemoryLayout,
   RETURNED,
-} from "./plan.ts";
+} from "./memory-layout.ts";
+import { moduleSource } from "./module-source.ts";
 
 /** The module's code grows with the words of a state, and the work for each state with the positions. */
 const MAX_STATE_WORDS = 64;

@@ -1,6 +1,7 @@
 // The text of the WebAssembly module. It depends only on the shape of the model: what recipes and properties do is data, in memos,
 // so the module is compiled once. The parent's lanes are the locals p0, p1, ..., and the successor's s0, s1, ...
 import type { Model } from "../../../../model/definition/model.ts";
+import { loadMask, lookUp, REHASH, skipIfInRow } from "./lookup-source.ts";
 import {
   ANSWER,
   CELL,
@@ -11,9 +12,7 @@ import {
   type MemoryLayout,
   RETURNED,
   STEP,
-} from "./plan.ts";
-import { loadMask, lookUp, REHASH } from "./recall-source.ts";
-import { skipIfInRow } from "./rows-source.ts";
+} from "./memory-layout.ts";
 import { operateSource, operationsSource } from "./slots-source.ts";
 import {
   add,

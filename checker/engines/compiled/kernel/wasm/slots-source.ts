@@ -1,7 +1,7 @@
 // Sorted slots in WebAssembly: the same `putRank` and `takeRank` as in faces/slots.ts.
-import type { BitField } from "../../state/encoding/allocator.ts";
+import type { BitField } from "../../state/encoding/bit-fields.ts";
 import type { SlotsLayout } from "../../state/encoding/layout.ts";
-import { type MemoryLayout, OPERATION, VERB } from "./plan.ts";
+import { type MemoryLayout, OPERATION, VERB } from "./memory-layout.ts";
 import { add, load, locals, readField, set, unless, when, whileTrue, writeField } from "./wat.ts";
 
 const LOST = 2;

@@ -1,9 +1,8 @@
 // The leaves of decision trees, written into the module's memory as lists of steps.
 import type { Model } from "../../../../model/definition/model.ts";
+import type { ActionInstance, InternedStep } from "../../memo/action-instances.ts";
 import type { DecisionLeaf, LeafOperation } from "../../memo/decision-tree.ts";
-import type { ActionInstance } from "../../memo/roots.ts";
-import type { InternedStep } from "../../memo/shared-step.ts";
-import type { WasmHeap } from "./heap.ts";
+import type { WasmHeap } from "./instance.ts";
 import {
   ANSWER,
   CELL,
@@ -13,7 +12,7 @@ import {
   OPERATION,
   STEP,
   VERB,
-} from "./plan.ts";
+} from "./memory-layout.ts";
 
 /** A root, with its place in the declared order of steps. */
 export interface PositionedInstance {

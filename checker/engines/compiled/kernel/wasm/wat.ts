@@ -1,5 +1,5 @@
 // Shorthands for the text format of WebAssembly: `@x` is the value of the local `$x`, and `#7` is the 32-bit constant 7.
-import type { BitField } from "../../state/encoding/allocator.ts";
+import type { BitField } from "../../state/encoding/bit-fields.ts";
 
 export const expandShorthands = (text: string): string =>
   text.replace(/@(\w+)/g, "(local.get $$$1)").replace(/#(-?\d+)/g, "(i32.const $1)");

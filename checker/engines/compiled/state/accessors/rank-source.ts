@@ -6,7 +6,7 @@ import {
   type Schema,
 } from "../../../../model/schema/schema.ts";
 import type { Codec } from "../encoding/codec.ts";
-import { createCodec } from "../encoding/codec-of.ts";
+import { createCodec } from "../encoding/codec.ts";
 
 /** A function's text, the sizes it reads as `p`, and the codecs it falls back on as `c`. */
 export class RankSource {

@@ -1,5 +1,13 @@
 // Values as numbers. A value's rank is its place in the declared order; a value with too many possible ones is a row of ranks.
 
+import {
+  createRecordInterner,
+  createVariantInterner,
+  internArray,
+} from "../../../../../specs/language/intern.ts";
+import { indexInDomain } from "../../../../model/schema/domain-index.ts";
+import { isScalar, type ScalarSchema, type Schema } from "../../../../model/schema/schema.ts";
+
 /** Beyond this many values a rank no longer fits a word beside a mark. */
 export const MAX_RANKS = 2 ** 30;
 
@@ -31,3 +39,278 @@ export const createNarrowCodec = (
 });
 
 export const isNarrow = (codec: Codec): boolean => codec.sizes.length === 1;
+
+// Interning a value costs more than decoding it, so codecs keep the values that they decoded last.
+
+/** A cache that reaches this size is emptied. */
+const MAX_CACHED_VALUES = 16_384;
+
+const addToCache = <V>(cache: Map<number, V>, key: number, value: V): V => {
+  if (cache.size >= MAX_CACHED_VALUES) cache.clear();
+  cache.set(key, value);
+  return value;
+};
+
+/** Caches values by their rank. */
+export const cacheUnrank = (unrank: Codec["unrank"]): Codec["unrank"] => {
+  const cache = new Map<number, unknown>();
+  return (rank) => cache.get(rank) ?? addToCache(cache, rank, unrank(rank));
+};
+
+/** Caches values that have this many parts by a hash of their ranks. */
+export const cacheJoin = (parts: number, join: Codec["join"]): Codec["join"] => {
+  const cache = new Map<number, { readonly ranks: readonly number[]; readonly value: unknown }>();
+  return (ranks, at) => {
+    let hash = 0;
+    for (let i = 0; i < parts; i++) hash = Math.imul(hash ^ ranks[at + i], 0x9e3779b1) + i;
+    const key = hash >> 2;
+    const cached = cache.get(key);
+    if (cached?.ranks.every((rank, i) => rank === ranks[at + i])) return cached.value;
+    return addToCache(cache, key, {
+      ranks: Array.from({ length: parts }, (_, i) => ranks[at + i]),
+      value: join(ranks, at),
+    }).value;
+  };
+};
+
+/** Records and tuples: the first field weighs most. `intern` makes the value from those of its fields. */
+export const createProductCodec = (
+  codecs: readonly Codec[],
+  names: readonly string[],
+  isTuple: boolean,
+  intern: (values: unknown[]) => unknown,
+): Codec => {
+  const sizes = codecs.flatMap((codec) => codec.sizes);
+  const size = sizes.reduce((product, n) => product * n, 1);
+  const starts = codecs.map((_, i) =>
+    codecs.slice(0, i).reduce((sum, codec) => sum + codec.sizes.length, 0),
+  );
+
+  const split = (value: unknown, ranks: number[], at: number): boolean => {
+    if (
+      typeof value !== "object" ||
+      value === null ||
+      (isTuple && (value as unknown[]).length !== codecs.length)
+    )
+      return false;
+    for (let i = 0; i < codecs.length; i++) {
+      if (!codecs[i].split((value as Record<string, unknown>)[names[i]], ranks, at + starts[i]))
+        return false;
+    }
+    return true;
+  };
+  const join = (ranks: ArrayLike<number>, at: number): unknown =>
+    intern(codecs.map((codec, i) => codec.join(ranks, at + starts[i])));
+  if (size > MAX_RANKS) {
+    const tooWide = () => {
+      throw new RangeError("a value of several parts has no single rank");
+    };
+    return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
+  }
+
+  const parts: number[] = [];
+  return createNarrowCodec(
+    size,
+    (value) => {
+      if (!split(value, parts, 0)) return -1;
+      let rank = 0;
+      for (let i = 0; i < sizes.length; i++) rank = rank * sizes[i] + parts[i];
+      return rank;
+    },
+    cacheUnrank((rank) => {
+      let rest = rank;
+      for (let i = sizes.length - 1; i >= 0; i--) {
+        parts[i] = rest % sizes[i];
+        rest = Math.floor(rest / sizes[i]);
+      }
+      return join(parts, 0);
+    }),
+  );
+};
+
+/** Bounded lists as values: ordered by length, then by their elements. */
+export const createListCodec = (of: Codec, atMost: number): Codec => {
+  const per = of.sizes.length;
+  const sizes = [atMost + 1, ...Array.from({ length: atMost }, () => of.sizes).flat()];
+  const split = (value: unknown, ranks: number[], at: number): boolean => {
+    if (!Array.isArray(value) || value.length > atMost) return false;
+    ranks[at] = value.length;
+    for (let i = 1; i < sizes.length; i++) ranks[at + i] = 0;
+    return value.every((element, i) => of.split(element, ranks, at + 1 + i * per));
+  };
+  const join = (ranks: ArrayLike<number>, at: number): unknown =>
+    internArray(Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * per)));
+
+  const elements = of.sizes.reduce((product, n) => product * n, 1);
+  /** How many lists are shorter than each length. */
+  const bases = [0];
+  for (let length = 0; length <= atMost; length++) bases.push(bases[length] + elements ** length);
+  if (bases[atMost + 1] > MAX_RANKS) {
+    const tooWide = () => {
+      throw new RangeError("a value of several parts has no single rank");
+    };
+    return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
+  }
+  return createNarrowCodec(
+    bases[atMost + 1],
+    (value) => {
+      if (!Array.isArray(value) || value.length > atMost) return -1;
+      let rank = 0;
+      for (const element of value) {
+        const digit = of.rank(element);
+        if (digit < 0) return -1;
+        rank = rank * elements + digit;
+      }
+      return bases[value.length] + rank;
+    },
+    cacheUnrank((rank) => {
+      let length = atMost;
+      while (bases[length] > rank) length--;
+      let rest = rank - bases[length];
+      const list: unknown[] = [];
+      for (let i = 0; i < length; i++) {
+        list.unshift(of.unrank(rest % elements));
+        rest = Math.floor(rest / elements);
+      }
+      return internArray(list);
+    }),
+  );
+};
+
+type VariantShapes = Readonly<Record<string, Readonly<Record<string, Schema>>>>;
+
+/** The codec of the fields of each variant, in declared order. */
+export const createVariantCodecs = (
+  shapes: VariantShapes,
+  codecOf: (schema: Schema) => Codec | undefined,
+) =>
+  Object.entries(shapes).map(([tag, fields]) => {
+    const codecs = Object.entries(fields).map(([name, schema]) => {
+      const codec = codecOf(schema);
+      if (!codec)
+        throw new TypeError(
+          `${tag}.${name}: a ${schema.kind} is no value, so no message can hold it`,
+        );
+      return codec;
+    });
+    return {
+      tag,
+      codec: createProductCodec(
+        codecs,
+        Object.keys(fields),
+        false,
+        createVariantInterner(shapes, tag),
+      ),
+    };
+  });
+
+/** Tagged unions: ranks are tag-major, so that the variants of one type are a contiguous range. */
+export const createUnionCodec = (
+  shapes: VariantShapes,
+  codecOf: (schema: Schema) => Codec | undefined,
+): Codec => {
+  const variants = createVariantCodecs(shapes, codecOf);
+  const tags = new Map(variants.map(({ tag }, i) => [tag, i]));
+  const tagOf = (value: unknown) =>
+    tags.get((value as { type: string } | null)?.type as string) ?? -1;
+  const size = variants.reduce(
+    (sum, { codec }) => sum + codec.sizes.reduce((product, n) => product * n, 1),
+    0,
+  );
+  if (size > MAX_RANKS)
+    return createWideUnionCodec(
+      variants.map(({ codec }) => codec),
+      tagOf,
+    );
+
+  const bases: number[] = [];
+  variants.reduce((base, { codec }, i) => {
+    bases[i] = base;
+    return base + codec.sizes[0];
+  }, 0);
+  return createNarrowCodec(
+    size,
+    (value) => {
+      const tag = tagOf(value);
+      const rank = tag < 0 ? -1 : variants[tag].codec.rank(value);
+      return rank < 0 ? -1 : bases[tag] + rank;
+    },
+    (rank) => {
+      let tag = bases.length - 1;
+      while (bases[tag] > rank) tag--;
+      return variants[tag].codec.unrank(rank - bases[tag]);
+    },
+  );
+};
+
+/** The tag is a part of its own; a variant with fewer parts than the widest leaves the rest zero. */
+const createWideUnionCodec = (
+  codecs: readonly Codec[],
+  tagOf: (value: unknown) => number,
+): Codec => {
+  const parts = Math.max(...codecs.map(({ sizes }) => sizes.length));
+  const widest = Array.from({ length: parts }, (_, i) =>
+    Math.max(...codecs.map(({ sizes }) => sizes[i] ?? 1)),
+  );
+  const tooWide = () => {
+    throw new RangeError("a value of several parts has no single rank");
+  };
+  return {
+    sizes: [codecs.length, ...widest],
+    rank: tooWide,
+    unrank: tooWide,
+    split: (value, ranks, at) => {
+      ranks[at] = tagOf(value);
+      for (let i = 1; i <= parts; i++) ranks[at + i] = 0;
+      return ranks[at] >= 0 && codecs[ranks[at]].split(value, ranks, at + 1);
+    },
+    join: (ranks, at) => codecs[ranks[at]].join(ranks, at + 1),
+  };
+};
+
+const isIndex = (value: unknown, size: number) => (value as number) >>> 0 === value && value < size;
+
+const isObject = (value: unknown) => typeof value === "object" && value !== null;
+
+const createScalarRanker = (schema: ScalarSchema): ((value: unknown) => number) => {
+  const { values } = schema;
+  if (values.every((value, i) => value === i))
+    return (value) => (isIndex(value, values.length) ? (value as number) : -1);
+  // A subset or an optional record may be given as a literal.
+  if (values.some(isObject)) return (value) => indexInDomain(schema, value);
+  const ranks = new Map(values.map((value, i) => [value, i]));
+  return (value) => ranks.get(value) ?? -1;
+};
+
+/** The codec of a type of values; undefined of what changes in place. */
+export const createCodec = (schema: Schema): Codec | undefined => {
+  if (isScalar(schema))
+    return createNarrowCodec(
+      schema.values.length,
+      createScalarRanker(schema),
+      (rank) => schema.values[rank],
+    );
+  switch (schema.kind) {
+    case "tuple": {
+      const items = schema.items.map(createCodec);
+      return items.every((item) => item !== undefined)
+        ? createProductCodec(items, Object.keys(items), true, internArray)
+        : undefined;
+    }
+    case "record": {
+      const fields = Object.values(schema.fields).map(createCodec);
+      const names = Object.keys(schema.fields);
+      return fields.every((f) => f !== undefined)
+        ? createProductCodec(fields, names, false, createRecordInterner(names))
+        : undefined;
+    }
+    case "variants":
+      return createUnionCodec(schema.shapes, createCodec);
+    case "list": {
+      const of = createCodec(schema.of);
+      return of && createListCodec(of, schema.atMost);
+    }
+    default:
+      return undefined;
+  }
+};

@@ -1,4 +1,4 @@
-import type { BitField } from "./allocator.ts";
+import type { BitField } from "./bit-fields.ts";
 import type { Layout, PartLayout } from "./layout.ts";
 
 export const listBitFields = (place: PartLayout): readonly BitField[] => {

@@ -31,16 +31,13 @@ const createStore = (W: Int32Array): WordStore => ({
 export const currentStore: WordStore = createStore(CURRENT);
 export const beforeStore: WordStore = createStore(BEFORE);
 
-/** Thrown inside a recipe that breaks a rule; the reference engine is then asked for the same, and words the message. */
-export class SpecRuleError extends Error {
-  override name = "Refusal";
-}
-
-/** An effect has returned something. What it promised may still fail, and nobody waits for it. */
-export const rejectEffectResult = (returned: unknown): never => {
-  const { then } = Object(returned) as { then?: unknown };
-  if (typeof then === "function") (returned as Promise<unknown>).then(undefined, () => {});
-  throw new SpecRuleError(
-    "the effect returned a value; an effect edits the draft and returns nothing",
-  );
+/** A hash of a state's words, or of as many others in a row. */
+export const hashWords = (words: Int32Array, from: number, count: number): number => {
+  let hash = 0x9e3779b9;
+  for (let i = 0; i < count; i++) {
+    hash = Math.imul(hash ^ words[from + i], 0x85ebca6b);
+    hash ^= hash >>> 15;
+  }
+  hash = Math.imul(hash, 0xc2b2ae35);
+  return hash ^ (hash >>> 16);
 };

@@ -1,4 +1,94 @@
-import { packBlock, unpackRow } from "./packed-block.ts";
+// Rows of integers in few bits. States that a breadth-first search finds one after another are alike: in some thousand of them a word
+// takes few values, and their parents lie close together. Each column is stored as places in a dictionary of its values, or as
+// distances from its least value, whichever is shorter. Any row can be read by itself.
+
+/** A block begins with the bits of a row, where the rows begin, and for each column its bits, its dictionary (or 0) and its least value. */
+const BLOCK_HEADER = 2;
+const COLUMN_HEADER = 3;
+
+const bitsFor = (largest: number): number => 32 - Math.clz32(largest);
+
+interface PackedColumn {
+  readonly bits: number;
+  readonly least: number;
+  readonly dictionary: readonly number[];
+  readonly codes: Int32Array;
+}
+
+const packColumn = (rows: Int32Array, width: number, column: number): PackedColumn => {
+  const codes = new Int32Array(rows.length / width);
+  const dictionary: number[] = [];
+  const indexBits = bitsFor(codes.length);
+  const index = new Int32Array(1 << indexBits);
+  for (let row = 0; row < codes.length; row++) {
+    const value = rows[row * width + column];
+    let slot = Math.imul(value, 0x9e3779b1) >>> (32 - indexBits);
+    while (index[slot] !== 0 && dictionary[index[slot] - 1] !== value)
+      slot = (slot + 1) & (index.length - 1);
+    if (index[slot] === 0) index[slot] = dictionary.push(value);
+    codes[row] = index[slot] - 1;
+  }
+  const least = Math.min(...dictionary);
+  const [byPlace, byDistance] = [
+    bitsFor(dictionary.length - 1),
+    bitsFor(Math.max(...dictionary) - least),
+  ];
+  if (byPlace + (32 * dictionary.length) / codes.length < byDistance)
+    return { bits: byPlace, least, dictionary, codes };
+  return {
+    bits: byDistance,
+    least,
+    dictionary: [],
+    codes: codes.map((code) => dictionary[code] - least),
+  };
+};
+
+export const packBlock = (rows: Int32Array, width: number): Int32Array => {
+  const columns = Array.from({ length: width }, (_, column) => packColumn(rows, width, column));
+  const rowBits = columns.reduce((sum, { bits }) => sum + bits, 0);
+  const start = columns.reduce(
+    (sum, { dictionary }) => sum + dictionary.length,
+    BLOCK_HEADER + COLUMN_HEADER * width,
+  );
+  // Two words to spare, since a code is always read from two.
+  const block = new Int32Array(start + ((rowBits * (rows.length / width)) >>> 5) + 2);
+  block.set([rowBits, start]);
+  let free = BLOCK_HEADER + COLUMN_HEADER * width;
+  let firstBit = 32 * start;
+  for (const [column, { bits, least, dictionary, codes }] of columns.entries()) {
+    block.set(
+      [bits, dictionary.length > 0 ? free : 0, least],
+      BLOCK_HEADER + COLUMN_HEADER * column,
+    );
+    block.set(dictionary, free);
+    for (let row = 0, bit = firstBit; row < codes.length; row++, bit += rowBits) {
+      block[bit >>> 5] |= codes[row] << bit;
+      block[(bit >>> 5) + 1] |= (codes[row] >>> 1) >>> ~bit;
+    }
+    free += dictionary.length;
+    firstBit += bits;
+  }
+  return block;
+};
+
+/** Writes the first columns of a row into the target. Shifts count modulo 32. */
+export const unpackRow = (
+  block: Int32Array,
+  row: number,
+  columns: number,
+  target: Int32Array,
+  at: number,
+): void => {
+  for (let column = 0, bit = 32 * block[1] + row * block[0]; column < columns; column++) {
+    const head = BLOCK_HEADER + COLUMN_HEADER * column;
+    const bits = block[head];
+    const both = (block[bit >>> 5] >>> bit) | ((block[(bit >>> 5) + 1] << 1) << ~bit);
+    const code = bits === 32 ? both : both & ~(-1 << bits);
+    target[at + column] =
+      block[head + 1] === 0 ? (block[head + 2] + code) | 0 : block[block[head + 1] + code];
+    bit += bits;
+  }
+};
 
 const BLOCK_BITS = 11;
 const BLOCK_ROWS = 1 << BLOCK_BITS;

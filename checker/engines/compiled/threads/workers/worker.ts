@@ -5,7 +5,7 @@ import { compareWithStamp } from "../../../../loader/digest/spec-digest.ts";
 import { loadInstance } from "../../../../loader/instance-locator.ts";
 import { buildModel } from "../../../../model/definition/build-model.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../../../search/watchdog.ts";
-import { DEFAULT_TUNING } from "../../kernel/pace.ts";
+import { DEFAULT_TUNING } from "../../kernel/tuning.ts";
 import type { SharedTable } from "../../kernel/window-kernel.ts";
 import { runWorkerLoop, SearchWorker } from "../search-worker.ts";
 import type { ExpansionError, JoinRequest } from "../worker-pool.ts";

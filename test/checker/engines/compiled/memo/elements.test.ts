@@ -1,8 +1,8 @@
 // What is remembered of a recipe that looks at one element of a map or of a list hangs on no other element.
 import { expect, test } from "vitest";
-import { NO_OP_LISTENER } from "../../../../../checker/engines/compiled/kernel/deaf.ts";
 import { createKernel } from "../../../../../checker/engines/compiled/kernel/kernel.ts";
-import { MemoizedActions } from "../../../../../checker/engines/compiled/memo/traced-actions.ts";
+import { NO_OP_LISTENER } from "../../../../../checker/engines/compiled/kernel/listener.ts";
+import { MemoizedActions } from "../../../../../checker/engines/compiled/memo/memoized-actions.ts";
 import { encode } from "../../../../../checker/engines/compiled/state/encoding/encode.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { CURRENT } from "../../../../../checker/engines/compiled/state/encoding/words.ts";

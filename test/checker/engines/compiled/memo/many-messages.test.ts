@@ -1,7 +1,7 @@
 // Messages that are many, or whose places in declared order are far apart: what is remembered of them still becomes code, or not.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
-import { rankTableSource } from "../../../../../checker/engines/compiled/memo/rank-table.ts";
+import { rankTableSource } from "../../../../../checker/engines/compiled/memo/rank-table-source.ts";
 import { ids, instance, range, spec, unordered } from "../../../../../specs/language/index.ts";
 import { isLarge } from "../../../../large.ts";
 

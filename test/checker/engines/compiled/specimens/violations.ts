@@ -1,6 +1,6 @@
 // Small specs that are violated in every way and place, and some that end in an error where a property is asked.
 
-import { MAX_TRACKED_PROPERTIES } from "../../../../../checker/engines/compiled/memo/frames.ts";
+import { MAX_TRACKED_PROPERTIES } from "../../../../../checker/engines/compiled/memo/property-dependencies.ts";
 import {
   type AnySpec,
   boolean,

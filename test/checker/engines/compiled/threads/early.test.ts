@@ -4,7 +4,7 @@ import { createCompiledSearch } from "../../../../../checker/engines/compiled/co
 import {
   DEFAULT_TUNING,
   type Tuning,
-} from "../../../../../checker/engines/compiled/kernel/pace.ts";
+} from "../../../../../checker/engines/compiled/kernel/tuning.ts";
 import { buildLayout } from "../../../../../checker/engines/compiled/state/encoding/layout.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";

@@ -3,7 +3,7 @@
 import {
   DEFAULT_TUNING,
   type Tuning,
-} from "../../../../../checker/engines/compiled/kernel/pace.ts";
+} from "../../../../../checker/engines/compiled/kernel/tuning.ts";
 import type { SharedTable } from "../../../../../checker/engines/compiled/kernel/window-kernel.ts";
 import {
   CONTROL,

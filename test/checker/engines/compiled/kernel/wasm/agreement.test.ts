@@ -2,11 +2,14 @@
 // also holds it against the reference engine, wherever tests go through PACES.
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
-import type { Tuning } from "../../../../../../checker/engines/compiled/kernel/pace.ts";
+import type { Tuning } from "../../../../../../checker/engines/compiled/kernel/tuning.ts";
 import { WasmMemo } from "../../../../../../checker/engines/compiled/kernel/wasm/memo.ts";
-import { ANSWER, ROWS } from "../../../../../../checker/engines/compiled/kernel/wasm/plan.ts";
+import {
+  ANSWER,
+  ROWS,
+} from "../../../../../../checker/engines/compiled/kernel/wasm/memory-layout.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
-import { hashWords } from "../../../../../../checker/engines/compiled/state/encoding/hash-of-words.ts";
+import { hashWords } from "../../../../../../checker/engines/compiled/state/encoding/words.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";

@@ -5,7 +5,7 @@ import { createCompiledSearch } from "../../../../../../checker/engines/compiled
 import {
   packBlock,
   unpackRow,
-} from "../../../../../../checker/engines/compiled/state/store/packed-block.ts";
+} from "../../../../../../checker/engines/compiled/state/store/compressed-arena.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../../specs/language/index.ts";

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import {
   allocateInts,
   growInts,
-} from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
+} from "../../../../../../checker/engines/compiled/state/encoding/int-arrays.ts";
 import { nextCapacity } from "../../../../../../checker/engines/compiled/state/store/arena-source.ts";
 import { tableSource } from "../../../../../../checker/engines/compiled/state/store/table-source.ts";
 

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import {
   allocateGrowableInts,
   allocateSharedInts,
-} from "../../../../../../checker/engines/compiled/state/encoding/arrays.ts";
+} from "../../../../../../checker/engines/compiled/state/encoding/int-arrays.ts";
 import {
   deserializeMemory,
   serializeMemory,

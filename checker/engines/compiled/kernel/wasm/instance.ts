@@ -1,0 +1,94 @@
+import compile from "watr/compile";
+
+/** What is used of it. TypeScript declares it only together with the DOM. */
+declare const WebAssembly:
+  | {
+      Module: new (bytes: Uint8Array) => object;
+      Memory: new (pages: { initial: number; maximum: number }) => { readonly buffer: ArrayBuffer };
+      Instance: new (
+        module: object,
+        imports: object,
+      ) => { readonly exports: Omit<WasmInstance, "ints"> };
+    }
+  | undefined;
+
+export interface WasmInstance {
+  readonly ints: Int32Array;
+  /** Returns how many of the states it has expanded. */
+  expand(states: number, room: number, isFiltered: number): number;
+  /** Moves entries of so many bytes each into the table of a memo. */
+  rehash(memo: number, from: number, end: number, bytes: number): void;
+}
+
+const PAGE_BYTES = 2 ** 16;
+
+/** Mutants of one spec are checked one after another, and have the same module. */
+let lastCompiled: { readonly source: string; readonly module: object } | undefined;
+
+/**
+ * Undefined where there is no WebAssembly, or no address space for its memory. The memory never grows: that would detach its buffer,
+ * after which V8 checks every access to every typed array. Pages that are not touched cost nothing.
+ */
+export const instantiate = (
+  source: string,
+  bytes: number,
+  miss: (memo: number, entry: number) => number,
+): WasmInstance | undefined => {
+  if (typeof WebAssembly === "undefined") return undefined;
+  if (lastCompiled?.source !== source)
+    lastCompiled = { source, module: new WebAssembly.Module(compile(source)) };
+  const pages = Math.floor(bytes / PAGE_BYTES);
+  try {
+    const memory = new WebAssembly.Memory({ initial: pages, maximum: pages });
+    const { expand, rehash } = new WebAssembly.Instance(lastCompiled.module, {
+      host: { memory, miss },
+    }).exports;
+    return { ints: new Int32Array(memory.buffer), expand, rehash };
+  } catch (error) {
+    if (error instanceof RangeError) return undefined;
+    throw error;
+  }
+};
+
+/** Thrown when the module's memory is used up. All that it remembers is then dropped. */
+export class HeapFull extends Error {
+  override name = "HeapFull";
+}
+
+/** Memory of the module that is handed out piece by piece, zeroed, and freed all at once. */
+export class WasmHeap {
+  readonly ints: Int32Array;
+  readonly rehash: WasmInstance["rehash"];
+  readonly #start: number;
+  #top: number;
+  /** The most bytes of the memory that were ever in use. */
+  peak: number;
+
+  constructor({ ints, rehash }: WasmInstance, start: number) {
+    this.rehash = rehash;
+    this.ints = ints;
+    this.#start = this.#top = this.peak = start;
+  }
+
+  /** Whether a table may grow by so much. A quarter is kept for what cannot do without. */
+  canSpare(bytes: number): boolean {
+    return this.#top + bytes <= 0.75 * this.ints.byteLength;
+  }
+
+  allocate(bytes: number): number {
+    const address = this.#top;
+    if (address + bytes > this.ints.byteLength) throw new HeapFull();
+    this.#top += bytes;
+    this.peak = Math.max(this.peak, this.#top);
+    return address;
+  }
+
+  write(address: number, value: number): void {
+    this.ints[address >> 2] = value;
+  }
+
+  clear(): void {
+    this.ints.fill(0, this.#start >> 2, this.#top >> 2);
+    this.#top = this.#start;
+  }
+}
