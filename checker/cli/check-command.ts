@@ -29,8 +29,6 @@ export const checkCommand = async (
   chosen: (instances: AnyInstance[]) => Promise<AnyInstance[]> = async (all) => all,
 ): Promise<number> => {
   const cwd = process.cwd();
-  if (flags.watch)
-    return (await import("./watch/watch-command.ts")).watchCommand(targets, flags, cwd);
   const { constants, mutant, json, stack, hide = [] } = flags;
   const reporter = new CiReporter(flags, cwd, process.env);
   const { format = "text" } = flags;

@@ -63,7 +63,14 @@ Exit status, the first that applies to any target:
   3  incomplete: stopped by a limit or Ctrl-C
   0  everything is as expected`,
   options: checkOptions,
-  load: async () => tuneForSearch((await import("./check-command.ts")).checkCommand),
+  load: async () => {
+    const { checkCommand } = await import("./check-command.ts");
+    return tuneForSearch(async (targets, flags) => {
+      if (!flags.watch) return checkCommand(targets, flags);
+      const { watchCommand } = await import("./watch/watch-command.ts");
+      return watchCommand(targets, flags, process.cwd());
+    });
+  },
 };
 
 export const worker: CommandRow<WorkerFlags> = {
