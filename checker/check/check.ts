@@ -17,9 +17,18 @@ import { validateOptions } from "../search/validate-options.ts";
 import { WATCHDOG_MS } from "../search/watchdog.ts";
 import { buildTrace } from "../trace/build-trace.ts";
 import { createEngine, type Engine } from "./engine.ts";
-import { rememberInstance } from "./verdict/checked-instances.ts";
-import { concludeSearch } from "./verdict/concluded.ts";
-import { buildPropertyResults } from "./verdict/property-results.ts";
+import { buildPropertyResults, concludeSearch } from "./verdict.ts";
+
+const instanceByResult = new WeakMap<Result, Instance<AnySpec>>();
+
+/** Remembers of which instance a result is, so that its text can show the source without being given the instance. */
+export const rememberInstance = <R extends Result>(result: R, instance: Instance<AnySpec>): R => {
+  instanceByResult.set(result, instance);
+  return result;
+};
+
+export const getCheckedInstance = (result: Result): Instance<AnySpec> | undefined =>
+  instanceByResult.get(result);
 
 type AnyInstance = Instance<AnySpec>;
 

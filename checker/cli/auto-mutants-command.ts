@@ -5,15 +5,15 @@ import type { Site } from "../check/mutation/instrument.ts";
 import { formatSourcePath, InstrumentingLoader } from "../check/mutation/instrumenting-loader.ts";
 import type { AutoMutantResult, AutoMutantSummary } from "../check/mutation/results.ts";
 import { DEFAULT_MAX_STATES, planMutants, runMutant } from "../check/mutation/run-mutants.ts";
-import { formatAutoMutant, formatAutoSummary } from "../report/auto-mutant-lines.ts";
-import { chooseColors } from "../report/paint.ts";
-import { createTargetSources, type TargetSources } from "./catalogue.ts";
-import { type AnyInstance, classifyExports } from "./exports.ts";
-import { findTargets } from "./find-targets.ts";
+import { chooseColors } from "../report/colors.ts";
+import { formatAutoMutant, formatAutoSummary } from "../report/mutant-text.ts";
 import type { MutantsFlags, SourceRange } from "./flags.ts";
+import { toSearchOptions } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
-import { toSearchOptions } from "./search-options.ts";
 import { createStatusLine, type StatusLine } from "./status-line.ts";
+import { findTargets } from "./targets/find-targets.ts";
+import { type AnyInstance, classifyExports } from "./targets/module-exports.ts";
+import { createTargetSources, type TargetSources } from "./targets/target-sources.ts";
 
 interface MutationContext {
   readonly flags: MutantsFlags;

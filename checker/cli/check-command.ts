@@ -1,26 +1,35 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
-import { validateHiddenVariables } from "../report/hidden.ts";
-import { formatResultJson } from "../report/json-line.ts";
+import { chooseColors } from "../report/colors.ts";
+import { EMPTY_CONTEXT } from "../report/context.ts";
+import { formatResultJson } from "../report/json-output.ts";
 import { formatSummaryLine, isAsExpected } from "../report/last-line.ts";
-import { chooseColors } from "../report/paint.ts";
-import { formatProgress } from "../report/progress-line.ts";
-import { formatBriefResult, formatResult } from "../report/result-lines.ts";
-import { EMPTY_CONTEXT } from "../report/surroundings.ts";
+import { formatProgress } from "../report/progress-text.ts";
+import { formatBriefResult, formatResult } from "../report/result-text.ts";
+import { validateHiddenVariables } from "../report/trace-text.ts";
 import type { CheckOptions, Progress, Result } from "../result.ts";
-import { createTargetSources } from "./catalogue.ts";
-import { getCheckExitStatus } from "./exit-status.ts";
-import type { AnyInstance } from "./exports.ts";
-import { findTargets } from "./find-targets.ts";
-import type { CheckFlags } from "./flags.ts";
-import { runUntilInterrupted } from "./one-by-one.ts";
-import { printTrace } from "./print-run.ts";
-import { CiReporter } from "./reporter.ts";
-import { isDocumentReporter } from "./reporter-name.ts";
-import { saveResultsPage, saveTracePage } from "./save-page.ts";
-import { toSearchOptions } from "./search-options.ts";
-import { createStdoutContext, saveTraces } from "./shown.ts";
-import { type CheckedTarget, checkInParallel } from "./side-by-side.ts";
+import { CiReporter } from "./ci-reporter.ts";
+import { type CheckFlags, isDocumentReporter, toSearchOptions } from "./flags.ts";
+import { runUntilInterrupted } from "./interrupt.ts";
+import { type CheckedTarget, checkInParallel } from "./parallel-targets.ts";
+import { findTargets } from "./targets/find-targets.ts";
+import type { AnyInstance } from "./targets/module-exports.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
+import { printTrace, saveResultsPage, saveTracePage } from "./traces/export.ts";
+import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
+
+/** The exit status of a check, the first that applies to any target: 2 error, 1 other than recorded, 3 incomplete, 0. */
+export const getCheckExitStatus = (results: readonly Result[], interrupted: boolean): number => {
+  if (results.some(({ verdict }) => verdict === "error")) return 2;
+  // A search that ended early found nothing, neither what is recorded nor anything else; only counts it did find can differ.
+  if (
+    results.some((result) =>
+      result.verdict === "incomplete" ? result.mismatches.length > 0 : !isAsExpected(result),
+    )
+  )
+    return 1;
+  return interrupted || results.some(({ verdict }) => verdict === "incomplete") ? 3 : 0;
+};
 
 /** Checks one target after another and prints each as soon as it is decided. `chosen` may leave some of them out. */
 export const checkCommand = async (

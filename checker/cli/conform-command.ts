@@ -5,14 +5,14 @@ import { followLog } from "../conform/logs/follow-log.ts";
 import { followInterleavedLogs } from "../conform/logs/interleave.ts";
 import { combineFiles, splitByNode } from "../conform/logs/node-logs.ts";
 import { readLog } from "../conform/logs/read-log.ts";
-import { createReportContext } from "../report/around.ts";
-import type { ConformanceContext } from "../report/conform-surroundings.ts";
-import { formatLogResult } from "../report/log-lines.ts";
-import { chooseColors } from "../report/paint.ts";
-import { createTargetSources } from "./catalogue.ts";
-import type { AnyInstance } from "./exports.ts";
-import { findTargets } from "./find-targets.ts";
-import type { ConformFlags } from "./log-options.ts";
+import { chooseColors } from "../report/colors.ts";
+import { formatLogResult } from "../report/conformance-text.ts";
+import type { ConformanceContext } from "../report/context.ts";
+import { createReportContext } from "../report/context.ts";
+import type { ConformFlags } from "./flags.ts";
+import { findTargets } from "./targets/find-targets.ts";
+import type { AnyInstance } from "./targets/module-exports.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
 
 /** Holds what a program has logged against a spec. */
 export const conformCommand = async (

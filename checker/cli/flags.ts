@@ -1,9 +1,12 @@
 // What the options of each command say, once they are read.
 
 import type { CommonFlags } from "../../impl/cli/command-table.ts";
+import type { Consistency } from "../history/consistency.ts";
+import type { KeyStyle } from "../history/input/read-history.ts";
+import type { Model } from "../history/models.ts";
+import type { TraceFormat } from "../report/formats/export-trace.ts";
+import type { CheckOptions, Json } from "../result.ts";
 import type { Guide } from "../simulate/guide.ts";
-import type { FormatName } from "./format-name.ts";
-import type { ReporterName } from "./reporter-name.ts";
 
 export interface ListFlags extends CommonFlags {
   readonly json?: true;
@@ -88,3 +91,50 @@ export interface SimulateFlags extends CommonFlags {
   readonly constants?: object;
   readonly json?: true;
 }
+
+export interface HistoryFlags extends CommonFlags {
+  readonly model?: Model;
+  readonly consistency?: readonly Consistency[];
+  /** In an object, since it may be null. */
+  readonly initial?: { readonly value: Json };
+  readonly keys?: KeyStyle;
+  readonly time?: number;
+  readonly json?: true;
+}
+
+export interface ConformFlags extends CommonFlags {
+  readonly constants?: object;
+  readonly hidden?: readonly string[];
+  readonly maxHidden?: number;
+  readonly byNode?: true;
+  readonly eager?: true;
+  readonly candidates?: number;
+  readonly format?: "events" | "etcd-raft";
+  readonly json?: true;
+}
+
+export type FormatName = "text" | TraceFormat;
+
+export const REPORTERS = ["github", "junit", "sarif"] as const;
+export type ReporterName = (typeof REPORTERS)[number];
+
+/** Whether the report is a document, which has stdout for itself. */
+export const isDocumentReporter = (name: ReporterName | undefined): boolean =>
+  name === "junit" || name === "sarif";
+
+/** What the command line says of a search, as the checker takes it. */
+export const toSearchOptions = ({
+  states,
+  memory,
+  time,
+  workers,
+  engine,
+  symmetry,
+}: SearchFlags): CheckOptions => ({
+  ...(states === undefined ? {} : { states }),
+  ...(memory === undefined ? {} : { memory }),
+  ...(time === undefined ? {} : { seconds: time }),
+  ...(workers === undefined ? {} : { workers }),
+  ...(engine === undefined ? {} : { engine }),
+  ...(symmetry === undefined ? {} : { symmetry }),
+});

@@ -6,10 +6,10 @@ import {
 import type { HistoryResult } from "../history/history-result.ts";
 import { readHistory } from "../history/input/read-history.ts";
 import { printable } from "../history/printable.ts";
+import { chooseColors } from "../report/colors.ts";
 import { formatHistoryResult } from "../report/history-text.ts";
-import { chooseColors } from "../report/paint.ts";
-import { formatError, reportError } from "./complain.ts";
-import type { HistoryFlags } from "./log-options.ts";
+import { formatError, reportError } from "./errors.ts";
+import type { HistoryFlags } from "./flags.ts";
 
 const EXIT_STATUS = { holds: 0, violated: 1, incomplete: 3 } as const;
 const PROGRESS_INTERVAL_SECONDS = 5;

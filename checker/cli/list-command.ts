@@ -1,17 +1,17 @@
 import { dirname } from "node:path";
 import type { AnySpec } from "../../specs/language/index.ts";
+import { chooseColors } from "../report/colors.ts";
 import {
   formatOverview,
   formatProtocolJson,
   formatProtocols,
   type ListedProtocol,
-} from "../report/list-lines.ts";
-import { chooseColors } from "../report/paint.ts";
+} from "../report/list-text.ts";
 import type { Json, PropertyKind } from "../result.ts";
-import { createTargetSources } from "./catalogue.ts";
 import type { ListFlags } from "./flags.ts";
 import { listImplementations } from "./implementations.ts";
-import { type ResolvedTarget, resolveTargets } from "./place.ts";
+import { type ResolvedTarget, resolveTargets } from "./targets/resolve-targets.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
 
 const CATALOGUE_FOOTER =
   "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";

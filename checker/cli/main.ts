@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // The command `quorate`. It ends the process itself, since a module of the user's may hold timers or sockets open; what was
 // written is first flushed, or a pipe would lose the end of a long line of JSON.
-import { reportError } from "./complain.ts";
+import { reportError } from "./errors.ts";
 import { run } from "./program.ts";
 
 const flush = (stream: NodeJS.WriteStream) =>

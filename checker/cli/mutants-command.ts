@@ -1,22 +1,22 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
+import { chooseColors } from "../report/colors.ts";
 import {
   formatMutantResult,
   formatMutantSummary,
   getMutantStatus,
   type MutantStatus,
   measureColumns,
-} from "../report/mutant-lines.ts";
-import { chooseColors } from "../report/paint.ts";
-import { formatProgress } from "../report/progress-line.ts";
+} from "../report/mutant-text.ts";
+import { formatProgress } from "../report/progress-text.ts";
 import type { Result } from "../result.ts";
-import { createTargetSources } from "./catalogue.ts";
-import type { AnyInstance } from "./exports.ts";
-import { findMutants } from "./find-targets.ts";
 import type { MutantsFlags } from "./flags.ts";
-import { runEachTarget } from "./one-by-one.ts";
-import { toSearchOptions } from "./search-options.ts";
+import { toSearchOptions } from "./flags.ts";
+import { runEachTarget } from "./interrupt.ts";
+import { findMutants } from "./targets/find-targets.ts";
+import type { AnyInstance } from "./targets/module-exports.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
 
 /** Runs mutant after mutant, each with a row as soon as it is decided. */
 export const mutantsCommand = async (

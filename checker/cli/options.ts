@@ -7,22 +7,43 @@ import {
   positiveIntegerParser,
   positiveNumberParser,
 } from "../../impl/cli/command-table.ts";
+import { type Consistency, ISOLATION_LEVELS, SESSION_GUARANTEES } from "../history/consistency.ts";
+import { MODEL_NAMES } from "../history/models.ts";
+import { protectBigIntegers } from "../history/values.ts";
+import type { Json } from "../result.ts";
 import { MAX_WORKERS } from "../search/validate-options.ts";
 import { GUIDES, type Guide } from "../simulate/guide.ts";
-import type {
-  CheckFlags,
-  ExploreFlags,
-  ListFlags,
-  MutantsFlags,
-  ReplayFlags,
-  SearchFlags,
-  SimulateFlags,
-  SourceRange,
-  TestRunner,
-  WorkerFlags,
+import {
+  type CheckFlags,
+  type ConformFlags,
+  type ExploreFlags,
+  type FormatName,
+  type HistoryFlags,
+  type ListFlags,
+  type MutantsFlags,
+  REPORTERS,
+  type ReplayFlags,
+  type ReporterName,
+  type SearchFlags,
+  type SimulateFlags,
+  type SourceRange,
+  type TestRunner,
+  type WorkerFlags,
 } from "./flags.ts";
-import { parseFormat } from "./format-name.ts";
-import { parseReporter } from "./reporter-name.ts";
+
+const FORMATS: readonly FormatName[] = ["text", "json", "mermaid", "dot", "itf", "shiviz", "tla"];
+
+export const parseFormat = (text: string): FormatName => {
+  const found = FORMATS.find((name) => name === text);
+  if (found !== undefined) return found;
+  throw new InvalidArgumentError(`Allowed choices are ${FORMATS.join(", ")}.`);
+};
+
+export const parseReporter = (text: string): ReporterName => {
+  const found = REPORTERS.find((name) => name === text);
+  if (found !== undefined) return found;
+  throw new InvalidArgumentError(`Allowed choices are ${REPORTERS.join(", ")}.`);
+};
 
 const parseSeed = (text: string): number => {
   const value = Number(text);
@@ -311,5 +332,104 @@ export const exploreOptions: OptionTable<ExploreFlags> = {
   },
   open: { flags: "--open", description: "open the page in the browser" },
   text: { flags: "--text", description: "explore in this terminal, without a browser" },
+  ...commonOptions,
+};
+
+// The options of the commands that read what programs have recorded.
+
+const CONSISTENCY_NAMES: readonly Consistency[] = [
+  "linearizable",
+  "sequential",
+  ...SESSION_GUARANTEES,
+  ...ISOLATION_LEVELS,
+];
+
+const parseChoice = <T extends string>(names: readonly T[], text: string): T => {
+  const found = names.find((name) => name === text);
+  if (found !== undefined) return found;
+  throw new InvalidArgumentError(`Allowed choices are ${names.join(", ")}.`);
+};
+
+const parseJsonValue = (text: string): { readonly value: Json } => {
+  try {
+    return { value: JSON.parse(protectBigIntegers(text)) as Json };
+  } catch {
+    throw new InvalidArgumentError(`Expected a value as JSON, for example 0 or '"text"'.`);
+  }
+};
+
+export const historyOptions: OptionTable<HistoryFlags> = {
+  model: {
+    flags: "--model <name>",
+    description: `what the store is (default: what its operations speak of): ${MODEL_NAMES.join(", ")}`,
+    parse: (text) => parseChoice(MODEL_NAMES, text),
+  },
+  consistency: {
+    flags: "--consistency <name>",
+    description: `what it is held to (default: the strongest for its model); may be repeated: ${CONSISTENCY_NAMES.join(", ")}`,
+    parse: (text, before = []) => [
+      ...before,
+      ...text.split(",").map((name) => parseChoice(CONSISTENCY_NAMES, name.trim())),
+    ],
+  },
+  initial: {
+    flags: "--initial <json>",
+    description:
+      "the value of a register, counter or string that nobody has written, or a bank's balances (default for registers: null)",
+    parse: parseJsonValue,
+  },
+  keys: {
+    flags: "--keys <style>",
+    description:
+      "field, or pairs: each value is [key, value], as in Jepsen's tests of independent keys (default: detected)",
+    parse: (text) => parseChoice(["field", "pairs"], text),
+  },
+  time: {
+    flags: "--time <s>",
+    description: "stop the searches of each file after this many seconds (default: 60)",
+    parse: positiveNumberParser("a number of seconds above 0"),
+  },
+  json: {
+    flags: "--json",
+    description: "print one line of JSON for each file, with the fields of HistoryResult",
+  },
+  ...commonOptions,
+};
+
+export const conformOptions: OptionTable<ConformFlags> = {
+  constants: checkOptions.constants,
+  hidden: {
+    flags: "--hidden <actions>",
+    description:
+      "actions of the spec that nobody logs, such as the loss of a message: --hidden lose,timeout",
+    parse: (text, before = []) => [...before, ...text.split(",").map((name) => name.trim())],
+  },
+  maxHidden: {
+    flags: "--max-hidden <n>",
+    description: "the most hidden actions between two events (default: 2)",
+    parse: positiveIntegerParser("a whole number of actions, at least 1"),
+  },
+  byNode: {
+    flags: "--by-node",
+    description:
+      "only the lines of one node are in order, not those of different nodes: a line says its node",
+  },
+  eager: {
+    flags: "--eager",
+    description:
+      "follow hidden actions wherever they are possible, and not only where they are needed",
+  },
+  candidates: {
+    flags: "--candidates <n>",
+    description: "the most states that the spec may be in at once (default: 4096)",
+    parse: positiveIntegerParser("a whole number of states, at least 1"),
+  },
+  format: {
+    flags: "--format <name>",
+    description:
+      "events (default), or etcd-raft: the trace events of etcd's raft, for the target raft",
+    parse: (text) => parseChoice(["events", "etcd-raft"], text),
+  },
+  json: { flags: "--json", description: "print the result as one line of JSON" },
   ...commonOptions,
 };

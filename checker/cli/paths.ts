@@ -1,5 +1,7 @@
 // Paths for output. The functions take `node:path` as a parameter so that the rules of Windows can be tested anywhere.
-import nodePath, { type PlatformPath } from "node:path";
+
+import type { PlatformPath } from "node:path";
+import nodePath from "node:path";
 
 /** A relative path with forward slashes, which every shell on Windows accepts too. It is absolute on another drive. */
 export const toPortablePath = (from: string, to: string, path: PlatformPath = nodePath): string =>
@@ -15,4 +17,10 @@ export const toImportSpecifier = (
   if (path.isAbsolute(relative))
     return `file:${relative.startsWith("//") ? "" : "///"}${encodeURI(relative)}`;
   return relative.startsWith("../") ? relative : `./${relative}`;
+};
+
+/** A word as it is written on a command line, so that a shell takes it for this very word, whatever stands in it. */
+export const quoteForShell = (word: string): string => {
+  if (/^[\w./#:,=@%+-]+$/.test(word)) return word;
+  return /["$`\\!]/.test(word) ? `'${word.replaceAll("'", `'\\''`)}'` : `"${word}"`;
 };

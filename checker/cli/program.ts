@@ -17,11 +17,21 @@ import {
 } from "../../impl/cli/node-commands.ts";
 import { createQueryRow } from "../../impl/cli/query-command.ts";
 import { redactSecrets } from "../../impl/runtime/redact.ts";
-import { check, explore, init, list, mutants, replay, simulate, worker } from "./commands.ts";
-import { reportError } from "./complain.ts";
-import { loadModule } from "./load-module.ts";
-import { conform, history } from "./log-commands.ts";
-import { isDocumentReporter, type ReporterName } from "./reporter-name.ts";
+import {
+  check,
+  conform,
+  explore,
+  history,
+  init,
+  list,
+  mutants,
+  replay,
+  simulate,
+  worker,
+} from "./commands.ts";
+import { reportError } from "./errors.ts";
+import { isDocumentReporter, type ReporterName } from "./flags.ts";
+import { loadModule } from "./targets/load-module.ts";
 import { readVersion } from "./version.ts";
 
 /** Runs the command line and returns the exit status. A mistake in the call itself is status 2. */

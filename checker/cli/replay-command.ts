@@ -1,16 +1,15 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
-import { createReportContext } from "../report/around.ts";
-import { validateHiddenVariables } from "../report/hidden.ts";
-import { chooseColors } from "../report/paint.ts";
-import { formatReplayResult } from "../report/replay-lines.ts";
-import { createTargetSources } from "./catalogue.ts";
-import { generateTest } from "./emit-test.ts";
+import { chooseColors } from "../report/colors.ts";
+import { createReportContext } from "../report/context.ts";
+import { formatReplayResult } from "../report/replay-text.ts";
+import { validateHiddenVariables } from "../report/trace-text.ts";
 import type { ReplayFlags } from "./flags.ts";
-import { loadTrace } from "./open-run.ts";
-import { printTrace } from "./print-run.ts";
-import { quoteForShell } from "./quoted.ts";
-import { saveTracePage } from "./save-page.ts";
+import { quoteForShell } from "./paths.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
+import { generateTest } from "./traces/emit-test.ts";
+import { printTrace, saveTracePage } from "./traces/export.ts";
+import { loadTrace } from "./traces/load-trace.ts";
 
 /** Runs a saved trace again, and says whether it still shows what it says. */
 export const replayCommand = async (

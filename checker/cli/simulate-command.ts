@@ -1,20 +1,20 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { validateHiddenVariables } from "../report/hidden.ts";
-import { formatSimulationJson } from "../report/simulate-json.ts";
+import { formatSimulationJson } from "../report/json-output.ts";
 import {
   formatSimulationProgress,
   formatSimulationResult,
   type RerunFormatter,
-} from "../report/simulate-lines.ts";
+} from "../report/simulation-text.ts";
+import { validateHiddenVariables } from "../report/trace-text.ts";
 import { simulate } from "../simulate/simulate.ts";
 import type { SimulateOptions, SimulateResult } from "../simulate/simulate-result.ts";
-import { createTargetSources } from "./catalogue.ts";
-import type { AnyInstance } from "./exports.ts";
-import { findTargets } from "./find-targets.ts";
 import type { SimulateFlags } from "./flags.ts";
-import { runEachTarget } from "./one-by-one.ts";
-import { quoteForShell } from "./quoted.ts";
-import { createStdoutContext, saveTraces } from "./shown.ts";
+import { runEachTarget } from "./interrupt.ts";
+import { quoteForShell } from "./paths.ts";
+import { findTargets } from "./targets/find-targets.ts";
+import type { AnyInstance } from "./targets/module-exports.ts";
+import { createTargetSources } from "./targets/target-sources.ts";
+import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
 
 const SEED_RANGE = 2 ** 32;
 

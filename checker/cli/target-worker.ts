@@ -7,7 +7,7 @@ import type {
   CloneableOptions,
   FromTargetWorker,
   ToTargetWorker,
-} from "./target-messages.ts";
+} from "./parallel-targets.ts";
 
 const send = (message: FromTargetWorker) => parentPort!.postMessage(message);
 let controller = new AbortController();

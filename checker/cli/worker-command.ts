@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { startClusterWorker } from "../engines/cluster/cluster-worker.ts";
-import { escapeControlCharacters } from "../report/printable.ts";
+import { escapeControlCharacters } from "../report/text-layout.ts";
 import type { WorkerFlags } from "./flags.ts";
 import { listenForInterrupt } from "./interrupt.ts";
 

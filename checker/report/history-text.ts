@@ -2,7 +2,7 @@ import { formatDependencies, formatTimeline } from "../history/format-operations
 import type { HistoryResult, Violation } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { showValue } from "../history/values.ts";
-import { type Colors, NO_COLORS } from "./paint.ts";
+import { type Colors, NO_COLORS } from "./colors.ts";
 
 /** What came of `checkHistory`, for a reader: the operations that break the promise, drawn over time, and a last line that greps. */
 export const historyText = (result: HistoryResult<string>, name = "history"): string =>

@@ -1,6 +1,6 @@
 import type { Result } from "../result.ts";
-import type { Colors } from "./paint.ts";
-import { escapeControlCharacters } from "./printable.ts";
+import type { Colors } from "./colors.ts";
+import { escapeControlCharacters } from "./text-layout.ts";
 
 /** The one line that greps: `verified two-phase-commit/3 states=288 generated=1146 depth=11 seconds=0.1`. */
 export const formatLastLine = (result: Result, paint: Colors): string => {

@@ -1,6 +1,6 @@
 import type { Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
-import { escapeControlCharacters } from "./printable.ts";
+import { escapeControlCharacters } from "./text-layout.ts";
 
 type JsonObject = { readonly [name: string]: Json };
 

@@ -2,14 +2,13 @@ import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
-import { FAILING_VERDICTS } from "../check/also-broken.ts";
-import { check } from "../check/check.ts";
+import { check, getCheckedInstance } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
-import { getCheckedInstance } from "../check/verdict/checked-instances.ts";
+import { FAILING_VERDICTS } from "../check/verdict.ts";
 import { collectFindings } from "../report/ci/findings.ts";
+import { NO_COLORS } from "../report/colors.ts";
 import { isAsExpected } from "../report/last-line.ts";
-import { formatMutantResult, measureColumns } from "../report/mutant-lines.ts";
-import { NO_COLORS } from "../report/paint.ts";
+import { formatMutantResult, measureColumns } from "../report/mutant-text.ts";
 import { resultText } from "../report/result-text.ts";
 import type { CheckOptions, Result } from "../result.ts";
 

@@ -5,9 +5,9 @@ import { replay } from "../check/replay.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
-import { createReportContext } from "../report/around.ts";
-import { NO_COLORS } from "../report/paint.ts";
-import { formatReplayResult } from "../report/replay-lines.ts";
+import { NO_COLORS } from "../report/colors.ts";
+import { createReportContext } from "../report/context.ts";
+import { formatReplayResult } from "../report/replay-text.ts";
 import type { Json, PropertyKind, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 

@@ -3,7 +3,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { listInstances } from "../loader/exported-instances.ts";
 import { buildProperties, DEADLOCK } from "../model/definition/properties.ts";
-import { formatProgress } from "../report/progress-line.ts";
+import { formatProgress } from "../report/progress-text.ts";
 import type { Progress, Result } from "../result.ts";
 import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
 

@@ -2,7 +2,11 @@
 // each mutant is killed, is tested beside the specs.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type AnyInstance, type AnyMutant, classifyExports } from "../../checker/cli/exports.ts";
+import {
+  type AnyInstance,
+  type AnyMutant,
+  classifyExports,
+} from "../../checker/cli/targets/module-exports.ts";
 import { catalogue } from "../../specs/index.ts";
 import type { AnySpec } from "../../specs/language/index.ts";
 import { DEFAULT_SETTINGS, readKillRates } from "./kill-rates.ts";

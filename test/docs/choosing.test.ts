@@ -2,8 +2,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { classifyExports } from "../../checker/cli/exports.ts";
 import { listImplementations } from "../../checker/cli/implementations.ts";
+import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { catalogue } from "../../specs/index.ts";
 import { TOP, textOf } from "./pages.ts";
 

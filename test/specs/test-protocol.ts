@@ -3,9 +3,9 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
-import { FAILING_VERDICTS } from "../../checker/check/also-broken.ts";
 import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
+import { FAILING_VERDICTS } from "../../checker/check/verdict.ts";
 import type { Result } from "../../checker/result.ts";
 import { isLarge } from "../large.ts";
 import { type AnyInstance, type AnyMutant, protocolOf } from "./protocol-of.ts";

@@ -1,14 +1,29 @@
+import { spawn } from "node:child_process";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { buildRoute, type Route } from "../../trace/route.ts";
-import { createTargetSources } from "../catalogue.ts";
-import type { AnyInstance } from "../exports.ts";
-import { findTargets } from "../find-targets.ts";
 import type { ExploreFlags } from "../flags.ts";
-import { loadTrace } from "../open-run.ts";
+import { findTargets } from "../targets/find-targets.ts";
+import type { AnyInstance } from "../targets/module-exports.ts";
+import { createTargetSources } from "../targets/target-sources.ts";
+import { loadTrace } from "../traces/load-trace.ts";
 import { exploreInTerminal } from "./explore-in-terminal.ts";
 import { getInstancePath, getPort, startExploreServer } from "./explore-server.ts";
-import { openBrowser } from "./open-browser.ts";
+
+const OPENERS: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> = {
+  darwin: ["open"],
+  win32: ["cmd", "/c", "start", ""],
+};
+
+/** Opens an address in the user's browser. Where there is none, the address has been printed. */
+export const openBrowser = (address: string): void => {
+  const [command, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
+  const child = spawn(command, [...args, address], { stdio: "ignore", detached: true });
+  child.on("error", (error) =>
+    process.stderr.write(`no browser could be opened: ${error.message}\n`),
+  );
+  child.unref();
+};
 
 /** The usual port, so that an address can be sent to a colleague; another one if that is taken. */
 const DEFAULT_PORT = 4680;

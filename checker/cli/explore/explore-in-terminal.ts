@@ -1,12 +1,11 @@
 // The same walk where there is no browser: a numbered list of what is possible, and a line that says what to do.
 import { createInterface } from "node:readline";
 import { buildModel } from "../../model/definition/build-model.ts";
-import { formatStateChanges } from "../../report/state-change.ts";
-import { formatState } from "../../report/state-text.ts";
+import { formatState, formatStateChanges } from "../../report/state-text.ts";
 import { formatAction } from "../../report/value-text.ts";
 import { followRoute, type Route } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
-import type { AnyInstance } from "../exports.ts";
+import type { AnyInstance } from "../targets/module-exports.ts";
 
 interface Terminal {
   readonly input: NodeJS.ReadableStream;

@@ -4,10 +4,10 @@ import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { renderExplorePage } from "../../report/page/explore-page.ts";
-import { createPageSources } from "../../report/page/sources.ts";
+import { createPageSources } from "../../report/page/trace-page.ts";
 import { followRoute } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
-import type { AnyInstance } from "../exports.ts";
+import type { AnyInstance } from "../targets/module-exports.ts";
 
 /** Where an instance is served: `/two-phase-commit/3`, of a mutant with its mistake behind it. */
 export const getInstancePath = (instance: AnyInstance & { readonly mutant?: string }): string =>

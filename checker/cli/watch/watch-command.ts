@@ -1,15 +1,30 @@
 // `quorate check --watch`: checks, and then again whatever a saved file is part of. Each check has a process of its own, which was
 // begun beforehand.
+
 import { type ChildProcess, fork } from "node:child_process";
 import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { CheckFlags } from "../flags.ts";
-import { isSpecFile } from "../own-specs.ts";
-import { parseTarget } from "../target.ts";
-import type { CheckRequest, DependencyReport } from "./messages.ts";
-import { listNamedFiles } from "./named-files.ts";
-import { FileWatcher } from "./saved-files.ts";
+import { parseTarget } from "../targets/parse-target.ts";
+import { isSpecFile, listNamedFiles } from "../targets/spec-files.ts";
+import { FileWatcher } from "./file-watcher.ts";
+
+// What the process that watches and those that check tell each other.
+
+export interface CheckRequest {
+  readonly targets: readonly string[];
+  readonly flags: CheckFlags;
+  /** The files that were saved; absent at first, when everything is checked. */
+  readonly changed?: readonly string[];
+}
+
+/** The files of which the targets are made. */
+export interface DependencyReport {
+  readonly files: readonly string[];
+  /** False if a target could not be loaded, so that nothing was checked. */
+  readonly isLoaded: boolean;
+}
 
 const CHECK_PROCESS_ENTRY = fileURLToPath(
   new URL(`./watched-check.${import.meta.url.endsWith(".ts") ? "ts" : "js"}`, import.meta.url),

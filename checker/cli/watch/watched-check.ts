@@ -3,14 +3,14 @@
 import "tsx/cjs/api";
 import "tsx/esm/api";
 import "../../engines/compiled/compiled-search.ts";
-import { findInstanceModule } from "../../report/around.ts";
-import { createTargetSources } from "../catalogue.ts";
+import { findInstanceModule } from "../../report/context.ts";
 import { checkCommand } from "../check-command.ts";
-import { reportError } from "../complain.ts";
-import type { AnyInstance } from "../exports.ts";
-import type { CheckRequest, DependencyReport } from "./messages.ts";
+import { reportError } from "../errors.ts";
+import type { AnyInstance } from "../targets/module-exports.ts";
+import { listNamedFiles } from "../targets/spec-files.ts";
+import { createTargetSources } from "../targets/target-sources.ts";
 import { ModuleGraph } from "./module-graph.ts";
-import { listNamedFiles } from "./named-files.ts";
+import type { CheckRequest, DependencyReport } from "./watch-command.ts";
 
 const graph = new ModuleGraph();
 

@@ -3,15 +3,15 @@ import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { DECLARED } from "../../../specs/language/spec.ts";
-import { FAILING_VERDICTS } from "../../check/also-broken.ts";
+import { FAILING_VERDICTS } from "../../check/verdict.ts";
 import type { PropertyResult, Result, Trace } from "../../result.ts";
-import { findInstanceModule } from "../around.ts";
-import { createErrorLocator, findThrowLocation } from "../error-place.ts";
+import { findInstanceModule } from "../context.ts";
 import { isAsExpected } from "../last-line.ts";
-import { createDefinitionFinder } from "../source-location.ts";
-import { formatTrace } from "../trace-lines.ts";
+import { createDefinitionFinder } from "../source/definitions.ts";
+import { createErrorLocator, findThrowLocation } from "../source/error-location.ts";
+import { formatCount } from "../text-layout.ts";
+import { formatTrace } from "../trace-text.ts";
 import { formatAction } from "../value-text.ts";
-import { formatCount } from "../words.ts";
 
 export interface FileLocation {
   /** Relative to the root of the repository, with slashes. */

@@ -1,9 +1,8 @@
 // A run as a graph in the language of Graphviz: a state a node, with what the step before it changed.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Trace } from "../../result.ts";
-import { escapeControlCharacters } from "../printable.ts";
-import { formatStateChanges } from "../state-change.ts";
-import { formatState } from "../state-text.ts";
+import { formatState, formatStateChanges } from "../state-text.ts";
+import { escapeControlCharacters } from "../text-layout.ts";
 import { formatAction } from "../value-text.ts";
 
 export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => {

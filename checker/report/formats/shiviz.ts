@@ -1,8 +1,8 @@
 // A run as a log with vector clocks, which ShiViz draws as a space-time diagram. Its usual expression reads the log.
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
-import { TraceEvents } from "../page/happened.ts";
-import { findProcesses, getVariableShapes } from "../page/shape.ts";
+import { findProcesses, getVariableShapes } from "../state-shape.ts";
+import { TraceEvents } from "../trace-events.ts";
 import { formatAction } from "../value-text.ts";
 
 type VectorClock = Readonly<Record<string, number>>;

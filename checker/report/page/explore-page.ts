@@ -7,8 +7,8 @@ import { listRouteSegments } from "../../trace/route.ts";
 import { toNamedStep, type Walker } from "../../trace/walker.ts";
 import { formatAction } from "../value-text.ts";
 import { renderDocument } from "./document.ts";
-import { buildTraceData, diffJson } from "./run-page.ts";
-import type { PageSources } from "./sources.ts";
+import type { PageSources } from "./trace-page.ts";
+import { buildTraceData, diffJson } from "./trace-page.ts";
 
 export interface ExplorePosition {
   /** The address of the instance, to which `run` and `from` are added. */

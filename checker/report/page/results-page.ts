@@ -4,12 +4,11 @@ import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Result } from "../../result.ts";
-import { createDefinitionFinder } from "../source-location.ts";
-import { buildStrengthRows } from "../strength-rows.ts";
+import { buildStrengthRows } from "../result-text.ts";
+import { createDefinitionFinder } from "../source/definitions.ts";
+import { getVariableShapes } from "../state-shape.ts";
 import { renderDocument } from "./document.ts";
-import { layOutGraph } from "./graph-layout.ts";
-import { getVariableShapes } from "./shape.ts";
-import { buildStateGraph, type StateGraph } from "./state-graph.ts";
+import { buildStateGraph, layOutGraph, type StateGraph } from "./state-graph.ts";
 
 export interface CheckedInstance {
   readonly result: Result;

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { getCheckExitStatus } from "../../../checker/cli/exit-status.ts";
+import { getCheckExitStatus } from "../../../checker/cli/check-command.ts";
 import type { Result, Verdict } from "../../../checker/result.ts";
 import { incomplete, miscounted, verified } from "../report/results.ts";
 

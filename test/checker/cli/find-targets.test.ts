@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
-import type { TargetSources } from "../../../checker/cli/catalogue.ts";
-import { classifyExports } from "../../../checker/cli/exports.ts";
-import { findMutants, findTargets } from "../../../checker/cli/find-targets.ts";
+import { findMutants, findTargets } from "../../../checker/cli/targets/find-targets.ts";
+import { classifyExports } from "../../../checker/cli/targets/module-exports.ts";
+import type { TargetSources } from "../../../checker/cli/targets/target-sources.ts";
 import { boolean, instance, mutant, spec } from "../../../specs/language/index.ts";
 
 const lamp = (constants: { lamps: number; bright?: boolean }) => {

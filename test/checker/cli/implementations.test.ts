@@ -6,7 +6,7 @@ import {
   IMPLEMENTED_PROTOCOLS,
   listImplementations,
 } from "../../../checker/cli/implementations.ts";
-import { loadModule } from "../../../checker/cli/load-module.ts";
+import { loadModule } from "../../../checker/cli/targets/load-module.ts";
 import { kitProtocols } from "../../../impl/cli/kit-protocols.ts";
 import { runCommit, runStore } from "../../../impl/cli/node-commands.ts";
 import { createQueryRow } from "../../../impl/cli/query-command.ts";

@@ -1,7 +1,7 @@
 import { posix, win32 } from "node:path";
 import { expect, test } from "vitest";
 import { toImportSpecifier, toPortablePath } from "../../../checker/cli/paths.ts";
-import { parseTarget } from "../../../checker/cli/target.ts";
+import { parseTarget } from "../../../checker/cli/targets/parse-target.ts";
 
 test.each([
   [".\\specs", { kind: "folder", path: "C:\\app\\specs" }],

@@ -3,8 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { saveTrace } from "../../../checker/cli/save-trace.ts";
-import { createStdoutContext, saveTraces } from "../../../checker/cli/shown.ts";
+import {
+  createStdoutContext,
+  saveTrace,
+  saveTraces,
+} from "../../../checker/cli/traces/save-trace.ts";
 import { violated } from "../report/results.ts";
 import { good } from "./specs/counters.ts";
 

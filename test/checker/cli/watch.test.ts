@@ -2,7 +2,7 @@ import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { FileWatcher } from "../../../checker/cli/watch/saved-files.ts";
+import { FileWatcher } from "../../../checker/cli/watch/file-watcher.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "quorate-saved-"));
 afterAll(() => rmSync(cwd, { recursive: true }));

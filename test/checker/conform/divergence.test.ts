@@ -12,9 +12,9 @@ import {
   unobserved,
   type View,
 } from "../../../checker/index.ts";
-import { formatConformResult, formatRunReport } from "../../../checker/report/conform-lines.ts";
-import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/conform-surroundings.ts";
-import { createOriginalTextFinder } from "../../../checker/report/original.ts";
+import { formatConformResult, formatRunReport } from "../../../checker/report/conformance-text.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
+import { createOriginalTextFinder } from "../../../checker/report/source/original-text.ts";
 import { commitsUnasked, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { twoBallots } from "../../../specs/consensus/paxos.instances.ts";
 import { expectGolden } from "../../golden.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { type Driver, replayTours, tours } from "../../../checker/index.ts";
-import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/conform-surroundings.ts";
-import { formatToursResult } from "../../../checker/report/conform-tours.ts";
+import { formatToursResult } from "../../../checker/report/conformance-text.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { three, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";

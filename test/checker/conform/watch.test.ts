@@ -9,8 +9,8 @@ import {
   spec,
   watch,
 } from "../../../checker/index.ts";
-import { formatRunReport } from "../../../checker/report/conform-lines.ts";
-import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/conform-surroundings.ts";
+import { formatRunReport } from "../../../checker/report/conformance-text.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { expectGolden } from "../../golden.ts";
 import { lock, mapping, server } from "./example/lock.ts";

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
-import { decodeEscapes, findOriginalText } from "../../../checker/report/source-slice.ts";
+import { decodeEscapes, findOriginalText } from "../../../checker/report/source/original-text.ts";
 import { ids, instance, mapOf, oneOf, spec } from "../../../specs/language/index.ts";
 
 const lights = (constants: { readonly nodes: number }) => {

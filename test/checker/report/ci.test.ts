@@ -7,9 +7,9 @@ import { validateXML } from "xmllint-wasm";
 import { check } from "../../../checker/check/check.ts";
 import { type CiFinding, collectFindings } from "../../../checker/report/ci/findings.ts";
 import { formatGithubAnnotations } from "../../../checker/report/ci/github.ts";
+import { formatJobSummary } from "../../../checker/report/ci/job-summary.ts";
 import { formatJunitReport } from "../../../checker/report/ci/junit.ts";
 import { formatSarifReport } from "../../../checker/report/ci/sarif.ts";
-import { formatJobSummary } from "../../../checker/report/ci/summary.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
 import { five, nine, three } from "../testing/lamp.ts";
 

@@ -2,7 +2,7 @@ import { instance as graphviz } from "@viz-js/viz";
 import { beforeAll, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import { exportTrace } from "../../../checker/report/formats/run-as.ts";
+import { exportTrace } from "../../../checker/report/formats/export-trace.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { importItfRun } from "../../../checker/trace/itf-import.ts";

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { validateHiddenVariables } from "../../../checker/report/hidden.ts";
-import { formatCounterexample } from "../../../checker/report/result-lines.ts";
-import { EMPTY_CONTEXT } from "../../../checker/report/surroundings.ts";
+import { EMPTY_CONTEXT } from "../../../checker/report/context.ts";
+import { formatCounterexample } from "../../../checker/report/result-text.ts";
+import { validateHiddenVariables } from "../../../checker/report/trace-text.ts";
 import {
   ids,
   instance,

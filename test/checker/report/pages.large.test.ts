@@ -13,10 +13,13 @@ import {
   startExploreServer,
 } from "../../../checker/cli/explore/explore-server.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { formatSequenceDiagram } from "../../../checker/report/formats/mermaid.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
-import { renderTracePage } from "../../../checker/report/page/run-page.ts";
-import { createPageSources, NO_SOURCES } from "../../../checker/report/page/sources.ts";
-import { formatSequenceDiagram } from "../../../checker/report/sequence-diagram.ts";
+import {
+  createPageSources,
+  NO_SOURCES,
+  renderTracePage,
+} from "../../../checker/report/page/trace-page.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { Walker } from "../../../checker/trace/walker.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";

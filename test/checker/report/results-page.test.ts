@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import { layOutGraph } from "../../../checker/report/page/graph-layout.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
-import { buildStateGraph } from "../../../checker/report/page/state-graph.ts";
+import { buildStateGraph, layOutGraph } from "../../../checker/report/page/state-graph.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatSimulationJson } from "../../../checker/report/simulate-json.ts";
+import { formatSimulationJson } from "../../../checker/report/json-output.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { good } from "../cli/specs/counters.ts";
 

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { formatStateChanges } from "../../../checker/report/state-change.ts";
-import { formatState } from "../../../checker/report/state-text.ts";
+import { formatState, formatStateChanges } from "../../../checker/report/state-text.ts";
 import { formatAction } from "../../../checker/report/value-text.ts";
 import type { Json } from "../../../checker/result.ts";
 import {

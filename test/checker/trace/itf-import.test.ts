@@ -19,7 +19,7 @@ import {
   variants,
 } from "../../../checker/index.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import { exportTrace } from "../../../checker/report/formats/run-as.ts";
+import { exportTrace } from "../../../checker/report/formats/export-trace.ts";
 import { formatAction } from "../../../checker/report/value-text.ts";
 import { type Itf, importItfRun } from "../../../checker/trace/itf-import.ts";
 import { decodeItfValue } from "../../../checker/trace/itf-values.ts";

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
 import type { Untyped } from "../../../checker/model/schema/schema.ts";
-import { formatReplayResult } from "../../../checker/report/replay-lines.ts";
+import { formatReplayResult } from "../../../checker/report/replay-text.ts";
 import type { Trace } from "../../../checker/result.ts";
 import { findFormatError } from "../../../checker/trace/validate-trace.ts";
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";

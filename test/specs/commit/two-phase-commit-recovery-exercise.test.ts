@@ -1,7 +1,7 @@
 // The exercises: a transfer traced through two-phase commit, and what becomes of those whom the coordinator has left alone.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { formatTrace } from "../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../checker/report/trace-text.ts";
 import {
   type CoordinatorStanding,
   coordinatorGone,

@@ -1,7 +1,7 @@
 // What is bound to happen in two-phase commit with recovery, what it takes, and the run in which it does not: two-phase commit blocks.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
-import { formatTrace } from "../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { expectGolden } from "../../golden.ts";
 

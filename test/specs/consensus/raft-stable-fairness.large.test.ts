@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkMutant } from "../../../checker/check/mutants.ts";
-import { formatTrace } from "../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../checker/report/trace-text.ts";
 import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.ts";
 import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instances.ts";
 import { expectGolden } from "../../golden.ts";

@@ -1,7 +1,6 @@
 // Which isolation level allows which anomaly, as the checker decides it.
 import { expect, test } from "vitest";
-import { check } from "../../../checker/check/check.ts";
-import { getCheckedInstance } from "../../../checker/check/verdict/checked-instances.ts";
+import { check, getCheckedInstance } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import type { IsolationLevel } from "../../../specs/histories/isolation.ts";
 import * as levels from "../../../specs/transactions/isolation-levels.instances.ts";

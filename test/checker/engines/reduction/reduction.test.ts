@@ -4,7 +4,7 @@ import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { formatResultJson } from "../../../../checker/report/json-line.ts";
+import { formatResultJson } from "../../../../checker/report/json-output.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {
   type AnySpec,

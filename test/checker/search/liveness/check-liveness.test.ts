@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
 import { replay } from "../../../../checker/check/replay.ts";
-import { formatTrace } from "../../../../checker/report/trace-lines.ts";
+import { formatTrace } from "../../../../checker/report/trace-text.ts";
 import type { Trace } from "../../../../checker/result.ts";
 import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit.instances.ts";
 import {

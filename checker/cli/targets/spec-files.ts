@@ -1,0 +1,59 @@
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseTarget } from "./parse-target.ts";
+
+// The specs of somebody's own project: files whose text exports instances. No other file is imported, since that runs it.
+
+const SKIPPED_FOLDERS = new Set(["node_modules", "dist", "build", "coverage"]);
+const MODULE_FILE = /(?<!\.d|\.test)\.[cm]?[jt]s$/;
+const EXPORTS_INSTANCE = /^export\b.*\binstance\s*\(/m;
+const IMPORTS_INSTANCE = /^import\s*\{[^}]*\binstance(sOf)?\b/m;
+
+/** The files in a folder, and in those below it, that export instances; sorted by path. */
+export const findSpecFiles = (folder: string): string[] =>
+  readdirSync(folder, { withFileTypes: true })
+    .sort((one, other) => (one.name < other.name ? -1 : 1))
+    .flatMap((entry) => {
+      const path = join(folder, entry.name);
+      if (entry.isDirectory())
+        return entry.name.startsWith(".") || SKIPPED_FOLDERS.has(entry.name)
+          ? []
+          : findSpecFiles(path);
+      return entry.isFile() && isSpecFile(path) ? [path] : [];
+    });
+
+export const isSpecFile = (path: string): boolean =>
+  MODULE_FILE.test(path) &&
+  existsSync(path) &&
+  mayExportInstances(readFileSync(path, "utf8").trimStart());
+
+/** An exported array or object may get its instances anywhere in the file, so a call and an export need not share a line. */
+const mayExportInstances = (text: string): boolean =>
+  EXPORTS_INSTANCE.test(text) ||
+  (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
+
+/** Those of the project that a folder belongs to; none in a clone of Quorate, whose specs are the catalogue, or outside of all projects. */
+export const findProjectSpecFiles = (folder: string): string[] => {
+  const manifest = join(folder, "package.json");
+  if (existsSync(manifest))
+    return readPackageName(manifest) === "quorate" ? [] : findSpecFiles(folder);
+  return dirname(folder) === folder ? [] : findProjectSpecFiles(dirname(folder));
+};
+
+const readPackageName = (manifest: string): unknown => {
+  try {
+    return JSON.parse(readFileSync(manifest, "utf8"))?.name;
+  } catch {
+    return undefined;
+  }
+};
+
+/** The spec files that the targets name, directly or by their folder. */
+export const listNamedFiles = (targets: readonly string[], cwd: string): readonly string[] => {
+  if (targets.length === 0) return findProjectSpecFiles(cwd);
+  return targets.flatMap((text) => {
+    const named = parseTarget(text, cwd);
+    if (named.kind === "file") return [named.path];
+    return named.kind === "folder" && existsSync(named.path) ? findSpecFiles(named.path) : [];
+  });
+};

@@ -1,0 +1,62 @@
+import type { Result } from "../result.ts";
+import type { SimulateResult } from "../simulate/simulate-result.ts";
+
+/** A result as one line of JSON: the fields of `Result`, and where its runs are saved. Of an error the stack is not among them. */
+export const formatResultJson = (result: Result, saved: readonly string[] = []): string => {
+  const message = buildJsonMessage(result);
+  return JSON.stringify({
+    schema: result.schema,
+    verdict: result.verdict,
+    expected: result.expected,
+    target: result.target,
+    states: result.states,
+    generated: result.generated,
+    depth: result.depth,
+    cut: result.cut,
+    seconds: result.seconds,
+    statesPerSecond: result.statesPerSecond,
+    generatedPerSecond: result.generatedPerSecond,
+    bytesPerState: result.bytesPerState,
+    properties: result.properties,
+    actions: result.actions,
+    strength: result.strength,
+    violations: result.violations,
+    ...(saved.length === 0 ? {} : { saved }),
+    ...(result.symmetric === undefined ? {} : { symmetric: result.symmetric }),
+    ...(result.partialOrder === undefined ? {} : { partialOrder: result.partialOrder }),
+    ...(result.workers === undefined ? {} : { workers: result.workers }),
+    ...(result.checkpoint === undefined ? {} : { checkpoint: result.checkpoint }),
+    ...(result.profile === undefined ? {} : { profile: result.profile, width: result.width }),
+    ...(message === undefined ? {} : { message }),
+    ...(result.stateHash === undefined ? {} : { stateHash: result.stateHash }),
+    ...(result.mutant === undefined ? {} : { mutant: result.mutant }),
+    ...(result.stoppedBy === undefined ? {} : { stoppedBy: result.stoppedBy }),
+    engine: result.engine,
+    mismatches: result.mismatches,
+  });
+};
+
+/** Counts other than recorded change the exit status, so the line says them too. */
+const buildJsonMessage = ({ message, mismatches }: Result): string | undefined => {
+  const counts = mismatches
+    .map(({ what, expected, found }) => `${what}=${expected} is recorded, found ${found}`)
+    .join("; ");
+  return (
+    [message, counts].filter((text) => text !== undefined && text !== "").join("; ") || undefined
+  );
+};
+
+/** The runs of one target as one line of JSON. A text has an end, so that a run which is to be shown may be too long for it: that is an error. */
+export const formatSimulationJson = (
+  result: SimulateResult,
+): { readonly result: SimulateResult; readonly line: string } => {
+  try {
+    return { result, line: JSON.stringify(result) };
+  } catch (error) {
+    if (!(error instanceof RangeError) || result.shown === undefined) throw error;
+    const { shown, ...rest } = result;
+    const message = `${result.target}: the run of ${shown.steps.length - 1} actions is too long for a line of JSON. Show fewer of them: --depth 100000`;
+    const failed = { ...rest, verdict: "error" as const, message };
+    return { result: failed, line: JSON.stringify(failed) };
+  }
+};

@@ -1,0 +1,134 @@
+import { readModuleSources } from "../../loader/source-text.ts";
+
+const OPENING = "([{";
+const CLOSING = ")]}";
+
+/** An entry of a literal, from its name to the comma or bracket that ends it. */
+export const sliceEntry = (text: string, start: number): string =>
+  text.slice(start, findEntryEnd(text, start));
+
+/** The same without the indentation of its place. */
+export const sliceDedentedEntry = (text: string, start: number): string => {
+  const line = text.slice(text.lastIndexOf("\n", start) + 1);
+  return dedent(sliceEntry(text, start), line.length - line.trimStart().length);
+};
+
+const findEntryEnd = (text: string, start: number): number => {
+  let depth = 0;
+  for (let i = start; i < text.length; i++) {
+    const skipped = skipStringOrComment(text, i);
+    if (skipped > i) i = skipped - 1;
+    else if (OPENING.includes(text[i])) depth++;
+    else if (CLOSING.includes(text[i]) && --depth < 0) return i;
+    else if (depth === 0 && (text[i] === "," || text[i] === ";")) return i;
+  }
+  return text.length;
+};
+
+/** The end of the string or comment that begins here, or the same place. Regular expressions are not told apart. */
+const skipStringOrComment = (text: string, i: number): number => {
+  const end = (mark: string, from: number) => {
+    const found = text.indexOf(mark, from);
+    return found < 0 ? text.length : found + mark.length;
+  };
+  if (text.startsWith("//", i)) return end("\n", i);
+  if (text.startsWith("/*", i)) return end("*/", i + 2);
+  if (!"\"'`".includes(text[i])) return i;
+  let close = i + 1;
+  while (close < text.length && text[close] !== text[i]) close += text[close] === "\\" ? 2 : 1;
+  return close + 1;
+};
+
+const dedent = (text: string, indent: number): string =>
+  text
+    .trimEnd()
+    .split("\n")
+    .map((line, i) => (i > 0 && line.slice(0, indent).trim() === "" ? line.slice(indent) : line))
+    .join("\n");
+
+/**
+ * The body of a compiled arrow function as the source has it. The two are compared without what a compiler changes: blanks,
+ * parentheses, the kind of quotes and commas at the end.
+ */
+export const findOriginalText = (predicate: string, source: string): string | undefined =>
+  findBody(predicate, source) ?? findBody(undoRenaming(predicate, source), source);
+
+/** A compiler calls a parameter `n2` if another `n` is in sight. */
+const undoRenaming = (predicate: string, source: string): string =>
+  predicate.replace(/\b([A-Za-z_]+)\d+\b/g, (name, written) =>
+    new RegExp(`\\b${name}\\b`).test(source) ? name : written,
+  );
+
+const findBody = (predicate: string, source: string): string | undefined => {
+  const body = normalize(predicate.replace(/^[^=]*=>/, "")).text;
+  const whole = normalize(source);
+  const at = body === "" ? -1 : whole.text.indexOf(body);
+  if (at < 0) return undefined;
+  return sliceBalanced(source, whole.places[at], whole.places[at + body.length - 1] + 1);
+};
+
+const normalize = (text: string) => {
+  const places: number[] = [];
+  let kept = "";
+  for (let i = 0; i < text.length; i++) {
+    if (/[\s();]/.test(text[i]) || isNonNullAssertion(text, i)) continue;
+    if (text[i] === "," && /^[\s)]*[)\]}]/.test(text.slice(i + 1))) continue;
+    // 1_000 is 1000 when it runs.
+    if (text[i] === "_" && /\d/.test(text[i - 1] ?? "") && /\d/.test(text[i + 1] ?? "")) continue;
+    const escape = text[i] === "\\" ? ESCAPE.exec(text.slice(i, i + 10)) : null;
+    const letters = escape === null ? text[i] : decodeEscape(escape[0]);
+    for (const letter of letters.split("")) {
+      kept += /['`]/.test(letter) ? '"' : letter;
+      places.push(i);
+    }
+    if (escape !== null) i += escape[0].length - 1;
+  }
+  return { text: kept, places };
+};
+
+const ESCAPE = /^\\(?:x([0-9a-f]{2})|u([0-9a-f]{4})|u\{([0-9a-f]{1,6})\})/i;
+
+const decodeEscape = (escape: string): string => {
+  const [, byte, unit, point] = ESCAPE.exec(escape) ?? [];
+  const code = Number.parseInt(byte ?? unit ?? point, 16);
+  // Control characters are better left as they are written.
+  return code < 0x20 || (code >= 0x7f && code < 0xa0) || code > 0x10ffff
+    ? escape
+    : String.fromCodePoint(code);
+};
+
+/** A text with letters in place of a compiler's escapes: `"gr\xFCn"` was written `"grün"`. */
+export const decodeEscapes = (text: string): string =>
+  text.replace(new RegExp(ESCAPE.source.slice(1), "gi"), decodeEscape);
+
+/** TypeScript's `value!`, of which nothing is left when it runs; a negation stands before what it negates. */
+const isNonNullAssertion = (text: string, i: number): boolean =>
+  text[i] === "!" && /[\w)\]]/.test(text[i - 1] ?? "") && /[\s.,;)\]]/.test(text[i + 1] ?? " ");
+
+/** The slice, grown by the parentheses that it lacks on either side. */
+const sliceBalanced = (text: string, start: number, end: number): string => {
+  let [from, to] = [start, end];
+  const count = (mark: string) => text.slice(from, to).split(mark).length - 1;
+  while (count("(") > count(")") && /^[\s,!]*\)/.test(text.slice(to)))
+    to = text.indexOf(")", to) + 1;
+  while (count(")") > count("(") && /\(\s*$/.test(text.slice(0, from)))
+    from = text.lastIndexOf("(", from - 1);
+  return text.slice(from, to).replace(/\s+/g, " ").trim();
+};
+
+/** A condition as its author wrote it, since what runs has been through a compiler. */
+export type OriginalTextFinder = (condition: string) => string | undefined;
+
+/** Looks for conditions in the text of the module that exports the spec, and of what that imports. */
+export const createOriginalTextFinder = (module: string | undefined): OriginalTextFinder => {
+  if (module === undefined) return () => undefined;
+  let texts: readonly string[] | undefined;
+  return (condition) => {
+    texts ??= readModuleSources(module).map(({ text }) => text);
+    for (const text of texts) {
+      const found = findOriginalText(condition, text);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  };
+};

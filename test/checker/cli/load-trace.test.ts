@@ -1,0 +1,50 @@
+// Traces and logs as editors and shells save them.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { readItf, readTrace } from "../../../checker/cli/traces/load-trace.ts";
+import { readLog } from "../../../checker/conform/logs/read-log.ts";
+import { folder } from "./folder.ts";
+
+const cwd = folder();
+const trace = {
+  schema: 1,
+  target: "lämp/1",
+  verdict: "incomplete",
+  steps: [{ action: "init", args: {}, state: {} }],
+};
+const itf = { vars: ["ä"], states: [{ ä: 1 }] };
+const events = [{ does: "ä" }, { does: "b" }];
+
+test.each<[string, (text: string) => string | Buffer]>([
+  ["a byte order mark", (text) => `\uFEFF${text}`],
+  ["a byte order mark on each line", (text) => text.replace(/^(?=.)/gm, "\uFEFF")],
+  ["blank lines and CRLF", (text) => `\n \n${text}`.replaceAll("\n", "\r\n\r\n")],
+  ["CR", (text) => text.replaceAll("\n", "\r")],
+  ["UTF-16LE", (text) => Buffer.from(`\uFEFF${text}`, "utf16le")],
+  ["UTF-16BE", (text) => Buffer.from(`\uFEFF${text}`, "utf16le").swap16()],
+])("files with %s are read", async (_, save) => {
+  const write = (...values: object[]) => {
+    writeFileSync(
+      join(cwd, "file"),
+      save(values.map((value) => `${JSON.stringify(value)}\n`).join("")),
+    );
+    return "file";
+  };
+  expect(readTrace(write(trace), cwd)).toEqual(trace);
+  expect(readTrace(write({ violations: [] }, { violations: [trace] }), cwd)).toEqual(trace);
+  expect(readItf(write(itf), cwd)).toEqual(itf);
+  const read = [];
+  for await (const batch of readLog(write(...events), cwd))
+    read.push(...batch.map(({ event }) => event));
+  expect(read).toEqual(events);
+});
+
+test.each([
+  ["\n", /The file is empty$/],
+  ['{ "schema": 1, }', /The file is not valid JSON: .*position 15/],
+  ['{ "schema": 1 }', /Informal Trace Format$/],
+])("the error for %j names the cause", (text, message) => {
+  writeFileSync(join(cwd, "wrong"), text);
+  expect(() => readTrace("wrong", cwd)).toThrow(message);
+});

@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import { chooseColors, NO_COLORS } from "../../../checker/report/colors.ts";
+import { formatProgress } from "../../../checker/report/progress-text.ts";
+import { splitIntoWords } from "../../../checker/report/text-layout.ts";
+
+test("only a terminal that has not declined them sees colours", () => {
+  expect(chooseColors({ isTTY: true }, {}).good("verified")).toBe("\u001b[32mverified\u001b[39m");
+  expect(chooseColors({}, { CI: "1", FORCE_COLOR: "1" })).toBe(NO_COLORS);
+  expect(chooseColors({ isTTY: true }, { NO_COLOR: "1" })).toBe(NO_COLORS);
+  expect(chooseColors({ isTTY: true }, { TERM: "dumb" })).toBe(NO_COLORS);
+});
+
+test("progress fits the terminal", () => {
+  const progress = {
+    states: 1_234_567,
+    generated: 9_000_000,
+    depth: 12,
+    queue: 45_678,
+    seconds: 3.9,
+  };
+  expect(formatProgress("raft/3", progress, 80)).toBe(
+    "1.2 M states, 317 k/s, queue 46 k, depth 12, 3 s  raft/3",
+  );
+  expect(formatProgress("raft/3", { ...progress, growth: 1.304 }, 80)).toContain(
+    "depth 12 (+30 %), 3 s",
+  );
+  expect(formatProgress("raft/3", { ...progress, growth: 0.5 }, 80)).toContain(
+    "depth 12 (-50 %), 3 s",
+  );
+  expect(formatProgress("raft/3", progress, 20)).toBe("1.2 M states, 317 k");
+  expect(formatProgress("raft/3", { ...progress, states: 0, seconds: 0 }, 80)).toContain(
+    "0 states, 0/s",
+  );
+});
+
+test("a name reads as words", () => {
+  expect(splitIntoWords("commitNeedsAll")).toBe("commit needs all");
+  expect(splitIntoWords("consistent")).toBe("consistent");
+  expect(splitIntoWords("of-words")).toBe("of words");
+});

@@ -1,0 +1,89 @@
+// What a report says, and what it leaves out.
+import { expect, test } from "vitest";
+import { check } from "../../../checker/check/check.ts";
+import { replay } from "../../../checker/check/replay.ts";
+import { EMPTY_CONTEXT } from "../../../checker/report/context.ts";
+import { formatReplayResult } from "../../../checker/report/replay-text.ts";
+import { resultText } from "../../../checker/report/result-text.ts";
+import {
+  eventually,
+  ids,
+  instance,
+  listOf,
+  range,
+  record,
+  setOf,
+  spec,
+} from "../../../specs/language/index.ts";
+
+const counting = (constants: { readonly to: number; readonly by?: number }) =>
+  spec({
+    name: "counting",
+    state: { x: range(0, 9) },
+    init: { x: 0 },
+    actions: {
+      up: {
+        guard: (s) => s.x < constants.to,
+        effect: (s) => {
+          s.x += constants.by ?? 1;
+        },
+      },
+    },
+    invariants: { fits: (s) => s.x <= 9, small: (s) => s.x < 3, smaller: (s) => s.x < 5 },
+    witnesses: { seven: (s) => s.x === 7, nine: (s) => s.x === 9 },
+    liveness: { ends: eventually((s) => s.x === 9) },
+    fairness: { up: "weak" },
+    terminal: (s) => s.x === constants.to,
+  });
+const safety = ["fits", "small", "smaller", "seven", "nine"];
+
+test("each property has its verdict where the search went on after a violation", async () => {
+  const eight = instance(counting, { to: 8 });
+  const text = resultText(await check(eight, { keepGoing: true, properties: safety }));
+  expect(text).toContain(
+    [
+      "  also           smaller (--all shows a run to each)",
+      "  holds          fits",
+      "  reached        seven after 7 actions",
+      "  never reached  nine",
+    ].join("\n"),
+  );
+  // Where it did not, nothing is known of the others.
+  expect(resultText(await check(eight, { properties: safety }))).not.toMatch(
+    / {2}(holds|reached|never reached) /,
+  );
+});
+
+test("a spec with liveness does say that something must happen", async () => {
+  const text = resultText(await check(instance(counting, { to: 9 }), { properties: ["ends"] }));
+  expect(text).toMatch(/^ {2}holds +ends$/m);
+  expect(text).not.toContain("nothing says that anything must happen");
+});
+
+test("a run that is refuted does not go on for ever", async () => {
+  const four = { name: "four" };
+  const { violations } = await check(instance(counting, { to: 4 }, four), { properties: ["ends"] });
+  const changed = instance(counting, { to: 4, by: 2 }, four);
+  const lines = formatReplayResult(
+    violations[0],
+    replay(violations[0], changed),
+    EMPTY_CONTEXT,
+  ).join("\n");
+  expect(lines).toContain("× at step 1: up leads to another state");
+  expect(lines).not.toContain("for ever");
+});
+
+test("a set inside an element is named by its field", async () => {
+  const Node = ids("node", 2);
+  const configs = () =>
+    spec({
+      name: "configs",
+      state: { log: listOf(record({ members: setOf(Node) }) as never, { atMost: 1 }) },
+      init: { log: [] as never },
+      actions: { stay: { effect: () => {} } },
+    });
+  const { message } = await check(instance(configs, {}));
+  expect(message).toBe(
+    "configs.state.log: an element: the field members is a set. It is edited in place, so a list, a set or a message cannot hold it. Use a list or subsets.",
+  );
+});

@@ -1,0 +1,95 @@
+import { expect, test } from "vitest";
+import { check } from "../../../checker/check/check.ts";
+import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import {
+  createPageSources,
+  NO_SOURCES,
+  renderTracePage,
+} from "../../../checker/report/page/trace-page.ts";
+import { resultText } from "../../../checker/report/result-text.ts";
+import { findProcesses, getVariableShapes } from "../../../checker/report/state-shape.ts";
+import { TraceEvents } from "../../../checker/report/trace-events.ts";
+import type { Trace } from "../../../checker/result.ts";
+import { commitsEarly } from "../../../specs/commit/two-phase-commit.instances.ts";
+import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
+import { sticks } from "../testing/lamp.ts";
+import { sending } from "./sending.ts";
+
+const storyOf = (trace: Trace, of: Instance<AnySpec>): TraceEvents => {
+  const model = buildModel(of, undefined, false);
+  return new TraceEvents(
+    model,
+    findProcesses(trace.steps[0].state, getVariableShapes(model)),
+    trace,
+  );
+};
+
+const runOf = async (of: Instance<AnySpec>, property: string): Promise<Trace> =>
+  (await check(of, { properties: [property] })).violations[0];
+
+test("who acted, and who sent and received what, is found in a run without addresses", async () => {
+  const story = storyOf(await runOf(commitsEarly, "consistent"), commitsEarly);
+  expect(story.steps.map(({ by }) => by)).toEqual([undefined, "rm1", "rm2", "tm", "tm", "rm1"]);
+  expect(story.messages).toEqual([
+    {
+      value: { type: "Prepared", rm: "rm1" },
+      in: "messages",
+      sent: 1,
+      from: "rm1",
+      received: [{ step: 3, by: "tm" }],
+      kept: true,
+    },
+    {
+      value: { type: "Commit" },
+      in: "messages",
+      sent: 4,
+      from: "tm",
+      received: [{ step: 5, by: "rm1" }],
+      kept: true,
+    },
+  ]);
+});
+
+test("a message that is lost is told from one that is received", async () => {
+  const of = instance(sending, { node: "</script><b>", messages: 2 });
+  const { messages, steps } = storyOf(await runOf(of, "allArrive"), of);
+  expect(messages.map(({ lost, received }) => [lost !== undefined, received.length])).toEqual(
+    expect.arrayContaining([
+      [true, 0],
+      [false, 1],
+    ]),
+  );
+  expect(steps.filter(({ fault }) => fault === "loses")).toHaveLength(1);
+});
+
+test("names stay text, and the page loads nothing", async () => {
+  const of = instance(sending, { node: "</script><b>", messages: 2 });
+  const page = renderTracePage(await runOf(of, "allArrive"), of, NO_SOURCES, "quorate check <it>");
+  expect(page.match(/<\/script>/g)).toHaveLength(2);
+  expect(page).not.toContain("<b>");
+  expect(page).toContain("default-src 'none'");
+  expect(page.match(/(src|href)="/g)).toBeNull();
+});
+
+test("the source stands beside the run, with what refuses each action in a deadlock", async () => {
+  const [trace] = (await check(sticks)).violations;
+  const page = renderTracePage(trace, sticks, createPageSources(sticks, process.cwd()), "again");
+  const { facts } = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
+  expect(facts.actions.up).toEqual({
+    at: "test/checker/testing/lamp.ts:9",
+    text: expect.stringMatching(/^up: \{ guard: \(s\) => s\.n < most, /),
+  });
+  expect(facts.why).toEqual(
+    expect.arrayContaining([
+      "each action is refused",
+      expect.stringMatching(/^ {2}up +s\.n < most$/),
+    ]),
+  );
+});
+
+test("the text says what a step received, unless the action names it", async () => {
+  const text = resultText(await check(commitsEarly, { properties: ["consistent"] }));
+  expect(text).toContain(
+    "  5  rmReceiveCommit(rm1)\n       received Commit from tm, sent in step 4\n       rm[rm1].state",
+  );
+});
