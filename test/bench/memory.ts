@@ -7,16 +7,16 @@ import type { Engine } from "../../impl/runtime/server/engine.ts";
 const built = <Module>(path: string): Promise<Module> =>
   import(pathToFileURL(join(resolve(import.meta.dirname, "../../dist/impl"), path)).href);
 
-const { engine } = await built<typeof import("../../impl/runtime/server/engine.ts")>(
+const { startEngine } = await built<typeof import("../../impl/runtime/server/engine.ts")>(
   "runtime/server/engine.js",
 );
-const { liveCoreOf } =
-  await built<typeof import("../../impl/kit/create-core.ts")>("kit/core-of.js");
-const { configOf } = await built<typeof import("../../impl/kit/config.ts")>("kit/config-of.js");
+const { createLiveCore } =
+  await built<typeof import("../../impl/kit/create-core.ts")>("kit/create-core.js");
+const { resolveConfig } = await built<typeof import("../../impl/kit/config.ts")>("kit/config.js");
 const { raft } =
   await built<typeof import("../../impl/consensus/raft/raft.ts")>("consensus/raft/raft.js");
 const { keyValue } = await built<typeof import("../../impl/services/key-value/key-value.ts")>(
-  "replication/key-value.js",
+  "services/key-value/key-value.js",
 );
 
 const PUTS = Number(process.env.PUTS ?? 50_000);
@@ -27,8 +27,8 @@ const cluster = () => {
   const engines: Record<string, Engine<Protocol>> = {};
   const answered = new Map<number, () => void>();
   const protocol = raft(keyValue);
-  const core = liveCoreOf(protocol) as never as Parameters<typeof engine>[0];
-  const config = configOf(protocol, { nodes, election: [50, 100] });
+  const core = createLiveCore(protocol) as never as Parameters<typeof startEngine>[0];
+  const config = resolveConfig(protocol, { nodes, election: [50, 100] });
   for (const self of nodes) {
     let lsn = 0;
     const driver = {
@@ -39,7 +39,7 @@ const cluster = () => {
       step: (_: string, state: never, input: never) =>
         (core as never as { step(...args: unknown[]): never }).step(state, input),
     };
-    engines[self] = engine<Protocol>(
+    engines[self] = startEngine<Protocol>(
       driver as never,
       self,
       { lsn: 0, records: [] },

@@ -13,7 +13,7 @@ import * as store from "../replication/quorum-store/simulated.ts";
 import { type Life, livedOnEngine, livesOf, type Wire } from "./lives.ts";
 
 const { timers, runsOut } = await vi.hoisted(async () => (await import("./clocks.ts")).clocks());
-vi.mock("../../../impl/runtime/server/timers.ts", () => ({ timers }));
+vi.mock("../../../impl/runtime/server/timers.ts", () => ({ createTimers: timers }));
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 

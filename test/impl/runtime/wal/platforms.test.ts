@@ -102,7 +102,7 @@ test("a short write is an error, and leaves the old file", async () => {
   const output = await runModule(
     folder,
     `import { existsSync, readFileSync } from "node:fs";
-    import { keep } from ${sourceOf("runtime/server/settings.ts")};
+    import { saveSettings } from ${sourceOf("runtime/server/settings.ts")};
     import { fileDisks } from ${sourceOf("storage/disks.ts")};
     import { replaceFile } from ${sourceOf("storage/shadow-copy.ts")};
     process.on("SIGXFSZ", () => {});
@@ -111,7 +111,7 @@ test("a short write is an error, and leaves the old file", async () => {
     const codeOf = (write) => write().then(() => "written", (error) => error.code);
     await replaceFile("file", "old");
     console.log(await codeOf(() => replaceFile("file", long)), readFileSync("file", "utf8"));
-    console.log(await codeOf(async () => keep(".", { "--peers": { value: long } })), existsSync(".settings.json"));
+    console.log(await codeOf(async () => saveSettings(".", { "--peers": { value: long } })), existsSync(".settings.json"));
     console.log(await codeOf(async () => (await fileDisks.create("disk")).write(Buffer.from(long), 0)));`,
     "ulimit -f 1",
   );
