@@ -103,7 +103,7 @@ export const listInstances = (
   listArgumentRows(action.parameters, layout)?.map(({ args, bits }) => ({
     action: action.index,
     step: new InternedStep(action.name, args),
-    drawn: undefined,
+    received: undefined,
     present: bits.map((bit) => ({ word: bit >>> 5, bit: 1 << (bit & 31) })),
     tree: new DecisionTree(),
   }));
@@ -146,7 +146,7 @@ export const createReceivingInstances = (
       after.map((a) => ({
         action: action.index,
         step: new InternedStep(action.name, { ...b.args, [parameter.name]: message, ...a.args }),
-        drawn: place.kind === "slots" ? { place, message } : undefined,
+        received: place.kind === "slots" ? { part: place, message } : undefined,
         present: [],
         tree: new DecisionTree(),
       })),

@@ -136,7 +136,7 @@ export class MessageClusters {
   static of(traced: MemoizedActions): readonly MessageClusters[] {
     const byNetwork = new Map<ReceivableMessages, Receiver[]>();
     traced.instances.forEach((ways, action) => {
-      if (ways === undefined || !("drawn" in ways)) return;
+      if (ways === undefined || !("receiving" in ways)) return;
       const { messages: from, receiving: drawn } = ways;
       const drawings = byNetwork.get(from) ?? [];
       const last = drawings.at(-1);

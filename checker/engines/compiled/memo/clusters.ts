@@ -29,7 +29,7 @@ export const createCluster = <R extends Pick<ActionInstance, "tree">>(
 
 /** Recipes in declared order, each put where it has most in common: at least half of what it or what the others read. */
 export const buildClusters = (roots: readonly ActionInstance[]): readonly InstanceCluster[] => {
-  const clusters: { roots: Map<ActionInstance, number>; reads: Map<number, number> }[] = [];
+  const clusters: { members: Map<ActionInstance, number>; reads: Map<number, number> }[] = [];
   for (const root of roots) {
     const { reads } = root.tree;
     if (root.present.length > 0 || reads.size === 0) continue;
@@ -37,18 +37,18 @@ export const buildClusters = (roots: readonly ActionInstance[]): readonly Instan
     let most = 0;
     for (const cluster of clusters) {
       const common = countCommonBits(cluster.reads, reads);
-      if (cluster.roots.size === MAX_CLUSTER_SIZE || common <= most) continue;
+      if (cluster.members.size === MAX_CLUSTER_SIZE || common <= most) continue;
       if (2 * common < Math.min(countBits(reads), countBits(cluster.reads))) continue;
       best = cluster;
       most = common;
     }
-    if (best === undefined) clusters.push({ roots: new Map([[root, 0]]), reads: new Map(reads) });
+    if (best === undefined) clusters.push({ members: new Map([[root, 0]]), reads: new Map(reads) });
     else {
-      best.roots.set(root, best.roots.size);
+      best.members.set(root, best.members.size);
       best.reads = unionMasks(best.reads, reads);
     }
   }
-  return clusters.filter((cluster) => cluster.roots.size >= MIN_CLUSTER_SIZE);
+  return clusters.filter((cluster) => cluster.members.size >= MIN_CLUSTER_SIZE);
 };
 
 // What was found of clusters: for the bits that each reads, which of its recipes take a step, and at which leaf.

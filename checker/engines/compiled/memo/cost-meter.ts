@@ -13,7 +13,7 @@ export class CostMeter {
     this.of = of;
   }
 
-  get isMemoized(): boolean {
+  get isRemembered(): boolean {
     return this.#runs === 0;
   }
 

@@ -114,7 +114,7 @@ export const compileSteps = (traced: MemoizedActions): (() => void) => {
   const calls = traced.instances.flatMap((ways, action) => {
     if (ways === undefined) return `take(${action});`;
     const isEnvironment = traced.isEnvironment(action);
-    if ("drawn" in ways) {
+    if ("receiving" in ways) {
       const network = networks.find((one) => one.has(action));
       if (network === undefined && ways.receiving.known.size > MAX_MESSAGE_FUNCTIONS)
         return `take(${action});`;

@@ -115,7 +115,7 @@ export class WasmMemos {
     const listed = ways.flatMap((way, action) =>
       way && "listed" in way
         ? way.listed.map((root, i) => ({
-            root,
+            instance: root,
             position: plan.firstPosition[action] + i,
             stride: 0,
           }))
@@ -242,12 +242,16 @@ export class WasmMemos {
 
   #drawing(network: MemoryLayout["networks"][number], rank: number): PositionedInstance[] {
     return this.#ways.flatMap((way, action) => {
-      if (way === undefined || !("drawn" in way)) return [];
+      if (way === undefined || !("receiving" in way)) return [];
       const { part: place, first, end, maxMessages: most, after, forMessage: of } = way.receiving;
       if (place !== network || rank < first || rank >= end) return [];
       const positionOf = (i: number) =>
         this.#plan.firstPosition[action] + Math.floor(i / after) * most * after + (i % after);
-      return of(rank).map((root, i) => ({ root, position: positionOf(i), stride: after }));
+      return of(rank).map((root, i) => ({
+        instance: root,
+        position: positionOf(i),
+        stride: after,
+      }));
     });
   }
 

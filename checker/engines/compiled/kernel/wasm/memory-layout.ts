@@ -153,7 +153,7 @@ export const buildMemoryLayout = (
     return first;
   });
   const networks = [
-    ...new Set(ways.flatMap((way) => (way && "drawn" in way ? [way.receiving.part] : []))),
+    ...new Set(ways.flatMap((way) => (way && "receiving" in way ? [way.receiving.part] : []))),
   ];
   const slots = findNarrowSlots(root);
   const lossy = listLossyNetworks(model.variables).map(({ schema }) => schema);
