@@ -12,7 +12,7 @@ export class CoverageTally {
   private readonly conditions: {
     readonly name: string;
     readonly condition: GuardCondition;
-    recordGuard: boolean;
+    asked: boolean;
     refused: boolean;
   }[];
   private readonly constant: Map<StateLeaf, string | undefined>;
@@ -50,11 +50,11 @@ export class CoverageTally {
   }
 
   /** The conditions of a guard are asked in turn, up to the first that refuses. */
-  asked({ conditions }: ModelAction, refusal: GuardCondition | undefined): void {
+  recordGuard({ conditions }: ModelAction, refusal: GuardCondition | undefined): void {
     for (const condition of conditions) {
       const tally = this.conditions.find((known) => known.condition === condition);
       if (tally) {
-        tally.recordGuard = true;
+        tally.asked = true;
         tally.refused ||= condition === refusal;
       }
       if (condition === refusal) return;
@@ -80,7 +80,7 @@ export class CoverageTally {
   coverage(): SearchCoverage {
     return {
       guardsAlwaysTrue: this.conditions
-        .filter(({ recordGuard: asked, refused }) => asked && !refused)
+        .filter(({ asked, refused }) => asked && !refused)
         .map(({ name }) => name),
       variablesNeverChanged: [...this.constant.keys()].map(({ path }) => path),
       valuesNeverSeen: [...this.unseen].flatMap(([group, { schema, values }]) =>

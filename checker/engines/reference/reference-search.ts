@@ -191,7 +191,7 @@ class ReferenceSearch implements Search {
       this.doing = action.name;
       for (const args of listArguments(model, action, state)) {
         const refused = findFailedCondition(model, action, state, args);
-        this.tally.asked(action, refused);
+        this.tally.recordGuard(action, refused);
         if (refused) continue;
         canAct ||= !action.environment;
         yield* this.take(at, state, action, args);

@@ -60,7 +60,7 @@ const listDomainSwaps = (domain: ScalarSchema): IdSwap[] => {
     [images[one], images[other]] = [other, one];
     return {
       permutation: new Map([[domain, images]]),
-      said: `${domain.title}${one + 1} and ${domain.title}${other + 1}`,
+      description: `${domain.title}${one + 1} and ${domain.title}${other + 1}`,
     };
   });
 };
