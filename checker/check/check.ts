@@ -80,9 +80,9 @@ const runCheck = async (instance: AnyInstance, options: CheckOptions): Promise<R
 
 const openCheckpoint = async (search: Search, model: Model, { checkpoint }: CheckOptions) => {
   if (checkpoint === undefined) return undefined;
-  const { KeptSearch: Checkpointer } = await import("../search/checkpoint/checkpointer.ts");
+  const { Checkpointer } = await import("../search/checkpoint/checkpointer.ts");
   const { mutant } = getMutantField(model.instance);
-  return new KeptSearch(
+  return new Checkpointer(
     search,
     model,
     checkpoint,

@@ -63,9 +63,9 @@ const createWorkerPool = async (
   const where = whereaboutsOf(model.instance);
   if (where === undefined) return { why: "unaddressed" };
   if (!canBeSent(where)) return { why: "uncloneable" };
-  const { ThreadCrew: ThreadPool } = await import(
+  const { ThreadPool } = await import(
     "../engines/compiled/threads/workers/thread-pool.ts"
   );
   const { stampSpec } = await import("../loader/digest/spec-digest.ts");
-  return new ThreadCrew(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
+  return new ThreadPool(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
 };

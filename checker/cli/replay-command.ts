@@ -25,7 +25,7 @@ export const replayCommand = async (
   const known = {
     ...createReportContext(instance, cwd, chooseColors(process.stdout, process.env)),
     hidden: hide,
-    again: () => undefined,
+    getReplayCommand: () => undefined,
   };
   const lines = formatReplayResult(trace, result, known);
   const isDocument = emitTest !== undefined || format !== "text";

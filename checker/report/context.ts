@@ -51,7 +51,7 @@ export const createReportContext = (
   instance: Instance<AnySpec>,
   cwd: string,
   paint: Colors,
-): Omit<ReportContext, "again"> => {
+): Omit<ReportContext, "getReplayCommand"> => {
   const module = findInstanceModule(instance);
   return {
     colors: paint,

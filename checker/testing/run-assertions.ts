@@ -74,7 +74,7 @@ const replayWrittenRun = (
   const result = replay(trace, instance);
   const known = {
     ...createReportContext(instance, process.cwd(), NO_COLORS),
-    again: () => undefined,
+    getReplayCommand: () => undefined,
   };
   return {
     confirmed: result.confirmed,

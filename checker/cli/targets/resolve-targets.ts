@@ -54,8 +54,8 @@ const resolveDiscoveredFiles = (
         text,
         exports: await places.load(path),
         name: undefined,
-        everything: false,
-        isFound: true,
+        isFile: false,
+        isDiscovered: true,
       };
     }),
   );
@@ -83,7 +83,7 @@ const resolveModule = (
   match(wanted)
     .with({ kind: "file" }, async ({ path, name }) => {
       const near = toPortablePath(places.cwd, path) || path;
-      return { text: near, exports: await places.load(path), name, everything: true };
+      return { text: near, exports: await places.load(path), name, isFile: true };
     })
     .with({ kind: "protocol" }, async ({ text, protocol, instance }) => {
       const entries = await places.catalogue();

@@ -95,7 +95,7 @@ export const NO_SOURCES: PageSources = {
 
 /** Places are relative to `cwd`. */
 export const createPageSources = (instance: Instance<AnySpec>, cwd: string): PageSources => {
-  const known = { ...createReportContext(instance, cwd, NO_COLORS), again: () => undefined };
+  const known = { ...createReportContext(instance, cwd, NO_COLORS), getReplayCommand: () => undefined };
   return {
     property: known.findDefinition,
     action: createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd, ["actions"]),
