@@ -23,6 +23,7 @@ export const DEFAULT_SETTINGS: Settings = { maxStates: 5_000 };
 
 export const SETTINGS: Readonly<Record<string, Settings>> = {
   paxos: { maxStates: 200_000 },
+  "commit-wait": { maxStates: 10_000 },
   "multi-paxos": { maxStates: 40_000 },
   zab: { maxStates: 9_000, instances: ["strict", "strict-divergence", "strict-pipeline"] },
   // The default instances of Raft are too large for a check of each mutant. These leave out its optional parts.

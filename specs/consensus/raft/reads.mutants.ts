@@ -106,3 +106,26 @@ export const leaseTwoCandidates = instance(
     outOfReach,
   },
 );
+
+/** Only the leader of term 2 asks for a lease, possibly before it knows what its predecessor has committed. */
+export const leaseOfNewLeader = instance(withLease, {
+  name: "lease-new-leader",
+  default: false,
+  expect: { states: 3_051, generated: 27_016, depth: 17 },
+  allow: {
+    ...allow,
+    oneLease: (_before, _after, { name, args }) => name !== "requestLease" || args.i === s2,
+    noTime: (_before, _after, { name }) => name !== "tick",
+  },
+  outOfReach,
+});
+
+export const leaseTooEarly = mutant(
+  leaseOfNewLeader,
+  "a new leader reads by its lease before it has committed an entry of its term",
+  {
+    actions: { readByLease: { guard: { ownTermCommitted: (s, { i }) => s.server[i].role === "leader" } } },
+    breaks: "readsLinearizable",
+    after: 8,
+  },
+);

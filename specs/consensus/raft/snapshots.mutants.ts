@@ -1,6 +1,6 @@
 // Mistakes in how logs are compacted.
 import { mutant } from "../../language/index.ts";
-import { instance } from "./raft-instance.ts";
+import { instance, s1 } from "./raft-instance.ts";
 import { compactorOf } from "./snapshot-state.ts";
 
 export const compaction = instance(
@@ -49,4 +49,37 @@ export const keepsConflict = mutant(compaction, "a server that installs a snapsh
 export const neverSends = mutant(compaction, "a leader never sends a snapshot", {
   actions: { sendSnapshot: { when: false } },
   breaks: "snapshotInstalled",
+});
+
+/** With two entries and two messages in flight, a snapshot can arrive after an entry that follows it. Only the first server leads. */
+export const lateSnapshot = instance(
+  { servers: 3, terms: 1, entries: 2, inFlight: 2, snapshots: true },
+  {
+    name: "late-snapshot",
+    default: false,
+    outOfReach: ["leaderInTerm2", "olderTermCommitted", "truncation", "leaderStepsDown"],
+    allow: {
+      oneCandidate: (_before, _after, { name, args }) => name !== "timeout" || args.i === s1,
+      onlyLeaderCompacts: (_before, _after, { name, args }) => name !== "takeSnapshot" || args.i === s1,
+    },
+    expect: { states: 150_247, generated: 954_350, depth: 36 },
+  },
+);
+
+export const dropsLaterEntries = mutant(lateSnapshot, "a server that installs a snapshot drops the entries that follow it", {
+  actions: {
+    installSnapshot: {
+      effect: (s, { m }) => {
+        const self = s.server[m.to];
+        const matchIndex = m.entries.length;
+        self.log = [...m.entries];
+        compactorOf(self).snapshotIndex = Math.max(compactorOf(self).snapshotIndex, matchIndex);
+        self.commitIndex = matchIndex;
+        s.network.reply(m, { type: "AppendEntriesResponse", term: m.term, success: true, matchIndex });
+      },
+    },
+  },
+  breaks: "committedNeverChanges",
+  after: 22,
+  also: ["stateMachineSafety"],
 });
