@@ -120,7 +120,7 @@ export class Expander {
   }
 
   #report(
-    initial: Pick<InitialStates, "dealt" | "cut">,
+    initial: Pick<InitialStates, "processed" | "cut">,
     failure: BatchReport["failure"],
   ): BatchReport {
     const { model, layout, kernel, view, sampled } = this.stepper;

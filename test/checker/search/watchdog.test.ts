@@ -138,7 +138,7 @@ test("a broken search may take longer to resume than a slice may", async () => {
   const search = createCompiledSearch(buildModel(counting("nowhere")));
   const resume = search.recover.bind(search);
   vi.spyOn(search, "advance").mockReturnValueOnce("broken");
-  const resumed = vi.spyOn(search, "resume").mockImplementation(() => {
+  const resumed = vi.spyOn(search, "recover").mockImplementation(() => {
     for (const until = performance.now() + 1.5 * PATIENCE; performance.now() < until; );
     resume();
   });

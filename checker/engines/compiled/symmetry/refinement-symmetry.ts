@@ -43,9 +43,9 @@ export class PackedRefinementSymmetry implements RefinementSymmetry {
     this.#shared = new SharedDomains(model, refinement);
     // One permutation of either spec's ids for both: what is made of it is made once.
     this.#exchanges = listAdjacentSwaps(model.symmetric)
-      .map(({ permutation, description: said }) => ({
+      .map(({ permutation, description }) => ({
         permutation: this.#shared.toAbstract(permutation),
-        said,
+        description,
       }))
       .filter(({ permutation }) => permutation.size > 0);
     this.#exchangerOf = createPermuterCache(layout, this.#shared.domains);

@@ -40,7 +40,7 @@ export class Swaps {
   readonly #exchangerOf: (permutation: Permutation) => Permuter;
   readonly #permutations = new Map<
     number,
-    { readonly permutation: Permutation; readonly said: string }
+    { readonly permutation: Permutation; readonly description: string }
   >();
   readonly #known = new Map<number, Swap>();
   /** The bits of a value that holds ids belong together: by bit, the masks of all of them. */
@@ -60,11 +60,11 @@ export class Swaps {
     this.domainOf = this.#symmetric.domainOf;
     this.#places = groupLeaves(layout, this.#symmetric);
     this.#exchangerOf = exchangerOf;
-    for (const { permutation, description: said } of listSwaps(domains)) {
+    for (const { permutation, description } of listSwaps(domains)) {
       const moved = [...this.#symmetric.toImages(permutation)].flatMap((image, id) =>
         image === id ? [] : [id],
       );
-      this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, said });
+      this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, description });
     }
     for (const { leaves } of this.#places) {
       for (const { leaf } of leaves)
@@ -89,10 +89,10 @@ export class Swaps {
     const key = this.#key(one, other);
     const known = this.#known.get(key);
     if (known) return known;
-    const { permutation, said } = this.#permutations.get(key)!;
+    const { permutation, description } = this.#permutations.get(key)!;
     const swap = {
       permutation,
-      said,
+      description,
       state: this.#exchangerOf(permutation),
       ...this.#bitsMovedBy(permutation),
     };

@@ -4,14 +4,14 @@ import type { Candidates } from "../kernel/window-kernel.ts";
 // What the threads of a search share in a window, beside the state table: who does what, and what came of it.
 
 /** What all threads do at a time. */
-export const PHASES = ["survey", "try", "claim", "settle", "fill", "end"] as const;
+export const PHASES = ["expand", "probe", "claim", "store", "reindex", "end"] as const;
 export type Phase = (typeof PHASES)[number];
 
 /** Places in `control`. */
 export const CONTROL = {
   /** Counts the duties that were given out. */
-  turn: 0,
-  duty: 1,
+  sequence: 0,
+  phase: 1,
   /** Threads beside the first that are through with their duty. */
   done: 2,
   /** Threads beside the first that are waiting for their first duty. */
@@ -21,29 +21,29 @@ export const CONTROL = {
   /** The next chunk to be taken. */
   cursor: 5,
   /** The first chunk in which something unusual was met. */
-  unusual: 6,
+  firstEvent: 6,
   /** The window: states from here on, before there, in so many chunks; of which so many are still to be dealt with. */
   from: 7,
   to: 8,
   chunks: 9,
-  kept: 10,
+  activeChunks: 10,
   /** States stored before the window. */
   stored: 11,
   /** Threads whose part of the index found no room. */
-  crowded: 12,
+  overflows: 12,
   /** Counts the windows; and the first since which each became part of the search as a whole. */
   window: 13,
-  since: 14,
+  validSince: 14,
   /** The chunks that the first thread stored during the survey, the states that there are with them, and how many there may be. */
-  early: 15,
+  earlyChunks: 15,
   storedEarly: 16,
-  mostEarly: 17,
+  maxEarly: 17,
   /** The length of a region before the index grew. That of the whole may not fit here. */
-  formerRegion: 18,
+  oldRegionLength: 18,
 } as const;
 
 /** Numbers of a row in `chunks`: where its candidates begin and end, where its new states are stored, and the window that surveyed it. */
-export const CHUNK = { begin: 0, end: 1, base: 2, window: 3, numbers: 4 } as const;
+export const CHUNK = { begin: 0, end: 1, base: 2, window: 3, rowLength: 4 } as const;
 
 /** States of a window that all threads expand, to be compared. */
 export const PROBES_PER_WINDOW = 3;
@@ -85,11 +85,11 @@ export const createControlBlock = (extent: BlockDimensions): ControlBlock => {
   const candidates = threads * extent.candidates;
   const control = allocateInts(Object.keys(CONTROL).length);
   // What the search has met before the first window is stored.
-  control[CONTROL.window] = control[CONTROL.since] = 1;
+  control[CONTROL.window] = control[CONTROL.validSince] = 1;
   return {
     dimensions: extent,
     control,
-    chunks: allocateInts(mostChunks * CHUNK.numbers),
+    chunks: allocateInts(mostChunks * CHUNK.rowLength),
     counts: new Float64Array(new SharedArrayBuffer(mostChunks * counts * 8)),
     flags: allocateBytes(threads * flags),
     witnessed: allocateBytes(witnesses),
@@ -125,7 +125,7 @@ export const controlBlockBytes = ({
   counts,
 }: BlockDimensions): number =>
   threads * candidates * (words + 6) * 4 +
-  mostChunks * (counts * 8 + (threads + CHUNK.numbers) * 4);
+  mostChunks * (counts * 8 + (threads + CHUNK.rowLength) * 4);
 
 const MAX_CANDIDATE_BYTES = 32 * 2 ** 20;
 
@@ -138,24 +138,24 @@ const SPIN_COUNT = 4_000;
 
 /** Gives out a duty to the other threads. */
 export const announcePhase = ({ control }: ControlBlock, duty: Phase): void => {
-  control[CONTROL.duty] = PHASES.indexOf(duty);
+  control[CONTROL.phase] = PHASES.indexOf(duty);
   Atomics.store(control, CONTROL.done, 0);
-  Atomics.add(control, CONTROL.turn, 1);
-  Atomics.notify(control, CONTROL.turn);
+  Atomics.add(control, CONTROL.sequence, 1);
+  Atomics.notify(control, CONTROL.sequence);
 };
 
 /** Waits for the duty of the turn after this one, or until that time. */
 export const waitForNextPhase = (
   { control }: ControlBlock,
-  turn: number,
+  sequence: number,
   until = Number.POSITIVE_INFINITY,
 ): Phase | undefined => {
   for (let look = 0; look < SPIN_COUNT; look++)
-    if (Atomics.load(control, CONTROL.turn) !== turn) return PHASES[control[CONTROL.duty]];
-  while (Atomics.load(control, CONTROL.turn) === turn)
-    if (Atomics.wait(control, CONTROL.turn, turn, until - performance.now()) === "timed-out")
+    if (Atomics.load(control, CONTROL.sequence) !== turn) return PHASES[control[CONTROL.phase]];
+  while (Atomics.load(control, CONTROL.sequence) === turn)
+    if (Atomics.wait(control, CONTROL.sequence, turn, until - performance.now()) === "timed-out")
       return undefined;
-  return PHASES[control[CONTROL.duty]];
+  return PHASES[control[CONTROL.phase]];
 };
 
 /** Says that this thread is through with its duty. */

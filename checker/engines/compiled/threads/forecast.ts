@@ -32,7 +32,7 @@ export class ThroughputMeter {
   }
 
   /** The same, without those spent warming up. */
-  get fast(): number {
+  get steadyMs(): number {
     return this.#now.steadyMs;
   }
 

@@ -21,14 +21,14 @@ const INITIAL_PROBES = 64;
 const MAX_CHUNKS = 2_048;
 const POLL_SLICE_MS = 10;
 
-type PoolStage = "unmade" | "made" | "joined" | "together" | "alone";
+type PoolStage = "notStarted" | "starting" | "warmingUp" | "running" | "abandoned";
 
 export class ParallelSearch {
   readonly #stepper: Stepper;
   readonly #crew: WorkerPool;
   readonly #watch = new EventMonitor();
   readonly #restore: () => void;
-  #stage: PoolStage = "unmade";
+  #stage: PoolStage = "notStarted";
   #alone: SingleThreadReason = { why: "short" };
   readonly #lately = new ThroughputMeter();
   readonly #outlook = new QueueForecast();
@@ -55,7 +55,7 @@ export class ParallelSearch {
 
   /** How long a slice may be: who is waited for is looked for often. */
   get maxSliceMs(): number {
-    return this.#stage === "made" || this.#stage === "joined"
+    return this.#stage === "starting" || this.#stage === "warmingUp"
       ? POLL_SLICE_MS
       : Number.POSITIVE_INFINITY;
   }
@@ -76,13 +76,13 @@ export class ParallelSearch {
     const { head, count, isHalfExpanded } = this.#stepper.kernel;
     this.#lately.record(milliseconds, this.#stepper.warmUpMs, head);
     this.#outlook.record(head, count - head);
-    if (this.#stage === "unmade" && this.#isWorthIt(count - head)) {
+    if (this.#stage === "notStarted" && this.#isWorthIt(count - head)) {
       this.#crew.start();
-      this.#stage = "made";
+      this.#stage = "starting";
       this.#alone = { why: "late" };
-    } else if (this.#stage === "made" && head > 0 && !isHalfExpanded)
+    } else if (this.#stage === "starting" && head > 0 && !isHalfExpanded)
       this.#join(bytesLeft, witnessed);
-    else if (this.#stage === "joined") this.#begin();
+    else if (this.#stage === "warmingUp") this.#begin();
   }
 
   #isWorthIt(waiting: number): boolean {
@@ -99,7 +99,7 @@ export class ParallelSearch {
       shareOfRemaining: worthOfComing,
       shareOfElapsed: worthOfSpent,
     } = this.#crew.tuning;
-    const { elapsedMs: spent, fast, rate } = this.#lately;
+    const { elapsedMs: spent, steadyMs: fast, rate } = this.#lately;
     if (waiting >= longQueue) return true;
     if (waiting >= growingQueue && spent >= growingMilliseconds && this.#outlook.isGrowing)
       return true;
@@ -136,7 +136,7 @@ export class ParallelSearch {
       this.#lately.rate,
     );
     const { minWarmUpMs: least } = this.#crew.tuning;
-    const practice = { least, most: least + this.#stepper.warmUpMs };
+    const practice = { minMs: least, maxMs: least + this.#stepper.warmUpMs };
     this.#crew.join({
       block: board,
       memory: this.#joining.memory,
@@ -144,7 +144,7 @@ export class ParallelSearch {
       expanded: head,
       warmUp: practice,
     });
-    this.#stage = "joined";
+    this.#stage = "warmingUp";
   }
 
   #begin(): void {
@@ -153,12 +153,12 @@ export class ParallelSearch {
     if (tried.some((one) => one.join() !== this.#tried.join()))
       throw createModelMismatchError(this.#stepper.model);
     this.#windows = this.#joining;
-    this.#stage = "together";
+    this.#stage = "running";
   }
 
   #stayAlone(alone: SingleThreadReason): void {
     this.#alone = alone;
-    this.#stage = "alone";
+    this.#stage = "abandoned";
   }
 
   #extentOf(): BlockDimensions {

@@ -126,11 +126,11 @@ export class PhaseRunner {
     this.#stepper.setListener(this.#watch.listener);
     // A witness that this thread saw in a chunk that was undone is looked for again.
     this.#window.setWitnessed(witnessed);
-    if (duty === "survey" && !this.#survey(until)) return false;
-    if (duty === "try") this.#try();
+    if (duty === "expand" && !this.#survey(until)) return false;
+    if (duty === "probe") this.#try();
     else if (duty === "claim") this.#claim();
-    else if (duty === "fill") this.#window.rebuildIndex(control[CONTROL.formerRegion] * REGIONS);
-    else if (duty === "settle") this.#settle();
+    else if (duty === "reindex") this.#window.rebuildIndex(control[CONTROL.oldRegionLength] * REGIONS);
+    else if (duty === "store") this.#settle();
     this.#noteFlags();
     return true;
   }
@@ -140,7 +140,7 @@ export class PhaseRunner {
     const { control, dimensions: extent } = this.#board;
     if (this.#chunk === this.#runEnd) {
       // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
-      const left = control[CONTROL.kept] - Atomics.load(control, CONTROL.cursor);
+      const left = control[CONTROL.activeChunks] - Atomics.load(control, CONTROL.cursor);
       const run = Math.max(
         1,
         Math.min(this.#stride.next(), Math.floor(left / (2 * extent.threads))),
@@ -149,7 +149,7 @@ export class PhaseRunner {
       this.#runEnd = this.#chunk + run;
     }
     const chunk = this.#chunk++;
-    return chunk < control[CONTROL.kept] && chunk < Atomics.load(control, CONTROL.unusual)
+    return chunk < control[CONTROL.activeChunks] && chunk < Atomics.load(control, CONTROL.firstEvent)
       ? chunk
       : -1;
   }
@@ -165,21 +165,21 @@ export class PhaseRunner {
   #unusual(chunk: number): void {
     const { control } = this.#board;
     for (
-      let least = Atomics.load(control, CONTROL.unusual);
+      let least = Atomics.load(control, CONTROL.firstEvent);
       chunk < least;
-      least = Atomics.load(control, CONTROL.unusual)
+      least = Atomics.load(control, CONTROL.firstEvent)
     )
-      Atomics.compareExchange(control, CONTROL.unusual, least, chunk);
+      Atomics.compareExchange(control, CONTROL.firstEvent, least, chunk);
   }
 
   /** Whether it is through before that time. */
   #survey(until: number): boolean {
     const { control } = this.#board;
-    this.#window.setEpoch(control[CONTROL.window], control[CONTROL.since]);
+    this.#window.setEpoch(control[CONTROL.window], control[CONTROL.validSince]);
     do {
       // The first thread stores between its runs, not within them: storing pushes the memos and the filter out of the cache.
       const mayStore =
-        this.#thread === 0 && this.#chunk === this.#runEnd && control[CONTROL.mostEarly] > 0;
+        this.#thread === 0 && this.#chunk === this.#runEnd && control[CONTROL.maxEarly] > 0;
       if (mayStore && this.#storedNext()) continue;
       const chunk = this.#taken();
       if (chunk < 0 || !this.#surveyed(chunk)) return true;
@@ -192,7 +192,7 @@ export class PhaseRunner {
     const { control, chunks, dimensions: extent } = this.#board;
     const from = control[CONTROL.from] + chunk * extent.statesPerChunk;
     const last = this.#lastOf(chunk);
-    const [begin, limit] = this.#ring.findFreeRange(Atomics.load(control, CONTROL.early));
+    const [begin, limit] = this.#ring.findFreeRange(Atomics.load(control, CONTROL.earlyChunks));
     const began = performance.now();
     let end = -1;
     const isUnusual = this.#watch.detect(() => {
@@ -205,18 +205,18 @@ export class PhaseRunner {
       return false;
     }
     this.#ring.hold(chunk, begin, end);
-    chunks[chunk * CHUNK.numbers + CHUNK.end] = end;
-    chunks[chunk * CHUNK.numbers + CHUNK.begin] = begin;
-    Atomics.store(chunks, chunk * CHUNK.numbers + CHUNK.window, control[CONTROL.window]);
+    chunks[chunk * CHUNK.rowLength + CHUNK.end] = end;
+    chunks[chunk * CHUNK.rowLength + CHUNK.begin] = begin;
+    Atomics.store(chunks, chunk * CHUNK.rowLength + CHUNK.window, control[CONTROL.window]);
     return true;
   }
 
   /** Stores the next chunk if it is surveyed, and the other threads still have some to take. Otherwise they can help to store. */
   #storedNext(): boolean {
     const { control, chunks } = this.#board;
-    const chunk = control[CONTROL.early];
-    const row = chunk * CHUNK.numbers;
-    if (Atomics.load(control, CONTROL.cursor) >= Atomics.load(control, CONTROL.unusual))
+    const chunk = control[CONTROL.earlyChunks];
+    const row = chunk * CHUNK.rowLength;
+    if (Atomics.load(control, CONTROL.cursor) >= Atomics.load(control, CONTROL.firstEvent))
       return false;
     if (Atomics.load(chunks, row + CHUNK.window) !== control[CONTROL.window]) return false;
     let fits = false;
@@ -224,7 +224,7 @@ export class PhaseRunner {
       fits = this.#window.store(
         chunks[row + CHUNK.begin],
         chunks[row + CHUNK.end],
-        control[CONTROL.mostEarly],
+        control[CONTROL.maxEarly],
       );
     }, this.#lastOf(chunk));
     if (isUnusual) {
@@ -232,10 +232,10 @@ export class PhaseRunner {
       this.#unusual(chunk);
     }
     if (isUnusual || !fits) {
-      control[CONTROL.mostEarly] = 0;
+      control[CONTROL.maxEarly] = 0;
       return false;
     }
-    Atomics.add(control, CONTROL.early, 1);
+    Atomics.add(control, CONTROL.earlyChunks, 1);
     control[CONTROL.storedEarly] = this.#stepper.kernel.count;
     return true;
   }
@@ -245,7 +245,7 @@ export class PhaseRunner {
     const from = control[CONTROL.from];
     const to = Math.min(
       control[CONTROL.to],
-      from + control[CONTROL.kept] * this.#board.dimensions.statesPerChunk,
+      from + control[CONTROL.activeChunks] * this.#board.dimensions.statesPerChunk,
     );
     const states = Array.from(
       { length: PROBES_PER_WINDOW },
@@ -269,18 +269,18 @@ export class PhaseRunner {
   #claim(): void {
     const { control, chunks } = this.#board;
     let isCrowded = false;
-    for (let chunk = control[CONTROL.early]; chunk < control[CONTROL.kept]; chunk++) {
-      const row = chunk * CHUNK.numbers;
+    for (let chunk = control[CONTROL.earlyChunks]; chunk < control[CONTROL.activeChunks]; chunk++) {
+      const row = chunk * CHUNK.rowLength;
       if (!this.#window.claim(chunk, chunks[row + CHUNK.begin], chunks[row + CHUNK.end]))
         isCrowded = true;
     }
-    if (isCrowded) Atomics.add(control, CONTROL.crowded, 1);
+    if (isCrowded) Atomics.add(control, CONTROL.overflows, 1);
   }
 
   #settle(): void {
     const { chunks } = this.#board;
     for (let chunk = this.#taken(); chunk >= 0; chunk = this.#taken()) {
-      const row = chunk * CHUNK.numbers;
+      const row = chunk * CHUNK.rowLength;
       const [begin, end, base] = [
         chunks[row + CHUNK.begin],
         chunks[row + CHUNK.end],

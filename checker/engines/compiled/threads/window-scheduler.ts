@@ -132,18 +132,18 @@ export class WindowScheduler {
       [CONTROL.stored]: stored,
     });
     Object.assign(control, {
-      [CONTROL.early]: 0,
+      [CONTROL.earlyChunks]: 0,
       [CONTROL.storedEarly]: stored,
-      [CONTROL.mostEarly]: this.#mostEarly(room),
+      [CONTROL.maxEarly]: this.#mostEarly(room),
     });
-    control[CONTROL.unusual] = chunks;
+    control[CONTROL.firstEvent] = chunks;
     control[CONTROL.window]++;
-    yield* this.#all("survey", chunks);
-    yield* this.#try(control[CONTROL.unusual]);
-    yield* this.#claim(Math.min(chunks, control[CONTROL.unusual]), room);
+    yield* this.#all("expand", chunks);
+    yield* this.#try(control[CONTROL.firstEvent]);
+    yield* this.#claim(Math.min(chunks, control[CONTROL.firstEvent]), room);
     const settled = this.#keep(room);
-    yield* this.#all("settle", settled);
-    this.#commit(this.#clear(Math.min(settled, control[CONTROL.unusual]), settled), from, to);
+    yield* this.#all("store", settled);
+    this.#commit(this.#clear(Math.min(settled, control[CONTROL.firstEvent]), settled), from, to);
     this.#resize(performance.now() - began, kernel.head - from, to - from);
     // Now, so that the next window can store early.
     Object.assign(control, {
@@ -166,7 +166,7 @@ export class WindowScheduler {
   /** Has all threads take the same steps: what comes of them must be the same. */
   *#try(kept: number): Generator<void, void> {
     if (kept === 0) return;
-    yield* this.#all("try", kept);
+    yield* this.#all("probe", kept);
     const { probes: tried } = this.#board;
     for (let i = PROBES_PER_WINDOW; i < tried.length; i++) {
       if (tried[i] !== tried[i % PROBES_PER_WINDOW])
@@ -177,21 +177,21 @@ export class WindowScheduler {
   /** Has all threads do something about the first chunks, and does its own share. */
   *#all(duty: Phase, kept: number): Generator<void, void> {
     const { control } = this.#board;
-    control[CONTROL.kept] = kept;
-    control[CONTROL.cursor] = control[CONTROL.early];
+    control[CONTROL.activeChunks] = kept;
+    control[CONTROL.cursor] = control[CONTROL.earlyChunks];
     this.#renew();
     this.#crew.startPhase(duty);
-    for (let isThrough = this.#own(duty, "do"); !isThrough; isThrough = this.#own(duty, "resume"))
+    for (let isThrough = this.#own(duty, "start"); !isThrough; isThrough = this.#own(duty, "resume"))
       yield;
     while (!this.#crew.waitForPhase(this.#until)) yield;
   }
 
   /** Whether its share is done. The search may be asked, or ended, before the window is through: what it tells is as it was before. */
-  #own(duty: Phase, how: "do" | "resume"): boolean {
+  #own(duty: Phase, how: "start" | "resume"): boolean {
     const { control } = this.#board;
     const { kernel } = this.#stepper;
     const isThrough = withoutCounting(kernel, () => {
-      if (duty === "survey") clearCounters(kernel);
+      if (duty === "expand") clearCounters(kernel);
       return this.#part[how](duty, this.#until);
     });
     this.#window.setPosition(control[CONTROL.stored], control[CONTROL.from]);
@@ -209,19 +209,19 @@ export class WindowScheduler {
   /** Has the candidates put into the index. Few of them may be new: it is made larger for all only when there was no room. */
   *#claim(surveyed: number, room: WindowLimits): Generator<void, void> {
     const { control, chunks, dimensions: extent } = this.#board;
-    const [early, stored] = [control[CONTROL.early], control[CONTROL.storedEarly]];
+    const [early, stored] = [control[CONTROL.earlyChunks], control[CONTROL.storedEarly]];
     this.#board.candidates.wonBefore.fill(0, early * extent.threads, (early + 1) * extent.threads);
     let candidates = 0;
-    for (let row = early * CHUNK.numbers; row < surveyed * CHUNK.numbers; row += CHUNK.numbers)
+    for (let row = early * CHUNK.rowLength; row < surveyed * CHUNK.rowLength; row += CHUNK.rowLength)
       candidates += chunks[row + CHUNK.end] - chunks[row + CHUNK.begin];
     for (const expected of [stored, stored + candidates]) {
       const kept = (yield* this.#grow(expected, room)) ? surveyed : early;
-      control[CONTROL.crowded] = 0;
+      control[CONTROL.overflows] = 0;
       yield* this.#all("claim", kept);
-      if (control[CONTROL.crowded] === 0) return;
+      if (control[CONTROL.overflows] === 0) return;
       this.#clear(early, kept);
     }
-    control[CONTROL.kept] = early;
+    control[CONTROL.activeChunks] = early;
   }
 
   /** Makes the index large enough for so many states; false if that would take more room than there is. */
@@ -232,19 +232,19 @@ export class WindowScheduler {
       this.#stepper.kernel.bytes(states) + this.#window.indexGrowthBytes() <= room.bytes()
     )
       this.#window.growIndex();
-    this.#board.control[CONTROL.formerRegion] = former.length / REGIONS;
-    if (former !== this.#window.memory.table) yield* this.#all("fill", 0);
+    this.#board.control[CONTROL.oldRegionLength] = former.length / REGIONS;
+    if (former !== this.#window.memory.table) yield* this.#all("reindex", 0);
     return !this.#window.needsLargerIndex(states);
   }
 
   /** Says where the new states of each chunk are stored. How many chunks fit. */
   #keep(room: WindowLimits): number {
     const { control, chunks } = this.#board;
-    const claimed = control[CONTROL.kept];
+    const claimed = control[CONTROL.activeChunks];
     let base = control[CONTROL.storedEarly];
-    let fits = control[CONTROL.early];
+    let fits = control[CONTROL.earlyChunks];
     for (; fits < claimed; fits++) {
-      chunks[fits * CHUNK.numbers + CHUNK.base] = base;
+      chunks[fits * CHUNK.rowLength + CHUNK.base] = base;
       const next = base + countNewStates(this.#board, fits);
       if (next > room.states || this.#bytesFor(next) > room.bytes()) break;
       base = next;
@@ -273,8 +273,8 @@ export class WindowScheduler {
     const { control, chunks, counts, dimensions: extent } = this.#board;
     const { kernel } = this.#stepper;
     const stored =
-      kept > control[CONTROL.early]
-        ? chunks[(kept - 1) * CHUNK.numbers + CHUNK.base] + countNewStates(this.#board, kept - 1)
+      kept > control[CONTROL.earlyChunks]
+        ? chunks[(kept - 1) * CHUNK.rowLength + CHUNK.base] + countNewStates(this.#board, kept - 1)
         : control[CONTROL.storedEarly];
     for (let chunk = 0; chunk < kept; chunk++) {
       let at = chunk * extent.counts;
@@ -293,8 +293,8 @@ export class WindowScheduler {
   /** What was met in chunks that were undone is not stored. */
   #forget(): void {
     const { control } = this.#board;
-    control[CONTROL.since] = control[CONTROL.window] + 1;
-    this.#window.setEpoch(control[CONTROL.since], control[CONTROL.since]);
+    control[CONTROL.validSince] = control[CONTROL.window] + 1;
+    this.#window.setEpoch(control[CONTROL.validSince], control[CONTROL.validSince]);
   }
 
   #noteFlags(): void {

@@ -13,27 +13,27 @@ export interface WorkerTask {
   readonly stamp?: SpecStamp | undefined;
   readonly thread: number;
   /** Milliseconds that a duty may take. */
-  readonly patience: number;
+  readonly timeoutMs: number;
 }
 
 /** An error's class is lost on its way: whether it is the spec's is said beside it. */
 export interface SerializedError {
   readonly message: string;
-  readonly isOfSpec: boolean;
+  readonly isSpecError: boolean;
 }
 
 export type FromWorker =
   | { readonly kind: "built"; readonly fingerprint: string }
   | { readonly kind: "unbuilt"; readonly message: string }
-  | { readonly kind: "rehearsed"; readonly numbers: readonly number[] }
+  | { readonly kind: "probed"; readonly digests: readonly number[] }
   | { readonly kind: "sampled"; readonly names: readonly string[] }
   | { readonly kind: "stuck" }
-  | { readonly kind: "mishap"; readonly state: number; readonly error: SerializedError };
+  | { readonly kind: "error"; readonly state: number; readonly error: SerializedError };
 
 export type ToWorker =
   | {
       readonly kind: "join";
-      readonly invitation: Omit<JoinRequest, "memory">;
+      readonly request: Omit<JoinRequest, "memory">;
       readonly memory: SerializedMemory;
     }
   | { readonly kind: "memory"; readonly memory: SerializedMemory };

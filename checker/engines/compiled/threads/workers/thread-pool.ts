@@ -34,7 +34,7 @@ interface WorkerHandle {
   readonly worker: Worker;
   readonly port: MessagePort;
   built?: BuildResult;
-  numbers?: readonly number[];
+  digests?: readonly number[];
 }
 
 export class ThreadPool implements WorkerPool {
@@ -51,13 +51,13 @@ export class ThreadPool implements WorkerPool {
 
   constructor(
     others: number,
-    task: Omit<WorkerTask, "thread" | "patience">,
+    task: Omit<WorkerTask, "thread" | "timeoutMs">,
     pace = DEFAULT_POOL_TUNING,
-    patience = WATCHDOG_MS,
+    timeoutMs = WATCHDOG_MS,
   ) {
     this.workerCount = others;
     this.#givenPace = pace;
-    this.#task = { ...task, patience };
+    this.#task = { ...task, timeoutMs };
     this.tuning = needsLoader(task.where.module)
       ? { ...pace, startCostMs: pace.startCostMs + pace.loaderCostMs }
       : pace;
@@ -103,14 +103,14 @@ export class ThreadPool implements WorkerPool {
   #heard(member: WorkerHandle, said: FromWorker): void {
     if (said.kind === "built") member.built = { fingerprint: said.fingerprint };
     else if (said.kind === "unbuilt") member.built = { failed: said.message };
-    else if (said.kind === "rehearsed") member.numbers = said.numbers;
+    else if (said.kind === "probed") member.digests = said.digests;
     else if (said.kind === "sampled") for (const name of said.names) this.#sampled.add(name);
     else if (said.kind === "stuck") this.#lost = new WorkerStuck("a worker has not come back");
     else {
-      const { message, isOfSpec } = said.error;
+      const { message, isSpecError } = said.error;
       this.#mishaps.push({
         state: said.state,
-        error: isOfSpec ? new SpecError(message) : new Error(message),
+        error: isSpecError ? new SpecError(message) : new Error(message),
       });
     }
   }
@@ -128,16 +128,16 @@ export class ThreadPool implements WorkerPool {
     return built.every((one) => one !== undefined) ? built : undefined;
   }
 
-  join({ memory, ...invitation }: JoinRequest): void {
-    this.#board = invitation.block;
-    this.#say({ kind: "join", invitation, memory: serializeMemory(memory) });
+  join({ memory, ...request }: JoinRequest): void {
+    this.#board = request.block;
+    this.#say({ kind: "join", request, memory: serializeMemory(memory) });
   }
 
   pollProbes(): readonly (readonly number[])[] | undefined {
     this.#mustBeThere();
     this.#hear();
-    const numbers = this.#members.map((member) => member.numbers);
-    return numbers.every((one) => one !== undefined) ? numbers : undefined;
+    const digests = this.#members.map((member) => member.digests);
+    return digests.every((one) => one !== undefined) ? digests : undefined;
   }
 
   sendMemory(memory: SharedTable): void {
@@ -173,7 +173,7 @@ export class ThreadPool implements WorkerPool {
   }
 
   createReplacement(): ThreadPool {
-    return new ThreadPool(this.workerCount, this.#task, this.#givenPace, this.#task.patience);
+    return new ThreadPool(this.workerCount, this.#task, this.#givenPace, this.#task.timeoutMs);
   }
 
   async end(): Promise<void> {

@@ -44,24 +44,24 @@ const waitForMemory = (): SharedTable => {
 
 const serializeError = (error: unknown): SerializedError => ({
   message: getMessage(error),
-  isOfSpec: error instanceof SpecError,
+  isSpecError: error instanceof SpecError,
 });
 const sendError = ({ state, error }: ExpansionError) =>
-  send({ kind: "mishap", state, error: serializeError(error) });
+  send({ kind: "error", state, error: serializeError(error) });
 
-const joinSearch = (member: SearchWorker, invitation: JoinRequest): void => {
+const joinSearch = (member: SearchWorker, request: JoinRequest): void => {
   try {
     send({
-      kind: "rehearsed",
-      numbers: runWithWatchdog(() => member.join(invitation, task.thread), task.patience),
+      kind: "probed",
+      digests: runWithWatchdog(() => member.join(request, task.thread), task.timeoutMs),
     });
     const tellSampled = (names: readonly string[]) => send({ kind: "sampled", names });
-    runWorkerLoop(member, invitation, {
+    runWorkerLoop(member, request, {
       receiveMemory: waitForMemory,
       sendError,
       sendSampled: tellSampled,
-      withWatchdog: (duties) => runWithWatchdog(duties, task.patience),
-      sliceMs: task.patience / 100,
+      withWatchdog: (duties) => runWithWatchdog(duties, task.timeoutMs),
+      sliceMs: task.timeoutMs / 100,
     });
   } catch (error) {
     if (!(error instanceof WatchdogTimeout || error instanceof Suspended)) throw error;
@@ -76,7 +76,7 @@ clearInterval(keepAlive);
 if (member !== undefined) {
   port.once("message", (heard: ToWorker) => {
     if (heard.kind === "join")
-      joinSearch(member, { ...heard.invitation, memory: deserializeMemory(heard.memory) });
+      joinSearch(member, { ...heard.request, memory: deserializeMemory(heard.memory) });
     port.close();
   });
   send({ kind: "built", fingerprint: member.fingerprint });

@@ -53,8 +53,8 @@ const WINDOWS = {
   ...AT_ONCE,
   statesPerChunk: 8,
   firstWindow: 128,
-  shortWindow: 0,
-  mostCandidates: 10_000,
+  minWindowMs: 0,
+  maxCandidates: 10_000,
 };
 const TRUSTING = { ...DEFAULT_TUNING, comparedSteps: 0, comparedStates: 50 };
 

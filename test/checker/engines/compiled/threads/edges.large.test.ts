@@ -171,8 +171,8 @@ describe("an index that becomes larger while threads search, and of which each f
     ...AT_ONCE,
     statesPerChunk: 64,
     firstWindow: 1_024,
-    shortWindow: 0,
-    mostCandidates: 100_000,
+    minWindowMs: 0,
+    maxCandidates: 100_000,
   };
 
   // States of one or two words lie in the index itself; to longer ones it leads.
@@ -208,7 +208,7 @@ describe("an error in a window is told when the search has come to it, with the 
     ] as const
   ).map(([how, statesPerChunk]) => [
     how,
-    { statesPerChunk, firstWindow: 1_000, mostCandidates: 10_000 },
+    { statesPerChunk, firstWindow: 1_000, maxCandidates: 10_000 },
   ]);
 
   test.each(ways)("%s, %o", (...way) => {

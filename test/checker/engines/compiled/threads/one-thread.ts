@@ -92,13 +92,13 @@ export class OneThread implements WorkerPool {
   }
   startPhase(duty: Parameters<WorkerPool["startPhase"]>[0]): void {
     const { control } = this.#board!;
-    const kept = control[CONTROL.kept];
-    if (duty === "survey") control[CONTROL.kept] = Math.floor(kept * this.#share);
-    else if (duty === "try")
+    const kept = control[CONTROL.activeChunks];
+    if (duty === "expand") control[CONTROL.activeChunks] = Math.floor(kept * this.#share);
+    else if (duty === "probe")
       this.storedEarly += control[CONTROL.storedEarly] - control[CONTROL.stored];
     for (const member of this.#members) this.#mishaps.push(...member.runPhase(duty));
-    if (control[CONTROL.kept] < kept)
-      [control[CONTROL.cursor], control[CONTROL.kept]] = [control[CONTROL.kept], kept];
+    if (control[CONTROL.activeChunks] < kept)
+      [control[CONTROL.cursor], control[CONTROL.activeChunks]] = [control[CONTROL.activeChunks], kept];
   }
   waitForPhase(): boolean {
     return true;

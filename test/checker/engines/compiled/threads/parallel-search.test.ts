@@ -34,12 +34,12 @@ test.for([
   [20, 3_600_000, 1],
 ])(
   "one that takes others from a growing queue of %i states after %i ms has %i threads",
-  ([growingQueue, growingMilliseconds, threads]) => {
+  ([growingQueue, growingMs, threads]) => {
     const pace = {
       ...AT_ONCE,
-      fromMilliseconds: Number.POSITIVE_INFINITY,
+      minSteadyMs: Number.POSITIVE_INFINITY,
       growingQueue,
-      growingMilliseconds,
+      growingMs,
     };
     const search = createCompiledSearch(model, undefined, new OneThread(model, 2, pace));
     expect([ended(search, UNLIMITED, 0), search.states, search.threads?.threads]).toEqual([

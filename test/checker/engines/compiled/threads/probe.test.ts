@@ -11,11 +11,11 @@ const stepping = ({ warmUp = 0, failsAt = -1 }) => {
   const rehearsed: number[] = [];
   vi.spyOn(performance, "now").mockImplementation(() => rehearsed.length);
   const stepper = {
-    listenTo: () => {},
-    get warmUp() {
+    setListener: () => {},
+    get warmUpMs() {
       return Math.min(rehearsed.length, warmUp);
     },
-    rehearse: (state: number) => {
+    probe: (state: number) => {
       rehearsed.push(state);
       if (state === failsAt) throw new Error("another value");
       return 0;

@@ -8,7 +8,7 @@ const said = (slices: readonly Slice[]) => {
   const lately = new ThroughputMeter();
   return slices.map((slice) => {
     lately.record(...slice);
-    return [lately.elapsedMs, lately.fast, lately.rate];
+    return [lately.elapsedMs, lately.steadyMs, lately.rate];
   });
 };
 

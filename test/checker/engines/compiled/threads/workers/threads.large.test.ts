@@ -152,13 +152,13 @@ describe("what is told", () => {
   );
   test.for([300, 3_000])(
     "of windows that use the room for %i candidates many times over",
-    (mostCandidates) =>
+    (maxCandidates) =>
       agree(six, 2, {
         pace: {
           ...EARLY,
           firstWindow: 4_096,
           minWindowMs: Number.POSITIVE_INFINITY,
-          maxCandidates: mostCandidates,
+          maxCandidates,
         },
       }),
   );
