@@ -1,4 +1,3 @@
-import { isInterned } from "./intern.ts";
 import { PredicateError } from "./predicate.ts";
 
 /** The property under which a set or a network of the state tells which kind it is. */
@@ -35,7 +34,6 @@ export const equal: Equal = (a: unknown, b: unknown): boolean => areEqual(a, b);
 const areEqual = (a: unknown, b: unknown): boolean => {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (isInterned(a) && isInterned(b)) return false;
   const kind = getKind(a);
   const otherKind = getKind(b);
   if (kind !== otherKind) {

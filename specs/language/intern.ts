@@ -60,6 +60,17 @@ const register = <T extends object>(key: string, value: T): T => {
   return Object.freeze(value);
 };
 
+/**
+ * Makes an object of a spec usable in place of `interned`, which has the same content. Its parts must be interned already. The
+ * table keeps returning `interned`, so the caller has to substitute the object.
+ */
+export const adoptAsInterned = (object: object, interned: object): object => {
+  // This fails if the spec has frozen the object. Reading an unknown field of it then gives undefined instead of an error.
+  Reflect.setPrototypeOf(object, Object.getPrototypeOf(interned));
+  if (!isInterned(object)) table.ids.set(object, table.nextId++);
+  return Object.freeze(object);
+};
+
 /** The one frozen array with these items, which must be interned already. The given array may become that one. */
 export const internArray = <T>(items: T[]): readonly T[] => {
   let key = "[";

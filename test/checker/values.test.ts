@@ -7,6 +7,8 @@ import type { Untyped } from "../../checker/model/schema/schema.ts";
 import {
   boolean,
   equal,
+  eventually,
+  forEach,
   ids,
   instance,
   listOf,
@@ -218,14 +220,144 @@ describe("an argument that is compared with the author's own constant", () => {
     }
   });
 
-  test.for([{ effect: hit }, { guard: (_: Untyped, { v }: Untyped) => v === A, effect: () => {} }])(
-    "is refused otherwise",
-    (action) => {
-      expect(outcomes(definition(tuple(Bit, Bit), [0, 0], action)).compiled).toMatch(
-        /values\.hit\(v=\[0,1\]\) compares v by identity/,
-      );
+  describe.for(Object.entries(TYPES).filter(([name]) => name !== "subset"))(
+    "is that constant, and so is an equal %s of the state",
+    ([, [type, one, other]]) => {
+      // The type is shared, but every model has its own constant, and all are built before any runs.
+      const held = type();
+      const create = (use: (constant: Untyped) => object, constant = one()) =>
+        modelWith({
+          state: { held, list: listOf(held, { atMost: 1 }), hit: boolean },
+          init: { held: one(), list: [one()], hit: false },
+          actions: { hit: { params: { v: [other(), constant] }, effect: () => {} } },
+          ...use(constant),
+        });
+      const inAction = (v: unknown[], isHit: (s: Untyped, v: Untyped) => boolean) => ({
+        actions: {
+          hit: {
+            params: { v },
+            guard: (s: Untyped, { v }: Untyped) => isHit(s, v),
+            effect: (s: Untyped, { v }: Untyped) => void (s.hit = isHit(s, v)),
+          },
+        },
+        invariants: { never: (s: Untyped) => !s.hit },
+      });
+      const models = {
+        "an action": create((c) =>
+          inAction([c], (s, v) => v === c && s.held === v && s.list.includes(c)),
+        ),
+        "an invariant": create((c) => ({ invariants: { never: (s: Untyped) => s.held !== c } })),
+        "a step property": create((c) => ({
+          steps: { other: (_: Untyped, __: Untyped, { args }: Untyped) => args.v !== c },
+        })),
+        "a listed object": create((c) =>
+          inAction([{ part: c }], (s, v) => v.part === c && s.held === c),
+        ),
+        "an action, if frozen": create(
+          (c) => inAction([c], (s, v) => v === c && s.held === v && equal(v, one())),
+          Object.freeze(one()),
+        ),
+      };
+      test.for(Object.entries(models))("in %s", ([, model]) => {
+        expect(byCompiled(model, UNCOMPARED).came).toBe("violated");
+        expect(byReference(model).came).toBe("violated");
+      });
     },
   );
+
+  test.for(["compiled", "reference"] as const)(
+    "is the message, the argument from a type and the value of forEach (%s)",
+    async (engine) => {
+      const Pair = tuple(Bit, Bit);
+      const PING = { type: "Ping", pair: [0, 1] };
+      const sent = sentMessages({ Ping: { pair: Pair } });
+      const result = await check(
+        instance(
+          () =>
+            spec({
+              name: "values",
+              state: { sent, held: Pair },
+              init: { sent: [], held: [0, 0] },
+              actions: {
+                send: {
+                  params: { m: [PING] },
+                  effect: (s: Untyped, { m }: Untyped) => void s.sent.add(m),
+                },
+                take: {
+                  params: { m: sent.any(), pair: Pair },
+                  guard: (_: Untyped, { m, pair }: Untyped) => m === PING && pair === PING.pair,
+                  effect: (s: Untyped, { pair }: Untyped) => void (s.held = pair),
+                },
+              },
+              fairness: { send: "weak", take: "weak" },
+              liveness: {
+                taken: forEach(Pair, (p) =>
+                  eventually((s: Untyped) => !equal<unknown>(p, [0, 1]) || s.held === p),
+                ),
+              },
+            } as Untyped),
+          {},
+        ),
+        { engine },
+      );
+      expect(result).toMatchObject({ verdict: "verified", states: 3 });
+    },
+  );
+
+  const CONFLICTS: Record<string, () => { held: Untyped; first: object }> = {
+    "a subset": () => ({ held: subsets(Bit), first: {} }),
+    "an object that is listed earlier": () => ({
+      held: tuple(Bit, Bit),
+      first: { first: { params: { v: [[0, 1]] }, effect: () => {} } },
+    }),
+  };
+  describe.for(Object.entries(CONFLICTS))("if %s is equal to the constant", ([, conflict]) => {
+    const run = (use: (c: number[]) => Untyped) => {
+      const { held, first } = conflict();
+      const constant = [0, 1];
+      const { action, ...rest } = use(constant);
+      const hit = { params: { v: [constant] }, effect: () => {}, ...action };
+      const base = { ...definition(held, [0, 1], {}), actions: { ...first, hit }, ...rest };
+      return outcomes(base);
+    };
+    const USES: Record<string, (c: number[]) => object> = {
+      guard: (c) => ({ action: { guard: (_: Untyped, { v }: Untyped) => v === c } }),
+      effect: (c) => ({
+        action: { effect: (s: Untyped, { v }: Untyped) => void (s.hit = v === c) },
+      }),
+      "step property": (c) => ({
+        steps: { other: (_: Untyped, __: Untyped, { args }: Untyped) => args.v !== c },
+      }),
+      "guard, inside a listed object": (c) => ({
+        action: {
+          params: { v: [{ part: c }] },
+          guard: (_: Untyped, { v }: Untyped) => v.part === c,
+        },
+      }),
+      "from function": (c) => ({
+        action: {
+          params: {
+            v: [c],
+            n: { of: Bit, from: (_: Untyped, { v }: Untyped) => (v === c ? [1] : []) },
+          },
+        },
+      }),
+    };
+    test.for(Object.entries(USES))("=== in a %s is an error", ([, use]) => {
+      const error = expect.stringMatching(/the argument v of hit is compared by identity/);
+      expect(run(use)).toEqual({ compiled: error, reference: error });
+    });
+
+    test("equal, and === with the state, still work", () => {
+      const use = (c: number[]) => ({
+        action: {
+          guard: (s: Untyped, { v }: Untyped) => equal(v, c) && s.held === v,
+          effect: (s: Untyped) => void (s.hit = true),
+        },
+      });
+      expect(run(use)).toEqual(both("violated"));
+    });
+  });
 });
 
 describe("reflection", () => {

@@ -1,6 +1,7 @@
 // Identifies a spec by its code and by everything that the code can reach. Two specs with the same digest behave the same in every
 // state, however they are searched. The converse does not hold: renaming a helper changes the digest, too.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { unwrapIdentityCheck } from "../../model/definition/identity-check.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { listBuiltIns } from "./built-ins.ts";
 import { Inspector } from "./inspector.ts";
@@ -56,7 +57,7 @@ const listParts = (model: Model): NamedPart[] => {
   const predicates = (
     kind: string,
     all: readonly { readonly name: string; readonly holds: unknown }[],
-  ) => all.map(({ name, holds }): NamedPart => [`the ${kind} ${name}`, holds]);
+  ) => all.map(({ name, holds }): NamedPart => [`the ${kind} ${name}`, unwrapIdentityCheck(holds)]);
   return [
     ["the type of the state", spec.state],
     ...model.actions.map(({ name }): NamedPart => [`the action ${name}`, spec.actions[name]]),

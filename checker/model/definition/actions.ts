@@ -6,7 +6,6 @@ import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts
 import type { Untyped } from "../schema/schema.ts";
 import { isScalar, type NetworkSchema, type ScalarSchema } from "../schema/schema.ts";
 import { findVariable, type Variables } from "../schema/variables.ts";
-import { internListedArguments } from "./listed-arguments.ts";
 import type { GuardCondition, ModelAction, Parameter, ParameterSource } from "./model.ts";
 import { createListedDomain, resolveDomain } from "./parameter-domains.ts";
 
@@ -14,10 +13,9 @@ import { createListedDomain, resolveDomain } from "./parameter-domains.ts";
 export const buildActions = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
   const kept = Object.entries<Untyped>(spec.actions).filter(([, action]) => action.when !== false);
   if (kept.length === 0) throw new SpecError(`${spec.name} has no actions.`);
-  const actions = kept.map(([name, action], index) =>
+  return kept.map(([name, action], index) =>
     buildAction(`${spec.name}.${name}`, name, index, action, variables),
   );
-  return internListedArguments(actions, variables);
 };
 
 const buildAction = (

@@ -9,6 +9,8 @@ import { buildVariables, findVariable, type Variables } from "../schema/variable
 import { buildState } from "../state/build-state.ts";
 import { buildActions } from "./actions.ts";
 import { buildFairness } from "./fairness.ts";
+import { addIdentityChecks } from "./identity-check.ts";
+import { internListedArguments } from "./listed-arguments.ts";
 import type { Arguments, Model, ModelAction } from "./model.ts";
 import { listArgumentChoices } from "./parameter-domains.ts";
 import { buildProperties, DEADLOCK } from "./properties.ts";
@@ -97,17 +99,20 @@ export const buildModel = (
   const { spec, target } = instance;
   validateMemberTypes(instance);
   validateMemberNames(instance);
-  const variables = buildVariables(spec);
-  const actions = buildActions(spec, variables);
+  const declaredVariables = buildVariables(spec);
+  const { variables, actions, toModelValue } = internListedArguments(
+    buildActions(spec, declaredVariables),
+    declaredVariables,
+  );
   validateLossyNetworks(spec, variables, actions);
   validateOutOfReach(instance);
   validateExpectedBreak(instance);
-  const selected = buildProperties(spec, properties);
+  const selected = buildProperties(spec, properties, toModelValue);
   const fairRefinements = instance.options.fairRefinement
     ? selected.refinements.filter(({ of }) => declaresFairness(of.spec))
     : [];
   const promised = { ...selected, fairRefinements };
-  return {
+  return addIdentityChecks({
     target,
     spec,
     instance,
@@ -124,7 +129,7 @@ export const buildModel = (
     ...buildBounds(instance),
     deadlock: shouldCheckDeadlock(instance, properties),
     terminal: spec.terminal,
-  };
+  });
 };
 
 const declaresFairness = ({ fairness = {}, fairTogether = [] }: AnySpec): boolean =>

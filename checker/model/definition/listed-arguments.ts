@@ -1,126 +1,282 @@
-// A parameter may list the author's own objects. Those that can meet an equal value are interned, so that === finds them equal.
-// The others stay as they are, so that the author can still compare an argument with the constant that it came from. Interned
-// values are also put in place of the originals in the author's array and objects, so that `array.indexOf(argument)` still works.
-import { createRecordInterner, internArray, isInterned } from "../../../specs/language/intern.ts";
+// Handles parameters that list objects of the spec's own, as in `params: { v: [A, B] }`.
+//
+// A spec may expect both `v === A` and `v === s.held`. Both can be true only if `A` itself is the
+// interned object for its content. So each listed object, and each object inside one, is:
+//
+// - kept, if it can never meet an equal value;
+// - adopted, if the state or another parameter can hold an equal value. Within this model it
+//   becomes the interned object (see schema/intern-scope.ts);
+// - replaced, if another object already has that role: an equal object that was listed earlier, or
+//   a member of a `subsets` domain. The replacement is also written into the spec's array or
+//   object, so that `array.indexOf(v)` still works. identity-check.ts reports a function that
+//   compares the argument with the original.
+import {
+  adoptAsInterned,
+  createRecordInterner,
+  internArray,
+  isInterned,
+} from "../../../specs/language/intern.ts";
+import { createSchemaBinder, type InternScope } from "../schema/intern-scope.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
-import { isScalar, type Schema } from "../schema/schema.ts";
+import { isScalar, listChildSchemas, type Schema, type Untyped } from "../schema/schema.ts";
 import { matchesSchema } from "../schema/type-check.ts";
 import type { Variables } from "../schema/variables.ts";
-import type { ModelAction, Parameter } from "./model.ts";
+import {
+  getParameterSchema,
+  type IdentityProbe,
+  type ModelAction,
+  type ParameterSource,
+} from "./model.ts";
 
-const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
+interface InternedModelParts {
+  readonly variables: Variables;
+  readonly actions: readonly ModelAction[];
+  /** Converts an interned value from outside the model, such as a value of `forEach`. */
+  readonly toModelValue: (value: unknown) => unknown;
+}
 
-/** The value and all objects in it. */
-const objectsIn = (value: unknown): object[] =>
-  isObject(value) ? [value, ...Object.values(value).flatMap(objectsIn)] : [];
-
-const internDeeply = (value: unknown, optionalFields: readonly string[]): unknown => {
-  if (!isObject(value) || isInterned(value)) return value;
-  const parts = Object.values(value).map((part) => internDeeply(part, optionalFields));
-  if (Array.isArray(value)) return internArray(parts);
-  const { type, ...others } = value as Record<string, unknown>;
-  if (typeof type !== "string")
-    return createRecordInterner(Object.keys(value), undefined, optionalFields)(parts);
-  const names = Object.keys(others);
-  return createRecordInterner(
-    names,
-    type,
-    optionalFields,
-  )(names.map((name) => internDeeply(others[name], optionalFields)));
-};
-
-const listedValues = ({ source }: Parameter): readonly unknown[] =>
-  source.kind === "domain" && source.domain.kind === "listed" ? source.values : [];
-
-/** For each array of the author's, the objects that interned values have replaced in it. Several models may share an array. */
-const originalsIn = memoizeByObject((_: readonly unknown[]) => new Map<unknown, object>());
-
-/** The actions, with those listed objects interned that the state or another parameter can hold as well. */
+/** Returns the variables and actions, set up so that `===` works on listed objects. */
 export const internListedArguments = (
   actions: readonly ModelAction[],
   variables: Variables,
-): readonly ModelAction[] => {
-  const parameters = actions.flatMap((action) => action.parameters);
-  const objects = new Set(parameters.flatMap(listedValues).flatMap(objectsIn));
-  if (objects.size === 0) return actions;
-  const types = objectTypesOf(variables, parameters);
-  const fieldNames = [
-    ...new Set(
-      [...objects].flatMap((object) => (Array.isArray(object) ? [] : Object.keys(object))),
-    ),
-  ];
-  const interned = new Map(
-    [...objects].map((object) => [object, internDeeply(object, fieldNames)]),
-  );
-  const twins = new Map<unknown, number>();
-  for (const value of interned.values()) twins.set(value, (twins.get(value) ?? 0) + 1);
-  const canMeetEqual = (object: object) =>
-    twins.get(interned.get(object))! > 1 || types.some((type) => matchesSchema(type, object));
+): InternedModelParts => {
+  const objects = listObjects(actions);
+  if (objects.length === 0) return { variables, actions, toModelValue: (value) => value };
 
-  /** Interns the parts that need it, in place. Returns false if the object itself has to be replaced. */
-  const keep = (object: object): boolean =>
-    isInterned(object) ||
-    (!canMeetEqual(object) &&
-      Object.entries(object).every(
-        ([name, part]) =>
-          !isObject(part) || keep(part) || Reflect.set(object, name, interned.get(part)),
-      ));
-
-  const internParameter = (parameter: Parameter): Parameter => {
-    const { source } = parameter;
-    if (source.kind !== "domain" || source.array === undefined) return parameter;
-    const { array } = source;
-    const originals = originalsIn(array);
-    const values = source.values.map((value) => {
-      if (!isObject(value) || keep(value)) return value;
-      originals.set(interned.get(value), value);
-      if (array.includes(value)) Reflect.set(array, array.indexOf(value), interned.get(value));
-      return interned.get(value);
-    });
-    if (originals.size === 0) return parameter;
-    const distinct = [...new Set(values)];
-    const domain = { ...source.domain, values: distinct } as Schema;
-    return { ...parameter, source: { ...source, domain, values: distinct, originals } };
-  };
-  const result = actions.map((action) => ({
-    ...action,
-    parameters: action.parameters.map(internParameter),
-  }));
+  const listed = new ListedObjects(actions, variables);
+  const withListed = mapSources(actions, (source) => listed.resolveSource(source));
   for (const object of objects) Object.freeze(object);
-  return result;
+  if (listed.substitutes.size === 0)
+    return { variables, actions: withListed, toModelValue: (value) => value };
+
+  const bind = createSchemaBinder(listed);
+  const bindSource = (source: ParameterSource): ParameterSource => {
+    if (source.kind === "drawn") return { ...source, network: bind(source.network) };
+    if (source.kind === "from") return { ...source, of: bind(source.of) };
+    const domain = bind(source.domain);
+    if (domain === source.domain) return source;
+    return { ...source, domain, values: source.values.map(listed.intern) };
+  };
+  return {
+    variables: variables.map(({ name, schema }) => ({ name, schema: bind(schema) })),
+    actions: mapSources(withListed, bindSource),
+    toModelValue: (value) => (isInterned(value) ? listed.intern(value) : value),
+  };
 };
 
-/** The types of all immutable objects that a variable or a parameter of this type can hold. */
-const objectTypesIn = (schema: Schema, isElement: boolean): Schema[] => {
-  const inFields = (fields: object, areElements = true) =>
-    Object.values(fields).flatMap((of) => objectTypesIn(of, areElements));
+const mapSources = (
+  actions: readonly ModelAction[],
+  map: (source: ParameterSource) => ParameterSource,
+): ModelAction[] =>
+  actions.map((action) => ({
+    ...action,
+    parameters: action.parameters.map(({ name, source }) => ({ name, source: map(source) })),
+  }));
+
+/**
+ * The objects that were overwritten in an array or object of a spec, by key. They are remembered
+ * outside the model, because several models may share the array.
+ */
+const getOverwritten = memoizeByObject((_holder: object) => new Map<string, object>());
+
+/** Decides for each listed object of one model whether it is kept, adopted or replaced. */
+class ListedObjects implements InternScope {
+  readonly substitutes = new Map<unknown, object>();
+  /** Reading one of these from a listed record that lacks it gives undefined, not an error. */
+  readonly #fieldNames: readonly string[];
+  /** Interned values that the spec can hold already, so that nothing may take their place. */
+  readonly #pinned = new Set<unknown>();
+  /** Listed objects that can meet an equal value, and all objects inside them. */
+  readonly #shared = new Set<object>();
+  readonly #resolved = new Map<unknown, object>();
+
+  constructor(actions: readonly ModelAction[], variables: Variables) {
+    const objects = listObjects(actions);
+    const records = objects.filter((object) => !Array.isArray(object));
+    this.#fieldNames = [...new Set(records.flatMap((record) => Object.keys(record)))];
+
+    const stateSchemas = variables.map(({ schema }) => schema);
+    const parameterSchemas = actions.flatMap(({ parameters }) =>
+      parameters.map(({ source }) => getParameterSchema(source)),
+    );
+    const subsets = [...stateSchemas, ...parameterSchemas].flatMap(listSubsetValues);
+    const fromDomains = objects.filter((object) => this.intern(object) === object);
+    for (const object of [...subsets, ...fromDomains].flatMap(listNestedObjects))
+      this.#pinned.add(object);
+
+    const types = [
+      ...stateSchemas.flatMap((schema) => listObjectTypes(schema, false)),
+      ...parameterSchemas.flatMap((schema) => listObjectTypes(schema, true)),
+    ];
+    for (const action of actions) {
+      const own = listObjects([action]);
+      const contents = own.map(this.intern);
+      const counts = new Map<unknown, number>();
+      for (const content of contents) counts.set(content, (counts.get(content) ?? 0) + 1);
+      own.forEach((object, i) => {
+        // An interned record throws when a field of another type is read from it; a copy does not.
+        const copy = JSON.parse(JSON.stringify(object));
+        if (counts.get(contents[i])! > 1 || types.some((type) => matchesSchema(type, copy)))
+          for (const nested of listNestedObjects(object)) this.#shared.add(nested);
+      });
+    }
+  }
+
+  readonly intern = (value: unknown): unknown => {
+    if (!isObject(value)) return value;
+    const interned = this.#internParts(value, this.intern);
+    return this.substitutes.get(interned) ?? interned;
+  };
+
+  /** Returns the source with the objects that the action will be given. */
+  resolveSource(source: ParameterSource): ParameterSource {
+    if (source.kind !== "domain" || source.array === undefined) return source;
+    const { array } = source;
+    const probes = new Map<unknown, IdentityProbe>();
+    const resolved = source.values.map((listed) => {
+      const value = this.#resolve(listed);
+      if (!isObject(value)) return value;
+      // Another parameter that shares the array may have overwritten the object already.
+      const key = String(array.indexOf(array.includes(listed) ? listed : value));
+      overwrite(array, key, value);
+      const original = this.#restore(array, key, (object) => object);
+      if (original !== value) {
+        const copy = this.#restore(array, key, (object) => this.#copy(object));
+        probes.set(value, { original, copy });
+      }
+      return value;
+    });
+    const values = [...new Set(resolved)];
+    const domain = { ...source.domain, values } as Schema;
+    return { ...source, domain, values, probes: probes.size > 0 ? probes : undefined };
+  }
+
+  /** Returns the object that the model uses for a listed one. */
+  #resolve(value: unknown): unknown {
+    if (!isObject(value) || this.#pinned.has(value)) return value;
+    if (!this.#resolved.has(value))
+      this.#resolved.set(value, this.#shared.has(value) ? this.#adopt(value) : this.#keep(value));
+    return this.#resolved.get(value);
+  }
+
+  #adopt(object: object): object {
+    const interned = this.#internParts(object, (part) => this.#resolve(part));
+    const taken = this.#pinned.has(interned) ? interned : this.substitutes.get(interned);
+    if (taken !== undefined) return taken;
+    const chosen = this.#overwriteParts(object) ? adoptAsInterned(object, interned) : interned;
+    this.substitutes.set(interned, chosen);
+    return chosen;
+  }
+
+  #keep(object: object): object {
+    if (this.#overwriteParts(object)) return object;
+    return Object.freeze(mapParts(object, (key) => this.#resolve(Reflect.get(object, key))));
+  }
+
+  /** Resolves the parts of an object in place. Returns false if it is frozen and needs a change. */
+  #overwriteParts(object: object): boolean {
+    return Object.entries(object).every(([key, part]) =>
+      overwrite(object, key, this.#resolve(part)),
+    );
+  }
+
+  /** Returns the shared table's object that has the same keys as `object`, and these parts. */
+  #internParts(object: object, internPart: (part: unknown) => unknown): object {
+    if (Array.isArray(object)) return internArray(Array.from(object, internPart));
+    const fields = object as Record<string, unknown>;
+    const tag = Object.hasOwn(fields, "type") ? fields.type : undefined;
+    const isVariant = typeof tag === "string";
+    const names = Object.keys(fields).filter((name) => !isVariant || name !== "type");
+    const intern = createRecordInterner(names, isVariant ? tag : undefined, this.#fieldNames);
+    return intern(names.map((name) => internPart(fields[name])));
+  }
+
+  /** Returns `holder[key]`, with `map(original)` wherever an original was replaced. */
+  #restore(holder: object, key: string, map: (original: object) => object): unknown {
+    const current: unknown = Reflect.get(holder, key);
+    if (!isObject(current)) return current;
+    const original = getOverwritten(holder).get(key);
+    if (original !== undefined) return map(original);
+    if (this.#isReplaced(current)) return map(current);
+    const restored = mapParts(current, (name) => this.#restore(current, name, map));
+    const isUnchanged = Object.entries(current).every(([name, part]) => restored[name] === part);
+    return isUnchanged ? current : restored;
+  }
+
+  /** Copies a replaced object. The copy shares only those parts that the model uses itself. */
+  #copy(object: object): object {
+    return mapParts(object, (key) => {
+      const part: unknown = Reflect.get(object, key);
+      return isObject(part) && (this.#isReplaced(part) || !isInterned(part))
+        ? this.#copy(part)
+        : part;
+    });
+  }
+
+  #isReplaced(object: object): boolean {
+    return (this.#resolved.get(object) ?? object) !== object;
+  }
+}
+
+/** Sets `holder[key]` and remembers the original. Returns false if the holder is frozen. */
+const overwrite = (holder: object, key: string, value: unknown): boolean => {
+  const current = Reflect.get(holder, key);
+  if (current === value) return true;
+  if (!Reflect.set(holder, key, value)) return false;
+  const overwritten = getOverwritten(holder);
+  if (!overwritten.has(key)) overwritten.set(key, current);
+  return true;
+};
+
+const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
+
+/** Builds a new array or plain object with the same keys. */
+const mapParts = (object: object, getPart: (key: string) => unknown): Untyped =>
+  Array.isArray(object)
+    ? Object.keys(object).map(getPart)
+    : Object.fromEntries(Object.keys(object).map((key) => [key, getPart(key)]));
+
+/** Lists the value, if it is an object, and all objects inside it. */
+const listNestedObjects = (value: unknown): object[] =>
+  isObject(value) ? [value, ...Object.values(value).flatMap(listNestedObjects)] : [];
+
+/** Lists the distinct objects in the arrays that these actions use as parameters. */
+const listObjects = (actions: readonly ModelAction[]): object[] => {
+  const values = actions
+    .flatMap(({ parameters }) => parameters)
+    .flatMap(({ source }) => (source.kind === "domain" && source.array ? source.values : []));
+  return [...new Set(values.flatMap(listNestedObjects))];
+};
+
+/** Lists the values of all `subsets` domains in a schema. Specs often quantify over these. */
+const listSubsetValues = (schema: Schema): readonly unknown[] =>
+  schema.kind === "subsets" ? schema.values : listChildSchemas(schema).flatMap(listSubsetValues);
+
+/**
+ * Lists the types of all immutable objects that a variable or parameter of this type can hold.
+ * Records and lists are immutable only as elements, such as the members of a set.
+ */
+const listObjectTypes = (schema: Schema, isElement: boolean): Schema[] => {
+  const listInFields = (fields: object, areElements = true) =>
+    Object.values(fields).flatMap((field) => listObjectTypes(field, areElements));
   if (isScalar(schema))
-    return schema.kind === "subsets" ? [schema] : schema.of ? objectTypesIn(schema.of, true) : [];
+    return schema.kind === "subsets" ? [schema] : schema.of ? listObjectTypes(schema.of, true) : [];
   const itself = isElement ? [schema] : [];
   switch (schema.kind) {
     case "tuple":
-      return [schema, ...inFields(schema.items)];
+      return [schema, ...listInFields(schema.items)];
     case "variants":
     case "network":
       return [
         { kind: "variants", shapes: schema.shapes },
-        ...Object.values(schema.shapes).flatMap((fields) => inFields(fields)),
+        ...Object.values(schema.shapes).flatMap((fields) => listInFields(fields)),
       ];
     case "list":
     case "set":
-      return [...itself, ...objectTypesIn(schema.of, true)];
+      return [...itself, ...listObjectTypes(schema.of, true)];
     case "map":
-      return objectTypesIn(schema.values, false);
+      return listObjectTypes(schema.values, false);
     default:
-      return [...itself, ...inFields(schema.fields, isElement)];
+      return [...itself, ...listInFields(schema.fields, isElement)];
   }
 };
-
-const objectTypesOf = (variables: Variables, parameters: readonly Parameter[]): Schema[] => [
-  ...variables.flatMap(({ schema }) => objectTypesIn(schema, false)),
-  ...parameters.flatMap(({ source }) =>
-    source.kind === "drawn"
-      ? []
-      : objectTypesIn(source.kind === "from" ? source.of : source.domain, true),
-  ),
-];

@@ -18,8 +18,8 @@ export type ParameterSource =
       readonly values: readonly unknown[];
       /** The author's array, if the values were listed. */
       readonly array?: readonly unknown[];
-      /** For the listed values that were interned, the author's own objects. */
-      readonly originals?: ReadonlyMap<unknown, object>;
+      /** Has an entry for each value in which a listed object was replaced by an equal one. */
+      readonly probes?: ReadonlyMap<unknown, IdentityProbe> | undefined;
     }
   | {
       readonly kind: "drawn";
@@ -32,6 +32,14 @@ export type ParameterSource =
       readonly of: ScalarSchema;
       readonly from: (state: Untyped, args: Arguments) => Iterable<unknown>;
     };
+
+/** Two equal stand-ins for an argument, which only `===` can tell apart (see identity-check.ts). */
+export interface IdentityProbe {
+  /** Contains the objects that the spec listed. */
+  readonly original: unknown;
+  /** Contains copies of them. */
+  readonly copy: unknown;
+}
 
 export interface Parameter {
   readonly name: string;

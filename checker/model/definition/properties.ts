@@ -15,6 +15,7 @@ export const buildLiveness = (
   place: string,
   name: string,
   property: Untyped,
+  toModelValue: (value: unknown) => unknown,
   choice: ForEachChoice = [],
 ): readonly LivenessProperty[] => {
   const {
@@ -28,7 +29,7 @@ export const buildLiveness = (
     throw new SpecError(
       `${place}: expected forEach(a domain, (value) => leadsTo(...)), for example forEach(Node, (n) => ...).`,
     );
-  return over.values.flatMap((value) => {
+  return over.values.map(toModelValue).flatMap((value) => {
     const one = callSpec(
       () => place,
       "function",
@@ -38,7 +39,10 @@ export const buildLiveness = (
       throw new SpecError(
         `${place}: the function given to forEach returned no property. Return leadsTo(...), eventually(...) or the like.`,
       );
-    return buildLiveness(place, name, one, [...choice, { domain: over.domain, value }]);
+    return buildLiveness(place, name, one, toModelValue, [
+      ...choice,
+      { domain: over.domain, value },
+    ]);
   });
 };
 
@@ -53,6 +57,7 @@ type PropertyEntries = readonly (readonly [name: string, property: Untyped])[];
 export const buildProperties = (
   spec: AnySpec,
   selected: readonly string[] | undefined,
+  toModelValue = (value: unknown): unknown => value,
 ): Properties => {
   const { held, leftOut } = collectDeclaredProperties(spec);
   const known = [...Object.values(held).flatMap((kind) => kind.map(([name]) => name)), DEADLOCK];
@@ -78,7 +83,7 @@ export const buildProperties = (
     witnesses: chosen("witnesses").map(([name, holds]) => ({ name, holds })),
     refinements: chosen("refines").map(([name, mapping]) => buildRefinement(spec, name, mapping)),
     liveness: chosen("liveness").flatMap(([name, property]) =>
-      buildLiveness(`${spec.name}.liveness.${name}`, name, property),
+      buildLiveness(`${spec.name}.liveness.${name}`, name, property, toModelValue),
     ),
   };
 };

@@ -6,6 +6,7 @@ import {
 } from "../../../specs/language/intern.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { indexInDomain } from "./domain-index.ts";
+import { substitute } from "./intern-scope.ts";
 import { memoizeByObject } from "./memoize.ts";
 import type { Untyped } from "./schema.ts";
 import {
@@ -70,7 +71,7 @@ export const isValueOf = (schema: Schema, value: Untyped): boolean =>
 export const canonicalize = (schema: Schema, value: Untyped): unknown => {
   if (isScalar(schema)) return canonicalizeScalar(schema, value);
   if (isCanonical(schema, value)) return value;
-  const interned = intern(schema, value);
+  const interned = substitute("shapes" in schema ? schema.shapes : schema, intern(schema, value));
   getCanonicalValues(schema).add(interned);
   return interned;
 };

@@ -3,7 +3,8 @@
 import { Immer } from "immer";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
-import { callSpec } from "../call-spec.ts";
+import { callSpec, tryPredicate } from "../call-spec.ts";
+import { checkArgumentIdentity, hasReplacedArguments } from "../definition/identity-check.ts";
 import {
   type Arguments,
   type GuardCondition,
@@ -18,6 +19,7 @@ import { memoizeByObject } from "../schema/memoize.ts";
 import type { Untyped } from "../schema/schema.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
+import { getStateKey } from "../state/state-key.ts";
 import { DraftGuard, DraftPath } from "./draft.ts";
 import { validateNextState } from "./next-state.ts";
 
@@ -76,18 +78,33 @@ export const applyAction = (
   args: Arguments,
 ): PlainState => {
   const place = () => formatStep(model, action, args);
-  return callSpec(place, "effect", () => {
-    let returned: unknown;
-    const editing = new DraftGuard();
-    const after = produce(state, (draft: Untyped) => {
-      const seen = editing.wrap(draft, getRootPath(model.variables));
-      returned = action.effect(action.upon === undefined ? seen : seen[action.upon], args);
-    });
-    if (returned !== undefined) rejectEffectResult(returned);
-    const conformed = validateNextState(model.variables, state, after);
-    editing.rejectReplacement();
-    return conformed;
+  const run = () => {
+    const next = runEffect(model, action, state, args);
+    if (hasReplacedArguments(action))
+      checkArgumentIdentity(action, args, (probe) =>
+        tryPredicate(() => getStateKey(model.variables, runEffect(model, action, state, probe))),
+      );
+    return next;
+  };
+  return callSpec(place, "effect", run);
+};
+
+const runEffect = (
+  model: Model,
+  action: ModelAction,
+  state: PlainState,
+  args: Arguments,
+): PlainState => {
+  let returned: unknown;
+  const editing = new DraftGuard();
+  const after = produce(state, (draft: Untyped) => {
+    const seen = editing.wrap(draft, getRootPath(model.variables));
+    returned = action.effect(action.upon === undefined ? seen : seen[action.upon], args);
   });
+  if (returned !== undefined) rejectEffectResult(returned);
+  const conformed = validateNextState(model.variables, state, after);
+  editing.rejectReplacement();
+  return conformed;
 };
 
 const getRootPath = memoizeByObject(

@@ -1,8 +1,11 @@
 // Actions that refuse to depend on a ghost, or on which object stands for an argument. The checks are part of the effect, so a
 // traced one is remembered together with all that they read, and every step of the search is covered.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
-import { tryPredicate } from "../../../model/call-spec.ts";
-import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
+import {
+  checkArgumentIdentity,
+  hasReplacedArguments,
+} from "../../../model/definition/identity-check.ts";
+import type { Model, ModelAction } from "../../../model/definition/model.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
 import { GHOST_ACCESS } from "../state/accessors/accessors.ts";
 import { encode } from "../state/encoding/encode.ts";
@@ -21,7 +24,6 @@ export const createCheckedActions = (
   const ghostBits = computeGhostBits(layout);
   return model.actions.map((action) => {
     const checked = withIdentityCheck(
-      model,
       action,
       new EffectRunner(layout.words, store === tracingStore),
     );
@@ -82,48 +84,17 @@ export const createGhostError = (what: string): SpecError =>
     `${what} depends on a ghost. With the history of another state it would be otherwise: effects write ghosts and properties read them, and nothing that the protocol does may depend on them.`,
   );
 
-/** A listed argument that was interned is no longer === the author's constant. An action that would notice is refused. */
-const withIdentityCheck = (
-  model: Model,
-  action: ModelAction,
-  runner: EffectRunner,
-): ModelAction => {
-  const replaced = action.parameters.flatMap(({ name, source }) =>
-    source.kind === "domain" && source.originals ? [{ name, originals: source.originals }] : [],
-  );
-  if (replaced.length === 0) return action;
-  const originalsOf = (args: Arguments): Arguments =>
-    Object.fromEntries(
-      replaced.flatMap(({ name, originals }) =>
-        originals.has(args[name]) ? [[name, originals.get(args[name])]] : [],
-      ),
-    );
-  const withOriginals = (args: Arguments): Arguments => ({ ...args, ...originalsOf(args) });
-  const withCopies = (args: Arguments): Arguments => ({
-    ...args,
-    ...structuredClone(originalsOf(args)),
-  });
-  const refuse = (args: Arguments): never => {
-    throw new SpecError(
-      `${formatStep(model, action, args)} compares ${replaced.map(({ name }) => name).join(" or ")} by identity with an object from the parameter's array. The action is given the checker's own copy of that value, so compare with equal(a, b).`,
-    );
-  };
-  const conditions = action.conditions.map(({ name, holds }) => ({
-    name,
-    holds: (seen: unknown, args: Arguments) => {
-      if (
-        tryPredicate(() => holds(seen, withOriginals(args))) !==
-        tryPredicate(() => holds(seen, withCopies(args)))
-      )
-        refuse(args);
-      return holds(seen, args);
-    },
-  }));
+/** Rejects an effect that compares an argument with a listed object that was replaced. */
+const withIdentityCheck = (action: ModelAction, runner: EffectRunner): ModelAction => {
+  if (!hasReplacedArguments(action)) return action;
   const effect: ModelAction["effect"] = (draft, args) => {
     runner.run(action.effect, draft, args);
-    const a = runner.rerun(action.effect, draft, withOriginals(args));
-    const b = runner.rerun(action.effect, draft, withCopies(args));
-    if (a === undefined || b === undefined ? a !== b : !runner.agree(a, b)) refuse(args);
+    checkArgumentIdentity(
+      action,
+      args,
+      (probe) => runner.rerun(action.effect, draft, probe),
+      (a, b) => (a === undefined || b === undefined ? a === b : runner.agree(a, b)),
+    );
   };
-  return { ...action, conditions, effect };
+  return { ...action, effect };
 };

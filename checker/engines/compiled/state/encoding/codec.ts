@@ -6,6 +6,7 @@ import {
   internArray,
 } from "../../../../../specs/language/intern.ts";
 import { indexInDomain } from "../../../../model/schema/domain-index.ts";
+import { inScopeOf } from "../../../../model/schema/intern-scope.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../../../../model/schema/schema.ts";
 
 /** Beyond this many values a rank no longer fits a word beside a mark. */
@@ -129,7 +130,11 @@ export const createProductCodec = (
 };
 
 /** Bounded lists as values: ordered by length, then by their elements. */
-export const createListCodec = (of: Codec, atMost: number): Codec => {
+export const createListCodec = (
+  of: Codec,
+  atMost: number,
+  intern: (items: unknown[]) => unknown,
+): Codec => {
   const per = of.sizes.length;
   const sizes = [atMost + 1, ...Array.from({ length: atMost }, () => of.sizes).flat()];
   const split = (value: unknown, ranks: number[], at: number): boolean => {
@@ -139,7 +144,7 @@ export const createListCodec = (of: Codec, atMost: number): Codec => {
     return value.every((element, i) => of.split(element, ranks, at + 1 + i * per));
   };
   const join = (ranks: ArrayLike<number>, at: number): unknown =>
-    internArray(Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * per)));
+    intern(Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * per)));
 
   const elements = of.sizes.reduce((product, n) => product * n, 1);
   /** How many lists are shorter than each length. */
@@ -172,7 +177,7 @@ export const createListCodec = (of: Codec, atMost: number): Codec => {
         list.unshift(of.unrank(rest % elements));
         rest = Math.floor(rest / elements);
       }
-      return internArray(list);
+      return intern(list);
     }),
   );
 };
@@ -199,7 +204,7 @@ export const createVariantCodecs = (
         codecs,
         Object.keys(fields),
         false,
-        createVariantInterner(shapes, tag),
+        inScopeOf(shapes, createVariantInterner(shapes, tag)),
       ),
     };
   });
@@ -294,21 +299,21 @@ export const createCodec = (schema: Schema): Codec | undefined => {
     case "tuple": {
       const items = schema.items.map(createCodec);
       return items.every((item) => item !== undefined)
-        ? createProductCodec(items, Object.keys(items), true, internArray)
+        ? createProductCodec(items, Object.keys(items), true, inScopeOf(schema, internArray))
         : undefined;
     }
     case "record": {
       const fields = Object.values(schema.fields).map(createCodec);
       const names = Object.keys(schema.fields);
       return fields.every((f) => f !== undefined)
-        ? createProductCodec(fields, names, false, createRecordInterner(names))
+        ? createProductCodec(fields, names, false, inScopeOf(schema, createRecordInterner(names)))
         : undefined;
     }
     case "variants":
       return createUnionCodec(schema.shapes, createCodec);
     case "list": {
       const of = createCodec(schema.of);
-      return of && createListCodec(of, schema.atMost);
+      return of && createListCodec(of, schema.atMost, inScopeOf(schema, internArray));
     }
     default:
       return undefined;
