@@ -1,3 +1,17 @@
+// Conformance checking: is every run of an implementation also a run of its spec?
+//
+// Each step of the implementation becomes an observation: hints at the spec actions that it stands
+// for (hints.ts), and some values of the spec's state (observation.ts). An observation is partial,
+// so the spec may be in several states, the "candidates". The `Tracker` (tracker.ts) computes the
+// candidates after each step. If none is left, the run diverges, and explain-divergence.ts says
+// why. If the run conforms, coverage.ts measures how much was really compared.
+//
+// The steps come from one of four sources:
+// - this file explores all runs of a system, breadth first;
+// - watch.ts follows a single run while it happens;
+// - logs/ reads runs from log files;
+// - tours/ covers the edges of the spec's state graph.
+
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -20,29 +34,33 @@ import {
 import { MappingAdapter } from "./mapping-adapter.ts";
 import { type Candidates, type MatchOutcome, Tracker } from "./tracker.ts";
 
-// The implementation and its spec side by side, breadth first: each pair of a state of the one and a set of states of the other
-// is expanded once.
-
-// A pair is looked up by one number, of which a state has the lower part.
+/** A pair's key is one number, with the implementation state in the bits below this. */
 const MAX_STATES = 2 ** 28;
 
+/**
+ * A breadth-first search of the product of implementation and spec. Its nodes are pairs of an
+ * implementation state and a set of candidates, and each is expanded once.
+ */
 export class ProductSearch<State, T extends Happened> {
   readonly tally: MatchTally;
-  /** The first that is certain, and the first that was given up. */
+  /** The first run that certainly diverges. */
   divergence: Divergence | undefined;
+  /** The first run that was given up because it had too many candidates. */
   abandoned: Divergence | undefined;
-  /** A run fits only if hidden steps are taken earlier than they are needed: whoever asks again asks for all of them. */
+  /** Set if a run matches only with earlier hidden steps. The search must restart in eager mode. */
   needsEager = false;
   mostCandidates = 0;
   private readonly tracker: Tracker;
   private readonly implementation: ImplementationGraph<State, T>;
   private readonly pairs = new Map<number, number>();
+  // The arrays below are indexed by pair.
   private readonly states: number[] = [];
   private readonly sets: Candidates[] = [];
   private readonly parents: number[] = [];
-  /** Which of the steps of its parent led to it. */
+  /** The index of the parent's move that led to the pair. */
   private readonly moveIndices: number[] = [];
   private readonly depths: number[] = [];
+  /** The next pair to expand. */
   private next = 0;
 
   constructor(tracker: Tracker, implementation: ImplementationGraph<State, T>) {
@@ -64,31 +82,39 @@ export class ProductSearch<State, T extends Happened> {
   begin(): void {
     for (const state of this.implementation.initial()) {
       const first = this.implementation.viewOf(state);
-      const came = this.tracker.start(first);
-      if (came.kind === "matched") this.addPair(state, came.to, -1, -1);
+      const outcome = this.tracker.start(first);
+      if (outcome.kind === "matched") this.addPair(state, outcome.to, -1, -1);
       else
-        this.recordDivergence(came, () =>
-          explainDivergence(this.tracker, { omitted: 0, first, start: undefined, steps: [] }, came),
+        this.recordDivergence(outcome, () =>
+          explainDivergence(
+            this.tracker,
+            { omitted: 0, first, start: undefined, steps: [] },
+            outcome,
+          ),
         );
     }
   }
 
-  /** Expands pairs for about so long. */
-  advance(milliseconds: number, most: number): "more" | "exhausted" | "diverged" | "full" {
-    const until = performance.now() + milliseconds;
+  /** Expands pairs for about the given time. Returns "full" beyond `maxPairs` pairs. */
+  advance(milliseconds: number, maxPairs: number): "more" | "exhausted" | "diverged" | "full" {
+    const deadline = performance.now() + milliseconds;
     for (let i = 0; ; i++) {
       if (this.divergence || this.needsEager) return "diverged";
       if (this.next >= this.size) return "exhausted";
-      if (this.size > most) return "full";
-      if (i % 16 === 15 && performance.now() >= until) return "more";
+      if (this.size > maxPairs) return "full";
+      if (i % 16 === 15 && performance.now() >= deadline) return "more";
       this.expand(this.next++);
     }
   }
 
   private expand(pair: number): void {
     const moves = this.listMoves(pair);
-    for (let place = 0; place < moves.length && !this.divergence && !this.needsEager; place++)
-      this.takeMove(pair, moves[place], place);
+    for (
+      let moveIndex = 0;
+      moveIndex < moves.length && !this.divergence && !this.needsEager;
+      moveIndex++
+    )
+      this.takeMove(pair, moves[moveIndex], moveIndex);
   }
 
   private listMoves(pair: number): readonly Move[] {
@@ -101,26 +127,26 @@ export class ProductSearch<State, T extends Happened> {
     }
   }
 
-  private takeMove(pair: number, { to, observed: seen }: Move, place: number): void {
-    const came = this.tracker.advance(this.sets[pair], seen);
-    this.tally.add(came);
-    if (came.kind === "matched") this.addPair(to, came.to, pair, place);
-    else this.recordDivergence(came, () => this.explainMove(pair, place, came));
+  private takeMove(pair: number, { to, observed }: Move, moveIndex: number): void {
+    const outcome = this.tracker.advance(this.sets[pair], observed);
+    this.tally.add(outcome);
+    if (outcome.kind === "matched") this.addPair(to, outcome.to, pair, moveIndex);
+    else this.recordDivergence(outcome, () => this.explainMove(pair, moveIndex, outcome));
   }
 
-  private recordDivergence(came: MatchOutcome, explained: () => Divergence): void {
-    if (came.kind === "capped") this.abandoned ??= explained();
-    else this.divergence ??= explained();
+  private recordDivergence(outcome: MatchOutcome, explain: () => Divergence): void {
+    if (outcome.kind === "capped") this.abandoned ??= explain();
+    else this.divergence ??= explain();
   }
 
-  private explainMove(pair: number, place: number, came: MatchOutcome): Divergence {
+  private explainMove(pair: number, moveIndex: number, outcome: MatchOutcome): Divergence {
     const before = this.traceRunTo(pair);
-    const steps = [...before.steps, this.labelStep(this.states[pair], place)];
-    if (came.kind === "none") this.needsEager = this.fitsEagerly(before.start, steps);
-    return explainDivergence(this.tracker, { ...before, steps }, came);
+    const steps = [...before.steps, this.labelStep(this.states[pair], moveIndex)];
+    if (outcome.kind === "none") this.needsEager = this.fitsEagerly(before.start, steps);
+    return explainDivergence(this.tracker, { ...before, steps }, outcome);
   }
 
-  /** The steps that led to a pair. */
+  /** Rebuilds the run that led to a pair by following its parents. */
   private traceRunTo(pair: number): ObservedRun & { readonly start: Candidates } {
     const path: number[] = [];
     for (let at = pair; at >= 0; at = this.parents[at]) path.push(at);
@@ -136,31 +162,32 @@ export class ProductSearch<State, T extends Happened> {
     };
   }
 
-  private labelStep(state: number, place: number): LabeledStep {
-    const { action, args } = this.implementation.stepFrom(state, place);
-    return { action, args, observed: this.implementation.movesFrom(state)[place].observed };
+  private labelStep(state: number, moveIndex: number): LabeledStep {
+    const { action, args } = this.implementation.stepFrom(state, moveIndex);
+    return { action, args, observed: this.implementation.movesFrom(state)[moveIndex].observed };
   }
 
+  /** Whether the run might match if all hidden steps were followed. */
   private fitsEagerly(start: Candidates, steps: readonly LabeledStep[]): boolean {
-    const { settings: freedom } = this.tracker;
-    if (freedom.eager || freedom.hidden.length === 0) return false;
+    const { settings } = this.tracker;
+    if (settings.eager || settings.hidden.length === 0) return false;
     let at = start.states;
-    for (const { observed: seen } of steps) {
-      const paths = this.tracker.findPaths(at, seen, { ...freedom, eager: true });
+    for (const { observed } of steps) {
+      const paths = this.tracker.findPaths(at, observed, { ...settings, eager: true });
       if (paths.capped) return true;
       at = paths.ends;
     }
     return at.length > 0;
   }
 
-  private addPair(state: number, set: Candidates, parent: number, place: number): void {
+  private addPair(state: number, set: Candidates, parent: number, moveIndex: number): void {
     const key = set.index * MAX_STATES + state;
     if (this.pairs.has(key)) return;
     this.pairs.set(key, this.size);
     this.states.push(state);
     this.sets.push(set);
     this.parents.push(parent);
-    this.moveIndices.push(place);
+    this.moveIndices.push(moveIndex);
     this.depths.push(parent < 0 ? 1 : this.depths[parent] + 1);
     this.mostCandidates = Math.max(this.mostCandidates, set.states.length);
   }
@@ -180,11 +207,14 @@ const OPTIONS = listMembers<ConformOptions>({
 });
 
 /**
- * Checks that every run of a system is a run of the spec, as the mapping sees it. The instance's own bounds do not apply.
+ * Checks that every run of a system is a run of the spec under the given mapping. The instance's
+ * own bounds do not apply.
  *
- * The system is explored breadth first, so a divergence is found on a shortest run. The system must be deterministic: its
- * successors depend on the state alone. If it throws while it lists them, that is a divergence, too.
- * @throws SpecError if the spec, the mapping or an option is wrong. Errors of the mapping are passed on.
+ * The system is explored breadth first, so a divergence is found on a shortest run. The system must
+ * be deterministic: its successors may depend only on the state. If it throws while listing them,
+ * that counts as a divergence.
+ * @throws SpecError if the spec, the mapping or an option is invalid. Errors thrown by the mapping
+ * are passed on.
  */
 export const conforms = async <D extends AnySpec, State, T extends Happened>(
   instance: Instance<D>,
@@ -200,7 +230,7 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
     system,
     new MappingAdapter(tracker, mapping as unknown as Mapping<AnySpec, State, T>),
   );
-  const clock = { spent: 0 };
+  const clock = { elapsedMs: 0 };
   const explore = () =>
     runSearch(new ProductSearch(tracker, implementation), implementation, options, clock);
   let explored = await explore();
@@ -213,9 +243,9 @@ export const conforms = async <D extends AnySpec, State, T extends Happened>(
     tracker,
     implementation,
     explored.product,
-    explored.ending,
+    explored.stopReason,
     options,
-    clock.spent / 1_000,
+    clock.elapsedMs / 1_000,
   );
 };
 
@@ -228,13 +258,13 @@ const validateOptions = (options: ConformOptions): void => {
   }
 };
 
-/** In slices, so that signals and whoever waits have their turn. */
+/** Searches in short slices, so that the abort signal and other tasks get a turn. */
 const runSearch = async <State, T extends Happened>(
   product: ProductSearch<State, T>,
   implementation: ImplementationGraph<State, T>,
   options: ConformOptions,
-  clock: { spent: number },
-): Promise<{ readonly product: ProductSearch<State, T>; readonly ending: StopReason }> => {
+  clock: { elapsedMs: number },
+): Promise<{ readonly product: ProductSearch<State, T>; readonly stopReason: StopReason }> => {
   const {
     states = Number.POSITIVE_INFINITY,
     seconds = Number.POSITIVE_INFINITY,
@@ -246,25 +276,23 @@ const runSearch = async <State, T extends Happened>(
     try {
       return work();
     } finally {
-      clock.spent += performance.now() - start;
+      clock.elapsedMs += performance.now() - start;
     }
   };
   timed(() => product.begin());
   for (;;) {
-    if (signal?.aborted) return { product, ending: "interrupted" };
-    if (clock.spent >= seconds * 1_000) return { product, ending: "time" };
-    const came = timed(() => product.advance(SLICE_MS, states));
-    if (came === "full") return { product, ending: "states" };
-    if (came !== "more") return { product, ending: came };
-    const { size, depth, queue } = product;
-    const { size: found, transitions } = implementation;
+    if (signal?.aborted) return { product, stopReason: "interrupted" };
+    if (clock.elapsedMs >= seconds * 1_000) return { product, stopReason: "time" };
+    const status = timed(() => product.advance(SLICE_MS, states));
+    if (status === "full") return { product, stopReason: "states" };
+    if (status !== "more") return { product, stopReason: status };
     onProgress?.({
-      states: found,
-      transitions,
-      product: size,
-      depth,
-      queue,
-      seconds: clock.spent / 1_000,
+      states: implementation.size,
+      transitions: implementation.transitions,
+      product: product.size,
+      depth: product.depth,
+      queue: product.queue,
+      seconds: clock.elapsedMs / 1_000,
     });
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
@@ -274,11 +302,11 @@ const buildResult = <State, T extends Happened>(
   tracker: Tracker,
   implementation: ImplementationGraph<State, T>,
   product: ProductSearch<State, T>,
-  ending: StopReason,
+  stopReason: StopReason,
   { samples = DEFAULT_SAMPLES }: ConformOptions,
   seconds: number,
 ): ConformResult => {
-  const because = findInconclusiveReason(product, ending);
+  const because = findInconclusiveReason(product, stopReason);
   const divergence = product.divergence ?? product.abandoned;
   return {
     schema: 1,
@@ -299,10 +327,10 @@ const buildResult = <State, T extends Happened>(
 
 const findInconclusiveReason = <State, T extends Happened>(
   product: ProductSearch<State, T>,
-  ending: StopReason,
+  stopReason: StopReason,
 ): Inconclusive | undefined => {
   if (product.divergence) return undefined;
-  if (ending !== "exhausted" && ending !== "diverged") return ending;
+  if (stopReason !== "exhausted" && stopReason !== "diverged") return stopReason;
   if (product.abandoned) return "candidates";
   return product.tally.isVacuous ? "nothing-matched" : undefined;
 };

@@ -1,3 +1,6 @@
+// Measures how much a passing conformance check has shown: which actions of the spec were matched,
+// which fields were observed, and whether a wrong value in such a field would have been noticed.
+
 import type { Model } from "../model/definition/model.ts";
 import type { Untyped } from "../model/schema/schema.ts";
 import { getMessageSchema, isScalar, type Schema } from "../model/schema/schema.ts";
@@ -6,9 +9,10 @@ import { type ObservedPart, type ObservedValues, observePart } from "./observati
 import type { ObservedStep } from "./path-search.ts";
 import type { Candidates, MatchOutcome, Tracker } from "./tracker.ts";
 
-// Values that were not observed: what was is changed a little, to see whether anybody notices.
-
-/** Another value of the schema, in the form in which a view gives it; undefined where there is none, or none is known. */
+/**
+ * Returns a slightly different value of the schema, in the form that a view would give, or
+ * undefined if it finds none. `salt` selects among the possible changes.
+ */
 export const perturbValue = (schema: Schema, value: Untyped, salt: number): unknown => {
   if (isScalar(schema)) return pickOther(schema.values, value, salt);
   switch (schema.kind) {
@@ -35,7 +39,7 @@ export const perturbValue = (schema: Schema, value: Untyped, salt: number): unkn
   }
 };
 
-/** Some value of the schema. */
+/** Returns an arbitrary value of the schema, selected by `salt`. */
 const pickValue = (schema: Schema, salt: number): unknown => {
   if (isScalar(schema)) return schema.values[salt % Math.max(schema.values.length, 1)];
   switch (schema.kind) {
@@ -64,7 +68,7 @@ const pickOther = (values: readonly unknown[], value: unknown, salt: number): un
   return others[salt % Math.max(others.length, 1)];
 };
 
-/** The first place, from the salt's on, at which something else is possible. */
+/** Tries each index in turn, starting at `salt`, and returns the first change that works. */
 const findFirstChange = (
   size: number,
   salt: number,
@@ -104,48 +108,49 @@ const perturbList = (
   salt: number,
 ): unknown => {
   if (value.length > 0 && (salt % 2 === 0 || value.length >= atMost)) return value.slice(0, -1);
-  const more = value.length < atMost ? pickValue(of, salt) : undefined;
-  return more === undefined ? undefined : [...value, more];
+  const added = value.length < atMost ? pickValue(of, salt) : undefined;
+  return added === undefined ? undefined : [...value, added];
 };
 
-/** One member less, or one more; which of them, the salt says. */
+/** Removes or adds one member, depending on `salt`. */
 const perturbMembers = (of: Schema, members: readonly unknown[], salt: number): unknown => {
   if (members.length > 0 && salt % 2 === 0)
     return members.toSpliced((salt >> 1) % members.length, 1);
-  const more = pickValue(of, salt);
+  const added = pickValue(of, salt);
   if (
-    more !== undefined &&
-    !members.some((member) => getValueKey(of, member) === getValueKey(of, more))
+    added !== undefined &&
+    !members.some((member) => getValueKey(of, member) === getValueKey(of, added))
   )
-    return [...members, more];
+    return [...members, added];
   return members.length > 0 ? members.slice(0, -1) : undefined;
 };
 
-// Whether anybody looks: each field that was observed is changed, once, and the spec should no longer be able to follow.
-
-/** How many changes of a field were noticed at once, by the step itself. */
+/** How often a wrong value in one field was noticed. */
 export interface PerturbationCounts {
+  /** The number of steps that were checked again with this field changed. */
   readonly perturbed: number;
+  /** The number of those that no longer matched the spec. */
   readonly rejected: number;
 }
 export type Sensitivity = { readonly [field: string]: PerturbationCounts };
 
-/** Looks at so many of the different steps that matched, evenly spread. A field of like parts is counted once: `rm[].state`. */
+/**
+ * Changes each observed field once in a sample of the matched steps, and counts how often the step
+ * then stops matching. The entries of a map are counted together, as in `rm[].state`.
+ */
 export const measureSensitivity = (tracker: Tracker, samples: number): Sensitivity => {
   const counts: Record<string, { perturbed: number; rejected: number }> = {};
-  for (const [salt, { from, observed: seen }] of sampleEvenly(
-    listCachedMatches(tracker),
-    samples,
-  ).entries()) {
+  const sample = sampleEvenly(listCachedMatches(tracker), samples);
+  for (const [salt, { from, observed }] of sample.entries()) {
     for (const side of ["before", "after"] as const) {
-      for (const [place, leaf] of seen[side].leaves.entries()) {
+      for (const [index, leaf] of observed[side].leaves.entries()) {
         const other = perturbPart(leaf, salt);
         if (other === undefined) continue;
         const changed: ObservedValues = {
           key: "",
-          leaves: seen[side].leaves.toSpliced(place, 1, other),
+          leaves: observed[side].leaves.toSpliced(index, 1, other),
         };
-        const { ends, capped } = tracker.findPaths(from.states, { ...seen, [side]: changed });
+        const { ends, capped } = tracker.findPaths(from.states, { ...observed, [side]: changed });
         const count = (counts[leaf.part.field] ??= { perturbed: 0, rejected: 0 });
         count.perturbed++;
         if (ends.length === 0 && !capped) count.rejected++;
@@ -155,7 +160,7 @@ export const measureSensitivity = (tracker: Tracker, samples: number): Sensitivi
   return counts;
 };
 
-/** The fields whose changes nobody ever noticed: as good as unobserved. */
+/** Lists the fields in which no change was noticed. They are as good as unobserved. */
 export const listInsensitiveFields = (sensitivity: Sensitivity): readonly string[] =>
   Object.keys(sensitivity).filter((field) => sensitivity[field].rejected === 0);
 
@@ -167,18 +172,18 @@ interface CachedMatch {
 const listCachedMatches = (tracker: Tracker): readonly CachedMatch[] => {
   const steps: CachedMatch[] = [];
   for (const from of tracker.cachedSets()) {
-    for (const [seen, { kind }] of from.next)
-      if (kind === "matched") steps.push({ from, observed: seen });
+    for (const [observed, { kind }] of from.next)
+      if (kind === "matched") steps.push({ from, observed });
   }
   return steps;
 };
 
-const sampleEvenly = <T>(all: readonly T[], most: number): readonly T[] =>
-  all.length <= most
+const sampleEvenly = <T>(all: readonly T[], maxCount: number): readonly T[] =>
+  all.length <= maxCount
     ? all
-    : Array.from({ length: most }, (_, i) => all[Math.floor((i * all.length) / most)]);
+    : Array.from({ length: maxCount }, (_, i) => all[Math.floor((i * all.length) / maxCount)]);
 
-/** The leaf with another value that the spec's variable can have. */
+/** Returns the observation with another value that the spec's variable can have. */
 const perturbPart = (leaf: ObservedPart, salt: number): ObservedPart | undefined => {
   const { part, asked, value, foreign } = leaf;
   if (foreign !== undefined) return undefined;
@@ -192,10 +197,13 @@ const perturbPart = (leaf: ObservedPart, salt: number): ObservedPart | undefined
   return changed?.foreign !== undefined || changed?.key === leaf.key ? undefined : changed;
 };
 
-/** How strong a pass is. */
+/** How much of the spec a conformance check exercised. Use it to judge what a pass is worth. */
 export interface Coverage {
+  /** How often each action of the spec was matched. */
   readonly actions: { readonly [action: string]: MatchCounts };
+  /** Actions of the spec that no step matched. */
   readonly neverMatched: readonly string[];
+  /** For each observed field, how often a deliberately wrong value was noticed. */
   readonly sensitivity: Sensitivity;
   /** Observed fields in which a wrong value would not have been noticed at once. */
   readonly insensitive: readonly string[];
@@ -207,10 +215,10 @@ export interface Coverage {
   readonly specStates: number;
 }
 
-/** How many of the steps that matched are looked at again, unless said otherwise. */
+/** The default number of matched steps that are checked again to measure sensitivity. */
 export const DEFAULT_SAMPLES = 200;
 
-/** How much was held against the spec: what was matched, and whether anybody would have noticed that it was otherwise. */
+/** Summarizes the coverage of all steps that the tracker has followed. */
 export const measureCoverage = (
   tracker: Tracker,
   { tally, mostCandidates }: { readonly tally: MatchTally; readonly mostCandidates: number },
@@ -229,11 +237,11 @@ export const measureCoverage = (
   };
 };
 
-/** How often an action of the spec was matched by what was observed. */
+/** How often an action of the spec matched an observed step. */
 export interface MatchCounts {
-  /** It may have been what happened. */
+  /** The number of steps that may have been this action. */
   readonly matched: number;
-  /** It must have been: every reading of the observation has it. */
+  /** The number of steps that must have been this action. */
   readonly certain: number;
 }
 
@@ -251,11 +259,11 @@ export class MatchTally {
     this.certain = model.actions.map(() => 0);
   }
 
-  add(advance: MatchOutcome): void {
-    if (advance.kind !== "matched") return;
-    this.hasObservation ||= advance.isInformative;
-    for (const action of advance.actions) this.matched[action]++;
-    for (const action of advance.certain) this.certain[action]++;
+  add(outcome: MatchOutcome): void {
+    if (outcome.kind !== "matched") return;
+    this.hasObservation ||= outcome.isInformative;
+    for (const action of outcome.actions) this.matched[action]++;
+    for (const action of outcome.certain) this.certain[action]++;
   }
 
   get actions(): { readonly [action: string]: MatchCounts } {
@@ -274,7 +282,9 @@ export class MatchTally {
       .map(({ name }) => name);
   }
 
-  /** Whether nothing was checked: the run only stuttered, or no step said anything about the spec. */
+  /**
+   * Whether nothing was checked: the run only stuttered, or no step said anything about the spec.
+   */
   get isVacuous(): boolean {
     return !this.hasObservation || this.matched.every((count) => count === 0);
   }

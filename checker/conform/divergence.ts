@@ -1,4 +1,4 @@
-// Where an implementation left its spec: data, and no wording.
+// The description of a run that the spec cannot follow. `report/` turns it into text.
 import type { Json } from "../result.ts";
 
 /** A step of the spec: an action with its arguments. */
@@ -7,17 +7,18 @@ export interface NamedStep {
   readonly args: { readonly [name: string]: Json };
 }
 
-/** What was observed of a state, by path: `rm[rm1].state`. */
+/** Observed values by their path in the state, such as `rm[rm1].state`. */
 export type ObservedFields = { readonly [path: string]: Json };
 
 /** A step of the implementation that the spec could follow. */
 export interface MatchedStep {
   readonly action: string;
   readonly args: Json;
+  /** The values that were observed after the step. */
   readonly seen: ObservedFields;
   /** The steps of the spec that it may stand for. Empty if the spec did nothing. */
   readonly as: readonly NamedStep[];
-  /** The spec may have done nothing. */
+  /** Whether the step may also stand for no step of the spec. */
   readonly stutter: boolean;
   /** The number of states that the spec may be in after it. */
   readonly candidates: number;
@@ -41,18 +42,21 @@ export interface Attempt {
   readonly way: readonly string[];
   /** The index of the action that could not be taken. Absent if all could. */
   readonly stuck?: number;
-  readonly outcome:
+  readonly outcome: /** The candidate does not match what was observed before the step. */
     | { readonly kind: "before"; readonly differences: readonly Difference[] }
     /** The action cannot have the observed arguments in this state. */
     | { readonly kind: "no-arguments" }
     /** The first false condition of the guard, for each choice of arguments. */
     | { readonly kind: "refused"; readonly refusals: readonly FailedGuard[] }
+    /** The actions can be taken, but the result does not match what was observed. */
     | {
         readonly kind: "after";
         readonly args: NamedStep["args"];
         readonly differences: readonly Difference[];
       };
 }
+
+/** A guard that is false for one choice of arguments. */
 export interface FailedGuard {
   readonly args: NamedStep["args"];
   /** Absent if the guard is a single function. */
@@ -69,12 +73,17 @@ export interface Candidate {
 }
 
 /**
- * `initial-mismatch`: no initial state fits the observation. `pre-mismatch`: no candidate fits the observation before the step.
- * `no-action-enabled`: no hinted action can have these arguments, or no action is enabled. `guard-false`: the guards of all hinted
- * actions are false. `post-mismatch`: a hinted action can be taken, but leads to another state. `needs-more-hidden`: one more hidden
- * step would be enough. `invariant-violated`: the spec can follow, but breaks its own invariant. `threw`: the implementation threw
- * while it listed its steps. `inconclusive`: there were more candidates than allowed. `nothing-observed`: no step named an action or
- * showed any state.
+ * The kind of a divergence. A candidate is a state that the spec may be in.
+ * - `initial-mismatch`: no initial state matches the observation.
+ * - `pre-mismatch`: no candidate matches the observation before the step.
+ * - `no-action-enabled`: no hinted action can have these arguments, or no action is enabled.
+ * - `guard-false`: the guards of all hinted actions are false.
+ * - `post-mismatch`: a hinted action can be taken, but leads to a different state.
+ * - `needs-more-hidden`: the run would match with one more hidden step.
+ * - `invariant-violated`: the spec can follow the run, but violates its own invariant.
+ * - `threw`: the implementation threw while it listed its steps.
+ * - `inconclusive`: there were more candidates than allowed.
+ * - `nothing-observed`: no step named an action or showed any state.
  */
 export type DivergenceClass =
   | "initial-mismatch"
@@ -88,9 +97,13 @@ export type DivergenceClass =
   | "inconclusive"
   | "nothing-observed";
 
+/** A run of the implementation that the spec could not follow, and why. */
 export interface Divergence {
+  /** The version of this format. */
   readonly schema: 1;
+  /** The name of the instance. */
   readonly target: string;
+  /** The kind of divergence. */
   readonly class: DivergenceClass;
   /** The number of earlier steps that are no longer known. */
   readonly omitted: number;
@@ -98,15 +111,18 @@ export interface Divergence {
   readonly start: ObservedFields;
   /** The longest prefix that the spec could follow. */
   readonly run: readonly MatchedStep[];
-  /** The step that it could not follow. Absent if the initial state does not fit, and for `threw`. */
+  /**
+   * The step that it could not follow. Absent if the initial state does not fit, and for `threw`.
+   */
   readonly step?: {
     readonly action: string;
     readonly args: Json;
     readonly before: ObservedFields;
     readonly seen: ObservedFields;
   };
-  /** The number of states that the spec may have been in before the step, and the closest of them, best first. */
+  /** The number of states that the spec may have been in before the step. */
   readonly candidates: number;
+  /** The candidates that come closest to the observation, best first. */
   readonly closest: readonly Candidate[];
   /** Steps that were not hinted at, but lead from a candidate to the observed state. */
   readonly fitting: readonly NamedStep[];
@@ -114,7 +130,7 @@ export interface Divergence {
   readonly hidden?: { readonly needed: number; readonly path: readonly NamedStep[] };
   /** An earlier hidden step may be missing. With `eager` the run may fit. */
   readonly narrowed?: true;
-  /** For `invariant-violated`: a state that fits the observation, and the invariants that it breaks. */
+  /** For `invariant-violated`: a state that matches the run, and the invariants it violates. */
   readonly broken?: { readonly invariants: readonly string[]; readonly state: Candidate["state"] };
   /** For `threw`: the error. */
   readonly threw?: { readonly message: string; readonly stack?: string };

@@ -1,4 +1,4 @@
-// A run that the spec cannot follow, told in full: the steps before, and why not the last one.
+// Builds a `Divergence`: the steps that the spec could follow, and why it cannot follow the next.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { GuardCondition } from "../model/definition/model.ts";
@@ -27,41 +27,41 @@ import type { MatchingPaths, ObservedStep } from "./path-search.ts";
 import type { SpecState, SpecStateCache } from "./spec-state-cache.ts";
 import type { Candidates, MatchOutcome, Tracker } from "./tracker.ts";
 
-// Why a state that the spec may be in does not lead to what was observed.
-
 const MAX_FAILED_GUARDS = 4;
 const MAX_SOURCE_LENGTH = 300;
 
-/** Those that come nearest to what was observed, best first. */
+/** Returns the candidates that come closest to matching the step, best first. */
 export const findClosestCandidates = (
   states: SpecStateCache,
   from: readonly SpecState[],
-  seen: ObservedStep,
-  most: number,
+  observed: ObservedStep,
+  maxCount: number,
 ): readonly Candidate[] =>
   from
-    .map((at) => ({ at, attempts: tryHints(states, at, seen) }))
+    .map((at) => ({ at, attempts: tryHints(states, at, observed) }))
     .map(({ at, attempts }) => ({
       at,
       attempts,
-      far: Math.min(...attempts.map(measureDistance), MAX_DISTANCE),
+      distance: Math.min(...attempts.map(measureDistance), MAX_DISTANCE),
     }))
-    .sort((one, other) => one.far - other.far || one.at.index - other.at.index)
-    .slice(0, most)
+    .sort((one, other) => one.distance - other.distance || one.at.index - other.at.index)
+    .slice(0, maxCount)
     .map(({ at, attempts }) => ({
       state: stateToJson(states.model.variables, at.state),
       enabled: listEnabledSteps(states, at),
       attempts,
     }));
 
-/** What each hint comes to. Where nothing is known of what was done, only what could have been. */
+/** Tries each hint from one candidate. For an unobserved step, disabled actions are left out. */
 export const tryHints = (
   states: SpecStateCache,
   at: SpecState,
-  seen: ObservedStep,
+  observed: ObservedStep,
 ): readonly Attempt[] => {
-  const attempts = seen.does.alternatives.map((way) => tryAlternative(states, at, way, seen));
-  return seen.does.isUnobserved
+  const attempts = observed.does.alternatives.map((alternative) =>
+    tryAlternative(states, at, alternative, observed),
+  );
+  return observed.does.isUnobserved
     ? attempts.filter(({ outcome }) => outcome.kind === "after" || outcome.kind === "before")
     : attempts;
 };
@@ -69,27 +69,27 @@ export const tryHints = (
 const tryAlternative = (
   states: SpecStateCache,
   start: SpecState,
-  way: readonly ExpectedAction[],
-  seen: ObservedStep,
+  alternative: readonly ExpectedAction[],
+  observed: ObservedStep,
 ): Attempt => {
-  const texts = way.map(formatExpectedAction);
-  const before = listDifferences(seen.before, start.state);
+  const texts = alternative.map(formatExpectedAction);
+  const before = listDifferences(observed.before, start.state);
   if (before.length > 0) return { way: texts, outcome: { kind: "before", differences: before } };
   let ends: readonly { readonly at: SpecState; readonly args: NamedStep["args"] }[] = [
     { at: start, args: {} },
   ];
-  for (const [stuck, wanted] of way.entries()) {
+  for (const [stuck, expected] of alternative.entries()) {
     const next = ends.flatMap(({ at }) =>
       states
-        .stepsFrom(at, wanted)
+        .stepsFrom(at, expected)
         .map(({ to, action, args }) => ({ at: to, args: argumentsToJson(action, args) })),
     );
     if (next.length === 0)
-      return { way: texts, stuck, outcome: explainDisabled(states, ends[0].at, wanted) };
+      return { way: texts, stuck, outcome: explainDisabled(states, ends[0].at, expected) };
     ends = next;
   }
   const [best] = ends
-    .map(({ at, args }) => ({ args, differences: listDifferences(seen.after, at.state) }))
+    .map(({ at, args }) => ({ args, differences: listDifferences(observed.after, at.state) }))
     .sort((one, other) => one.differences.length - other.differences.length);
   return { way: texts, outcome: { kind: "after", ...best } };
 };
@@ -97,15 +97,15 @@ const tryAlternative = (
 const explainDisabled = (
   states: SpecStateCache,
   at: SpecState,
-  wanted: ExpectedAction,
+  expected: ExpectedAction,
 ): Attempt["outcome"] => {
-  const offered = states.listArguments(at, wanted);
-  if (offered.length === 0) return { kind: "no-arguments" };
-  const refusals = offered.flatMap((args): FailedGuard[] => {
-    const condition = findFailedCondition(states.model, wanted.action, at.state, args);
+  const choices = states.listArguments(at, expected);
+  if (choices.length === 0) return { kind: "no-arguments" };
+  const refusals = choices.flatMap((args): FailedGuard[] => {
+    const condition = findFailedCondition(states.model, expected.action, at.state, args);
     return condition === undefined
       ? []
-      : [{ args: argumentsToJson(wanted.action, args), ...describeCondition(condition) }];
+      : [{ args: argumentsToJson(expected.action, args), ...describeCondition(condition) }];
   });
   return { kind: "refused", refusals: refusals.slice(0, MAX_FAILED_GUARDS) };
 };
@@ -120,7 +120,7 @@ const describeCondition = ({
   return name === undefined ? { text: short } : { condition: name, text: short };
 };
 
-/** None of them is taken: what the implementation did not do may lead beyond the bounds that the spec's variables have. */
+/** Evaluates only guards: an effect that the run did not take might overflow a variable. */
 const listEnabledSteps = ({ model }: SpecStateCache, { state }: SpecState): readonly NamedStep[] =>
   model.actions.flatMap((action) =>
     listArguments(model, action, state)
@@ -130,11 +130,11 @@ const listEnabledSteps = ({ model }: SpecStateCache, { state }: SpecState): read
 
 const MAX_DISTANCE = 1_000_000;
 
-/** A step that can be taken is nearer than one that cannot, and a state that stays as it is, is further than one that moves. */
-const measureDistance = ({ way, stuck = 0, outcome }: Attempt): number => {
+/** Ranks an attempt. An enabled action is closer than a disabled one, and a stutter is farther. */
+const measureDistance = ({ way: alternative, stuck = 0, outcome }: Attempt): number => {
   switch (outcome.kind) {
     case "after":
-      return (way.length === 0 ? 10_000 : 0) + outcome.differences.length;
+      return (alternative.length === 0 ? 10_000 : 0) + outcome.differences.length;
     case "before":
       return 20_000 + outcome.differences.length;
     case "refused":
@@ -144,29 +144,31 @@ const measureDistance = ({ way, stuck = 0, outcome }: Attempt): number => {
   }
 };
 
-/** A step as it was seen, by the name that the implementation gives it. */
+/** An observed step, with the name and arguments that the implementation gives it. */
 export interface LabeledStep {
   readonly action: string;
   readonly args: unknown;
   readonly observed: ObservedStep;
 }
 
-/** A run as far as it is remembered. */
+/** The part of a run that is still in memory. */
 export interface ObservedRun {
+  /** The number of earlier steps that were dropped. */
   readonly omitted: number;
+  /** The observation before the first of `steps`. */
   readonly first: ObservedValues;
-  /** Where the spec may have been at its beginning; undefined when no initial state fits. */
+  /** The candidates before the first of `steps`. Undefined if no initial state matches. */
   readonly start: Candidates | undefined;
   readonly steps: readonly LabeledStep[];
 }
 
 const MAX_CANDIDATES_SHOWN = 3;
 
-/** The run, whose last step (or whose beginning, when it has none) led to this. */
+/** Explains why the run's last step, or its initial state if it has no steps, did not match. */
 export const explainDivergence = (
   tracker: Tracker,
   run: ObservedRun,
-  came: MatchOutcome,
+  outcome: MatchOutcome,
 ): Divergence => {
   const { steps, start } = run;
   const common = {
@@ -177,32 +179,32 @@ export const explainDivergence = (
   };
   const last = steps.at(-1);
   if (last === undefined || start === undefined)
-    return { ...common, run: [], ...explainInitialMismatch(tracker, run.first, came) };
+    return { ...common, run: [], ...explainInitialMismatch(tracker, run.first, outcome) };
   const prefix = steps.slice(0, -1);
-  const { told, at } = describeSteps(tracker, start, prefix);
-  const { observed: seen } = last;
+  const { described, at } = describeSteps(tracker, start, prefix);
+  const { observed } = last;
   return {
     ...common,
-    run: told,
+    run: described,
     step: {
       ...labelToJson(last),
-      before: toObservedFields(seen.before),
-      seen: toObservedFields(seen.after),
+      before: toObservedFields(observed.before),
+      seen: toObservedFields(observed.after),
     },
     candidates: at.states.length,
-    closest: findClosestCandidates(tracker.states, at.states, seen, MAX_CANDIDATES_SHOWN),
-    fitting: came.kind === "none" ? findFittingSteps(tracker, at.states, seen) : [],
-    ...diagnoseLastStep(tracker, run, at, came),
+    closest: findClosestCandidates(tracker.states, at.states, observed, MAX_CANDIDATES_SHOWN),
+    fitting: outcome.kind === "none" ? findFittingSteps(tracker, at.states, observed) : [],
+    ...diagnoseLastStep(tracker, run, at, outcome),
   };
 };
 
-/** The run after which the implementation itself failed. */
+/** Describes a run after which the implementation threw. */
 export const explainThrown = (
   tracker: Tracker,
   run: ObservedRun & { readonly start: Candidates },
   error: Error,
 ): Divergence => {
-  const { told, at } = describeSteps(tracker, run.start, run.steps);
+  const { described, at } = describeSteps(tracker, run.start, run.steps);
   const stack = error.cause instanceof Error ? error.cause.stack : undefined;
   return {
     schema: 1,
@@ -210,7 +212,7 @@ export const explainThrown = (
     class: "threw",
     omitted: run.omitted,
     start: toObservedFields(run.first),
-    run: told,
+    run: described,
     candidates: at.states.length,
     closest: [],
     fitting: [],
@@ -231,34 +233,38 @@ type Diagnosis = Pick<Divergence, "class" | "hidden" | "broken" | "cap">;
 const explainInitialMismatch = (
   tracker: Tracker,
   first: ObservedValues,
-  came: MatchOutcome,
+  outcome: MatchOutcome,
 ): Diagnosis & Pick<Divergence, "candidates" | "closest" | "fitting"> => {
   const initials = tracker.states.initial();
-  const nothing = tracker.parseHints("stutter", "the beginning");
-  const look: ObservedStep = { index: -1, does: nothing, before: first, after: first };
-  const shown = findClosestCandidates(tracker.states, initials, look, MAX_CANDIDATES_SHOWN).map(
-    (candidate) => ({
-      ...candidate,
-      enabled: [],
-    }),
-  );
+  const stutter = tracker.parseHints("stutter", "the initial state");
+  const initialStep: ObservedStep = { index: -1, does: stutter, before: first, after: first };
+  const shown = findClosestCandidates(
+    tracker.states,
+    initials,
+    initialStep,
+    MAX_CANDIDATES_SHOWN,
+  ).map((candidate) => ({
+    ...candidate,
+    enabled: [],
+  }));
   return {
     candidates: initials.length,
     closest: shown,
     fitting: [],
-    ...diagnoseOutcome(tracker, came, "initial-mismatch"),
+    ...diagnoseOutcome(tracker, outcome, "initial-mismatch"),
   };
 };
 
 const diagnoseOutcome = (
   tracker: Tracker,
-  came: MatchOutcome,
+  outcome: MatchOutcome,
   otherwise: DivergenceClass,
 ): Diagnosis => {
-  if (came.kind === "capped") return { class: "inconclusive", cap: tracker.settings.maxCandidates };
-  if (came.kind === "broken") {
-    const state = stateToJson(tracker.model.variables, came.at.state);
-    return { class: "invariant-violated", broken: { invariants: came.invariants, state } };
+  if (outcome.kind === "capped")
+    return { class: "inconclusive", cap: tracker.settings.maxCandidates };
+  if (outcome.kind === "broken") {
+    const state = stateToJson(tracker.model.variables, outcome.at.state);
+    return { class: "invariant-violated", broken: { invariants: outcome.invariants, state } };
   }
   return { class: otherwise };
 };
@@ -267,38 +273,40 @@ const diagnoseLastStep = (
   tracker: Tracker,
   run: ObservedRun,
   at: Candidates,
-  came: MatchOutcome,
+  outcome: MatchOutcome,
 ): Diagnosis => {
-  const hidden = came.kind === "none" ? tryOneMoreHiddenStep(tracker, run) : undefined;
+  const hidden = outcome.kind === "none" ? tryOneMoreHiddenStep(tracker, run) : undefined;
   if (hidden) return { class: "needs-more-hidden", hidden };
   const last = run.steps.at(-1) as LabeledStep;
   return diagnoseOutcome(
     tracker,
-    came,
-    came.kind === "none" ? classifyMismatch(tracker, at.states, last.observed) : "inconclusive",
+    outcome,
+    outcome.kind === "none" ? classifyMismatch(tracker, at.states, last.observed) : "inconclusive",
   );
 };
 
-/** Goes along the steps once more, and tells of each what it was to the spec. */
+/** Follows the steps again, and records which steps of the spec each one stands for. */
 const describeSteps = (
   tracker: Tracker,
   start: Candidates,
   steps: readonly LabeledStep[],
-): { told: MatchedStep[]; at: Candidates } => {
+): { described: MatchedStep[]; at: Candidates } => {
   let at = start;
-  const told = steps.map((step): MatchedStep => {
+  const described = steps.map((step): MatchedStep => {
     const paths = tracker.findPaths(at.states, step.observed);
-    const came = tracker.advance(at, step.observed);
-    if (came.kind === "matched") at = came.to;
+    const outcome = tracker.advance(at, step.observed);
+    if (outcome.kind === "matched") at = outcome.to;
     return {
       ...labelToJson(step),
       seen: toObservedFields(step.observed.after),
       as: listDistinctSteps(paths),
-      stutter: paths.alternatives.some((way) => step.observed.does.alternatives[way].length === 0),
+      stutter: paths.alternatives.some(
+        (alternative) => step.observed.does.alternatives[alternative].length === 0,
+      ),
       candidates: at.states.length,
     };
   });
-  return { told, at };
+  return { described, at };
 };
 
 const listDistinctSteps = ({ steps }: MatchingPaths): readonly NamedStep[] => {
@@ -306,67 +314,67 @@ const listDistinctSteps = ({ steps }: MatchingPaths): readonly NamedStep[] => {
   return [...new Map(named.map((step) => [JSON.stringify(step), step])).values()];
 };
 
-/** Whether the whole run fits when one hidden step more is allowed each time. */
+/** Checks whether the whole run would match if `maxHidden` were one higher. */
 const tryOneMoreHiddenStep = (
   tracker: Tracker,
   { start, steps }: ObservedRun,
 ): Divergence["hidden"] => {
-  const { settings: freedom } = tracker;
-  if (freedom.hidden.length === 0) return undefined;
-  const more = { ...freedom, maxHidden: freedom.maxHidden + 1, eager: true };
+  const { settings } = tracker;
+  if (settings.hidden.length === 0) return undefined;
+  const relaxed = { ...settings, maxHidden: settings.maxHidden + 1, eager: true };
   let at = (start as Candidates).states;
   let paths: MatchingPaths | undefined;
-  for (const { observed: seen } of steps) {
+  for (const { observed } of steps) {
     const from = at;
-    paths = ignoreSpecErrors(() => tracker.findPaths(from, seen, more));
+    paths = ignoreSpecErrors(() => tracker.findPaths(from, observed, relaxed));
     if (paths === undefined || paths.ends.length === 0 || paths.capped) return undefined;
     at = paths.ends;
   }
-  return paths && { needed: more.maxHidden, path: listDistinctSteps(paths) };
+  return paths && { needed: relaxed.maxHidden, path: listDistinctSteps(paths) };
 };
 
-/** Steps that the run did not take may lead where the spec goes wrong, such as beyond a bound: they explain nothing then. */
-const ignoreSpecErrors = <T>(look: () => T): T | undefined => {
+/** A step that the run did not take may fail, for example on a bound. That explains nothing. */
+const ignoreSpecErrors = <T>(compute: () => T): T | undefined => {
   try {
-    return look();
+    return compute();
   } catch (error) {
     if (error instanceof SpecError) return undefined;
     throw error;
   }
 };
 
-/** By the hint that came furthest. That the spec does nothing comes last: it is always possible. */
+/** Classifies by the hint that got furthest. Stutters come last, since they are always enabled. */
 const classifyMismatch = (
   tracker: Tracker,
   from: readonly SpecState[],
-  seen: ObservedStep,
+  observed: ObservedStep,
 ): DivergenceClass => {
-  const attempts = from.flatMap((at) => tryHints(tracker.states, at, seen));
-  const moving = attempts.filter(({ way }) => way.length > 0);
-  if (moving.length === 0 && seen.does.isUnobserved) return "no-action-enabled";
+  const attempts = from.flatMap((at) => tryHints(tracker.states, at, observed));
+  const withActions = attempts.filter(({ way: alternative }) => alternative.length > 0);
+  if (withActions.length === 0 && observed.does.isUnobserved) return "no-action-enabled";
   const kinds = new Set(
-    (moving.length > 0 ? moving : attempts).map(({ outcome }: Attempt) => outcome.kind),
+    (withActions.length > 0 ? withActions : attempts).map(({ outcome }: Attempt) => outcome.kind),
   );
   if (kinds.has("after")) return "post-mismatch";
   if (kinds.has("refused")) return "guard-false";
   return kinds.has("before") ? "pre-mismatch" : "no-action-enabled";
 };
 
-/** What else the spec could do that looks like it: then the mapping may be wrong, and not the implementation. */
+/** Finds other steps of the spec that match. If there are any, the mapping may be at fault. */
 const findFittingSteps = (
   tracker: Tracker,
   from: readonly SpecState[],
-  seen: ObservedStep,
+  observed: ObservedStep,
 ): readonly NamedStep[] => {
   const { model, states } = tracker;
   const found = from
-    .filter(({ state }) => matchesObservation(seen.before, state))
+    .filter(({ state }) => matchesObservation(observed.before, state))
     .flatMap((at) =>
       model.actions.flatMap(({ name }) => {
         const steps =
           ignoreSpecErrors(() => states.stepsFrom(at, tracker.expectAction(name))) ?? [];
         return steps
-          .filter(({ to }) => matchesObservation(seen.after, to.state))
+          .filter(({ to }) => matchesObservation(observed.after, to.state))
           .map(({ action, args }) => toNamedStep(action, args));
       }),
     );

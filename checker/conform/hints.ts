@@ -1,4 +1,4 @@
-// What a mapping or a log says that the spec may have done, made ready to be looked for.
+// Parses hints: what a mapping or a log says about the spec actions that a step stands for.
 
 import { unobserved } from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
@@ -12,23 +12,24 @@ import type { Untyped } from "../model/schema/schema.ts";
 import { NOTHING_OBSERVED, type ObservedValues, parseView } from "./observation.ts";
 import { type StatePart, splitIntoParts } from "./state-parts.ts";
 
-/** An action, with as much of its arguments as is known. One of the same is the same object. */
+/** An action and the known part of its arguments. Equal values are the same object. */
 export interface ExpectedAction {
   readonly action: ModelAction;
   readonly args: ObservedValues;
   readonly key: string;
 }
 
-/** Any one of the ways: each is some actions in this order, and nothing of them is a stutter. */
+/** The parsed hints of one step. The step stands for any one of the alternatives. */
 export interface HintSet {
   readonly index: number;
   readonly key: string;
+  /** Each alternative is a sequence of actions. An empty one is a stutter. */
   readonly alternatives: readonly (readonly ExpectedAction[])[];
-  /** Nothing is known of what was done. */
+  /** Whether the step may be any single action, or a stutter. */
   readonly isUnobserved: boolean;
 }
 
-/** Reads the hints of one spec, and remembers them. */
+/** Parses and interns the hints for one spec. */
 export class HintParser {
   private readonly model: Model;
   private readonly actions: ReadonlyMap<
@@ -46,31 +47,33 @@ export class HintParser {
     );
   }
 
-  /** `place` says in errors whose hints they are. */
-  parse(hints: unknown, place: string): HintSet {
+  /** `location` names the source of the hints in errors. */
+  parse(hints: unknown, location: string): HintSet {
     const listed: readonly unknown[] = Array.isArray(hints) ? hints : [hints];
     if (listed.length === 0)
       throw new SpecError(
-        `${place} gives an empty list of hints. Use "stutter" for a step in which the spec does nothing.`,
+        `${location} has an empty list of hints. Use "stutter" for a step in which the spec does nothing.`,
       );
-    const anything = listed.includes(unobserved);
-    const ways = listed.flatMap((hint) =>
-      hint === unobserved ? this.listAllAlternatives() : [this.parseAlternative(hint, place)],
+    const isUnobserved = listed.includes(unobserved);
+    const alternatives = listed.flatMap((hint) =>
+      hint === unobserved ? this.listAllAlternatives() : [this.parseAlternative(hint, location)],
     );
-    const key = ways.map((way) => way.map((wanted) => wanted.key).join("+")).join("|");
-    const known = this.hintsByKey.get(key);
-    if (known) return known;
-    const hinted = { index: this.nextIndex++, key, ways, anything };
-    this.hintsByKey.set(key, hinted);
-    return hinted;
+    const key = alternatives
+      .map((alternative) => alternative.map((expected) => expected.key).join("+"))
+      .join("|");
+    const cached = this.hintsByKey.get(key);
+    if (cached) return cached;
+    const hintSet: HintSet = { index: this.nextIndex++, key, alternatives, isUnobserved };
+    this.hintsByKey.set(key, hintSet);
+    return hintSet;
   }
 
-  /** The action with whatever arguments. */
-  expectAction(name: string, place: string): ExpectedAction {
-    return this.intern(this.findAction(name, place)[0], NOTHING_OBSERVED);
+  /** Returns the hint for an action with any arguments. */
+  expectAction(name: string, location: string): ExpectedAction {
+    return this.intern(this.findAction(name, location)[0], NOTHING_OBSERVED);
   }
 
-  /** Forgets what it read; what was handed out stays good. */
+  /** Clears the caches. Hints that were returned earlier stay valid. */
   forget(): void {
     this.expectedByKey.clear();
     this.hintsByKey.clear();
@@ -80,48 +83,48 @@ export class HintParser {
     return [[], ...this.model.actions.map((action) => [this.intern(action, NOTHING_OBSERVED)])];
   }
 
-  private parseAlternative(hint: Untyped, place: string): readonly ExpectedAction[] {
+  private parseAlternative(hint: Untyped, location: string): readonly ExpectedAction[] {
     if (hint === "stutter") return [];
-    requireSync(hint, place);
+    requireSync(hint, location);
     if (typeof hint === "object" && hint !== null && Array.isArray(hint.inOrder)) {
-      rejectUnknownMembers(`${place}: a hint`, hint, ["inOrder"]);
-      return hint.inOrder.map((step: unknown) => this.parseAction(step, place));
+      rejectUnknownMembers(`${location}: a hint`, hint, ["inOrder"]);
+      return hint.inOrder.map((step: unknown) => this.parseAction(step, location));
     }
-    return [this.parseAction(hint, place)];
+    return [this.parseAction(hint, location)];
   }
 
-  private parseAction(hint: Untyped, place: string): ExpectedAction {
-    if (typeof hint === "string") return this.expectAction(hint, place);
+  private parseAction(hint: Untyped, location: string): ExpectedAction {
+    if (typeof hint === "string") return this.expectAction(hint, location);
     if (typeof hint !== "object" || hint === null || typeof hint.action !== "string") {
       throw new SpecError(
-        `${place} gives the hint ${formatUnknown(hint)}. Give an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.`,
+        `${location} has the invalid hint ${formatUnknown(hint)}. Use an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.`,
       );
     }
-    rejectUnknownMembers(`${place}: a hint`, hint, ["action", "args"]);
-    const [action, parameters] = this.findAction(hint.action, place);
+    rejectUnknownMembers(`${location}: a hint`, hint, ["action", "args"]);
+    const [action, parameters] = this.findAction(hint.action, location);
     if (hint.args === undefined) return this.intern(action, NOTHING_OBSERVED);
-    return this.intern(action, parseView(parameters, hint.args, `${place}: ${action.name}`));
+    return this.intern(action, parseView(parameters, hint.args, `${location}: ${action.name}`));
   }
 
-  private findAction(name: string, place: string): readonly [ModelAction, StatePart] {
+  private findAction(name: string, location: string): readonly [ModelAction, StatePart] {
     const found = this.actions.get(name);
     if (found) return found;
     if (this.model.spec.actions[name]?.when === false)
       throw new SpecError(
-        `${place} names "${name}", which the constants of ${this.model.target} leave out, by its when. Say "stutter" where the spec is to do nothing, or take an instance that has it.`,
+        `${location} names the action "${name}", but its \`when\` is false for the constants of ${this.model.target}. Use "stutter" if the spec should do nothing, or use an instance that has this action.`,
       );
     throw new SpecError(
-      `${place} names an unknown action "${name}" of ${this.model.target}; ${suggestion(name, [...this.actions.keys()], "actions")}`,
+      `${location} names an unknown action "${name}" of ${this.model.target}; ${suggestion(name, [...this.actions.keys()], "actions")}`,
     );
   }
 
   private intern(action: ModelAction, args: ObservedValues): ExpectedAction {
     const key = `${action.index}(${args.leaves.length === 0 ? "" : args.key})`;
-    const known = this.expectedByKey.get(key);
-    if (known) return known;
-    const wanted = { action, args, key };
-    this.expectedByKey.set(key, wanted);
-    return wanted;
+    const cached = this.expectedByKey.get(key);
+    if (cached) return cached;
+    const expected = { action, args, key };
+    this.expectedByKey.set(key, expected);
+    return expected;
   }
 }
 

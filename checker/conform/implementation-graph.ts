@@ -1,4 +1,5 @@
-// The states of an implementation, each once, and its steps as the mapping sees them.
+// The state graph of the system under test, built on demand. States are numbered, and each step is
+// stored as the mapping observes it.
 
 import type { Happened } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -8,16 +9,19 @@ import type { MappingAdapter } from "./mapping-adapter.ts";
 import type { ObservedStep } from "./path-search.ts";
 import type { InternedView } from "./tracker.ts";
 
-/** A system that can be compared with a spec: its initial states, the successors of a state, and a key for each state. */
+/** A transition system that `conforms` can compare with a spec. */
 export interface ConformSystem<State, T extends Happened> {
+  /** Lists the initial states. */
   initial(): Iterable<State>;
+  /** Lists the steps from a state, each with the next state. It must not modify `state`. */
   successors(state: State): Iterable<T & { readonly state: State }>;
+  /** Returns a string that is equal exactly for equal states. */
   key(state: State): string;
-  /** The bound that a state exceeds, if the system has bounds. Such a state is compared with the spec, but not expanded. */
+  /** Names the bound that a state exceeds, if any. Such a state is compared, but not expanded. */
   beyond?(state: State): string | undefined;
 }
 
-/** Where a step leads, and what it looks like. */
+/** An edge of the graph: the number of the next state, and the observation of the step. */
 export interface Move {
   readonly to: number;
   readonly observed: ObservedStep;
@@ -25,10 +29,10 @@ export interface Move {
 
 const REQUIRED_FUNCTIONS = ["initial", "successors", "key"] as const;
 
-/** So many states are looked at twice, to find out whether the system does as it must: more would take too long. */
+/** Checks for a modified state or a coarse key are slow, so each runs only this many times. */
 const MAX_SANITY_CHECKS = 1_000;
 
-/** What the code under test threw. */
+/** Wraps an error that the system under test threw. */
 export class ImplementationError extends Error {
   constructor(cause: unknown) {
     super(cause instanceof Error ? `${cause.name}: ${cause.message}` : String(cause), { cause });
@@ -37,6 +41,7 @@ export class ImplementationError extends Error {
 
 export class ImplementationGraph<State, T extends Happened> {
   transitions = 0;
+  /** The number of states beyond each bound of the system. */
   readonly cut: Record<string, number> = {};
   private readonly system: ConformSystem<State, T>;
   private readonly adapter: MappingAdapter<State, T>;
@@ -47,15 +52,15 @@ export class ImplementationGraph<State, T extends Happened> {
   private expansions = 0;
   private revisits = 0;
 
-  /** @throws SpecError where the system lacks one of its functions. */
-  constructor(system: ConformSystem<State, T>, sight: MappingAdapter<State, T>) {
+  /** @throws SpecError if the system lacks one of its functions. */
+  constructor(system: ConformSystem<State, T>, adapter: MappingAdapter<State, T>) {
     const missing = REQUIRED_FUNCTIONS.find((name) => typeof system?.[name] !== "function");
     if (missing !== undefined)
       throw new SpecError(
-        `the system has no function ${missing}. It gives initial(), successors(state) and key(state).`,
+        `the system has no function ${missing}. It needs initial(), successors(state) and key(state).`,
       );
     this.system = system;
-    this.adapter = sight;
+    this.adapter = adapter;
   }
 
   get size(): number {
@@ -71,17 +76,18 @@ export class ImplementationGraph<State, T extends Happened> {
     return this.views[index];
   }
 
-  /** The steps from a state; what is beyond the system's bounds has none. */
+  /** Returns the steps from a state. A state beyond the system's bounds has none. */
   movesFrom(index: number): readonly Move[] {
     return (this.moves[index] ??= this.expand(index));
   }
 
-  /** The step of that place among those from the state, again. */
-  stepFrom(index: number, place: number): T {
+  /** Recomputes the system's own step for a move. Only reports need it, so it is not stored. */
+  stepFrom(index: number, moveIndex: number): T {
     let at = 0;
-    for (const step of this.system.successors(this.states[index])) if (at++ === place) return step;
+    for (const step of this.system.successors(this.states[index]))
+      if (at++ === moveIndex) return step;
     throw new SpecError(
-      "the system does not offer a step that it offered before. Its successors must depend on the state alone.",
+      "the system returned different successors for the same state. They must depend only on the state.",
     );
   }
 
@@ -107,7 +113,7 @@ export class ImplementationGraph<State, T extends Happened> {
     return moves;
   }
 
-  /** As the system gives them; what it throws is told apart from what is wrong with a mapping. */
+  /** Wraps errors of the system, to tell them apart from errors of the mapping. */
   private *successors(state: State): Iterable<T & { readonly state: State }> {
     try {
       yield* requireSync(this.system.successors(state), "the system's successors");
@@ -121,7 +127,7 @@ export class ImplementationGraph<State, T extends Happened> {
     const key = requireSync(this.system.key(state), "the system's key");
     if (typeof key !== "string")
       throw new SpecError(
-        `the system's key of a state is ${formatUnknown(key)}. Give a text: the same for states that are the same.`,
+        `the system's key function returned ${formatUnknown(key)}. Return a string that is equal for equal states.`,
       );
     const known = this.indices.get(key);
     if (known !== undefined) {
@@ -141,10 +147,10 @@ export class ImplementationGraph<State, T extends Happened> {
 
 const createCoarseKeyError = (key: string): SpecError =>
   new SpecError(
-    `the system's key takes states for the same that the mapping's view tells apart: ${key}. Put into the key all that a state's views and steps depend on.`,
+    `two states with different views have the same key: ${key}. Include everything in the key that a state's view and steps depend on.`,
   );
 
 const createMutationError = (): SpecError =>
   new SpecError(
-    "the system changes the state whose successors it is asked for: its key is another afterwards. Give states of their own, and leave the given one as it is.",
+    "the system's successors function modified the state that it was given: its key changed. Return new states instead.",
   );

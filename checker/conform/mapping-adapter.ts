@@ -1,3 +1,5 @@
+// Applies a user's mapping to the states and steps of an implementation.
+
 import type { Happened, Mapping } from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
@@ -6,7 +8,7 @@ import type { Untyped } from "../model/schema/schema.ts";
 import type { ObservedStep } from "./path-search.ts";
 import { EMPTY_VIEW, type InternedView, type Tracker } from "./tracker.ts";
 
-/** What the mapping makes of states and steps; its mistakes are errors that name it. */
+/** Turns states and steps into the tracker's observations. Its errors name the mapping. */
 export class MappingAdapter<State, T extends Happened> {
   private readonly tracker: Tracker;
   private readonly mapping: Mapping<AnySpec, State, T>;
@@ -23,7 +25,7 @@ export class MappingAdapter<State, T extends Happened> {
     return this.tracker.internView(view, `the view of ${this.tracker.model.target}`);
   }
 
-  step(step: T, before: State, after: State, seen: InternedView): ObservedStep {
+  step(step: T, before: State, after: State, viewAfter: InternedView): ObservedStep {
     const actions = this.mapping.actions as Untyped;
     if (!Object.hasOwn(actions, step.action)) {
       throw new SpecError(
@@ -32,6 +34,6 @@ export class MappingAdapter<State, T extends Happened> {
     }
     const hints = actions[step.action](step.args, before, after, step);
     const does = this.tracker.parseHints(hints, `the mapping of ${step.action}`);
-    return this.tracker.internStep(does, EMPTY_VIEW, seen);
+    return this.tracker.internStep(does, EMPTY_VIEW, viewAfter);
   }
 }

@@ -1,4 +1,4 @@
-// Observations and the spec's steps as JSON, for whoever reads a divergence.
+// Converts observations and steps of the spec to the JSON and text that a `Divergence` holds.
 
 import type { Arguments, ModelAction } from "../model/definition/model.ts";
 import { formatUnknown, formatValue } from "../model/schema/format.ts";
@@ -16,7 +16,7 @@ export const toNamedStep = (action: ModelAction, args: Arguments): NamedStep => 
   args: argumentsToJson(action, args),
 });
 
-/** Any value of an implementation: as JSON where it is some. */
+/** Converts any value of an implementation to JSON, or to text if it is not serializable. */
 export const toJsonOrText = (value: unknown): Json => {
   try {
     return JSON.parse(JSON.stringify(value) ?? "null");
@@ -33,9 +33,9 @@ export const toObservedFields = ({ leaves }: ObservedValues): ObservedFields => 
   return fields;
 };
 
-export const listDifferences = (seen: ObservedValues, whole: Untyped): readonly Difference[] =>
-  listMismatches(seen, whole).map((leaf) => {
-    const actual = readActualValue(leaf, whole);
+export const listDifferences = (observed: ObservedValues, state: Untyped): readonly Difference[] =>
+  listMismatches(observed, state).map((leaf) => {
+    const actual = readActualValue(leaf, state);
     return {
       path: leaf.part.path,
       asked: leaf.asked,
@@ -52,15 +52,15 @@ const observedPartToJson = ({ part: { schema }, asked, value, foreign }: Observe
   return value.map((member: unknown) => toJson(of, member));
 };
 
-/** An action with what is known of its arguments: `rmPrepare(rm1)`, `phase1b(m.type=1a, m.bal=1)`, `rmPrepare(any)`. */
+/** Examples: `rmPrepare(rm1)`, `phase1b(m.type=1a, m.bal=1)`, `rmPrepare(any)`. */
 export const formatExpectedAction = ({
   action: { name, parameters },
   args: { leaves },
 }: ExpectedAction): string => {
   if (leaves.length === 0) return `${name}(${parameters.length > 0 ? "any" : ""})`;
-  const valueOf = ({ part, value, foreign }: ObservedPart) =>
+  const formatArgument = ({ part, value, foreign }: ObservedPart) =>
     foreign === undefined ? formatValue(part.schema, value) : formatUnknown(value);
   if (parameters.length === 1 && leaves[0].part.path === parameters[0].name)
-    return `${name}(${valueOf(leaves[0])})`;
-  return `${name}(${leaves.map((leaf) => `${leaf.part.path}=${valueOf(leaf)}`).join(", ")})`;
+    return `${name}(${formatArgument(leaves[0])})`;
+  return `${name}(${leaves.map((leaf) => `${leaf.part.path}=${formatArgument(leaf)}`).join(", ")})`;
 };

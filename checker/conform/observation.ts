@@ -1,3 +1,7 @@
+// Partial observations of a state, or of an action's arguments. `parseView` flattens what a mapping
+// or a log provides into a list of observed parts, and `matchesObservation` compares that list with
+// a state of the spec.
+
 import { unobserved } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
@@ -18,21 +22,19 @@ import { createPlainBag, createPlainChannels, createPlainSent } from "../model/s
 import { getValueKey } from "../model/state/state-key.ts";
 import type { StatePart } from "./state-parts.ts";
 
-// What was observed, as the parts of a state that were given and what each was said to be.
-
-/** One part, and what was seen of it. */
+/** One observed fact about one part of the state. */
 export interface ObservedPart {
   readonly part: StatePart;
-  /** All of it, or of a collection what it holds among others, what it does not hold, how many it holds. */
+  /** The kind of fact: the whole value, or a collection's members, non-members or size. */
   readonly asked: "is" | "has" | "lacks" | "size";
-  /** Canonical, where it is a value of the part's domain; of `has` and `lacks` the members. */
+  /** The value, canonical if it is in the part's domain. For `has` and `lacks`, the members. */
   readonly value: Untyped;
   readonly key: string;
-  /** Why no state of the spec can have this value. */
+  /** Set if the value is outside the part's domain, so that no state matches. Names the domain. */
   readonly foreign?: string;
 }
 
-/** Everything that one look told. Two that tell the same have the same key. */
+/** All facts of one observation. Equal observations have equal keys. */
 export interface ObservedValues {
   readonly key: string;
   readonly leaves: readonly ObservedPart[];
@@ -40,110 +42,111 @@ export interface ObservedValues {
 
 export const NOTHING_OBSERVED: ObservedValues = { key: "", leaves: [] };
 
-/** Whether every state matches the observation, because it has no field, or only empty lists for `has` and `lacks`. */
+/** Whether the observation says nothing: it has no facts, or only empty `has` and `lacks`. */
 export const isBlank = ({ leaves }: ObservedValues): boolean =>
   leaves.every(({ asked, value }) => (asked === "has" || asked === "lacks") && value.length === 0);
 
-/** Reads a view of the parts; `place` says in errors whose it is. What is not given is not observed. */
-export const parseView = (parts: StatePart, view: unknown, place: string): ObservedValues => {
+/** Parses a view. Missing fields count as unobserved. `location` names the view in errors. */
+export const parseView = (parts: StatePart, view: unknown, location: string): ObservedValues => {
   const leaves: ObservedPart[] = [];
-  const key = readPart(parts, view, place, leaves);
+  const key = readPart(parts, view, location, leaves);
   return { key, leaves };
 };
 
-/** Adds what was seen of the part to the leaves, and gives its key. */
+/** Appends the facts about one part to `leaves`, and returns their key. */
 const readPart = (
   part: StatePart,
-  given: Untyped,
-  place: string,
+  input: Untyped,
+  location: string,
   leaves: ObservedPart[],
 ): string => {
-  if (given === unobserved) return "_";
-  if (given === undefined || typeof given === "symbol") throw createUndefinedError(part, place);
-  if (typeof given?.then === "function") requireSync(given, formatLocation(place, part.path));
+  if (input === unobserved) return "_";
+  if (input === undefined || typeof input === "symbol") throw createUndefinedError(part, location);
+  if (typeof input?.then === "function") requireSync(input, formatLocation(location, part.path));
   switch (part.kind) {
-    // In brackets: else what is told of the second part could be taken for what is told of the next variable.
+    // The parentheses keep the keys of inner parts from running into the next variable's key.
     case "record":
-      return `(${readFields(part, part.parts, requireObject(part, given, place), place, leaves)})`;
+      return `(${readFields(part, part.parts, requireObject(part, input, location), location, leaves)})`;
     case "map":
-      return `(${readMap(part, given, place, leaves)})`;
+      return `(${readMap(part, input, location, leaves)})`;
     case "variants":
-      return readVariants(part, given, place, leaves);
+      return readVariants(part, input, location, leaves);
     case "whole":
-      return readWhole(part, given, place, leaves);
+      return readWhole(part, input, location, leaves);
   }
 };
 
-const formatLocation = (place: string, path: string) => (path ? `${place}: ${path}` : place);
+const formatLocation = (location: string, path: string) =>
+  path ? `${location}: ${path}` : location;
 
-const createUndefinedError = ({ path }: StatePart, place: string) =>
+const createUndefinedError = ({ path }: StatePart, location: string) =>
   new SpecError(
-    `${formatLocation(place, path)} is undefined. Give a value, or say that it is unobserved.`,
+    `${formatLocation(location, path)} is undefined. Provide a value, or use \`unobserved\`.`,
   );
 
-const requireObject = ({ path }: StatePart, given: unknown, place: string): Untyped => {
-  if (typeof given === "object" && given !== null) return given;
+const requireObject = ({ path }: StatePart, input: unknown, location: string): Untyped => {
+  if (typeof input === "object" && input !== null) return input;
   throw new SpecError(
-    `${formatLocation(place, path)}: expected an object with the observed fields, got ${formatUnknown(given)}.`,
+    `${formatLocation(location, path)}: expected an object with the observed fields, got ${formatUnknown(input)}.`,
   );
 };
 
 const readFields = (
   part: StatePart,
   parts: StatePart["parts"],
-  given: Untyped,
-  place: string,
+  input: Untyped,
+  location: string,
   leaves: ObservedPart[],
-  own: string[] = [],
+  extraFields: string[] = [],
 ): string => {
   let key = "";
   let found = 0;
   for (const [name, inner] of parts) {
-    if (!Object.hasOwn(given, name)) key += "_";
+    if (!Object.hasOwn(input, name)) key += "_";
     else {
       found++;
-      key += readPart(inner, given[name], place, leaves);
+      key += readPart(inner, input[name], location, leaves);
     }
   }
-  if (found < Object.keys(given).length - own.length) {
+  if (found < Object.keys(input).length - extraFields.length) {
     const known = parts.map(([name]) => String(name));
-    rejectUnknownMembers(formatLocation(place, part.path), given, known, own);
+    rejectUnknownMembers(formatLocation(location, part.path), input, known, extraFields);
   }
   return key;
 };
 
 const readMap = (
   part: StatePart,
-  given: Untyped,
-  place: string,
+  input: Untyped,
+  location: string,
   leaves: ObservedPart[],
 ): string => {
-  if (typeof given !== "function")
-    return readFields(part, part.parts, requireObject(part, given, place), place, leaves);
+  if (typeof input !== "function")
+    return readFields(part, part.parts, requireObject(part, input, location), location, leaves);
   let key = "";
-  for (const [name, inner] of part.parts) key += readPart(inner, given(name), place, leaves);
+  for (const [name, inner] of part.parts) key += readPart(inner, input(name), location, leaves);
   return key;
 };
 
 const readVariants = (
   part: StatePart,
-  given: Untyped,
-  place: string,
+  input: Untyped,
+  location: string,
   leaves: ObservedPart[],
 ): string => {
-  const { type } = requireObject(part, given, place);
-  if (type === undefined) throw createUndefinedError(part.parts[0][1], place);
-  const tag = readPart(part.parts[0][1], type, place, leaves);
+  const { type } = requireObject(part, input, location);
+  if (type === undefined) throw createUndefinedError(part.parts[0][1], location);
+  const tag = readPart(part.parts[0][1], type, location, leaves);
   const fields = part.shapes.get(type);
   return fields === undefined
     ? tag
-    : `${tag}${readFields(part, fields, given, place, leaves, ["type"])};`;
+    : `${tag}${readFields(part, fields, input, location, leaves, ["type"])};`;
 };
 
 const readWhole = (
   part: StatePart,
-  given: Untyped,
-  place: string,
+  input: Untyped,
+  location: string,
   leaves: ObservedPart[],
 ): string => {
   const add = (leaf: Omit<ObservedPart, "part">): string => {
@@ -151,24 +154,24 @@ const readWhole = (
     return leaf.asked === "is" ? leaf.key : `${leaf.asked} ${leaf.key}`;
   };
   const { schema } = part;
-  // What is told of a collection ends by itself: else what is told of the next one could be taken for its.
+  // The semicolon keeps this collection's facts from running into those of the next.
   if (schema.kind === "set" || schema.kind === "network")
-    return `${observeCollection(part, schema, given, place).map(add).join("")};`;
+    return `${observeCollection(part, schema, input, location).map(add).join("")};`;
   if (
     schema.kind === "list" &&
-    typeof given === "object" &&
-    given !== null &&
-    !Array.isArray(given)
+    typeof input === "object" &&
+    input !== null &&
+    !Array.isArray(input)
   ) {
-    rejectUnknownMembers(formatLocation(place, part.path), given, ["length"]);
-    return add({ asked: "size", value: given.length, key: `${given.length},` });
+    rejectUnknownMembers(formatLocation(location, part.path), input, ["length"]);
+    return add({ asked: "size", value: input.length, key: `${input.length},` });
   }
-  return add(observeValue(schema, given));
+  return add(observeValue(schema, input));
 };
 
-const observeValue = (schema: Schema, given: Untyped): Omit<ObservedPart, "part"> => {
-  if (!matchesSchema(schema, given)) return observeForeignValue("is", given, formatSchema(schema));
-  const value = canonicalize(schema, given);
+const observeValue = (schema: Schema, input: Untyped): Omit<ObservedPart, "part"> => {
+  if (!matchesSchema(schema, input)) return observeForeignValue("is", input, formatSchema(schema));
+  const value = canonicalize(schema, input);
   return { asked: "is", value, key: getValueKey(schema, value) };
 };
 
@@ -188,34 +191,34 @@ type CollectionSchema = SetSchema | NetworkSchema;
 const observeCollection = (
   part: StatePart,
   schema: CollectionSchema,
-  given: Untyped,
-  place: string,
+  input: Untyped,
+  location: string,
 ): Omit<ObservedPart, "part">[] => {
   const isIterable = (value: Untyped) =>
     typeof value === "object" && value !== null && typeof value[Symbol.iterator] === "function";
-  if (isIterable(given)) return [observeWholeCollection(part, schema, given)];
-  rejectUnknownMembers(formatLocation(place, part.path), requireObject(part, given, place), [
+  if (isIterable(input)) return [observeWholeCollection(part, schema, input)];
+  rejectUnknownMembers(formatLocation(location, part.path), requireObject(part, input, location), [
     "has",
     "lacks",
     "size",
   ]);
-  const asked = (["has", "lacks", "size"] as const).filter((name) => given[name] !== undefined);
+  const asked = (["has", "lacks", "size"] as const).filter((name) => input[name] !== undefined);
   return asked.map((name) => {
-    if (name === "size") return { asked: name, value: given.size, key: `${given.size},` };
-    if (!isIterable(given[name]))
+    if (name === "size") return { asked: name, value: input.size, key: `${input.size},` };
+    if (!isIterable(input[name]))
       throw new SpecError(
-        `${formatLocation(place, part.path)}.${name}: expected a list, got ${formatUnknown(given[name])}.`,
+        `${formatLocation(location, part.path)}.${name}: expected a list, got ${formatUnknown(input[name])}.`,
       );
-    return observeMembers(schema, name, [...given[name]]);
+    return observeMembers(schema, name, [...input[name]]);
   });
 };
 
 const observeWholeCollection = (
   part: StatePart,
   schema: CollectionSchema,
-  given: Iterable<unknown>,
+  input: Iterable<unknown>,
 ): Omit<ObservedPart, "part"> => {
-  const values = [...given];
+  const values = [...input];
   try {
     const value = buildCollection(schema, values, part.path);
     return { asked: "is", value, key: getValueKey(schema, value) };
@@ -264,40 +267,40 @@ const observeMembers = (
   };
 };
 
-/** The whole of a part, as it would be seen to be. */
-export const observePart = (part: StatePart, given: unknown): ObservedPart => {
+/** Builds the observation that a part has exactly this value. */
+export const observePart = (part: StatePart, input: unknown): ObservedPart => {
   const { schema } = part;
   const isCollection = schema.kind === "set" || schema.kind === "network";
   return {
     part,
     ...(isCollection
-      ? observeWholeCollection(part, schema, given as Iterable<unknown>)
-      : observeValue(schema, given)),
+      ? observeWholeCollection(part, schema, input as Iterable<unknown>)
+      : observeValue(schema, input)),
   };
 };
 
-/** Whether a state, or an action's arguments, are as they were seen. */
-export const matchesObservation = ({ leaves }: ObservedValues, whole: Untyped): boolean => {
-  for (let i = 0; i < leaves.length; i++) if (!matchesPart(leaves[i], whole)) return false;
+/** Whether a state, or an action's arguments, agree with every observed fact. */
+export const matchesObservation = ({ leaves }: ObservedValues, root: Untyped): boolean => {
+  for (let i = 0; i < leaves.length; i++) if (!matchesPart(leaves[i], root)) return false;
   return true;
 };
 
-/** What of them is not. */
+/** Lists the observed facts that the state contradicts. */
 export const listMismatches = (
   { leaves }: ObservedValues,
-  whole: Untyped,
-): readonly ObservedPart[] => leaves.filter((leaf) => !matchesPart(leaf, whole));
+  root: Untyped,
+): readonly ObservedPart[] => leaves.filter((leaf) => !matchesPart(leaf, root));
 
-/** What stands there; undefined of a field that a tagged value of another type does not have. */
-export const readActualValue = ({ part: { at } }: ObservedPart, whole: Untyped): Untyped => {
-  let value = whole;
+/** Reads a part from a state. Returns undefined for a field that the current variant lacks. */
+export const readActualValue = ({ part: { at } }: ObservedPart, root: Untyped): Untyped => {
+  let value = root;
   for (let i = 0; i < at.length && value !== undefined; i++) value = value[at[i]];
   return value;
 };
 
-const matchesPart = (leaf: ObservedPart, whole: Untyped): boolean => {
+const matchesPart = (leaf: ObservedPart, root: Untyped): boolean => {
   if (leaf.foreign !== undefined) return false;
-  const actual = readActualValue(leaf, whole);
+  const actual = readActualValue(leaf, root);
   if (actual === undefined) return false;
   const { schema } = leaf.part;
   switch (leaf.asked) {
@@ -321,7 +324,7 @@ const matchesPart = (leaf: ObservedPart, whole: Untyped): boolean => {
 const countCopies = (actual: Untyped, member: unknown): number =>
   "copies" in actual ? actual.copies(member) : actual.has(member) ? 1 : 0;
 
-/** How often the member is asked for, which in a set is once. */
+/** The number of copies of a member that `has` demands. In a set, that is always one. */
 const countRequiredCopies = (
   schema: SetSchema | NetworkSchema,
   members: readonly unknown[],

@@ -1,11 +1,11 @@
-// Where the spec can be after one observation: from each state that it may be in, along each way that was hinted at, with so
-// many steps besides that nobody saw.
+// Finds the paths of the spec that match one observed step. A path starts at a candidate, takes the
+// actions of one hinted alternative, and may take a limited number of hidden steps around them.
 import type { ExpectedAction, HintSet } from "./hints.ts";
 import type { ObservedValues } from "./observation.ts";
 import { matchesObservation } from "./observation.ts";
 import type { SpecState, SpecStateCache, SpecStep } from "./spec-state-cache.ts";
 
-/** What one observation says, made ready. One of the same is the same object. */
+/** One step of the implementation, in the spec's terms. Equal steps are the same object. */
 export interface ObservedStep {
   readonly index: number;
   readonly does: HintSet;
@@ -14,33 +14,35 @@ export interface ObservedStep {
 }
 
 export interface MatchSettings {
+  /** Actions that may happen without being observed. */
   readonly hidden: readonly ExpectedAction[];
+  /** The maximum number of hidden steps for one observed step. */
   readonly maxHidden: number;
-  /** All that so many hidden steps reach, and not only what the fewest reach. */
+  /** Keeps all paths within `maxHidden`, not only those with the fewest hidden steps. */
   readonly eager: boolean;
-  /** The most states that may remain. */
   readonly maxCandidates: number;
 }
 
-/** A place on a way: the spec's state, the way, and how much of it is done. A stutter is a way of one step that changes nothing. */
+/** A spec state, and the progress along one alternative. */
 interface PathNode {
   readonly at: SpecState;
   readonly alternative: number;
+  /** The number of the alternative's actions that were taken. A stutter counts as one. */
   readonly done: number;
-  /** How it was reached; more than once when several steps lead here. */
+  /** Every edge by which the search reached this node. */
   readonly incoming: { readonly from: PathNode; readonly step: SpecStep | undefined }[];
 }
 
 export interface MatchingPaths {
-  /** Where the spec may be, each state once, in the order in which they were first met. */
+  /** The distinct states at the ends of the paths, in order of discovery. */
   readonly ends: readonly SpecState[];
-  /** Hidden steps on the shortest of the paths. */
+  /** The number of hidden steps on the shortest path. */
   readonly hidden: number;
-  /** More than may remain, so that the ends are not all. */
+  /** Whether there were too many candidates, so that `ends` may be incomplete. */
   readonly capped: boolean;
-  /** The steps of the paths that ended well, earlier ones first. */
+  /** The steps on the matching paths, earlier ones first. */
   readonly steps: readonly SpecStep[];
-  /** The ways along which a path ended well, by their places among the hints. */
+  /** The indices of the alternatives that matched. */
   readonly alternatives: readonly number[];
 }
 
@@ -49,10 +51,11 @@ const MAX_NODES_PER_CANDIDATE = 16;
 export const findMatchingPaths = (
   states: SpecStateCache,
   from: readonly SpecState[],
-  seen: ObservedStep,
-  freedom: MatchSettings,
-): MatchingPaths => new PathSearch(states, seen, freedom).run(from);
+  observed: ObservedStep,
+  settings: MatchSettings,
+): MatchingPaths => new PathSearch(states, observed, settings).run(from);
 
+/** Searches in layers. The nodes of layer n were reached with n hidden steps. */
 class PathSearch {
   private readonly states: SpecStateCache;
   private readonly observed: ObservedStep;
@@ -62,61 +65,55 @@ class PathSearch {
   private count = 0;
   private capped = false;
 
-  constructor(states: SpecStateCache, seen: ObservedStep, freedom: MatchSettings) {
+  constructor(states: SpecStateCache, observed: ObservedStep, settings: MatchSettings) {
     this.states = states;
-    this.observed = seen;
-    this.settings = freedom;
+    this.observed = observed;
+    this.settings = settings;
   }
 
   run(starts: readonly SpecState[]): MatchingPaths {
     const { eager, maxHidden } = this.settings;
     let layer: PathNode[] = [];
     for (const at of starts)
-      for (let way = 0; way < this.observed.does.alternatives.length; way++)
-        this.addNode(at, way, 0, undefined, layer);
-    let least = -1;
+      for (let alternative = 0; alternative < this.observed.does.alternatives.length; alternative++)
+        this.addNode(at, alternative, 0, undefined, layer);
+    let fewestHidden = -1;
     for (let hidden = 0; ; hidden++) {
       this.takeHintedSteps(layer);
-      if (least < 0 && this.accepted.length > 0) least = hidden;
-      if (hidden >= maxHidden || this.capped || (least >= 0 && !eager)) break;
+      if (fewestHidden < 0 && this.accepted.length > 0) fewestHidden = hidden;
+      if (hidden >= maxHidden || this.capped || (fewestHidden >= 0 && !eager)) break;
       layer = this.takeHiddenSteps(layer);
     }
     const ends = [...new Set(this.accepted.map(({ at }) => at))];
     const capped = this.capped || ends.length > this.settings.maxCandidates;
-    return { ends, hidden: Math.max(least, 0), capped, ...this.traceBack() };
+    return { ends, hidden: Math.max(fewestHidden, 0), capped, ...this.traceBack() };
   }
 
-  /** Goes on along the ways; what it reaches is of the same layer. */
+  /** Follows the hinted actions. The nodes that this reaches join the same layer. */
   private takeHintedSteps(layer: PathNode[]): void {
     for (let i = 0; i < layer.length && !this.capped; i++) {
-      const position = layer[i];
-      const { at, done } = position;
-      const way = this.observed.does.alternatives[position.alternative];
-      if (done > 0 && done >= way.length) {
-        if (matchesObservation(this.observed.after, at.state)) this.accepted.push(position);
+      const node = layer[i];
+      const { at, done } = node;
+      const alternative = this.observed.does.alternatives[node.alternative];
+      if (done > 0 && done >= alternative.length) {
+        if (matchesObservation(this.observed.after, at.state)) this.accepted.push(node);
       } else if (done > 0 || matchesObservation(this.observed.before, at.state)) {
-        if (way.length === 0)
-          this.addNode(at, position.alternative, 1, { from: position, step: undefined }, layer);
+        if (alternative.length === 0)
+          this.addNode(at, node.alternative, 1, { from: node, step: undefined }, layer);
         else
-          for (const step of this.states.stepsFrom(at, way[done]))
-            this.addNode(step.to, position.alternative, done + 1, { from: position, step }, layer);
+          for (const step of this.states.stepsFrom(at, alternative[done]))
+            this.addNode(step.to, node.alternative, done + 1, { from: node, step }, layer);
       }
     }
   }
 
-  /** One hidden step from everywhere. */
+  /** Builds the next layer by taking one hidden step from every node. */
   private takeHiddenSteps(layer: readonly PathNode[]): PathNode[] {
     const next: PathNode[] = [];
-    for (const position of layer) {
-      for (const wanted of this.settings.hidden) {
-        for (const step of this.states.stepsFrom(position.at, wanted)) {
-          this.addNode(
-            step.to,
-            position.alternative,
-            position.done,
-            { from: position, step },
-            next,
-          );
+    for (const node of layer) {
+      for (const expected of this.settings.hidden) {
+        for (const step of this.states.stepsFrom(node.at, expected)) {
+          this.addNode(step.to, node.alternative, node.done, { from: node, step }, next);
         }
       }
     }
@@ -125,21 +122,21 @@ class PathSearch {
 
   private addNode(
     at: SpecState,
-    way: number,
+    alternative: number,
     done: number,
-    by: PathNode["incoming"][number] | undefined,
+    edge: PathNode["incoming"][number] | undefined,
     layer: PathNode[],
   ): void {
-    let here = this.nodesByState.get(at);
-    if (!here) this.nodesByState.set(at, (here = []));
-    const known = here.find((position) => position.alternative === way && position.done === done);
+    let nodes = this.nodesByState.get(at);
+    if (!nodes) this.nodesByState.set(at, (nodes = []));
+    const known = nodes.find((node) => node.alternative === alternative && node.done === done);
     if (known) {
-      if (by) known.incoming.push(by);
+      if (edge) known.incoming.push(edge);
       return;
     }
-    const position: PathNode = { at, alternative: way, done, incoming: by ? [by] : [] };
-    here.push(position);
-    layer.push(position);
+    const node: PathNode = { at, alternative, done, incoming: edge ? [edge] : [] };
+    nodes.push(node);
+    layer.push(node);
     if (
       ++this.count >
       MAX_NODES_PER_CANDIDATE *
@@ -148,19 +145,19 @@ class PathSearch {
       this.capped = true;
   }
 
-  /** Goes back from where it ended well. */
-  private traceBack(): Pick<MatchingPaths, "steps" | "ways"> {
+  /** Walks back from the accepted nodes to collect the steps that lie on matching paths. */
+  private traceBack(): Pick<MatchingPaths, "steps" | "alternatives"> {
     const steps = new Set<SpecStep>();
-    const back = new Set<PathNode>(this.accepted);
-    for (const { incoming: by } of back) {
-      for (const { from, step } of by) {
-        back.add(from);
+    const onPath = new Set<PathNode>(this.accepted);
+    for (const { incoming: edge } of onPath) {
+      for (const { from, step } of edge) {
+        onPath.add(from);
         if (step) steps.add(step);
       }
     }
     return {
       steps: [...steps].reverse(),
-      alternatives: [...new Set(this.accepted.map(({ alternative: way }) => way))],
+      alternatives: [...new Set(this.accepted.map(({ alternative }) => alternative))],
     };
   }
 }

@@ -1,4 +1,5 @@
-// One run, followed as it happens, in bounded memory.
+// Follows a single run step by step, in bounded memory. It keeps a window of the latest steps, to
+// show them in a report and to retry them with more hidden steps.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { MatchTally } from "./coverage.ts";
 import type { Divergence } from "./divergence.ts";
@@ -7,13 +8,13 @@ import type { ObservedValues } from "./observation.ts";
 import { toObservedFields } from "./observation-json.ts";
 import type { Candidates, MatchOutcome, Tracker } from "./tracker.ts";
 
-/** Whether the run so far is one of the spec. What diverged once stays so. */
+/** Whether the run so far conforms to the spec. Once a run has diverged, that does not change. */
 export type Outcome =
   | { readonly verdict: "conforms" }
   | { readonly verdict: "diverges" | "inconclusive"; readonly divergence: Divergence };
 
 const CONFORMS: Outcome = { verdict: "conforms" };
-/** So many states of the spec and observations are remembered before all but the last steps are forgotten. */
+/** Above this size, the tracker's caches are cleared of all that the window does not need. */
 const MAX_CACHE_ENTRIES = 50_000;
 
 export class RunFollower {
@@ -24,22 +25,24 @@ export class RunFollower {
   private readonly tracker: Tracker;
   private readonly window: number;
   private readonly maxCacheEntries: number;
+  /** The number of steps that have left the window. */
   private omitted = 0;
-  /** Steps were dropped before which hidden ones were possible that were not needed then. */
+  /** Whether steps left the window without all of their hidden steps having been explored. */
   private narrowed = false;
+  /** The observation before the first step of the window. */
   private first: ObservedValues | undefined;
   private current: Candidates | undefined;
-  /** The last steps, and where the spec may have been before each. */
+  /** The window: the latest steps, each with the candidates before it. */
   private run: { readonly step: LabeledStep; readonly from: Candidates }[] = [];
 
-  constructor(tracker: Tracker, window: number, memory = MAX_CACHE_ENTRIES) {
+  constructor(tracker: Tracker, window: number, maxCacheEntries = MAX_CACHE_ENTRIES) {
     if (!(window >= 1))
       throw new SpecError(
-        `the window: expected the number of steps to remember, at least 1, got ${window}.`,
+        `the option window: expected a number of steps of at least 1, got ${window}.`,
       );
     this.tracker = tracker;
     this.window = window;
-    this.maxCacheEntries = memory;
+    this.maxCacheEntries = maxCacheEntries;
     this.tally = new MatchTally(tracker.model);
   }
 
@@ -47,7 +50,7 @@ export class RunFollower {
     return this.current?.states ?? [];
   }
 
-  /** The outcome if the run ends here. A run of which nothing was observed does not pass. */
+  /** The outcome if the run ends here. A run in which nothing was observed does not pass. */
   get finalOutcome(): Outcome {
     if (this.outcome !== CONFORMS || this.tally.hasObservation) return this.outcome;
     const divergence: Divergence = {
@@ -64,11 +67,11 @@ export class RunFollower {
     return { verdict: "inconclusive", divergence };
   }
 
-  begin(seen: ObservedValues): Outcome {
+  begin(observed: ObservedValues): Outcome {
     if (this.first)
       throw new SpecError("the run has already started. Create a new matcher for each run.");
-    this.first = seen;
-    return this.record(this.tracker.start(seen));
+    this.first = observed;
+    return this.record(this.tracker.start(observed));
   }
 
   follow(step: LabeledStep): Outcome {
@@ -77,57 +80,57 @@ export class RunFollower {
     const from = this.current;
     this.run.push({ step, from });
     this.steps++;
-    const came = this.tracker.advance(from, step.observed);
-    return this.record(came.kind === "none" ? this.retryEagerly(came) : came);
+    const match = this.tracker.advance(from, step.observed);
+    return this.record(match.kind === "none" ? this.retryEagerly(match) : match);
   }
 
-  private record(came: MatchOutcome): Outcome {
-    this.tally.add(came);
-    if (came.kind !== "matched") return (this.outcome = this.buildFailure(came));
-    this.current = came.to;
-    this.mostCandidates = Math.max(this.mostCandidates, came.to.states.length);
+  private record(match: MatchOutcome): Outcome {
+    this.tally.add(match);
+    if (match.kind !== "matched") return (this.outcome = this.buildFailure(match));
+    this.current = match.to;
+    this.mostCandidates = Math.max(this.mostCandidates, match.to.states.length);
     if (this.run.length >= 2 * this.window) this.shrinkWindow(this.run.length - this.window);
     if (this.tracker.size > this.maxCacheEntries) this.evictCaches();
     return CONFORMS;
   }
 
-  private buildFailure(came: MatchOutcome): Outcome {
+  private buildFailure(match: MatchOutcome): Outcome {
     const steps = this.run.map(({ step }) => step);
     const start = this.run.length > 0 ? this.run[0].from : undefined;
     const divergence = explainDivergence(
       this.tracker,
       { omitted: this.omitted, first: this.first as ObservedValues, start, steps },
-      came,
+      match,
     );
-    if (came.kind === "capped") return { verdict: "inconclusive", divergence };
-    const isNarrowed = came.kind === "none" && this.narrowed;
+    if (match.kind === "capped") return { verdict: "inconclusive", divergence };
+    const isNarrowed = match.kind === "none" && this.narrowed;
     return {
       verdict: "diverges",
       divergence: { ...divergence, ...(isNarrowed ? { narrowed: true } : {}) },
     };
   }
 
-  /** A hidden step may have been possible only before it was needed: as far as the run is known, it is looked for there. */
-  private retryEagerly(otherwise: MatchOutcome): MatchOutcome {
-    const { settings: freedom } = this.tracker;
-    if (freedom.eager || freedom.hidden.length === 0) return otherwise;
-    this.tracker.settings = { ...freedom, eager: true };
-    let at: MatchOutcome = otherwise;
+  /** Retries the window with all hidden steps: one may have been enabled only earlier. */
+  private retryEagerly(original: MatchOutcome): MatchOutcome {
+    const { settings } = this.tracker;
+    if (settings.eager || settings.hidden.length === 0) return original;
+    this.tracker.settings = { ...settings, eager: true };
+    let retried: MatchOutcome = original;
     let from = this.run[0].from;
     let followed = 0;
     for (const { step } of this.run) {
       followed++;
-      at = this.tracker.advanceUncached(from, step.observed);
-      if (at.kind !== "matched") break;
-      from = at.to;
+      retried = this.tracker.advanceUncached(from, step.observed);
+      if (retried.kind !== "matched") break;
+      from = retried.to;
     }
-    this.tracker.settings = freedom;
-    if (at.kind === "none") return otherwise;
-    // Without its hidden steps the run up to here cannot be told again.
-    if (at.kind === "matched") this.dropSteps(this.run.length);
-    // What broke a promise, or was given up, may be an earlier step than the one that could not be followed.
+    this.tracker.settings = settings;
+    if (retried.kind === "none") return original;
+    // A later report could not replay these steps without their hidden steps, so drop them.
+    if (retried.kind === "matched") this.dropSteps(this.run.length);
+    // An invariant may have failed, or the candidates overflowed, at an earlier step.
     else this.run = this.run.slice(0, followed);
-    return at;
+    return retried;
   }
 
   private shrinkWindow(count: number): void {

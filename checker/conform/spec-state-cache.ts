@@ -1,4 +1,4 @@
-// The spec's states that were ever looked at, each once, with the steps that were looked for from it.
+// Interns the spec states that a conformance check visits, and caches their steps and invariants.
 
 import { evaluatePredicate } from "../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
@@ -9,13 +9,13 @@ import { getStateKey } from "../model/state/state-key.ts";
 import type { ExpectedAction } from "./hints.ts";
 import { matchesObservation } from "./observation.ts";
 
-/** A state of the spec; equal states are one object, as long as none was forgotten. */
+/** A state of the spec. Equal states are the same object, until `retainOnly` drops them. */
 export interface SpecState {
-  /** In the order in which they were met. */
+  /** The state's number, in order of discovery. */
   readonly index: number;
   readonly state: PlainState;
   readonly key: string;
-  /** What was found out about it: the steps that were looked for, and the invariants that it breaks. */
+  /** Caches the steps for each action that was tried from this state. */
   steps: Map<ExpectedAction, readonly SpecStep[]> | undefined;
   violatedInvariants: readonly string[] | undefined;
 }
@@ -30,10 +30,10 @@ export interface SpecStep {
 
 export class SpecStateCache {
   readonly model: Model;
-  /** How many there were in all; one that was forgotten and met again counts again. */
+  /** The number of states visited. A state that was dropped and found again counts twice. */
   visitedCount = 0;
   private readonly byKey = new Map<string, SpecState>();
-  // Few hints are about actions whose arguments depend on the state, and these are lost with their hints.
+  // Caches the arguments that match a hint. They rarely depend on the state, so one entry will do.
   private readonly argumentCache = new WeakMap<
     ExpectedAction,
     readonly [all: readonly Arguments[], fitting: readonly Arguments[]]
@@ -55,32 +55,32 @@ export class SpecStateCache {
     return [...new Set(states)];
   }
 
-  /** The steps from a state that are what is wanted, in declared order. */
-  stepsFrom(before: SpecState, wanted: ExpectedAction): readonly SpecStep[] {
-    const known = before.steps?.get(wanted);
-    if (known) return known;
-    const found = this.computeSteps(before, wanted);
-    (before.steps ??= new Map()).set(wanted, found);
+  /** Returns the enabled steps that match the expected action, in declaration order. */
+  stepsFrom(before: SpecState, expected: ExpectedAction): readonly SpecStep[] {
+    const cached = before.steps?.get(expected);
+    if (cached) return cached;
+    const found = this.computeSteps(before, expected);
+    (before.steps ??= new Map()).set(expected, found);
     return found;
   }
 
-  /** The arguments that the action can be given there and that are what is wanted, whether or not it is enabled. */
-  listArguments({ state }: SpecState, wanted: ExpectedAction): readonly Arguments[] {
-    const all = listArguments(this.model, wanted.action, state);
-    const known = this.argumentCache.get(wanted);
-    if (known?.[0] === all) return known[1];
-    const fitting =
-      wanted.args.leaves.length === 0
+  /** Lists the arguments that match the expected action, whether or not it is enabled for them. */
+  listArguments({ state }: SpecState, expected: ExpectedAction): readonly Arguments[] {
+    const all = listArguments(this.model, expected.action, state);
+    const cached = this.argumentCache.get(expected);
+    if (cached?.[0] === all) return cached[1];
+    const matching =
+      expected.args.leaves.length === 0
         ? all
-        : all.filter((args) => matchesObservation(wanted.args, args));
-    this.argumentCache.set(wanted, [all, fitting]);
-    return fitting;
+        : all.filter((args) => matchesObservation(expected.args, args));
+    this.argumentCache.set(expected, [all, matching]);
+    return matching;
   }
 
-  /** Where the action would lead if nothing refused it: to see what waits for it. Its effect may go wrong there. */
-  applyIgnoringGuard(before: SpecState, wanted: ExpectedAction): readonly SpecState[] {
-    const { action } = wanted;
-    return this.listArguments(before, wanted).flatMap((args) => {
+  /** Shows where a disabled action would lead. Its effect may throw there, which is ignored. */
+  applyIgnoringGuard(before: SpecState, expected: ExpectedAction): readonly SpecState[] {
+    const { action } = expected;
+    return this.listArguments(before, expected).flatMap((args) => {
       try {
         return [this.intern(applyAction(this.model, action, before.state, args))];
       } catch {
@@ -89,18 +89,17 @@ export class SpecStateCache {
     });
   }
 
-  /** The invariants of the spec that the state breaks. */
   findViolatedInvariants(at: SpecState): readonly string[] {
     if (at.violatedInvariants) return at.violatedInvariants;
     const { invariants, spec } = this.model;
-    const says = ({ name, holds }: (typeof invariants)[number]) =>
+    const isSatisfied = ({ name, holds }: (typeof invariants)[number]) =>
       evaluatePredicate(`${spec.name}: invariant ${name}`, () => holds(at.state), [at.state]);
     return (at.violatedInvariants = invariants
-      .filter((invariant) => !says(invariant))
+      .filter((invariant) => !isSatisfied(invariant))
       .map(({ name }) => name));
   }
 
-  /** Keeps these states alone. */
+  /** Drops all states but these. */
   retainOnly(states: Iterable<SpecState>): void {
     this.byKey.clear();
     for (const state of states) {
@@ -109,33 +108,33 @@ export class SpecStateCache {
     }
   }
 
-  private computeSteps(before: SpecState, wanted: ExpectedAction): readonly SpecStep[] {
-    const { action } = wanted;
-    const taken: SpecStep[] = [];
-    for (const args of this.listArguments(before, wanted)) {
+  private computeSteps(before: SpecState, expected: ExpectedAction): readonly SpecStep[] {
+    const { action } = expected;
+    const steps: SpecStep[] = [];
+    for (const args of this.listArguments(before, expected)) {
       if (!enabled(this.model, action, before.state, args)) continue;
-      taken.push({
+      steps.push({
         action,
         args,
         from: before,
         to: this.intern(applyAction(this.model, action, before.state, args)),
       });
     }
-    return taken;
+    return steps;
   }
 
   private intern(state: PlainState): SpecState {
     const key = getStateKey(this.model.variables, state);
-    const known = this.byKey.get(key);
-    if (known) return known;
-    const met: SpecState = {
+    const cached = this.byKey.get(key);
+    if (cached) return cached;
+    const interned: SpecState = {
       index: this.visitedCount++,
       state,
       key,
       steps: undefined,
       violatedInvariants: undefined,
     };
-    this.byKey.set(key, met);
-    return met;
+    this.byKey.set(key, interned);
+    return interned;
   }
 }

@@ -1,4 +1,4 @@
-// A spec's state cut into the parts that can be observed one by one, each with its path.
+// Splits the schema of a state into a tree of parts that can be observed separately.
 
 import { formatScalar } from "../model/schema/format.ts";
 import {
@@ -9,23 +9,25 @@ import {
   type VariantsSchema,
 } from "../model/schema/schema.ts";
 
-/** A part of a state: one that is compared as a whole, or one whose parts are looked at one by one. */
+/** A node of the tree. A `whole` part is compared as one value; the others have children. */
 export interface StatePart {
-  /** `rm[rm1].state`. */
+  /** The part's name in reports, such as `rm[rm1].state`. */
   readonly path: string;
-  /** The path without its keys, by which like parts are counted together: `rm[].state`. */
+  /** The path without map keys, such as `rm[].state`. Coverage is counted by field. */
   readonly field: string;
-  /** The way to it from the whole. */
+  /** The property keys that lead from the state to this part. */
   readonly at: readonly PropertyKey[];
   readonly schema: Schema;
   readonly kind: "whole" | "record" | "map" | "variants";
-  /** By field or by key; of a variants value those of each type, by type. */
+  /** The children, by field or map key. For a variant, only its `type`. */
   readonly parts: readonly (readonly [key: PropertyKey, part: StatePart])[];
+  /** For a variant, the fields of each type. */
   readonly shapes: ReadonlyMap<string, readonly (readonly [key: PropertyKey, part: StatePart])[]>;
 }
 
 type FieldSchemas = Readonly<Record<string, Schema>>;
-/** The fields of all that lies within, each once: `rm[].state`. */
+
+/** Lists the distinct fields within a part, such as `rm[].state`. */
 export const listFields = ({ kind, field, parts, shapes }: StatePart): readonly string[] =>
   kind === "whole"
     ? [field]
@@ -39,7 +41,7 @@ type PartLocation = Pick<StatePart, "path" | "field" | "at">;
 
 const NO_SHAPES: StatePart["shapes"] = new Map();
 
-/** Fields that are observed together, as the variables of a state and the arguments of an action are. */
+/** Builds the root part for the variables of a state, or for the parameters of an action. */
 export const splitIntoParts = (fields: FieldSchemas): StatePart =>
   buildRecordPart(
     { path: "", field: "", at: [] },
@@ -47,29 +49,29 @@ export const splitIntoParts = (fields: FieldSchemas): StatePart =>
     Object.entries(fields),
   );
 
-const buildPart = (place: PartLocation, schema: Schema): StatePart => {
-  if (isScalar(schema)) return { ...place, schema, kind: "whole", parts: [], shapes: NO_SHAPES };
+const buildPart = (location: PartLocation, schema: Schema): StatePart => {
+  if (isScalar(schema)) return { ...location, schema, kind: "whole", parts: [], shapes: NO_SHAPES };
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return buildRecordPart(place, schema, Object.entries(schema.fields));
+      return buildRecordPart(location, schema, Object.entries(schema.fields));
     case "map": {
       const parts = schema.keys.values.map((key) => {
         const name = formatScalar(schema.keys, key);
         const at = isDense(schema.keys) ? (key as number) : String(key);
         const inside = {
-          path: `${place.path}[${name}]`,
-          field: `${place.field}[]`,
-          at: [...place.at, at],
+          path: `${location.path}[${name}]`,
+          field: `${location.field}[]`,
+          at: [...location.at, at],
         };
         return [key as PropertyKey, buildPart(inside, schema.values)] as const;
       });
-      return { ...place, schema, kind: "map", parts, shapes: NO_SHAPES };
+      return { ...location, schema, kind: "map", parts, shapes: NO_SHAPES };
     }
     case "variants":
-      return buildVariantsPart(place, schema);
+      return buildVariantsPart(location, schema);
     default:
-      return { ...place, schema, kind: "whole", parts: [], shapes: NO_SHAPES };
+      return { ...location, schema, kind: "whole", parts: [], shapes: NO_SHAPES };
   }
 };
 
@@ -79,21 +81,21 @@ const locateField = ({ path, field, at }: PartLocation, name: string): PartLocat
     : { path: `${path}.${name}`, field: `${field}.${name}`, at: [...at, name] };
 
 const buildRecordPart = (
-  place: PartLocation,
+  location: PartLocation,
   schema: Schema,
   fields: readonly (readonly [string, Schema])[],
 ): StatePart => ({
-  ...place,
+  ...location,
   schema,
   kind: "record",
-  parts: fields.map(([name, of]) => [name, buildPart(locateField(place, name), of)]),
+  parts: fields.map(([name, of]) => [name, buildPart(locateField(location, name), of)]),
   shapes: NO_SHAPES,
 });
 
-/** The type of a message or another tagged value is a part of its own, and so is each field of each type. */
-const buildVariantsPart = (place: PartLocation, schema: VariantsSchema): StatePart => {
-  const whole = (name: string, of: Schema): StatePart => ({
-    ...locateField(place, name),
+/** The `type` of a message or other variant is a part, and so is each field of each type. */
+const buildVariantsPart = (location: PartLocation, schema: VariantsSchema): StatePart => {
+  const buildWholePart = (name: string, of: Schema): StatePart => ({
+    ...locateField(location, name),
     schema: of,
     kind: "whole",
     parts: [],
@@ -103,13 +105,16 @@ const buildVariantsPart = (place: PartLocation, schema: VariantsSchema): StatePa
   const tag: ScalarSchema = { kind: "oneOf", title: `oneOf(${types.join(", ")})`, values: types };
   const shapes = Object.entries(schema.shapes).map(
     ([type, fields]) =>
-      [type, Object.entries(fields).map(([name, of]) => [name, whole(name, of)] as const)] as const,
+      [
+        type,
+        Object.entries(fields).map(([name, of]) => [name, buildWholePart(name, of)] as const),
+      ] as const,
   );
   return {
-    ...place,
+    ...location,
     schema,
     kind: "variants",
-    parts: [["type", whole("type", tag)]],
+    parts: [["type", buildWholePart("type", tag)]],
     shapes: new Map(shapes),
   };
 };

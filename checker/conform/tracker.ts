@@ -1,4 +1,6 @@
-// The subset construction: the set of states that the spec may be in, after everything that was observed.
+// Tracks the set of states that the spec may be in after the observations so far. This is the
+// subset construction from automata theory, built lazily. Views, steps and sets are interned, so
+// that a step that was matched before costs only a lookup.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { buildModel } from "../model/definition/build-model.ts";
@@ -21,27 +23,31 @@ import {
 import { type SpecState, SpecStateCache } from "./spec-state-cache.ts";
 import { listFields, type StatePart, splitIntoParts } from "./state-parts.ts";
 
-/** States that the spec may be in. Equal sets are one object, as long as none was forgotten. */
+/** A set of states that the spec may be in. Equal sets are one object, until `forget`. */
 export interface Candidates {
   readonly index: number;
   readonly states: readonly SpecState[];
+  /** Caches the outcome of each step that was tried from this set. */
   readonly next: Map<ObservedStep, MatchOutcome>;
 }
 
-/** What came of one observation. */
+/** The result of matching one observed step against a set of candidates. */
 export type MatchOutcome =
   | {
       readonly kind: "matched";
       readonly to: Candidates;
-      /** By index: the actions on some path, and those on every path that is not hidden. */
+      /** The indices of the actions on any matching path. */
       readonly actions: readonly number[];
+      /** The indices of the actions that every matching alternative contains. */
       readonly certain: readonly number[];
-      /** Whether the observation ruled anything out: it showed some state, or said what the spec did. */
+      /** Whether the observation ruled anything out, by showing some state or naming an action. */
       readonly isInformative: boolean;
     }
+  /** No path of the spec matches. */
   | { readonly kind: "none" }
+  /** There are more candidates than allowed. */
   | { readonly kind: "capped" }
-  /** The spec allows what was observed, and breaks a promise of its own. */
+  /** The step matches, but leads to a state that violates an invariant of the spec. */
   | { readonly kind: "broken"; readonly at: SpecState; readonly invariants: readonly string[] };
 
 export interface TrackerOptions {
@@ -51,11 +57,11 @@ export interface TrackerOptions {
   readonly candidates?: number | undefined;
 }
 
-/** What was seen of a state, each different look once. */
+/** An observation of a state. Equal observations are the same object. */
 export interface InternedView extends ObservedValues {
   readonly index: number;
 }
-/** A look at nothing. */
+/** The view of a state of which nothing was observed. */
 export const EMPTY_VIEW: InternedView = { ...NOTHING_OBSERVED, index: -1 };
 const MAX_VIEWS = 2 ** 30;
 
@@ -67,7 +73,7 @@ export class Tracker {
   readonly states: SpecStateCache;
   settings: MatchSettings;
   private readonly parts: StatePart;
-  /** The fields that some look told something of. */
+  /** The fields that appeared in any view. */
   private readonly observedFields = new Set<string>();
   private readonly hintParser: HintParser;
   private readonly views = new Map<string, InternedView>();
@@ -83,90 +89,92 @@ export class Tracker {
     this.settings = this.resolveSettings(options);
   }
 
-  /** States, views and observations that are remembered. */
+  /** The total number of cached states, views, steps and sets. */
   get size(): number {
     return this.states.size + this.views.size + this.observedSteps.size + this.sets.size;
   }
 
-  /** What a view or a glimpse of the spec's state tells. */
-  internView(view: unknown, place: string): InternedView {
+  /** Parses a full or partial view of the spec's state. `location` names it in errors. */
+  internView(view: unknown, location: string): InternedView {
     if (view === undefined) return EMPTY_VIEW;
-    const seen = parseView(this.parts, view, place);
-    const known = this.views.get(seen.key);
-    if (known) return known;
-    for (const { part } of seen.leaves) this.observedFields.add(part.field);
-    const look = { ...seen, index: this.nextIndex++ };
-    this.views.set(seen.key, look);
-    return look;
+    const observed = parseView(this.parts, view, location);
+    const cached = this.views.get(observed.key);
+    if (cached) return cached;
+    for (const { part } of observed.leaves) this.observedFields.add(part.field);
+    const interned = { ...observed, index: this.nextIndex++ };
+    this.views.set(observed.key, interned);
+    return interned;
   }
 
-  /** The fields of the spec's state that nobody ever looked at. */
+  /** The fields of the spec's state that were never observed. */
   get unseen(): readonly string[] {
     return listFields(this.parts).filter((field) => !this.observedFields.has(field));
   }
 
-  parseHints(hints: unknown, place: string): HintSet {
-    return this.hintParser.parse(hints, place);
+  parseHints(hints: unknown, location: string): HintSet {
+    return this.hintParser.parse(hints, location);
   }
 
-  /** The action with whatever arguments. */
+  /** Returns the hint for an action with any arguments. */
   expectAction(action: string): ExpectedAction {
     return this.hintParser.expectAction(action, this.model.target);
   }
 
   internStep(does: HintSet, before: InternedView, after: InternedView): ObservedStep {
-    // Most observations say nothing of what was before, and a number is looked up faster than a text.
+    // Most steps have no `before`, and a number is a faster key than a string.
     const key =
       before === EMPTY_VIEW
         ? does.index * MAX_VIEWS + after.index
         : `${does.index},${before.index},${after.index}`;
-    const known = this.observedSteps.get(key);
-    if (known) return known;
+    const cached = this.observedSteps.get(key);
+    if (cached) return cached;
     const observed = { index: this.nextIndex++, does, before, after };
     this.observedSteps.set(key, observed);
     return observed;
   }
 
-  /** The initial states that look like that. */
-  start(seen: ObservedValues): MatchOutcome {
-    const fitting = this.states.initial().filter(({ state }) => matchesObservation(seen, state));
+  /** Finds the initial states that match an observation. */
+  start(observed: ObservedValues): MatchOutcome {
+    const matching = this.states
+      .initial()
+      .filter(({ state }) => matchesObservation(observed, state));
     return this.toOutcome({
-      ends: fitting,
+      ends: matching,
       hidden: 0,
-      capped: fitting.length > this.settings.maxCandidates,
+      capped: matching.length > this.settings.maxCandidates,
       steps: [],
       alternatives: [],
     });
   }
 
-  advance(from: Candidates, seen: ObservedStep): MatchOutcome {
-    const known = from.next.get(seen);
-    if (known) return known;
-    const came = this.advanceUncached(from, seen);
-    from.next.set(seen, came);
-    return came;
+  /** Computes the candidates after a step. */
+  advance(from: Candidates, observed: ObservedStep): MatchOutcome {
+    const cached = from.next.get(observed);
+    if (cached) return cached;
+    const outcome = this.advanceUncached(from, observed);
+    from.next.set(observed, outcome);
+    return outcome;
   }
 
-  /** Advances without looking at what is remembered. */
-  advanceUncached(from: Candidates, seen: ObservedStep): MatchOutcome {
-    return this.toOutcome(this.findPaths(from.states, seen), seen);
+  advanceUncached(from: Candidates, observed: ObservedStep): MatchOutcome {
+    return this.toOutcome(this.findPaths(from.states, observed), observed);
   }
 
-  /** The same, told in full and not remembered; with other freedom if it is given. */
+  /** Returns the matching paths themselves, optionally with other settings. Not cached. */
   findPaths(
     from: readonly SpecState[],
-    seen: ObservedStep,
-    freedom = this.settings,
+    observed: ObservedStep,
+    settings = this.settings,
   ): MatchingPaths {
-    return findMatchingPaths(this.states, from, seen, freedom);
+    return findMatchingPaths(this.states, from, observed, settings);
   }
 
-  /** Every set that is remembered, in the order in which they were met. */
+  /** Lists the cached sets of candidates, in order of discovery. */
   cachedSets(): Iterable<Candidates> {
     return this.sets.values();
   }
 
-  /** Forgets all but these sets; what is returned stands for them. */
+  /** Clears the caches, except for these sets. Use the returned sets in their place. */
   forget(kept: readonly Candidates[]): Candidates[] {
     this.sets.clear();
     this.views.clear();
@@ -177,8 +185,8 @@ export class Tracker {
   }
 
   private toOutcome(
-    { ends, capped, steps, alternatives: ways }: MatchingPaths,
-    seen?: ObservedStep,
+    { ends, capped, steps, alternatives }: MatchingPaths,
+    observed?: ObservedStep,
   ): MatchOutcome {
     if (capped) return CAPPED;
     if (ends.length === 0) return NO_MATCH;
@@ -187,22 +195,27 @@ export class Tracker {
       if (invariants.length > 0) return { kind: "broken", at, invariants };
     }
     const actions = [...new Set(steps.map(({ action }) => action.index))];
-    const hinted = seen?.does.alternatives ?? [];
-    const sure = ways.map((way) => new Set(hinted[way].map(({ action }) => action.index)));
-    const certain = actions.filter(
-      (action) => sure.length > 0 && sure.every((way) => way.has(action)),
+    const hinted = observed?.does.alternatives ?? [];
+    const actionSets = alternatives.map(
+      (alternative) => new Set(hinted[alternative].map(({ action }) => action.index)),
     );
-    const namesAction = !seen?.does.isUnobserved && hinted.some((way) => way.length > 0);
+    const certain = actions.filter(
+      (action) =>
+        actionSets.length > 0 && actionSets.every((alternative) => alternative.has(action)),
+    );
+    const namesAction =
+      !observed?.does.isUnobserved && hinted.some((alternative) => alternative.length > 0);
     const isInformative =
-      seen !== undefined && (namesAction || !isBlank(seen.before) || !isBlank(seen.after));
+      observed !== undefined &&
+      (namesAction || !isBlank(observed.before) || !isBlank(observed.after));
     return { kind: "matched", to: this.internCandidates(ends), actions, certain, isInformative };
   }
 
   private internCandidates(ends: readonly SpecState[]): Candidates {
     const states = [...ends].sort((one, other) => one.index - other.index);
     const key = states.map(({ index }) => index).join();
-    const known = this.sets.get(key);
-    if (known) return known;
+    const cached = this.sets.get(key);
+    if (cached) return cached;
     const set = { index: this.nextIndex++, states, next: new Map() };
     this.sets.set(key, set);
     return set;
@@ -218,17 +231,19 @@ export class Tracker {
       throw new SpecError(`maxHidden: expected a whole number, got ${maxHidden}.`);
     if (!(candidates >= 1))
       throw new SpecError(`candidates: expected a positive number, got ${candidates}.`);
-    const wanted = hidden.map((name) => this.hintParser.expectAction(String(name), "hidden"));
+    const hiddenActions = hidden.map((name) =>
+      this.hintParser.expectAction(String(name), "hidden"),
+    );
     return {
-      hidden: wanted,
-      maxHidden: wanted.length === 0 ? 0 : maxHidden,
+      hidden: hiddenActions,
+      maxHidden: hiddenActions.length === 0 ? 0 : maxHidden,
       eager,
       maxCandidates: candidates,
     };
   }
 }
 
-/** Invariants alone are asked of what was observed: what the spec promises of steps and runs is its check's matter. */
+/** Only invariants are checked on observed runs. The other properties are left to `check`. */
 const listInvariantNames = (instance: Instance<AnySpec>): string[] =>
   Object.entries(instance?.spec?.invariants ?? {})
     .filter(([, invariant]) => (invariant as { when?: boolean }).when !== false)

@@ -1,3 +1,6 @@
+// The two public ways to check a single run while it happens. `watch` takes the implementation's
+// own states and steps, with a mapping. `Matcher` takes observations in the spec's terms.
+
 import type {
   AnySpec,
   Glimpse,
@@ -18,38 +21,43 @@ const WATCH_OPTIONS = listMembers<FollowOptions>({ candidates: true, window: tru
 
 /** Compares one run of a system with the spec while it happens. */
 export interface Watch<State, T extends Happened> {
+  /** Reports the initial state. */
   start(state: State): Outcome;
-  /** Reports a step and the state after it. The state reported before must not have been changed since. */
+  /** Reports a step and the state after it. The previous state must not have been modified. */
   step(step: T, after: State): Outcome;
+  /** Returns the outcome and coverage so far. `samples` is as in `ConformOptions`. */
   report(samples?: number): RunReport;
 }
 
-/** Compares one run of an implementation with its spec, step by step, in bounded memory. Use a new watch for every run. */
+/**
+ * Compares one run of an implementation with its spec, step by step, in bounded memory. Use a new
+ * watch for every run.
+ */
 export const watch = <D extends AnySpec, State, T extends Happened>(
   instance: Instance<D>,
   mapping: Mapping<NoInfer<D>, State, T>,
   options: FollowOptions = {},
 ): Watch<State, T> => {
   rejectUnknownMembers("the options of watch", options, WATCH_OPTIONS);
-  const { window = 50, ...limits } = options;
+  const { window = DEFAULT_WINDOW, ...limits } = options;
   const tracker = new Tracker(instance, {
     ...limits,
     hidden: mapping.hidden,
     maxHidden: mapping.maxHidden,
   });
   const follower = new RunFollower(tracker, window);
-  const sight = new MappingAdapter(tracker, mapping as unknown as Mapping<AnySpec, State, T>);
+  const adapter = new MappingAdapter(tracker, mapping as unknown as Mapping<AnySpec, State, T>);
   let before: State;
   return {
     start: (state) => {
       before = state;
-      return follower.begin(sight.view(state));
+      return follower.begin(adapter.view(state));
     },
     step: (step, after) => {
       if (follower.outcome.verdict !== "conforms") return follower.outcome;
-      const seen = sight.step(step, before, after, sight.view(after));
+      const observed = adapter.step(step, before, after, adapter.view(after));
       before = after;
-      return follower.follow({ action: step.action, args: step.args, observed: seen });
+      return follower.follow({ action: step.action, args: step.args, observed });
     },
     report: (samples = DEFAULT_SAMPLES) => {
       const { steps, finalOutcome: outcome } = follower;
@@ -60,19 +68,26 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
 
 /** The outcome of a run, and how much of the spec it covered. */
 export interface RunReport extends Coverage {
+  /** The number of steps that were compared. */
   readonly steps: number;
   /** `inconclusive` if no step named an action or showed any state. */
   readonly outcome: Outcome;
 }
 
+/** The options of `watch`. */
 export interface FollowOptions {
-  /** The most states that the spec may be in at the same time (default: 4,096). */
+  /** The maximum number of states that the spec may be in at the same time (default: 4,096). */
   readonly candidates?: number;
-  /** The least number of steps before a divergence that its report shows (default: 50). */
+  /** The minimum number of steps before a divergence that its report shows (default: 50). */
   readonly window?: number;
-  /** Follows all hidden steps. By default only those are followed that are needed at once, and others are looked for in the window. */
+  /**
+   * Follows all hidden steps. By default, only those that are needed at once are followed, and
+   * others are searched for within the window when a step does not match.
+   */
   readonly eager?: boolean;
 }
+
+/** The options of a `Matcher`. */
 export interface MatcherOptions<D extends AnySpec> extends FollowOptions, HiddenSteps<D> {}
 
 const DEFAULT_WINDOW = 50;
@@ -89,7 +104,7 @@ const MATCHER_OPTIONS = listMembers<MatcherOptions<AnySpec>>({
   maxHidden: true,
 });
 
-/** Follows one run from its log. It keeps all states that the spec may be in. */
+/** Checks one run, given as observations, by tracking all states that the spec may be in. */
 export class Matcher<D extends AnySpec> {
   private readonly tracker: Tracker;
   private readonly follower: RunFollower;
@@ -103,28 +118,28 @@ export class Matcher<D extends AnySpec> {
   }
 
   /** Starts a run. The observation of its initial state may be empty. */
-  start(looks: Glimpse<D["state"]> = {} as Glimpse<D["state"]>): Outcome {
-    return this.follower.begin(this.tracker.internView(looks, "the beginning"));
+  start(initial: Glimpse<D["state"]> = {} as Glimpse<D["state"]>): Outcome {
+    return this.follower.begin(this.tracker.internView(initial, "the initial state"));
   }
 
-  /** Takes one observation. Reports show it under the name `called`. */
+  /** Checks one observed step. Reports show it under the name and arguments in `label`. */
   step(
     observation: Observation<D>,
-    called: { readonly action: string; readonly args?: unknown } = UNNAMED_STEP,
+    label: { readonly action: string; readonly args?: unknown } = UNNAMED_STEP,
   ): Outcome {
-    const place = `step ${this.follower.steps + 1}`;
+    const location = `step ${this.follower.steps + 1}`;
     rejectUnknownMembers(
-      place,
-      requireSync(observation, `the observer of ${place}`),
+      location,
+      requireSync(observation, `the observer of ${location}`),
       OBSERVATION_FIELDS,
     );
     const { does, before, after } = observation;
-    const seen = this.tracker.internStep(
-      this.tracker.parseHints(does, place),
-      this.tracker.internView(before, `${place}, before`),
-      this.tracker.internView(after, `${place}, after`),
+    const observed = this.tracker.internStep(
+      this.tracker.parseHints(does, location),
+      this.tracker.internView(before, `${location}, before`),
+      this.tracker.internView(after, `${location}, after`),
     );
-    return this.follower.follow({ action: called.action, args: called.args ?? {}, observed: seen });
+    return this.follower.follow({ action: label.action, args: label.args ?? {}, observed });
   }
 
   /** The states that the spec may be in. */
@@ -132,6 +147,7 @@ export class Matcher<D extends AnySpec> {
     return this.follower.candidates.map(({ state }) => state as Read<D["state"]>);
   }
 
+  /** Returns the outcome and coverage so far. `samples` is as in `ConformOptions`. */
   report(samples = DEFAULT_SAMPLES): RunReport {
     const { steps, finalOutcome: outcome } = this.follower;
     return { steps, outcome, ...measureCoverage(this.tracker, this.follower, samples) };

@@ -1,4 +1,10 @@
-// The question that people ask: does what clients saw keep the promise of the store?
+// Checks a recorded history of client operations against a consistency level, as Jepsen does.
+//
+// input/ reads the events and pairs them into operations. models.ts infers the kind of data store,
+// and checkers.ts picks the algorithm for it: registers/ for registers, objects/ for queues, sets
+// and other objects, and transactions/ for isolation levels. search/ has what they share: the
+// search for a valid order, graphs, and time budgets. format-operations.ts draws a violation as
+// text.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
@@ -13,28 +19,33 @@ import type { HistoryEvent, Operation } from "./operation.ts";
 import { Budget } from "./search/budget.ts";
 import { normalizeValue } from "./values.ts";
 
+/** How far a running `checkHistory` has come. */
 export interface HistoryProgress {
   /** The level that is being checked. */
   readonly consistency: Consistency;
-  /** Steps of all searches so far. */
+  /** The number of search steps so far. */
   readonly steps: number;
+  /** The time spent so far. */
   readonly seconds: number;
 }
 
+/** The options of `checkHistory`. */
 export interface HistoryOptions {
-  /** What the store is; by default, what its operations speak of. */
+  /** The kind of data store. By default, it is inferred from the operations. */
   readonly model?: Model;
-  /** What it is held to; by default the strongest that can be decided. */
+  /** The levels to check (default: the strongest one for the model). */
   readonly consistency?: Consistency | readonly Consistency[];
-  /** The value before anybody writes. The default depends on the model, and is null for registers. */
+  /** The value before the first write. The default depends on the model: null for registers. */
   readonly initial?: Json;
-  /** Searches stop after this many seconds in total, and the result is then `incomplete`. The default is 60. */
+  /** The total time limit (default: 60). A check that exceeds it is `incomplete`. */
   readonly seconds?: number;
   /** Called about once a second during a search. */
   readonly onProgress?: (progress: HistoryProgress) => void;
 }
 
+/** The options of `checkHistory` with a model of your own. */
 export interface CustomHistoryOptions<State> extends Omit<HistoryOptions, "model" | "initial"> {
+  /** The sequential specification to check against. */
   readonly model: CustomModel<State>;
 }
 
@@ -51,17 +62,23 @@ const OPTIONS = listMembers<HistoryOptions>({
 });
 
 export const DEFAULT_SECONDS = 60;
-/** The effort for a weaker level that nobody asked for, on top of a few steps for each operation. */
+/** The search budget for a weaker level that was not requested, plus some steps per operation. */
 const MAX_EXTRA_STEPS = 50_000;
 
 /**
- * Decides whether a recorded history keeps what the store promises. Events are given in the order in which they happened.
- * @throws SpecError where an event or an option is wrong.
+ * Checks a recorded history against a model of your own. Pass the events in the order in which they
+ * happened.
+ * @throws SpecError if an event, an option or the model is invalid.
  */
 export function checkHistory<State>(
   events: Iterable<HistoryEvent>,
   options: CustomHistoryOptions<State>,
 ): HistoryResult<string>;
+/**
+ * Checks whether a recorded history satisfies a consistency level, such as linearizability. Pass
+ * the events in the order in which they happened.
+ * @throws SpecError if an event or an option is invalid.
+ */
 export function checkHistory(
   events: Iterable<HistoryEvent>,
   options?: HistoryOptions,
@@ -71,35 +88,35 @@ export function checkHistory<State>(
   options: AnyOptions<State> = {},
 ): HistoryResult<string> {
   rejectUnknownMembers("the options of checkHistory", options, OPTIONS);
-  const place = (number: number) => `event ${number}`;
-  const collector = new OperationCollector(place);
+  const locate = (number: number) => `event ${number}`;
+  const collector = new OperationCollector(locate);
   let number = 0;
-  for (const event of events) collector.add(parseHistoryEvent(event, place(++number)), number);
-  return checkOperations(collector.operations(), options, place);
+  for (const event of events) collector.add(parseHistoryEvent(event, locate(++number)), number);
+  return checkOperations(collector.operations(), options, locate);
 }
 
-/** The same of operations; `place` names a line in errors. */
+/** Like `checkHistory`, for events that are already paired. `locate` names a line in errors. */
 export const checkOperations = <State>(
   operations: readonly Operation[],
   options: AnyOptions<State>,
-  place: (line: number) => string,
+  locate: (line: number) => string,
 ): HistoryResult<string> => {
-  const began = performance.now();
-  const elapsedSeconds = () => (performance.now() - began) / 1000;
+  const startMs = performance.now();
+  const elapsedSeconds = () => (performance.now() - startMs) / 1000;
   const { seconds = DEFAULT_SECONDS, onProgress } = options;
   if (typeof seconds !== "number" || !(seconds > 0))
     throw new SpecError(`seconds must be a number above 0, not ${seconds}`);
   if (operations.length === 0)
-    throw new SpecError("the history is empty. A store that nobody asks keeps every promise.");
+    throw new SpecError("the history is empty, so there is nothing to check.");
 
   const requested = options.consistency === undefined ? undefined : [options.consistency].flat();
   const initial =
     options.initial === undefined ? undefined : normalizeValue(options.initial, "initial");
-  const checker = createChecker(operations, { model: options.model, initial, requested }, place);
-  const asked = requested ?? checker.levels.slice(0, 1);
-  validateLevels(asked, checker.levels, checker.model);
+  const checker = createChecker(operations, { model: options.model, initial, requested }, locate);
+  const levels = requested ?? checker.levels.slice(0, 1);
+  validateLevels(levels, checker.levels, checker.model);
 
-  let current = asked[0];
+  let current = levels[0];
   let nextReportSeconds = 1;
   const budget = Budget.ofSeconds(seconds, (steps) => {
     if (!onProgress || elapsedSeconds() < nextReportSeconds) return;
@@ -117,8 +134,8 @@ export const checkOperations = <State>(
       finding === undefined ? "holds" : finding === "unknown" ? "incomplete" : "violated";
     return finding;
   };
-  asked.forEach((consistency, i) => {
-    const finding = decide(consistency, budget.share(asked.length - i));
+  levels.forEach((consistency, i) => {
+    const finding = decide(consistency, budget.share(levels.length - i));
     if (typeof finding === "object") violations.push({ consistency, ...finding });
   });
   const verdict =
@@ -146,6 +163,6 @@ export const checkOperations = <State>(
   };
 };
 
-/** When the strongest level is violated and no level was named, it is good to know which ones hold. */
+/** If the default level is violated, the result also says which of these weaker ones hold. */
 const listWeakerLevels = ({ levels }: HistoryChecker): readonly Consistency[] =>
   levels.includes("sequential") ? ["sequential"] : levels.slice(1);

@@ -61,33 +61,33 @@ interface CheckerOptions<State> {
 /** @throws SpecError if the operations do not fit the model. */
 export const createChecker = <State>(
   recorded: readonly Operation[],
-  request: CheckerOptions<State>,
+  options: CheckerOptions<State>,
   locate: Locate,
 ): HistoryChecker => {
-  const given = request.model ?? undefined;
-  if (typeof given === "object") {
-    if (request.initial !== undefined)
+  const chosen = options.model ?? undefined;
+  if (typeof chosen === "object") {
+    if (options.initial !== undefined)
       throw new SpecError("a custom model has its own initial state. Remove the option initial.");
-    const check = checkObjects(recorded, adaptCustomModel(given));
-    return { model: given.name ?? "custom", levels: OBJECT_CONSISTENCY, notes: [], check };
+    const check = checkObjects(recorded, adaptCustomModel(chosen));
+    return { model: chosen.name ?? "custom", levels: OBJECT_CONSISTENCY, notes: [], check };
   }
-  if (given !== undefined) validateModelName(given);
-  const operations = normalizeOperations(recorded, given);
-  let model = given ?? inferModel(operations, locate);
-  let initial = request.initial ?? null;
+  if (chosen !== undefined) validateModelName(chosen);
+  const operations = normalizeOperations(recorded, chosen);
+  let model = chosen ?? inferModel(operations, locate);
+  let initial = options.initial ?? null;
   validateOperations(operations, model, initial, locate);
   if (
-    given === undefined &&
+    chosen === undefined &&
     model === "rw-register" &&
-    needsMultiRegister(operations, request, locate)
+    needsMultiRegister(operations, options, locate)
   )
     model = "multi-register";
   const notes: string[] = [];
-  if (model === "multi-register" && request.initial === undefined) {
+  if (model === "multi-register" && options.initial === undefined) {
     initial = inferInitialValue(operations, locate);
     if (initial !== null)
       notes.push(
-        "No read returned null, so the registers are taken to start at 0. --initial sets this.",
+        "No read returned null, so the registers are assumed to start at 0. Use --initial to change this.",
       );
   }
   return {
@@ -98,16 +98,18 @@ export const createChecker = <State>(
   };
 };
 
-/** The dependencies of rw-register need values that are written once, and registers that start as null. */
+/**
+ * The rw-register algorithm needs values that are written once, and registers that start as null.
+ */
 const needsMultiRegister = <State>(
   operations: readonly Operation[],
-  request: CheckerOptions<State>,
+  options: CheckerOptions<State>,
   locate: Locate,
 ): boolean =>
-  (request.requested ?? []).every((level) =>
+  (options.requested ?? []).every((level) =>
     listConsistencyLevels("multi-register").includes(level),
   ) &&
-  ((request.initial ?? null) !== null || hasRepeatedWrites(operations, locate));
+  ((options.initial ?? null) !== null || hasRepeatedWrites(operations, locate));
 
 const createCheck = (
   operations: readonly Operation[],
@@ -170,7 +172,10 @@ const checkRegisters = (
       : findSessionViolation(registers, level as SessionGuarantee, locate);
 };
 
-/** Linearizability implies sequential consistency, and has far fewer orders to search, so it is tried first. */
+/**
+ * Linearizability implies sequential consistency, and has far fewer orders to search, so it is
+ * tried first.
+ */
 const checkOrders = (
   operations: readonly Operation[],
   linearizable: (budget: Budget) => LevelFinding,
@@ -188,7 +193,10 @@ const checkOrders = (
   };
 };
 
-/** Whole operations of one client can overlap. Real time then does not fix the client's own order. */
+/**
+ * Operations given with `start` and `end` may overlap within one client. Real time then does not
+ * imply the client's order.
+ */
 const areClientsSequential = (operations: readonly Operation[]): boolean => {
   const lastEnds = new Map<string, number>();
   return operations.every(({ process, outcome, start, end }) => {

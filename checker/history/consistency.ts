@@ -1,4 +1,4 @@
-// What a store can be held to, strongest first, and for which models it can be decided.
+// The consistency levels that a history can be checked against. Lists are ordered strongest first.
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 
@@ -21,23 +21,24 @@ export const ISOLATION_LEVELS = [
 ] as const;
 export type Isolation = (typeof ISOLATION_LEVELS)[number];
 
+/** A consistency level: for single operations, for client sessions, or for transactions. */
 export type Consistency = "linearizable" | "sequential" | SessionGuarantee | Isolation;
 
 export const OBJECT_CONSISTENCY: readonly Consistency[] = ["linearizable", "sequential"];
 
-/** @throws SpecError where a name is unknown, or says nothing of this model. */
+/** @throws SpecError if a level is unknown, or does not apply to the model. */
 export const validateLevels = (
-  wanted: readonly Consistency[],
-  known: readonly Consistency[],
+  requested: readonly Consistency[],
+  available: readonly Consistency[],
   model: string,
 ): void => {
-  if (wanted.length === 0)
+  if (requested.length === 0)
     throw new SpecError(
       "the list of consistency levels is empty. Name a level, or omit the option.",
     );
-  const other = wanted.find((name) => !known.includes(name));
-  if (other !== undefined)
+  const unavailable = requested.find((name) => !available.includes(name));
+  if (unavailable !== undefined)
     throw new SpecError(
-      `"${other}" cannot be asked of a history of the model ${model}; ${suggestion(other, known, "words for it")}`,
+      `the level "${unavailable}" is not available for the model ${model}; ${suggestion(unavailable, available, "levels")}`,
     );
 };

@@ -1,4 +1,4 @@
-// Operations drawn over time: a line each, from its invocation to its response.
+// Formats the operations of a violation as a timeline, and its dependencies as sentences.
 import type { Json } from "../result.ts";
 import type { TransactionDependency, Violation } from "./history-result.ts";
 import type { Operation } from "./operation.ts";
@@ -8,23 +8,23 @@ import { showValue } from "./values.ts";
 const MAX_OPERATIONS_SHOWN = 30;
 const MAX_CALL_WIDTH = 60;
 
-/** ` line 3-5  client 0  write 1  ├───┤`, the earliest first. */
+/** Returns one row for each operation, earliest first: `line 3-5  client 0  write 1  ├───┤`. */
 export const formatTimeline = (operations: readonly Operation[]): string[] => {
   const shown = operations
     .toSorted((one, other) => one.start - other.start)
     .slice(0, MAX_OPERATIONS_SHOWN);
-  const moments = [
+  const times = [
     ...new Set(shown.flatMap(({ start, end }) => (end === Infinity ? [start] : [start, end]))),
   ];
-  moments.sort((one, other) => one - other);
-  const place = new Map(moments.map((moment, i) => [moment, 2 * i]));
+  times.sort((one, other) => one - other);
+  const columnOf = new Map(times.map((time, i) => [time, 2 * i]));
   const columns = shown.map((operation) => [
     `line ${formatLineRange(operation)}`,
     `client ${printable(operation.process)}`,
     formatCall(operation),
     formatBar(
-      place.get(operation.start) as number,
-      place.get(operation.end) ?? 2 * moments.length,
+      columnOf.get(operation.start) as number,
+      columnOf.get(operation.end) ?? 2 * times.length,
       operation,
     ),
   ]);
@@ -45,7 +45,7 @@ const formatBar = (start: number, end: number, { outcome }: Operation): string =
 const formatLineRange = ({ lines }: Operation): string =>
   [...new Set([lines[0], lines.at(-1)])].join("-");
 
-/** `write x 1`, `read x → 1`, `txn r x → [1], append x 2`. */
+/** Examples: `write x 1`, `read x → 1`, `r x → [1], append x 2`. */
 export const formatCall = ({ f, key, value, outcome }: Operation): string => {
   const on = key === undefined ? "" : ` ${formatValue(key)}`;
   const ended = outcome === "ok" ? "" : outcome === "fail" ? " failed" : " unknown";
@@ -72,7 +72,7 @@ const formatTransactionStep = (step: Json): string => {
   return `${does} ${formatValue(key ?? null)}${isRead ? ` → ${formatValue(value ?? null)}` : ` ${formatValue(value ?? null)}`}`;
 };
 
-/** `t1 wrote "x", and t2 overwrote it (ww)`, with lines as names. */
+/** Example: `line 1 wrote x, and line 2 overwrote it (ww)`. */
 export const formatDependencies = ({ dependencies = [], operations }: Violation): string[] => {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
   const nameOf = (id: number) => `line ${formatLineRange(byId.get(id) as Operation)}`;
@@ -90,7 +90,7 @@ const formatDependency = (
   return `${one} read ${what}, and ${other} overwrote what it had read (rw)`;
 };
 
-/** Plain words without quotes. */
+/** Omits the quotes around a simple string. */
 const formatValue = (value: Json): string =>
   typeof value === "string" && /^[\p{L}\p{N}_.:/-]+$/u.test(value) ? value : showValue(value);
 

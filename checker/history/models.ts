@@ -1,4 +1,5 @@
-// The built-in models: which operations each has, which one a history is about, and which values its operations need.
+// The built-in models: their operations, the values that those need, and how a history's model is
+// inferred.
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
@@ -27,6 +28,7 @@ const MODELS = {
   "multi-register": ["txn"],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
+/** The name of a built-in model: the kind of data store that a history was recorded from. */
 export type Model = keyof typeof MODELS;
 export const MODEL_NAMES = Object.keys(MODELS) as readonly Model[];
 
@@ -49,7 +51,10 @@ export const isTransaction = (value: Json | undefined): boolean =>
 /** Operations that carry the result in their value. The others carry their argument. */
 const READS = ["read", "get", "dequeue", "drain", "contains"];
 
-/** Undoes two habits of recorders: naming transactions after what they do, and acknowledging a write with null. */
+/**
+ * Undoes two habits of recorders: naming transactions after what they do, and acknowledging a write
+ * with null.
+ */
 export const normalizeOperations = (
   operations: readonly Operation[],
   model: Model | undefined,
@@ -109,16 +114,19 @@ export const inferModel = (operations: readonly Operation[], locate: Locate): Mo
   if (model && isRegister(model)) rejectOtherWorkload(operations, locate);
   if (model) return model;
   const names = [...new Set(MODEL_NAMES.flatMap(operationsOf))];
-  const stranger = operations.find(({ f }) => !names.includes(f));
-  if (stranger)
+  const unknown = operations.find(({ f }) => !names.includes(f));
+  if (unknown)
     throw new SpecError(
-      `${locate(stranger.lines[0])}: unknown operation "${stranger.f}"; ${suggestion(stranger.f, names, "operations")}`,
+      `${locate(unknown.lines[0])}: unknown operation "${unknown.f}"; ${suggestion(unknown.f, names, "operations")}`,
     );
   const known = MODEL_NAMES.map((name) => `${name}: ${MODELS[name].join(", ")}`).join("; ");
   throw new SpecError(`no model has all of the operations ${[...used].join(", ")}. ${known}`);
 };
 
-/** Many workloads call their operations read and write, so the values must look like those of a register, too. */
+/**
+ * Many workloads call their operations read and write, so the values must look like those of a
+ * register, too.
+ */
 const rejectOtherWorkload = (operations: readonly Operation[], locate: Locate): void => {
   const isComposite = (value: Json | undefined) => typeof value === "object" && value !== null;
   // The common case: some operation has a value, and none but cas has a list or a map.
@@ -176,7 +184,7 @@ const orNull = ({ expected, accepts }: ValueRule): ValueRule => ({
   accepts: (value) => value === null || accepts(value),
 });
 
-/** By model and operation. */
+/** The rules for values, by model and operation. */
 const VALUE_RULES: { readonly [model in Model]?: Readonly<Record<string, ValueRule>> } = {
   set: {
     read: LIST,
@@ -216,7 +224,9 @@ const INITIAL_RULES: { readonly [model in Model]?: ValueRule } = {
   "string-append": STRING,
 };
 
-/** @throws SpecError for an operation that the model does not have, or a value that it cannot have. */
+/**
+ * @throws SpecError for an operation that the model does not have, or a value that it cannot have.
+ */
 export const validateOperations = (
   operations: readonly Operation[],
   model: Model,
@@ -233,13 +243,13 @@ export const validateOperations = (
     const matters = outcome === "ok" || (outcome === "info" && !READS.includes(f));
     if (rule && matters && !rule.accepts(value))
       throw new SpecError(
-        `${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} gave ${toCanonicalText(value)}. Give ${rule.expected}.`,
+        `${locate(lines.at(-1) ?? 0)}: ${f} of a ${model} has the value ${toCanonicalText(value)}. Expected ${rule.expected}.`,
       );
   }
   const rule = INITIAL_RULES[model];
   if (rule && initial !== null && !rule.accepts(initial))
     throw new SpecError(
-      `the initial value of a ${model} cannot be ${toCanonicalText(initial)}. Give ${rule.expected}.`,
+      `the initial value of a ${model} cannot be ${toCanonicalText(initial)}. Expected ${rule.expected}.`,
     );
 };
 
@@ -249,7 +259,10 @@ export const validateModelName = (model: string): void => {
     throw new SpecError(`unknown model "${model}"; ${suggestion(model, MODEL_NAMES, "models")}`);
 };
 
-/** What can be asked of a history of this model. Session guarantees speak of versions, which only registers have. */
+/**
+ * Lists the levels that apply to a model. Session guarantees need versions, which only registers
+ * have.
+ */
 export const listConsistencyLevels = (model: Model): readonly Consistency[] => {
   if (model === "multi-register") return ["strict-serializable", "serializable"];
   if (isTransactional(model)) return ISOLATION_LEVELS;

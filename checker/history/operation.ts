@@ -1,37 +1,50 @@
-// A recorded history: what clients asked of a store, what came back, and in which order.
+// The events and operations of a recorded history, and the answers that checks give about them.
 import type { Json } from "../result.ts";
 
-/** `ok`: it took effect. `fail`: it did not. `info`: nobody knows, and it may still take effect later. */
+/**
+ * `ok`: it took effect. `fail`: it did not. `info`: unknown, and it may still take effect later.
+ */
 export type Outcome = "ok" | "fail" | "info";
 
+/** An invocation together with its response. */
 export interface Operation {
-  /** Its place in the order of invocations. */
+  /** The operation's index in the order of invocations. */
   readonly id: number;
+  /** The client. */
   readonly process: string;
-  /** What was done: `read`, `write`, `txn`. */
+  /** The name of the operation, such as `read`, `write` or `txn`. */
   readonly f: string;
+  /** The key, if the store has several. */
   readonly key?: Json;
-  /** The arguments, or the result where one came back. */
+  /** The result if there is one, and otherwise the argument. */
   readonly value: Json;
-  /** The value of the invocation, where a different result has replaced it. */
+  /** The value of the invocation, if a different result has replaced it. */
   readonly input?: Json;
+  /** Whether the operation took effect. */
   readonly outcome: Outcome;
-  /** When it was invoked and when it came back, as places in the order of all events; infinite if it never did. */
+  /** The index of the invocation among all events. */
   readonly start: number;
+  /** The index of the response among all events, or Infinity if the outcome is unknown. */
   readonly end: number;
-  /** The lines of the file that tell of it, or the places in the list that was given. */
+  /** The lines of its events in the file, or their positions in the list, starting at 1. */
   readonly lines: readonly number[];
 }
 
-/** One event as it is recorded. A line with `start` is a whole operation. */
+/** A recorded event: an invocation, a response, or with `start` a whole operation. */
 export interface HistoryEvent {
+  /** The client. It may have only one invocation pending at a time. */
   readonly process: string | number;
+  /** `invoke`, or the outcome of the client's pending operation. */
   readonly type?: "invoke" | Outcome;
+  /** The name of the operation, such as `read`, `write` or `txn`. */
   readonly f: string;
+  /** The key, if the store has several. */
   readonly key?: Json;
+  /** The argument of an invocation, or the result of a response. */
   readonly value?: Json;
-  /** Times on one clock, in any unit; without an end, the outcome is not known. */
+  /** When a whole operation began. All times must come from one clock, in any unit. */
   readonly start?: number;
+  /** When a whole operation ended. Without it, the outcome is unknown. */
   readonly end?: number | null;
 }
 
@@ -59,7 +72,9 @@ export const groupByKey = (operations: readonly Operation[]): Operation[][] => {
   return [...groups.values()];
 };
 
-/** Text that is equal only for equal values, provided that they have been through `normalizeValue`. */
+/**
+ * Text that is equal only for equal values, provided that they have been through `normalizeValue`.
+ */
 export const toCanonicalText = (value: Json | undefined): string =>
   typeof value === "number" && Number.isFinite(value)
     ? String(value)

@@ -1,4 +1,6 @@
-/** Text of others stays text: nothing of it may steer the terminal, or turn the line around. */
+// Makes text from users' files safe to print.
+
+/** Escapes characters that could control the terminal, break the line or reverse its direction. */
 export const printable = (text: string): string =>
   text.replace(
     /[\p{Cc}\u2028\u2029\p{Bidi_Control}]/gu,

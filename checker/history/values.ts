@@ -1,4 +1,5 @@
-// The keys and values of a history in one canonical form, so that equal values have equal JSON text.
+// The keys and values of a history in one canonical form, so that equal values have equal JSON
+// text.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Json } from "../result.ts";
 

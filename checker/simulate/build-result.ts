@@ -1,3 +1,5 @@
+// Builds the result of a simulation: its statistics, and a confirmed trace if a run failed.
+
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
 import { explainError } from "../engines/compiled/search/failure.ts";
@@ -17,22 +19,21 @@ interface SimulationEnd {
   readonly ending: SimulationStop;
   readonly seconds: number;
   readonly empty: SimulateResult;
-  /** Of a run that was found, the short one; undefined when it did not come to the same again. */
+  /** The shrunk failing run. Undefined if no run failed, or the failure could not be reproduced. */
   readonly shrunk: ShrunkRun | undefined;
 }
 
-/** What is to be said of runs that came to some end. */
 export const buildSimulateResult = (
   model: Model,
   simulator: Simulator,
   { ending, seconds, empty, shrunk }: SimulationEnd,
 ): SimulateResult => {
-  const covered = { ...empty, ...summarizeRuns(model, simulator, seconds) };
+  const summary = { ...empty, ...summarizeRuns(model, simulator, seconds) };
   if (simulator.failingRun !== undefined)
-    return { ...covered, ...describeFailure(model, simulator, simulator.failingRun, shrunk) };
+    return { ...summary, ...describeFailure(model, simulator, simulator.failingRun, shrunk) };
   const stopped = ending === "time" || ending === "interrupted" ? { stoppedBy: ending } : {};
   const shown = simulator.shown === undefined ? {} : { shown: simulator.shown.trace() };
-  return { ...covered, verdict: "incomplete", ...shown, ...stopped };
+  return { ...summary, verdict: "incomplete", ...shown, ...stopped };
 };
 
 const summarizeRuns = (
@@ -40,15 +41,15 @@ const summarizeRuns = (
   simulator: Simulator,
   seconds: number,
 ): Partial<SimulateResult> => {
-  const { statistics: tally, space: terrain } = simulator;
-  const { actionCounts: taken, witnessCounts: witnessed, runs, steps, longest } = tally;
-  const { depth, nothing, bounds } = tally.ends;
-  const { within, allow } = terrain.cut;
+  const { statistics, space } = simulator;
+  const { actionCounts, witnessCounts, runs, steps, longest } = statistics;
+  const { depth, nothing, bounds } = statistics.ends;
+  const { within, allow } = space.cut;
   return {
     runs,
     steps,
     longest,
-    distinct: terrain.distinct,
+    distinct: space.distinct,
     seconds,
     stepsPerSecond: seconds > 0 ? Math.round(steps / seconds) : 0,
     ended: { depth, nothing, bounds },
@@ -60,35 +61,35 @@ const summarizeRuns = (
         simulator.successors.losses[i],
       ]),
     ]),
-    actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, taken[i]])),
+    actions: Object.fromEntries(model.actions.map(({ name }, i) => [name, actionCounts[i]])),
     offeredOnly: model.actions
-      .filter((_, i) => terrain.actionStatus[i] === ENABLED_ONLY && taken[i] === 0)
+      .filter((_, i) => space.actionStatus[i] === ENABLED_ONLY && actionCounts[i] === 0)
       .map(({ name }) => name),
-    witnesses: Object.fromEntries(model.witnesses.map(({ name }, i) => [name, witnessed[i]])),
+    witnesses: Object.fromEntries(model.witnesses.map(({ name }, i) => [name, witnessCounts[i]])),
     properties: listPropertyResults(model, simulator),
   };
 };
 
 const listPropertyResults = (
   model: Model,
-  { statistics: tally, failingRun: broken }: Simulator,
+  { statistics, failingRun }: Simulator,
 ): Record<string, PropertyResult> => {
-  const promised = (kind: PropertyKind, name: string): [string, PropertyResult] => {
-    const isBroken = broken?.failure.kind === kind && broken.failure.property === name;
-    return [name, { kind, verdict: isBroken ? toVerdict(broken.failure) : "incomplete" }];
+  const toEntry = (kind: PropertyKind, name: string): [string, PropertyResult] => {
+    const hasFailed = failingRun?.failure.kind === kind && failingRun.failure.property === name;
+    return [name, { kind, verdict: hasFailed ? toVerdict(failingRun.failure) : "incomplete" }];
   };
   return Object.fromEntries([
-    ...model.invariants.map(({ name }) => promised("invariant", name)),
-    ...model.steps.map(({ name }) => promised("step", name)),
+    ...model.invariants.map(({ name }) => toEntry("invariant", name)),
+    ...model.steps.map(({ name }) => toEntry("step", name)),
     ...model.witnesses.map(({ name }, i): [string, PropertyResult] => {
       return [
         name,
-        { kind: "witness", verdict: tally.witnessCounts[i] > 0 ? "verified" : "incomplete" },
+        { kind: "witness", verdict: statistics.witnessCounts[i] > 0 ? "verified" : "incomplete" },
       ];
     }),
-    ...model.refinements.map(({ name }) => promised("refinement", name)),
-    ...model.liveness.map(({ name }) => promised("liveness", name)),
-    ...(model.deadlock ? [promised("deadlock", DEADLOCK)] : []),
+    ...model.refinements.map(({ name }) => toEntry("refinement", name)),
+    ...model.liveness.map(({ name }) => toEntry("liveness", name)),
+    ...(model.deadlock ? [toEntry("deadlock", DEADLOCK)] : []),
   ]);
 };
 
@@ -97,7 +98,7 @@ const toVerdict = ({ kind }: RunFailure): "violated" | "deadlocked" | "error" =>
   return kind === "error" || kind === "witness" ? "error" : "violated";
 };
 
-/** The run into a breach, made short, as the reference engine takes it again. */
+/** Turns the shrunk run into a trace, which the reference engine replays to confirm it. */
 const describeFailure = (
   model: Model,
   simulator: Simulator,
@@ -105,8 +106,8 @@ const describeFailure = (
   run: ShrunkRun | undefined,
 ): Partial<SimulateResult> => {
   if (run === undefined) return describeUnreproducible(model, found);
-  const { states, breach = found.failure } = simulator.statesOn(run, found.failure);
-  const plain = states.map((words) => decode(simulator.layout.root, words));
+  const { states, failure = found.failure } = simulator.statesOn(run, found.failure);
+  const decoded = states.map((words) => decode(simulator.layout.root, words));
   const shown = {
     found: {
       run: found.number,
@@ -116,28 +117,28 @@ const describeFailure = (
       ...(run.isUnfinished ? { stoppedBy: "interrupted" as const } : {}),
     },
   };
-  const verdict = toVerdict(breach);
-  const { kind, property } = breach;
-  if (kind === "error") return { ...shown, verdict, ...describeSpecError(model, breach, plain) };
-  const violations = [buildConfirmedTrace(model, plain, { verdict, kind, property })];
+  const verdict = toVerdict(failure);
+  const { kind, property } = failure;
+  if (kind === "error") return { ...shown, verdict, ...describeSpecError(model, failure, decoded) };
+  const violations = [buildConfirmedTrace(model, decoded, { verdict, kind, property })];
   if (kind !== "witness") return { ...shown, verdict, violations };
-  const message = `${model.target} declares the witness ${property} out of reach, and ${run.steps.length} actions reach it. Take it off outOfReach.`;
+  const message = `${model.target} lists the witness ${property} in outOfReach, but it is reached after ${run.steps.length} actions. Remove it from outOfReach.`;
   return { ...shown, verdict, violations, message };
 };
 
-/** What the same steps do not come to again is no matter of the spec's state alone; of an error the words are all there is. */
+/** A failure that does not recur means an impure spec. Only a SpecError's message is kept. */
 const describeUnreproducible = (
   model: Model,
-  { number, failure: breach }: FailingRun,
+  { number, failure }: FailingRun,
 ): Partial<SimulateResult> => {
-  if (breach.kind === "error" && breach.thrown instanceof SpecError)
-    return { verdict: "error", message: breach.thrown.message };
+  if (failure.kind === "error" && failure.thrown instanceof SpecError)
+    return { verdict: "error", message: failure.thrown.message };
   const what =
-    breach.kind === "error"
-      ? `an error came (${String(breach.thrown)})`
-      : `${breach.property} was broken`;
+    failure.kind === "error"
+      ? `an error was thrown (${String(failure.thrown)})`
+      : `${failure.property} was violated`;
   throw new SpecError(
-    `${model.target}: ${what} in run ${number}, and not when the same steps were taken again. Recipes and properties may depend on the state and on what they are given alone.`,
+    `${model.target}: ${what} in run ${number}, but not when the same steps were replayed. Guards, effects and properties may depend only on the state and their arguments.`,
   );
 };
 
@@ -150,23 +151,24 @@ const buildConfirmedTrace = (
   const { confirmed, message } = replay(trace, model.instance);
   if (!confirmed)
     throw new Error(
-      `internal error in ${model.target}: a violation is not confirmed: ${message} Please report it with the spec.`,
+      `internal error in ${model.target}: a violation could not be replayed: ${message} Please report it with the spec.`,
     );
   return trace;
 };
 
-/** The error as its author should read it, and the run into it, where one can be shown. */
+/** Explains an error that the spec threw, with the run that leads to it if one can be built. */
 const describeSpecError = (
   model: Model,
-  { thrown, throwingAction: at = -1, words }: RunFailure,
+  { thrown, throwingAction: action = -1, words }: RunFailure,
   states: readonly PlainState[],
 ): Partial<SimulateResult> => {
-  const place = at >= 0 ? `${model.spec.name}.${model.actions[at].name}` : model.spec.name;
+  const location =
+    action >= 0 ? `${model.spec.name}.${model.actions[action].name}` : model.spec.name;
   const isExpanded = words === undefined || states.length > 1;
   const error: SpecError = explainError(
     thrown,
     model,
-    place,
+    location,
     states[states.length - 1],
     isExpanded,
   );
@@ -176,7 +178,7 @@ const describeSpecError = (
       violations: [buildTrace(model, states, { verdict: "error", error: error.message })],
     };
   } catch {
-    // Where no run can be shown the message must do.
+    // Building the trace may hit the same error. The message alone is still useful.
     return { message: error.message };
   }
 };

@@ -1,4 +1,4 @@
-// Which of the steps that lead on from a state is taken.
+// Guides: the strategies by which a random run picks its next step. See `SimulateOptions.guide`.
 
 import type { Random } from "./random.ts";
 import type { StateCache } from "./state-cache.ts";
@@ -6,87 +6,90 @@ import type { StateCache } from "./state-cache.ts";
 export const GUIDES = ["mixed", "uniform", "rare", "swarm", "fresh"] as const;
 export type Guide = (typeof GUIDES)[number];
 
-/** One of the steps from a state that has some. */
+/** Picks a step from a state that has at least one. Both are numbers in the `StateCache`. */
 export type StepPicker = (state: number, random: Random) => number;
 
-/** All steps alike, whatever their actions. */
+/** Gives all steps the same probability, whatever their action. */
 const createUniformPicker =
-  (known: StateCache): StepPicker =>
+  (cache: StateCache): StepPicker =>
   (state, random) =>
-    known.firstStep(state) + random.below(known.stepCount(state));
+    cache.firstStep(state) + random.below(cache.stepCount(state));
 
-/** First an action, the likelier the more rarely it was taken in the runs before, and then one of its steps. */
-const createRarePicker = (known: StateCache, taken: Float64Array): StepPicker => {
-  /** Of each action that leads on, how many steps it has. */
-  const steps = new Int32Array(taken.length);
-  const weight = (action: number) => 1 / (1 + taken[action]);
+/** Picks an action, preferring those that earlier runs took rarely, and then one of its steps. */
+const createRarePicker = (cache: StateCache, actionCounts: Float64Array): StepPicker => {
+  /** The number of steps of each action in the current state. */
+  const steps = new Int32Array(actionCounts.length);
+  const weight = (action: number) => 1 / (1 + actionCounts[action]);
 
-  /** The first step of the action that is chosen; the steps of an action stand together. */
-  const choose = (first: number, end: number, weighed: number): number => {
-    let rest = weighed;
-    for (let step = first; ; step += steps[known.action(step)]) {
-      const action = known.action(step);
+  /** Returns the first step of the chosen action. The steps of one action are contiguous. */
+  const choose = (first: number, end: number, threshold: number): number => {
+    let rest = threshold;
+    for (let step = first; ; step += steps[cache.action(step)]) {
+      const action = cache.action(step);
       rest -= weight(action);
       if (rest < 0 || step + steps[action] >= end) return step;
     }
   };
 
   return (state, random) => {
-    const first = known.firstStep(state);
-    const end = first + known.stepCount(state);
+    const first = cache.firstStep(state);
+    const end = first + cache.stepCount(state);
     let sum = 0;
     for (let step = first; step < end; step++) {
-      const action = known.action(step);
+      const action = cache.action(step);
       if (steps[action]++ === 0) sum += weight(action);
     }
     const chosen = choose(first, end, random.fraction() * sum);
-    const drawn = chosen + random.below(steps[known.action(chosen)]);
-    for (let step = first; step < end; step++) steps[known.action(step)] = 0;
+    const drawn = chosen + random.below(steps[cache.action(chosen)]);
+    for (let step = first; step < end; step++) steps[cache.action(step)] = 0;
     return drawn;
   };
 };
 
-/** What is disliked most weighs a share of what is liked: two to the power of minus so much, for an action and for each argument. */
+/** In swarm mode, each action and each argument has a weight from 2^-6 to 1. */
 const MAX_WEIGHT_EXPONENT = 6;
 
 /**
- * Each run has likes and dislikes of its own, drawn when it first meets an action or a value of a parameter, so that some runs do
- * hardly anything of what would disturb others. After Groce, Zhang, Eide, Chen and Regehr, "Swarm Testing", ISSTA 2012.
+ * Each run draws its own random weight for an action or argument value when it first meets it. So
+ * some runs almost never take the actions that disrupt the others.
+ *
+ * Source: Groce, Zhang, Eide, Chen and Regehr, "Swarm Testing", ISSTA 2012.
  */
-const createSwarmPicker = (known: StateCache): StepPicker => {
-  const likes = new Map<string, Map<unknown, number>>();
-  const likeOf = (what: string, value: unknown, random: Random): number => {
-    const ofWhat = likes.get(what) ?? new Map<unknown, number>();
-    likes.set(what, ofWhat);
-    const like = ofWhat.get(value) ?? 2 ** -random.below(MAX_WEIGHT_EXPONENT + 1);
-    ofWhat.set(value, like);
-    return like;
+const createSwarmPicker = (cache: StateCache): StepPicker => {
+  const weightsByGroup = new Map<string, Map<unknown, number>>();
+  const getWeight = (group: string, value: unknown, random: Random): number => {
+    const groupWeights = weightsByGroup.get(group) ?? new Map<unknown, number>();
+    weightsByGroup.set(group, groupWeights);
+    const drawnWeight = groupWeights.get(value) ?? 2 ** -random.below(MAX_WEIGHT_EXPONENT + 1);
+    groupWeights.set(value, drawnWeight);
+    return drawnWeight;
   };
-  return createWeightedPicker(known, (step, random) => {
-    const action = known.action(step);
-    const { args } = known.stepAt(step);
-    let weight = likeOf("action", action, random);
-    for (const name in args) weight *= likeOf(`${action} ${name}`, toWeightKey(args[name]), random);
+  return createWeightedPicker(cache, (step, random) => {
+    const action = cache.action(step);
+    const { args } = cache.stepAt(step);
+    let weight = getWeight("action", action, random);
+    for (const name in args)
+      weight *= getWeight(`${action} ${name}`, toWeightKey(args[name]), random);
     return weight;
   });
 };
 
-/** A message is liked by its type, and what else is no scalar is all alike. */
+/** Messages are weighted by their type. All other objects share one weight. */
 const toWeightKey = (value: unknown): unknown =>
   typeof value === "object" && value !== null ? (value as { readonly type?: unknown }).type : value;
 
-/** Rather to states that fewer of the runs before have come by. */
-const createFreshPicker = (known: StateCache, visits: VisitCounts): StepPicker =>
-  createWeightedPicker(known, (step) => (1 + visits.get(known.hashOfTarget(step))) ** -2);
+/** Prefers steps to states that earlier runs visited less often. */
+const createFreshPicker = (cache: StateCache, visits: VisitCounts): StepPicker =>
+  createWeightedPicker(cache, (step) => (1 + visits.get(cache.hashOfTarget(step))) ** -2);
 
-/** A step by its weight. */
+/** Picks a step with a probability proportional to its weight. */
 const createWeightedPicker = (
-  known: StateCache,
+  cache: StateCache,
   weightOf: (step: number, random: Random) => number,
 ): StepPicker => {
   let weights = new Float64Array(64);
   return (state, random) => {
-    const [first, count] = [known.firstStep(state), known.stepCount(state)];
+    const [first, count] = [cache.firstStep(state), cache.stepCount(state)];
     if (count > weights.length) weights = new Float64Array(2 * count);
     let sum = 0;
     for (let i = 0; i < count; i++) {
@@ -102,33 +105,33 @@ const createWeightedPicker = (
   };
 };
 
-/** What the runs that are finished did: by action, how often it was taken, and by which states they came. */
+/** How often the finished runs took each action and visited each state. */
 export interface EarlierRuns {
   readonly actionCounts: Float64Array;
   readonly visits: VisitCounts;
 }
 
-/** The way in which the run of this number draws. */
+/** Returns a function that creates the picker for a run. `mixed` cycles through the others. */
 export const createPickerFactory = (
   guide: Guide,
-  known: StateCache,
-  { actionCounts: taken, visits }: EarlierRuns,
+  cache: StateCache,
+  { actionCounts, visits }: EarlierRuns,
 ): ((run: number) => StepPicker) => {
-  const ways: Readonly<Record<Exclude<Guide, "mixed">, () => StepPicker>> = {
-    uniform: () => createUniformPicker(known),
-    rare: () => createRarePicker(known, taken),
-    swarm: () => createSwarmPicker(known),
-    fresh: () => createFreshPicker(known, visits),
+  const factories: Readonly<Record<Exclude<Guide, "mixed">, () => StepPicker>> = {
+    uniform: () => createUniformPicker(cache),
+    rare: () => createRarePicker(cache, actionCounts),
+    swarm: () => createSwarmPicker(cache),
+    fresh: () => createFreshPicker(cache, visits),
   };
-  if (guide !== "mixed") return () => ways[guide]();
-  const all = Object.values(ways);
+  if (guide !== "mixed") return () => factories[guide]();
+  const all = Object.values(factories);
   return (run) => all[(run - 1) % all.length]();
 };
 
 const SLOT_BITS = 20;
 const MAX_VISITS = 0xffff;
 
-/** How often runs came by a state, by its hash: states that share a slot count as one, which of a million is seldom. */
+/** Counts visits by state hash. Colliding states share a count, which is rare with 2^20 slots. */
 export class VisitCounts {
   readonly #counts = new Uint16Array(1 << SLOT_BITS);
 

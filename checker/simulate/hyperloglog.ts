@@ -1,10 +1,14 @@
+// Estimates the number of distinct states that a simulation visits, within about 2 %, in 4 KiB.
+//
+// Source: Flajolet et al., "HyperLogLog", 2007.
+
 const INDEX_BITS = 12;
 const REGISTERS = 1 << INDEX_BITS;
-/** The correction of Flajolet et al., HyperLogLog (2007), for so many registers. */
+/** The paper's bias correction for this number of registers. */
 const ALPHA = 0.7213 / (1 + 1.079 / REGISTERS);
 
-/** How many different states were shown to it, within some 2 %: a HyperLogLog over their hashes, of 4 KiB. */
 export class HyperLogLog {
+  /** For each register, the longest run of leading zeros in a hash, plus one. */
   readonly #longest = new Uint8Array(REGISTERS);
   readonly #words: number;
 
@@ -13,6 +17,7 @@ export class HyperLogLog {
   }
 
   add(words: Int32Array): void {
+    // Two hashes of the packed state: `h` selects the register, and `g` provides the zeros.
     let h = 0x9e3779b9;
     let g = 0x7f4a7c15;
     for (let i = 0; i < this.#words; i++) {
@@ -38,7 +43,7 @@ export class HyperLogLog {
       if (length === 0) empty++;
     }
     const raw = (ALPHA * REGISTERS * REGISTERS) / sum;
-    // Where many registers are empty, their number says it better.
+    // For small counts, the number of empty registers is the better estimator (linear counting).
     const estimate =
       raw <= 2.5 * REGISTERS && empty > 0 ? REGISTERS * Math.log(REGISTERS / empty) : raw;
     return Math.round(estimate);

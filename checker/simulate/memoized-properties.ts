@@ -1,4 +1,5 @@
-// What is asked of the state at hand and of the step to it, each answered once for each of the values that it reads.
+// Evaluates the properties and bounds of a model on the packed state in `CURRENT`, or on the step
+// from `BEFORE` to `CURRENT`. Each result is memoized by the values that the predicate read.
 
 import {
   type MemoizedPredicate,
@@ -16,7 +17,6 @@ import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PropertyKind } from "../result.ts";
 import type { EnabledStep } from "./successors.ts";
 
-/** A promise that was found broken. */
 export interface ViolatedProperty {
   readonly kind: PropertyKind;
   readonly property: string;
@@ -25,99 +25,102 @@ export interface ViolatedProperty {
 type StateCheck = () => boolean;
 type StepCheck = (step: EnabledStep) => boolean;
 
-/** Beyond this many bytes what is known of a refined spec is forgotten between two runs. */
+/** Above this size, the cached states of abstract specs are dropped between two runs. */
 const MAX_REFINEMENT_BYTES = 1 << 27;
 
-/** A spec that is refined, and whether it can take the step to the state at hand. */
+/** A refinement, and a test of whether its abstract spec allows the current step. */
 interface RefinementChecker {
   readonly step: RefinedStep;
   readonly allows: () => boolean;
 }
 
 const toRefinementViolation = (
-  broken: RefinementChecker | undefined,
-): ViolatedProperty | undefined => broken && { kind: "refinement", property: broken.step.name };
+  violation: RefinementChecker | undefined,
+): ViolatedProperty | undefined =>
+  violation && { kind: "refinement", property: violation.step.name };
 
 export class MemoizedProperties {
   readonly #model: Model;
   readonly #view: Readonly<Record<string, unknown>>;
-  readonly #remembered: MemoizedPredicate<unknown>[] = [];
+  readonly #predicates: MemoizedPredicate<unknown>[] = [];
   readonly #invariants: readonly StateCheck[];
   readonly #steps: readonly StepCheck[];
   readonly #within: readonly StateCheck[];
   readonly #allow: readonly StepCheck[];
   readonly #witnesses: readonly StateCheck[];
-  readonly #refinedAnew: () => readonly RefinementChecker[];
-  #refined: readonly RefinementChecker[];
+  readonly #createRefinements: () => readonly RefinementChecker[];
+  #refinements: readonly RefinementChecker[];
 
   constructor(model: Model, layout: Layout) {
     const { view } = getAccessors(layout.root, currentStore);
     const { view: viewBefore } = getAccessors(layout.root, beforeStore);
     const { view: tracingView } = getAccessors(layout.root, tracingStore);
     const { view: tracingViewBefore } = getAccessors(layout.root, tracingBeforeStore);
-    const remember = <P>(remembered: MemoizedPredicate<P>): P => {
-      this.#remembered.push(remembered);
-      return remembered.holds;
+    const register = <P>(predicate: MemoizedPredicate<P>): P => {
+      this.#predicates.push(predicate);
+      return predicate.holds;
     };
-    const ofState = ({ name, holds }: Pick<StateProperty, "name" | "holds">): StateCheck => {
-      const asked = remember(
+    const toStateCheck = ({ name, holds }: Pick<StateProperty, "name" | "holds">): StateCheck => {
+      const evaluate = register(
         memoizeStatePredicate(`${model.spec.name}: ${name}`, holds, tracingView),
       );
-      return () => asked(view);
+      return () => evaluate(view);
     };
-    const ofStep = (property: StepProperty): StepCheck => {
-      const asked = remember(
+    const toStepCheck = (property: StepProperty): StepCheck => {
+      const evaluate = register(
         memoizeStepProperty(model.spec.name, property, tracingViewBefore, tracingView),
       );
-      return (step) => asked(viewBefore, view, step);
+      return (step) => evaluate(viewBefore, view, step);
     };
     this.#model = model;
     this.#view = view;
-    this.#invariants = model.invariants.map(ofState);
-    this.#steps = model.steps.map(ofStep);
-    this.#within = model.within.map(ofState);
-    this.#allow = model.allow.map(ofStep);
-    this.#witnesses = model.witnesses.map(ofState);
-    this.#refinedAnew = () =>
+    this.#invariants = model.invariants.map(toStateCheck);
+    this.#steps = model.steps.map(toStepCheck);
+    this.#within = model.within.map(toStateCheck);
+    this.#allow = model.allow.map(toStepCheck);
+    this.#witnesses = model.witnesses.map(toStateCheck);
+    this.#createRefinements = () =>
       model.refinements.map((refinement) => {
         const step = new RefinedStep(refinement);
         const { holds } = step.memoize(tracingViewBefore, tracingView);
         return { step, allows: () => holds(viewBefore, view, { name: "", args: {} }) };
       });
-    this.#refined = this.#refinedAnew();
+    this.#refinements = this.#createRefinements();
   }
 
-  /** Makes code of what is known by now. */
+  /** Compiles the results that are memoized so far into code. */
   compile(): void {
-    for (const remembered of this.#remembered) remembered.compile();
+    for (const predicate of this.#predicates) predicate.compile();
   }
 
-  /** The first promise that the initial state at hand breaks. */
+  /** Returns the first property that the current state violates as an initial state. */
   checkInitial(): ViolatedProperty | undefined {
-    const broken = this.#ofState();
+    const violation = this.#checkInvariants();
     return (
-      broken ?? toRefinementViolation(this.#refined.find(({ step }) => !step.starts(this.#view)))
+      violation ??
+      toRefinementViolation(this.#refinements.find(({ step }) => !step.starts(this.#view)))
     );
   }
 
-  /** The first promise that the step to the state at hand breaks, or that state itself: of one that is unchanged all is known. */
+  /** Returns the first property that the step or its new state violates. */
   checkStep(step: EnabledStep, isUnchanged: boolean): ViolatedProperty | undefined {
-    const broken = isUnchanged ? undefined : this.#ofState();
-    if (broken !== undefined) return broken;
+    // An unchanged state was checked when it was first reached.
+    const violation = isUnchanged ? undefined : this.#checkInvariants();
+    if (violation !== undefined) return violation;
     for (let i = 0; i < this.#steps.length; i++)
       if (!this.#steps[i](step)) return { kind: "step", property: this.#model.steps[i].name };
     if (isUnchanged) return undefined;
-    return toRefinementViolation(this.#refined.find(({ allows }) => !allows()));
+    return toRefinementViolation(this.#refinements.find(({ allows }) => !allows()));
   }
 
-  #ofState(): ViolatedProperty | undefined {
+  #checkInvariants(): ViolatedProperty | undefined {
     for (let i = 0; i < this.#invariants.length; i++)
       if (!this.#invariants[i]())
         return { kind: "invariant", property: this.#model.invariants[i].name };
     return undefined;
   }
 
-  /** Whether it is no mistake that the protocol can do nothing in the state at hand. */
+  /** Call this when no protocol action is enabled. That is a deadlock unless `terminal` holds. */
   checkDeadlock(): ViolatedProperty | undefined {
     const { deadlock, terminal } = this.#model;
     if (!deadlock || (terminal !== undefined && requireBooleanResult(terminal(this.#view))))
@@ -125,26 +128,29 @@ export class MemoizedProperties {
     return { kind: "deadlock", property: DEADLOCK };
   }
 
-  /** The first bound beyond which the state at hand lies, or -1. */
+  /** Returns the index of the first `within` bound that the state exceeds, or -1. */
   findStateBound(): number {
     for (let i = 0; i < this.#within.length; i++) if (!this.#within[i]()) return i;
     return -1;
   }
 
-  /** The first bound that refuses the step to the state at hand, or -1. */
+  /** Returns the index of the first `allow` bound that forbids the step, or -1. */
   findStepBound(step: EnabledStep): number {
     for (let i = 0; i < this.#allow.length; i++) if (!this.#allow[i](step)) return i;
     return -1;
   }
 
-  /** Whether the state at hand is one that the witness of this number asks for. */
+  /** Whether the current state satisfies the witness with this index. */
   isWitness(i: number): boolean {
     return this.#witnesses[i]();
   }
 
-  /** Before a run, since this uses the words of the state at hand. A spec that is refined may have more states than can be kept. */
+  /**
+   * Limits memory, since an abstract spec may have too many states to keep. This overwrites
+   * `CURRENT`, so it may be called only between runs.
+   */
   beginRun(): void {
-    const bytes = this.#refined.reduce((sum, { step }) => sum + step.bytes, 0);
-    if (bytes > MAX_REFINEMENT_BYTES) this.#refined = this.#refinedAnew();
+    const bytes = this.#refinements.reduce((sum, { step }) => sum + step.bytes, 0);
+    if (bytes > MAX_REFINEMENT_BYTES) this.#refinements = this.#createRefinements();
   }
 }

@@ -1,14 +1,15 @@
-/** Numbers that depend on a seed and on nothing else. */
+// The seeded random numbers of a simulation.
+
 export interface Random {
-  /** A whole number from 0 to below `n`. */
+  /** Returns an integer in [0, n). */
   below(n: number): number;
-  /** A number from 0 to below 1. */
+  /** Returns a number in [0, 1). */
   fraction(): number;
 }
 
 const WARM_UP_ROUNDS = 16;
 
-/** The generator sfc32 of Chris Doty-Humphrey's PractRand: a stream of its own for each run of each seed. */
+/** Creates a separate stream for each seed and run: sfc32, from Chris Doty-Humphrey's PractRand. */
 export const createRandom = (seed: number, run: number): Random => {
   let a = seed | 0;
   let b = Math.floor(seed / 2 ** 32) | 0;

@@ -1,89 +1,117 @@
-// What random runs find: data, and no wording.
+// The options and the result of `simulate`. `report/` turns the result into text.
 import type { PropertyResult, Stop, Trace, Verdict } from "../result.ts";
 import type { Guide } from "./guide.ts";
 
+/** The options of `simulate`. */
 export interface SimulateOptions {
-  /** A whole number from 0 to 2^53 - 1; without one it is chosen by chance. The same seed gives the same runs. */
+  /** An integer from 0 to 2^53 - 1 (default: random). The same seed gives the same runs. */
   readonly seed?: number;
-  /** How many runs; 1,000 without it. */
+  /** The number of runs (default: 1,000). */
   readonly runs?: number;
-  /** Actions of a run at most; 100 without it. */
+  /** The maximum number of steps in a run (default: 100). */
   readonly depth?: number;
-  /** Shows the run of this number, step by step, and takes none after it. */
+  /** Returns the run with this number as the trace `shown`, and stops after it. Runs start at 1. */
   readonly run?: number;
   /**
-   * `uniform`: all steps that lead on alike. `rare`: first an action, the likelier the more rarely it was taken in the runs
-   * before, then one of its steps. `swarm`: each run likes and dislikes actions, and values of their parameters, of its own.
-   * `fresh`: rather steps to states that few of the runs before came by. `mixed`, the default: each of the four in turn.
+   * How a run picks its next step.
+   * - `uniform`: all steps that change the state are equally likely.
+   * - `rare`: prefers actions that earlier runs took rarely.
+   * - `swarm`: each run has its own random weights for actions and argument values.
+   * - `fresh`: prefers steps to states that earlier runs visited rarely.
+   * - `mixed` (default): the runs use these four in turn.
    */
   readonly guide?: Guide;
-  /** Limits the time; the runs that are finished by then count. */
+  /** The time limit. The runs that have finished by then are counted. */
   readonly seconds?: number;
-  /** MiB for what is remembered of the states that were met; 128 without it. It changes the speed and nothing else. */
+  /** The size of the state cache in MiB (default: 128). It affects only the speed. */
   readonly memory?: number;
-  /** The named properties alone; deadlock is then looked for only if it is named. */
+  /** Checks only these properties. Deadlock is then checked only if it is listed. */
   readonly properties?: readonly string[];
+  /** Stops the simulation. */
   readonly signal?: AbortSignal;
+  /** Called regularly during a long simulation. */
   readonly onProgress?: (progress: SimulateProgress) => void;
 }
 
+/** How far a running `simulate` has come. */
 export interface SimulateProgress {
+  /** The number of finished runs. */
   readonly runs: number;
+  /** The total number of steps in those runs. */
   readonly steps: number;
+  /** The time spent on runs. */
   readonly seconds: number;
-  /** Once something is found: the actions of the run that came to it, and how few it takes by now. */
+  /** While a failing run is shrunk: its original length (`actions`) and its current one. */
   readonly shrinking?: { readonly actions: number; readonly shown: number };
 }
 
+/** The result of `simulate`. */
 export interface SimulateResult {
+  /** The version of this format. */
   readonly schema: 1;
-  /** `incomplete` where nothing was found: random runs verify nothing. */
+  /** `incomplete` if no run failed, because random runs cannot verify a spec. */
   readonly verdict: Extract<Verdict, "violated" | "deadlocked" | "incomplete" | "error">;
+  /** The verdict that the instance expects of a full check. */
   readonly expected: Verdict;
+  /** The name of the instance. */
   readonly target: string;
+  /** The name of the mutant, if the instance is one. */
   readonly mutant?: string;
+  /** The seed that was used. Pass it again to repeat the runs. */
   readonly seed: number;
+  /** The guide that was used. */
   readonly guide: Guide;
-  /** Runs that have ended, a last one that found something included; and actions of a run at most. */
+  /** The number of finished runs, including one that failed. */
   readonly runs: number;
+  /** The maximum number of steps that a run was allowed. */
   readonly depth: number;
-  /** Actions taken in these, and in the longest of them. */
+  /** The total number of steps in the finished runs. */
   readonly steps: number;
+  /** The number of steps in the longest run. */
   readonly longest: number;
-  /** About how many different states they visited, within some 2 %. */
+  /** An estimate of the number of distinct states visited, within about 2 %. */
   readonly distinct: number;
+  /** The time spent on runs. */
   readonly seconds: number;
+  /** `steps` divided by `seconds`. */
   readonly stepsPerSecond: number;
-  /** Why runs ended: at their depth, where nothing more changes, where bounds cut all that is left. */
+  /**
+   * How many runs ended at the maximum `depth`, with `nothing` left that changes the state, or with
+   * all remaining steps cut off by `bounds`.
+   */
   readonly ended: { readonly depth: number; readonly nothing: number; readonly bounds: number };
-  /** Steps that were offered and cut, by the name of the bound. */
+  /** For each bound, the number of enabled steps that it cut off. */
   readonly cut: { readonly [bound: string]: number };
   /** How often each action was taken. */
   readonly actions: { readonly [name: string]: number };
-  /** Actions that were offered, and each time cut, or without a change. */
+  /** Actions that were enabled, but were always cut off by a bound or changed nothing. */
   readonly offeredOnly: readonly string[];
-  /** In how many runs each witness was reached. */
+  /** The number of runs that reached each witness. */
   readonly witnesses: { readonly [name: string]: number };
-  /** `incomplete` of a promise that no run broke; `verified` of a witness that some run reached. */
+  /** A property that no run violated is `incomplete`. A witness that was reached is `verified`. */
   readonly properties: { readonly [name: string]: PropertyResult };
-  /** At most one, made short. */
+  /** The shrunk counterexample. There is at most one. */
   readonly violations: readonly Trace[];
-  /**
-   * The run that it was found in, by its number; its actions as they were and as they are shown; whether it is known that no run
-   * takes fewer; and whether making it short was interrupted, and by what.
-   */
+  /** The run that failed. */
   readonly found?: {
+    /** Its number. */
     readonly run: number;
+    /** Its number of steps before shrinking. */
     readonly actions: number;
+    /** Its number of steps after shrinking. */
     readonly shown: number;
+    /** Whether it is known that no shorter run fails in the same way. */
     readonly isShortest: boolean;
+    /** Set if shrinking was interrupted. */
     readonly stoppedBy?: Extract<Stop, "interrupted">;
   };
-  /** The run that was to be shown, as it was. */
+  /** The run that the option `run` asked for, not shrunk. */
   readonly shown?: Trace;
+  /** Why the simulation stopped before its last run. */
   readonly stoppedBy?: Extract<Stop, "time" | "interrupted">;
+  /** For the verdict `error`: what went wrong. */
   readonly message?: string;
 }
 
-/** Why no further runs were taken. */
+/** Why the simulation took no more runs. */
 export type SimulationStop = "done" | "violated" | "time" | "interrupted";

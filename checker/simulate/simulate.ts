@@ -1,3 +1,11 @@
+// Random simulation of a spec, for instances that are too large to check exhaustively.
+//
+// This file validates the options and drives the `Simulator` (simulator.ts) in time slices. Each
+// run (random-run.ts) lets a guide (guide.ts) pick steps in the `StateSpace` (state-space.ts). That
+// generates the successors of a state (successors.ts), checks them (memoized-properties.ts), and
+// caches them (state-cache.ts), using the compiled engine's packed states. A failing run is shrunk
+// (shrink.ts) and confirmed by the reference engine (build-result.ts).
+
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
@@ -15,11 +23,11 @@ import type { ShrunkRun } from "./shrink.ts";
 import type { SimulateOptions, SimulateResult, SimulationStop } from "./simulate-result.ts";
 import type { Simulator } from "./simulator.ts";
 
-/** The options with what stands for those that were left out. */
+/** The options, with defaults filled in. */
 export interface ResolvedOptions {
   readonly seed: number;
   readonly runs: number;
-  /** The run that is to be shown. */
+  /** The number of the run to show. */
   readonly run: number | undefined;
   readonly depth: number;
   readonly guide: Guide;
@@ -43,7 +51,7 @@ const OPTIONS = listMembers<SimulateOptions>({
   onProgress: true,
 });
 
-/** Refuses options that there are not or that mean nothing, before a run is begun. */
+/** Fills in defaults. @throws SpecError for an unknown or invalid option. */
 export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
   rejectUnknownMembers("the options of simulate", options, OPTIONS);
   validatePropertyNames(options.properties);
@@ -52,16 +60,16 @@ export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
   for (const [name, value] of Object.entries({ runs, depth, run: run ?? 1 })) {
     if (!Number.isSafeInteger(value) || value < 1)
       throw new SpecError(
-        `${name} is ${formatOptionValue(value)}. Give a whole number, at least 1, or leave it out.`,
+        `${name} is ${formatOptionValue(value)}. Use a whole number of at least 1, or omit it.`,
       );
   }
   if (seed !== undefined && (!Number.isSafeInteger(seed) || seed < 0))
     throw new SpecError(
-      `the seed is ${formatOptionValue(seed)}. Give a whole number from 0 to 2^53 - 1, or leave it out.`,
+      `the seed is ${formatOptionValue(seed)}. Use a whole number from 0 to 2^53 - 1, or omit it.`,
     );
   validateLimits({ memory, seconds });
   if (!GUIDES.includes(guide))
-    throw new SpecError(`there is no guide "${String(guide)}"; there are ${GUIDES.join(", ")}.`);
+    throw new SpecError(`unknown guide "${String(guide)}". Use one of ${GUIDES.join(", ")}.`);
   return {
     seed: seed ?? Math.floor(Math.random() * RANDOM_SEED_RANGE),
     runs: run === undefined ? runs : run - 1,
@@ -73,7 +81,7 @@ export const resolveOptions = (options: SimulateOptions): ResolvedOptions => {
   };
 };
 
-/** What is undefined counts as left out. */
+/** An option that is set to undefined gets its default. */
 const omitUndefined = ({
   runs,
   depth,
@@ -87,40 +95,40 @@ const omitUndefined = ({
 type AnyInstance = Instance<AnySpec>;
 
 /**
- * Checks random runs of an instance that has too many states for `check`. Finding nothing proves nothing. It never throws: an error is a
- * result with the verdict `"error"`.
+ * Checks random runs of an instance that has too many states for `check`. Finding no violation does
+ * not prove that there is none. This never throws: an error is a result with the verdict `"error"`.
  */
 export const simulate = async (
   instance: AnyInstance,
   options: SimulateOptions = {},
 ): Promise<SimulateResult> => simulateWithWatchdog(instance, options, WATCHDOG_MS);
 
-/** The same, with so much patience for a slice of it. */
+/** Like `simulate`. A slice that takes longer than `watchdogMs` counts as a hang. */
 export const simulateWithWatchdog = async (
   instance: AnyInstance,
   options: SimulateOptions,
-  patience: number,
+  watchdogMs: number,
 ): Promise<SimulateResult> => {
-  let settled: ResolvedOptions | undefined;
+  let resolved: ResolvedOptions | undefined;
   let model: Model;
   let simulator: Simulator;
   try {
-    settled = resolveOptions(options);
+    resolved = resolveOptions(options);
     model = buildModel(instance, options.properties, false);
     const { Simulator } = await import("./simulator.ts");
-    simulator = new Simulator(model, { ...settled, bytes: settled.memory * MEBIBYTE });
+    simulator = new Simulator(model, { ...resolved, bytes: resolved.memory * MEBIBYTE });
   } catch (error) {
-    return toErrorResult(createEmptyResult(instance, settled ?? UNRESOLVED_OPTIONS), error);
+    return toErrorResult(createEmptyResult(instance, resolved ?? UNRESOLVED_OPTIONS), error);
   }
-  const empty = createEmptyResult(instance, settled);
+  const empty = createEmptyResult(instance, resolved);
   try {
-    const { buildSimulateResult: concludedRuns } = await import("./build-result.ts");
-    const { ending, seconds } = await runAll(simulator, settled, options, patience);
+    const { buildSimulateResult } = await import("./build-result.ts");
+    const { ending, seconds } = await runAll(simulator, resolved, options, watchdogMs);
     const shrunk = await shrinkFailingRun(simulator, seconds, options);
-    return concludedRuns(model, simulator, { ending, seconds, empty, shrunk });
+    return buildSimulateResult(model, simulator, { ending, seconds, empty, shrunk });
   } catch (error) {
     if (error instanceof Suspended)
-      return simulateWithWatchdog(instance, { ...options, seed: settled.seed }, patience);
+      return simulateWithWatchdog(instance, { ...options, seed: resolved.seed }, watchdogMs);
     return toErrorResult(
       empty,
       error instanceof WatchdogTimeout ? simulator.createHangError(error) : error,
@@ -130,66 +138,67 @@ export const simulateWithWatchdog = async (
 
 const PROGRESS_INTERVAL_MS = 100;
 
-/** Takes run after run in slices, between which the signal, the time and progress have their turn. */
+/** Takes the runs in slices. Between slices, it checks the signal and the time, and reports. */
 const runAll = async (
   simulator: Simulator,
-  { seconds: most, run }: ResolvedOptions,
+  { seconds: maxSeconds, run }: ResolvedOptions,
   { signal, onProgress }: SimulateOptions,
-  patience: number,
+  watchdogMs: number,
 ): Promise<{ readonly ending: SimulationStop; readonly seconds: number }> => {
-  let spent = 0;
-  let told = performance.now();
+  let elapsedMs = 0;
+  let lastReportMs = performance.now();
   let isShowing = false;
-  const ended = (ending: SimulationStop) => ({ ending, seconds: spent / 1_000 });
+  const stop = (ending: SimulationStop) => ({ ending, seconds: elapsedMs / 1_000 });
   for (;;) {
-    if (signal?.aborted) return ended("interrupted");
-    if (spent >= most * 1_000) return ended("time");
+    if (signal?.aborted) return stop("interrupted");
+    if (elapsedMs >= maxSeconds * 1_000) return stop("time");
     const start = performance.now();
-    const slice = Math.min(SLICE_MS, most * 1_000 - spent);
-    const came = runWithWatchdog(
+    const slice = Math.min(SLICE_MS, maxSeconds * 1_000 - elapsedMs);
+    const status = runWithWatchdog(
       () => (isShowing ? simulator.advanceShown(slice) : simulator.advance(slice)),
-      patience,
+      watchdogMs,
     );
-    spent += performance.now() - start;
-    if (came === "done" && run !== undefined && !isShowing) isShowing = true;
-    else if (came !== "more") return ended(came);
-    if (onProgress && performance.now() - told >= PROGRESS_INTERVAL_MS) {
-      told = performance.now();
+    elapsedMs += performance.now() - start;
+    if (status === "done" && run !== undefined && !isShowing) isShowing = true;
+    else if (status !== "more") return stop(status);
+    if (onProgress && performance.now() - lastReportMs >= PROGRESS_INTERVAL_MS) {
+      lastReportMs = performance.now();
       const { runs, steps } = simulator.statistics;
-      onProgress({ runs, steps, seconds: spent / 1_000 });
+      onProgress({ runs, steps, seconds: elapsedMs / 1_000 });
     }
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
 };
 
-/** Makes the run that was found short, in slices; what there is by an interruption is shown. */
+/** Shrinks the failing run in slices. If interrupted, returns the shortest run so far. */
 const shrinkFailingRun = async (
   simulator: Simulator,
   seconds: number,
   { signal, onProgress }: SimulateOptions,
 ): Promise<ShrunkRun | undefined> => {
-  const { failingRun: broken, statistics: tally } = simulator;
-  if (broken === undefined) return undefined;
-  const shrinking = simulator.shrink(broken);
-  const tell = (run: typeof broken.run) => {
-    const { runs, steps } = tally;
-    const [actions, shown] = [broken.run, run].map((one) => one.steps.length);
+  const { failingRun, statistics } = simulator;
+  if (failingRun === undefined) return undefined;
+  const shrinking = simulator.shrink(failingRun);
+  const reportProgress = (run: typeof failingRun.run) => {
+    const { runs, steps } = statistics;
+    const [actions, shown] = [failingRun.run, run].map((one) => one.steps.length);
     onProgress?.({ runs, steps, seconds, shrinking: { actions, shown } });
   };
-  tell(broken.run);
-  let told = performance.now();
+  reportProgress(failingRun.run);
+  let lastReportMs = performance.now();
   for (;;) {
-    const until = performance.now() + SLICE_MS;
+    const deadline = performance.now() + SLICE_MS;
     const step = runWithWatchdog(() => {
       let last = shrinking.next();
-      while (!last.done && !signal?.aborted && performance.now() < until) last = shrinking.next();
+      while (!last.done && !signal?.aborted && performance.now() < deadline)
+        last = shrinking.next();
       return last;
     });
     if (step.done) return step.value;
     if (signal?.aborted) return { ...step.value, isShortest: false, isUnfinished: true };
-    if (performance.now() - told >= PROGRESS_INTERVAL_MS) {
-      told = performance.now();
-      tell(step.value);
+    if (performance.now() - lastReportMs >= PROGRESS_INTERVAL_MS) {
+      lastReportMs = performance.now();
+      reportProgress(step.value);
     }
     await new Promise((resolve) => setTimeout(resolve, 0));
   }
@@ -228,14 +237,14 @@ const createEmptyResult = (
 };
 
 const toErrorResult = (result: SimulateResult, error: unknown): SimulateResult => {
-  const said = error instanceof Error ? error.message : String(error);
+  const errorText = error instanceof Error ? error.message : String(error);
   const message =
     error instanceof SpecError
-      ? said
-      : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
+      ? errorText
+      : `unexpected ${error instanceof Error ? error.name : "error"}: ${errorText}`;
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  // For whoever asks where it was thrown; of no interest to whoever prints the result.
+  // The stack is not enumerable, so that it stays out of printed results.
   return Object.defineProperty({ ...result, verdict: "error" as const, message }, "stack", {
-    value: (cause as Error)?.stack ?? said,
+    value: (cause as Error)?.stack ?? errorText,
   });
 };

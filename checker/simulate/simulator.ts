@@ -1,4 +1,4 @@
-// Random runs of one model, one after the other, over packed words.
+// Takes the random runs of one model, one after the other, and keeps their statistics.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Tuning } from "../engines/compiled/kernel/tuning.ts";
@@ -20,14 +20,14 @@ import { type ShrunkRun, StepReplayer, type StepSequence, shrinkRun } from "./sh
 import { type RunFailure, StateSpace } from "./state-space.ts";
 import { DifferentialSampler, type EnabledStep, SuccessorGenerator } from "./successors.ts";
 
-/** A run that is to be shown, taken along through the reference engine step by step: wherever it is ended, what there is can be shown. */
+/** Replays the run to show in the reference engine, step by step, so it can end at any point. */
 export class TraceRecorder {
   readonly #model: Model;
   readonly #initial: PlainState;
   #state: PlainState;
   readonly #steps: TraceStep[] = [];
 
-  /** From an initial state, by its place among all. */
+  /** `initial` is the index of the initial state. */
   constructor(model: Model, initial: number) {
     this.#model = model;
     this.#initial = buildState(
@@ -42,33 +42,36 @@ export class TraceRecorder {
     const { target, actions, variables } = this.#model;
     const action = actions.find((one) => one.name === name)!;
     const json = argumentsToJson(action, args);
-    const given = argumentsFromJson(action, json);
-    if (!enabled(this.#model, action, this.#state, given))
+    const decoded = argumentsFromJson(action, json);
+    if (!enabled(this.#model, action, this.#state, decoded))
       throw new Error(
-        `internal error in ${target}: a run takes a step that is not enabled. Please report it with the spec.`,
+        `internal error in ${target}: a run took a step that is not enabled. Please report it with the spec.`,
       );
-    this.#state = applyAction(this.#model, action, this.#state, given);
+    this.#state = applyAction(this.#model, action, this.#state, decoded);
     this.#steps.push({ action: name, args: json, state: stateToJson(variables, this.#state) });
   }
 
   trace(): Trace {
-    const begun = buildTrace(this.#model, [this.#initial], { verdict: "incomplete" });
-    return { ...begun, steps: begun.steps.concat(this.#steps) };
+    const header = buildTrace(this.#model, [this.#initial], { verdict: "incomplete" });
+    return { ...header, steps: header.steps.concat(this.#steps) };
   }
 }
 
-/** Which runs: numbered from 1. Each depends on the seed and its number, and where rare actions are preferred on those before it. */
+/**
+ * The runs to take, numbered from 1. A run depends on the seed and its number, and with the guides
+ * `rare` and `fresh` also on the runs before it.
+ */
 export interface SimulationPlan {
   readonly seed: number;
   readonly runs: number;
-  /** Actions of a run, at most. */
+  /** The maximum number of steps in a run. */
   readonly depth: number;
   readonly guide: Guide;
-  /** What may be kept of the states that were met, in bytes. */
+  /** The maximum size of the state cache. */
   readonly bytes: number;
 }
 
-/** A run into a breach, by its number. */
+/** A run that violated a property or hit an error in the spec. */
 export interface FailingRun {
   readonly number: number;
   readonly failure: RunFailure;
@@ -86,111 +89,116 @@ export class Simulator {
   readonly sampler: DifferentialSampler;
   readonly space: StateSpace;
   readonly currentRun: RandomRun;
-  /** Of the runs that are finished. */
+  /** Totals over the finished runs. */
   readonly statistics: RunStatistics;
-  /** The run that came to a breach, with which all is at an end. */
+  /** The first failing run, which ends the simulation. */
   failingRun: FailingRun | undefined;
-  /** The run that was to be shown, as far as it was taken. */
+  /** The run to show, as far as it has been taken. */
   shown: TraceRecorder | undefined;
   readonly #visits = new VisitCounts();
-  #isWalking = false;
+  #isInRun = false;
 
-  constructor(model: Model, plan: SimulationPlan, pace?: Tuning) {
+  constructor(model: Model, plan: SimulationPlan, tuning?: Tuning) {
     this.plan = plan;
     this.#model = model;
     this.layout = buildLayout(model.variables);
     const { words, root } = this.layout;
-    this.sampler = new DifferentialSampler(model, this.layout, pace);
+    this.sampler = new DifferentialSampler(model, this.layout, tuning);
     this.successors = new SuccessorGenerator(model, this.layout, (...learned) =>
       this.sampler.differential.compareLearned(...learned),
     );
-    this.space = this.#terrainOf(model, plan.bytes);
+    this.space = this.#createSpace(model, plan.bytes);
     this.initials = model.initials.map((initial) => {
       encode(root, initial, CURRENT, words, "init");
       return CURRENT.slice(0, words);
     });
     this.statistics = new RunStatistics(model);
-    this.currentRun = this.#walkIn(this.space);
+    this.currentRun = this.#createRun(this.space);
   }
 
-  #terrainOf(model: Model, bytes: number): StateSpace {
-    const { layout, successors: offers, sampler: sampling } = this;
+  #createSpace(model: Model, bytes: number): StateSpace {
+    const { layout, successors, sampler } = this;
     return new StateSpace(model, {
       layout,
-      successors: offers,
-      sampler: sampling,
+      successors,
+      sampler,
       maxBytes: bytes,
     });
   }
 
-  #walkIn(terrain: StateSpace): RandomRun {
-    const draw = createPickerFactory(this.plan.guide, terrain.cache, {
+  #createRun(space: StateSpace): RandomRun {
+    const createPicker = createPickerFactory(this.plan.guide, space.cache, {
       actionCounts: this.statistics.actionCounts,
       visits: this.#visits,
     });
-    return new RandomRun(terrain, draw, this.initials, this.plan);
+    return new RandomRun(space, createPicker, this.initials, this.plan);
   }
 
-  /** What to say when it did not come back; it is over then. */
+  /** Names the action that was running when the watchdog fired. The simulator is unusable then. */
   createHangError({ message }: Error): SpecError {
     discardArrays();
-    const { lastAction: at } = this.successors;
+    const { lastAction: action } = this.successors;
     const { spec, actions } = this.#model;
-    return new SpecError(`${at >= 0 ? `${spec.name}.${actions[at].name}` : spec.name} ${message}`);
+    return new SpecError(
+      `${action >= 0 ? `${spec.name}.${actions[action].name}` : spec.name} ${message}`,
+    );
   }
 
-  /** Goes on for about so many milliseconds, to the end of the last run or of the first that breaks a promise. */
+  /** Runs for about the given time, or until the last run ends or one fails. */
   advance(milliseconds: number): "more" | "done" | "violated" {
-    const until = performance.now() + milliseconds;
+    const deadline = performance.now() + milliseconds;
     do {
       for (let i = 0; i < STEPS_PER_CLOCK_READ; i++) {
         const end = this.#advance();
         if (end === "violation") return "violated";
-        if (!this.#isWalking && this.statistics.runs >= this.plan.runs) return "done";
+        if (!this.#isInRun && this.statistics.runs >= this.plan.runs) return "done";
       }
-    } while (performance.now() < until);
+    } while (performance.now() < deadline);
     return "more";
   }
 
   #advance(
-    isMore = this.#isWalking || this.statistics.runs < this.plan.runs,
+    hasWork = this.#isInRun || this.statistics.runs < this.plan.runs,
     onStep?: (step: number) => void,
   ): RunEnd | undefined {
-    const { currentRun: walk, statistics: tally } = this;
-    if (!isMore) return undefined;
-    const end = this.#isWalking ? walk.step(onStep) : walk.begin(tally.runs + 1);
-    this.#isWalking = end === undefined;
-    if (end === "violation") this.#breached();
+    const { currentRun: randomRun, statistics } = this;
+    if (!hasWork) return undefined;
+    const end = this.#isInRun ? randomRun.step(onStep) : randomRun.begin(statistics.runs + 1);
+    this.#isInRun = end === undefined;
+    if (end === "violation") this.#recordFailure();
     if (end !== undefined) {
-      tally.add(walk.actionCounts, walk.witnessBits, end);
-      this.#visits.add(walk.visited);
+      statistics.add(randomRun.actionCounts, randomRun.witnessBits, end);
+      this.#visits.add(randomRun.visited);
     }
     return end;
   }
 
-  /** Takes the next run once more to tell its steps; what guides it has not changed yet. */
-  #told(): { readonly run: StepSequence; readonly breach: RunFailure | undefined } {
+  /**
+   * Repeats the current run to record its steps, which normal runs do not store. This must happen
+   * before the run enters the statistics, because the guides depend on them.
+   */
+  #repeatRun(): { readonly run: StepSequence; readonly failure: RunFailure | undefined } {
     const number = this.statistics.runs + 1;
-    const terrain = this.#terrainOf(this.#model, this.plan.bytes);
-    const walk = this.#walkIn(terrain);
+    const space = this.#createSpace(this.#model, this.plan.bytes);
+    const randomRun = this.#createRun(space);
     const steps: EnabledStep[] = [];
-    let end = walk.begin(number);
-    while (end === undefined) end = walk.step((step) => steps.push(terrain.cache.stepAt(step)));
-    if (terrain.failure?.step !== undefined) steps.push(terrain.failure.step);
-    return { run: { initial: walk.initial, steps }, breach: terrain.failure };
+    let end = randomRun.begin(number);
+    while (end === undefined) end = randomRun.step((step) => steps.push(space.cache.stepAt(step)));
+    if (space.failure?.step !== undefined) steps.push(space.failure.step);
+    return { run: { initial: randomRun.initial, steps }, failure: space.failure };
   }
 
-  #breached(): void {
-    const { run, breach = this.space.failure! } = this.#told();
-    this.failingRun = { number: this.statistics.runs + 1, failure: breach, run };
+  #recordFailure(): void {
+    const { run, failure = this.space.failure! } = this.#repeatRun();
+    this.failingRun = { number: this.statistics.runs + 1, failure, run };
   }
 
-  /** Goes on in the same way with the next run, which is to be shown. */
+  /** Like `advance`, but takes one more run and records it in `shown`. */
   advanceShown(milliseconds: number): "more" | "done" {
-    const until = performance.now() + milliseconds;
+    const deadline = performance.now() + milliseconds;
     do {
       if (this.#advanceShown() !== undefined) return "done";
-    } while (performance.now() < until);
+    } while (performance.now() < deadline);
     return "more";
   }
 
@@ -200,47 +208,53 @@ export class Simulator {
       step = this.space.cache.stepAt(taken);
     });
     this.shown ??= new TraceRecorder(this.#model, this.currentRun.initial);
-    // What breaks a promise is shown as it is found, not as a step of this run.
+    // A failure is reported through `failingRun`, not as a step of the shown run.
     if (step !== undefined && end !== "violation") this.shown.add(step);
     return end;
   }
 
   /**
-   * The same breach by a shorter run; undefined when it does not come to it again, so that it is no matter of the spec alone.
-   * Pauses now and then, with the shortest run so far.
+   * Shrinks a failing run, and yields the shortest run so far now and then. Returns undefined if
+   * the failure cannot be reproduced.
    */
-  shrink({ failure: breach, run }: FailingRun): Generator<StepSequence, ShrunkRun | undefined> {
+  shrink({ failure, run }: FailingRun): Generator<StepSequence, ShrunkRun | undefined> {
     const isWanted = ({ kind, property }: RunFailure) =>
-      kind === breach.kind && property === breach.property;
+      kind === failure.kind && property === failure.property;
     const model =
-      breach.kind === "error" ? this.#model : restrictToProperty(this.#model, breach.property);
-    return shrinkRun(model, this.#terrainOf(model, this.plan.bytes), this.initials, run, isWanted);
+      failure.kind === "error" ? this.#model : restrictToProperty(this.#model, failure.property);
+    return shrinkRun(
+      model,
+      this.#createSpace(model, this.plan.bytes),
+      this.initials,
+      run,
+      isWanted,
+    );
   }
 
-  /** The words of the states on a run, and the breach at its end: this one, if one is given. */
+  /** Returns the packed states of a run, and its failure. With `wanted`, checks only that one. */
   statesOn(
     run: StepSequence,
     wanted?: RunFailure,
-  ): { readonly states: readonly Int32Array[]; readonly breach: RunFailure | undefined } {
+  ): { readonly states: readonly Int32Array[]; readonly failure: RunFailure | undefined } {
     const model =
       wanted === undefined || wanted.kind === "error"
         ? this.#model
         : restrictToProperty(this.#model, wanted.property);
-    const terrain = this.#terrainOf(model, this.plan.bytes);
-    return new StepReplayer(model, terrain, this.initials, () => true).listStates(run);
+    const space = this.#createSpace(model, this.plan.bytes);
+    return new StepReplayer(model, space, this.initials, () => true).listStates(run);
   }
 }
 
-/** The model with no other promise than this one. */
+/** Removes all other properties, so that shrinking does not stop at a different failure. */
 const restrictToProperty = (model: Model, property: string): Model => {
-  const named = <T extends { readonly name: string }>(all: readonly T[]) =>
+  const keepNamed = <T extends { readonly name: string }>(all: readonly T[]) =>
     all.filter(({ name }) => name === property);
   return {
     ...model,
-    invariants: named(model.invariants),
-    steps: named(model.steps),
-    witnesses: named(model.witnesses),
-    refinements: named(model.refinements),
+    invariants: keepNamed(model.invariants),
+    steps: keepNamed(model.steps),
+    witnesses: keepNamed(model.witnesses),
+    refinements: keepNamed(model.refinements),
     deadlock: property === DEADLOCK && model.deadlock,
   };
 };

@@ -1,49 +1,56 @@
-// The states that runs have met, each with the steps from it: many runs begin alike. Beyond a limit all of it is forgotten.
+// Caches the packed states that runs have visited, each with its steps, because many runs begin
+// alike. States and steps are numbered. When the cache is full, it is cleared completely.
 import { CURRENT, hashWords } from "../engines/compiled/state/encoding/words.ts";
 import type { EnabledStep } from "./successors.ts";
 
-/** Beside its words a step has its target, -1 until it is first taken, and its action. */
+/** A step starts with its target state (-1 until it is first taken) and its action. */
 const STEP_HEADER_INTS = 2;
 const INITIAL_SLOTS = 1 << 12;
 
 export class StateCache {
   readonly #words: number;
-  readonly #stride: number;
-  /** Ints of a state's marks, and of its words and marks. */
+  readonly #stepInts: number;
+  /** The number of ints for a state's marks: one bit for each witness that it satisfies. */
   readonly markInts: number;
-  readonly #size: number;
-  readonly #mostInts: number;
-  /** By step: target, action, and the words after it. */
+  /** The number of ints for a state's words and marks together. */
+  readonly #stateInts: number;
+  readonly #maxInts: number;
+  /** For each step: its header, followed by the packed state after it. */
   #steps = new Int32Array(1 << 12);
-  #named: EnabledStep[] = [];
+  #stepObjects: EnabledStep[] = [];
   #stepCount = 0;
-  /** By state: its words and marks; the first of its steps (-1 before it is expanded), how many there are, and whether some were cut. */
+  /** For each state: its words, followed by its marks. */
   #states = new Int32Array(1 << 12);
+  /** For each state: its first step, or -1 before it is expanded. */
   #first: number[] = [];
+  /** For each state: its number of steps. */
   #count: number[] = [];
+  /** For each state: whether a bound cut off any of its steps. */
   #isCut: boolean[] = [];
-  /** States by hash, each by its number plus one. */
+  /** A hash table with linear probing. A slot holds a state's number plus one, or 0 if empty. */
   #slots = new Int32Array(INITIAL_SLOTS);
   size = 0;
 
-  /** A state may bear so many marks. */
-  constructor(words: number, marks: number, bytes: number) {
+  /** `words` is the size of a packed state, and `marks` the number of marks that it can have. */
+  constructor(words: number, marks: number, maxBytes: number) {
     this.#words = words;
     this.markInts = Math.ceil(marks / 32);
-    this.#size = words + this.markInts;
-    this.#stride = words + STEP_HEADER_INTS;
-    this.#mostInts = bytes / 4;
+    this.#stateInts = words + this.markInts;
+    this.#stepInts = words + STEP_HEADER_INTS;
+    this.#maxInts = maxBytes / 4;
   }
 
-  /** Whether so much is known that it must be forgotten before the next state is expanded. */
+  /** Whether the cache must be cleared before the next state is expanded. */
   get isFull(): boolean {
-    // A step's name is a reference, and so are a state's numbers.
-    return this.#stepCount * (this.#stride + 2) + this.size * (this.#size + 9) > this.#mostInts;
+    // The constants estimate the entries in the plain arrays and the hash table.
+    return (
+      this.#stepCount * (this.#stepInts + 2) + this.size * (this.#stateInts + 9) > this.#maxInts
+    );
   }
 
   clear(): void {
     this.#slots.fill(0);
-    this.#named = [];
+    this.#stepObjects = [];
     this.#first.length = 0;
     this.#count.length = 0;
     this.#isCut.length = 0;
@@ -51,16 +58,16 @@ export class StateCache {
     this.size = 0;
   }
 
-  /** The number of the state at hand; a new one is the last. */
+  /** Returns the number of the state in `CURRENT`. A new state gets the next number. */
   internCurrent(): number {
     const mask = this.#slots.length - 1;
     let slot = hashWords(CURRENT, 0, this.#words) & mask;
     for (let entry = this.#slots[slot]; entry !== 0; entry = this.#slots[slot]) {
-      if (this.#isAtHand(entry - 1)) return entry - 1;
+      if (this.#equalsCurrent(entry - 1)) return entry - 1;
       slot = (slot + 1) & mask;
     }
     const state = this.size++;
-    this.#keep(state);
+    this.#storeCurrent(state);
     this.#slots[slot] = this.size;
     if (this.size * 2 > this.#slots.length) this.#growSlots();
     return state;
@@ -70,31 +77,33 @@ export class StateCache {
     return this.#first[state] >= 0;
   }
 
-  /** How many steps lead on from the state. */
+  /** The number of steps from an expanded state. */
   stepCount(state: number): number {
     return this.#count[state];
   }
 
-  /** The first of the steps from a state; they are numbered in declared order. */
+  /** The first step from a state. Its steps have consecutive numbers, in declaration order. */
   firstStep(state: number): number {
     return this.#first[state];
   }
 
   action(step: number): number {
-    return this.#steps[step * this.#stride + 1];
+    return this.#steps[step * this.#stepInts + 1];
   }
 
   stepAt(step: number): EnabledStep {
-    return this.#named[step];
+    return this.#stepObjects[step];
   }
 
+  /** Copies a state into `CURRENT`. */
   load(state: number): void {
     const words = this.#words;
-    for (let i = 0, o = state * this.#size; i < words; i++) CURRENT[i] = this.#states[o + i];
+    for (let i = 0, offset = state * this.#stateInts; i < words; i++)
+      CURRENT[i] = this.#states[offset + i];
   }
 
   wordsOf(state: number): Int32Array {
-    return this.#states.slice(state * this.#size, state * this.#size + this.#words);
+    return this.#states.slice(state * this.#stateInts, state * this.#stateInts + this.#words);
   }
 
   intern(words: Int32Array): number {
@@ -102,29 +111,30 @@ export class StateCache {
     return this.internCurrent();
   }
 
-  /** From now on steps are added to this state, until it has all. */
+  /** The steps that are added until `endExpansion` belong to this state. */
   beginExpansion(state: number): void {
     this.#first[state] = this.#stepCount;
   }
 
-  /** Adds the step to the state at hand. */
+  /** Adds a step that leads to the state in `CURRENT`. */
   addStep(action: number, step: EnabledStep): void {
     const words = this.#words;
-    let o = this.#stepCount * this.#stride;
-    if (o + this.#stride > this.#steps.length) this.#steps = grow(this.#steps, this.#stride);
-    this.#steps[o++] = -1;
-    this.#steps[o++] = action;
-    for (let i = 0; i < words; i++) this.#steps[o++] = CURRENT[i];
-    this.#named[this.#stepCount++] = step;
+    let offset = this.#stepCount * this.#stepInts;
+    if (offset + this.#stepInts > this.#steps.length)
+      this.#steps = grow(this.#steps, this.#stepInts);
+    this.#steps[offset++] = -1;
+    this.#steps[offset++] = action;
+    for (let i = 0; i < words; i++) this.#steps[offset++] = CURRENT[i];
+    this.#stepObjects[this.#stepCount++] = step;
   }
 
-  /** All are added; some others may have been cut. */
+  /** `isCut` says whether a bound cut off any further steps. */
   endExpansion(state: number, isCut: boolean): void {
     this.#count[state] = this.#stepCount - this.#first[state];
     this.#isCut[state] = isCut;
   }
 
-  /** What was added to the state does not count: it will be expanded again. */
+  /** Discards the steps of a state, so that it will be expanded again. */
   abandonExpansion(state: number): void {
     this.#first[state] = -1;
   }
@@ -134,52 +144,53 @@ export class StateCache {
   }
 
   mark(state: number, mark: number): void {
-    this.#states[state * this.#size + this.#words + (mark >>> 5)] |= 1 << (mark & 31);
+    this.#states[state * this.#stateInts + this.#words + (mark >>> 5)] |= 1 << (mark & 31);
   }
 
   isMarked(state: number, mark: number): boolean {
     return ((this.marks(state, mark >>> 5) >>> (mark & 31)) & 1) === 1;
   }
 
-  /** The marks of a state, 32 at a time. */
+  /** Returns the `i`th group of 32 marks. */
   marks(state: number, i: number): number {
-    return this.#states[state * this.#size + this.#words + i];
+    return this.#states[state * this.#stateInts + this.#words + i];
   }
 
-  /** The state to which a step leads: a new one is the last, and is then at hand. */
+  /** Returns the state to which a step leads. If that state is new, it is left in `CURRENT`. */
   target(step: number): number {
-    const o = step * this.#stride;
-    if (this.#steps[o] >= 0) return this.#steps[o];
+    const offset = step * this.#stepInts;
+    if (this.#steps[offset] >= 0) return this.#steps[offset];
     for (let i = 0, words = this.#words; i < words; i++)
-      CURRENT[i] = this.#steps[o + STEP_HEADER_INTS + i];
+      CURRENT[i] = this.#steps[offset + STEP_HEADER_INTS + i];
     const state = this.internCurrent();
-    this.#steps[o] = state;
+    this.#steps[offset] = state;
     return state;
   }
 
-  /** A hash of the state to which a step leads, the same whatever was forgotten. */
+  /** Hashes the state to which a step leads. Unlike its number, the hash survives `clear`. */
   hashOfTarget(step: number): number {
-    return hashWords(this.#steps, step * this.#stride + STEP_HEADER_INTS, this.#words);
+    return hashWords(this.#steps, step * this.#stepInts + STEP_HEADER_INTS, this.#words);
   }
 
   hashOf(state: number): number {
-    return hashWords(this.#states, state * this.#size, this.#words);
+    return hashWords(this.#states, state * this.#stateInts, this.#words);
   }
 
-  #keep(state: number): void {
+  #storeCurrent(state: number): void {
     const words = this.#words;
-    const o = state * this.#size;
-    if (o + this.#size > this.#states.length) this.#states = grow(this.#states, this.#size);
-    for (let i = 0; i < words; i++) this.#states[o + i] = CURRENT[i];
-    for (let i = words; i < this.#size; i++) this.#states[o + i] = 0;
+    const offset = state * this.#stateInts;
+    if (offset + this.#stateInts > this.#states.length)
+      this.#states = grow(this.#states, this.#stateInts);
+    for (let i = 0; i < words; i++) this.#states[offset + i] = CURRENT[i];
+    for (let i = words; i < this.#stateInts; i++) this.#states[offset + i] = 0;
     this.#first[state] = -1;
     this.#count[state] = 0;
     this.#isCut[state] = false;
   }
 
-  #isAtHand(state: number): boolean {
-    for (let i = 0, o = state * this.#size, words = this.#words; i < words; i++)
-      if (this.#states[o + i] !== CURRENT[i]) return false;
+  #equalsCurrent(state: number): boolean {
+    for (let i = 0, offset = state * this.#stateInts, words = this.#words; i < words; i++)
+      if (this.#states[offset + i] !== CURRENT[i]) return false;
     return true;
   }
 
@@ -187,15 +198,15 @@ export class StateCache {
     this.#slots = new Int32Array(this.#slots.length * 4);
     const mask = this.#slots.length - 1;
     for (let state = 0; state < this.size; state++) {
-      let slot = hashWords(this.#states, state * this.#size, this.#words) & mask;
+      let slot = hashWords(this.#states, state * this.#stateInts, this.#words) & mask;
       while (this.#slots[slot] !== 0) slot = (slot + 1) & mask;
       this.#slots[slot] = state + 1;
     }
   }
 }
 
-const grow = (ints: Int32Array, least = 0): Int32Array<ArrayBuffer> => {
-  const more = new Int32Array(ints.length * 2 + least);
-  more.set(ints);
-  return more;
+const grow = (ints: Int32Array, extra = 0): Int32Array<ArrayBuffer> => {
+  const larger = new Int32Array(ints.length * 2 + extra);
+  larger.set(ints);
+  return larger;
 };

@@ -1,4 +1,5 @@
-// What lies around a state: the steps from it are found once, and each is held against all that was promised.
+// The part of the state space that random runs have touched. A state is expanded once, and all of
+// its steps are checked against the properties then, including those that no run takes.
 
 import { DEFAULT_TUNING, RECOMPILE_FACTOR } from "../engines/compiled/kernel/tuning.ts";
 import { discardArrays } from "../engines/compiled/state/accessors/array-accessors.ts";
@@ -10,133 +11,131 @@ import { MemoizedProperties, type ViolatedProperty } from "./memoized-properties
 import { StateCache } from "./state-cache.ts";
 import type { DifferentialSampler, EnabledStep, SuccessorGenerator } from "./successors.ts";
 
-/** What a run ran into: a broken promise, or a spec that is wrong. */
+/** A violated property, or an error that the spec threw. */
 export interface RunFailure extends Pick<ViolatedProperty, "property"> {
   readonly kind: ViolatedProperty["kind"] | "error";
-  /** The step that does it; without one it is the state that was reached last. */
+  /** The step that fails. If absent, the failure is in the last state that was reached. */
   readonly step?: EnabledStep;
   readonly action?: number;
-  /** The words of the state that does it, unless that can be expanded. */
+  /** The packed state that fails, unless the failure came from expanding a state. */
   readonly words?: Int32Array;
-  /** The witnesses that this state reaches, by number. */
+  /** The indices of the witnesses that this state satisfies. */
   readonly reached?: readonly number[];
-  /** Of an error, and the action whose recipe ran, or -1. */
+  /** For an error: the thrown value. */
   readonly thrown?: unknown;
+  /** For an error: the action whose guard or effect was running, or -1. */
   readonly throwingAction?: number;
 }
 
-/** What a terrain is explored with. */
 export interface StateSpaceOptions {
   readonly layout: Layout;
   readonly successors: SuccessorGenerator;
   readonly sampler: DifferentialSampler;
-  /** What may be kept of the states that were met. */
+  /** The maximum size of the state cache. */
   readonly maxBytes: number;
 }
 
-/** What came of an action at best that was offered. */
+/** The action was enabled, but its steps were always cut off or changed nothing. */
 export const ENABLED_ONLY = 1;
 const LED_TO_SUCCESSOR = 2;
 
 export class StateSpace {
   readonly cache: StateCache;
-  readonly #offers: SuccessorGenerator;
-  readonly #questions: MemoizedProperties;
-  readonly #sampling: DifferentialSampler;
+  readonly #successors: SuccessorGenerator;
+  readonly #properties: MemoizedProperties;
+  readonly #sampler: DifferentialSampler;
   readonly #distinct: HyperLogLog;
   readonly #words: number;
   readonly #witnesses: readonly string[];
-  /** The witnesses that the instance declares out of its reach. */
-  readonly #beyond: readonly number[];
+  /** The indices of the witnesses that the instance lists in `outOfReach`. */
+  readonly #outOfReach: readonly number[];
   readonly #isEnvironment: readonly boolean[];
   readonly #withinCut: Float64Array;
   readonly #allowCut: Float64Array;
-  /** States of which a witness could not be asked: they are no better when they are met again. */
+  /** States for which a witness threw. They are evaluated again on every visit. */
   readonly #unmarked = new Set<number>();
-  /** Of each action, whether it was ever offered, and whether it then ever led on. */
+  /** For each action: 0 if it was never enabled, else `ENABLED_ONLY` or `LED_TO_SUCCESSOR`. */
   readonly actionStatus: Uint8Array;
   #expanded = 0;
-  #next = DEFAULT_TUNING.compileFrom;
-  #isLive = false;
+  #nextCompileAt = DEFAULT_TUNING.compileFrom;
+  #hasProtocolStep = false;
   #isCut = false;
   failure: RunFailure | undefined;
 
-  constructor(
-    model: Model,
-    { layout, successors: offers, sampler: sampling, maxBytes: bytes }: StateSpaceOptions,
-  ) {
+  constructor(model: Model, { layout, successors, sampler, maxBytes }: StateSpaceOptions) {
     const { outOfReach = [] } = model.instance.options;
-    this.cache = new StateCache(layout.words, model.witnesses.length, bytes);
-    this.#offers = offers;
-    this.#questions = new MemoizedProperties(model, layout);
-    this.#sampling = sampling;
+    this.cache = new StateCache(layout.words, model.witnesses.length, maxBytes);
+    this.#successors = successors;
+    this.#properties = new MemoizedProperties(model, layout);
+    this.#sampler = sampler;
     this.#distinct = new HyperLogLog(layout.words);
     this.#words = layout.words;
     this.#witnesses = model.witnesses.map(({ name }) => name);
-    this.#beyond = this.#witnesses.flatMap((name, i) => (outOfReach.includes(name) ? [i] : []));
+    this.#outOfReach = this.#witnesses.flatMap((name, i) => (outOfReach.includes(name) ? [i] : []));
     this.#isEnvironment = model.actions.map(({ environment }) => environment);
     this.#withinCut = new Float64Array(model.within.length);
     this.#allowCut = new Float64Array(model.allow.length);
     this.actionStatus = new Uint8Array(model.actions.length);
   }
 
-  /** About how many different states were reached. */
+  /** An estimate of the number of distinct states reached. */
   get distinct(): number {
     return this.#distinct.estimate;
   }
 
-  /** Steps cut, by bound. */
+  /** The number of steps that each bound cut off. */
   get cut(): { readonly within: Float64Array; readonly allow: Float64Array } {
     return { within: this.#withinCut, allow: this.#allowCut };
   }
 
-  /** Goes to an initial state; -1 when there is a breach, -2 when it lies beyond a bound. */
+  /** Enters an initial state and returns its number: -1 on a failure, -2 if beyond a bound. */
   start(words: Int32Array): number {
     this.failure = undefined;
-    return this.#guarded(-1, words, () => {
-      this.#questions.beginRun();
+    return this.#catchErrors(-1, words, () => {
+      this.#properties.beginRun();
       CURRENT.set(words);
-      const broken = this.#questions.checkInitial();
-      if (broken !== undefined) this.failure = { ...broken, words, reached: this.#reached() };
-      const outside = this.failure === undefined ? this.#questions.findStateBound() : -1;
-      if (outside < 0) return this.#arrived(this.cache.size, this.cache.internCurrent());
-      this.#withinCut[outside]++;
+      const violation = this.#properties.checkInitial();
+      if (violation !== undefined)
+        this.failure = { ...violation, words, reached: this.#listWitnesses() };
+      const stateBound = this.failure === undefined ? this.#properties.findStateBound() : -1;
+      if (stateBound < 0) return this.#enter(this.cache.size, this.cache.internCurrent());
+      this.#withinCut[stateBound]++;
       return -2;
     });
   }
 
-  /** The state to which a step leads; -1 when there is a breach. */
+  /** Takes a step, and returns the number of the next state, or -1 on a failure. */
   follow(step: number): number {
     const { size } = this.cache;
     const state = this.cache.target(step);
     if (state < size) {
-      if (!this.#unmarked.has(state) && this.#beyondAt(state) === undefined) return state;
+      if (!this.#unmarked.has(state) && this.#findOutOfReach(state) === undefined) return state;
       this.cache.load(state);
     }
-    return this.#guarded(state, undefined, () => this.#arrived(size, state));
+    return this.#catchErrors(state, undefined, () => this.#enter(size, state));
   }
 
-  /** A witness that is reached there and should be out of reach. */
-  #beyondAt(state: number): number | undefined {
-    for (const i of this.#beyond) if (this.cache.isMarked(state, i)) return i;
+  /** Returns a witness that the state satisfies although it is listed in `outOfReach`. */
+  #findOutOfReach(state: number): number | undefined {
+    for (const i of this.#outOfReach) if (this.cache.isMarked(state, i)) return i;
     return undefined;
   }
 
-  /** A new state shows which witnesses it reaches. */
-  #arrived(size: number, state: number): number {
+  /** Evaluates the witnesses of a new state. `size` is the cache's size before the step. */
+  #enter(size: number, state: number): number {
     if (state >= size || this.#unmarked.has(state)) {
       this.#distinct.add(CURRENT);
       this.#unmarked.add(state);
       for (let i = 0; i < this.#witnesses.length; i++)
-        if (this.#questions.isWitness(i)) this.cache.mark(state, i);
+        if (this.#properties.isWitness(i)) this.cache.mark(state, i);
       this.#unmarked.delete(state);
     }
-    const beyond = this.#beyondAt(state);
-    if (beyond !== undefined) {
+    const unexpected = this.#findOutOfReach(state);
+    if (unexpected !== undefined) {
       const reached = this.#witnesses.flatMap((_, i) => (this.cache.isMarked(state, i) ? [i] : []));
       this.failure ??= {
         kind: "witness",
-        property: this.#witnesses[beyond],
+        property: this.#witnesses[unexpected],
         words: this.cache.wordsOf(state),
         reached,
       };
@@ -144,65 +143,71 @@ export class StateSpace {
     return this.failure === undefined ? state : -1;
   }
 
-  /** The witnesses that the state at hand reaches; that one of them cannot be asked does not hide what is broken. */
-  #reached(): readonly number[] {
+  /** Lists the witnesses of a failing state. One that throws must not hide the failure. */
+  #listWitnesses(): readonly number[] {
     try {
-      if (this.#questions.findStateBound() >= 0) return [];
-      return this.#witnesses.flatMap((_, i) => (this.#questions.isWitness(i) ? [i] : []));
+      if (this.#properties.findStateBound() >= 0) return [];
+      return this.#witnesses.flatMap((_, i) => (this.#properties.isWitness(i) ? [i] : []));
     } catch {
       discardArrays();
       return [];
     }
   }
 
-  /** Finds the steps that lead on from a state, unless there is a breach. A state has another number afterwards when all was forgotten: the one given. */
-  expand(given: number): number {
-    const { cache: known } = this;
-    known.load(given);
-    let state = given;
-    if (known.isFull) {
-      known.clear();
+  /**
+   * Computes and checks the steps from a state, and sets `failure` if one fails. Returns the
+   * state's number, which changes if the cache had to be cleared.
+   */
+  expand(oldNumber: number): number {
+    const { cache } = this;
+    cache.load(oldNumber);
+    let state = oldNumber;
+    if (cache.isFull) {
+      cache.clear();
       this.#unmarked.clear();
-      state = known.internCurrent();
-      this.#arrived(0, state);
+      state = cache.internCurrent();
+      this.#enter(0, state);
     }
-    if (++this.#expanded >= this.#next) {
-      this.#next *= RECOMPILE_FACTOR;
-      this.#questions.compile();
+    if (++this.#expanded >= this.#nextCompileAt) {
+      this.#nextCompileAt *= RECOMPILE_FACTOR;
+      this.#properties.compile();
     }
-    known.beginExpansion(state);
-    this.#guarded(-1, undefined, () => this.#expand());
-    known.endExpansion(state, this.#isCut);
-    if (this.failure !== undefined) known.abandonExpansion(state);
+    cache.beginExpansion(state);
+    this.#catchErrors(-1, undefined, () => this.#expand());
+    cache.endExpansion(state, this.#isCut);
+    if (this.failure !== undefined) cache.abandonExpansion(state);
     return state;
   }
 
   #expand(): number {
-    this.#isLive = false;
+    this.#hasProtocolStep = false;
     this.#isCut = false;
-    this.#sampling.begin(this.#offers.areAllTraced);
-    this.#offers.expand(this.#visit);
-    this.#sampling.end();
-    if (this.#isLive) return 0;
-    this.#offers.restoreState();
-    const broken = this.#questions.checkDeadlock();
-    if (broken !== undefined) this.failure ??= broken;
+    this.#sampler.begin(this.#successors.areAllTraced);
+    this.#successors.expand(this.#visit);
+    this.#sampler.end();
+    if (this.#hasProtocolStep) return 0;
+    this.#successors.restoreState();
+    const violation = this.#properties.checkDeadlock();
+    if (violation !== undefined) this.failure ??= violation;
     return 0;
   }
 
-  /** An error is a breach, too: of the state of this number or of these words, or, without either, of the one that is expanded. */
-  #guarded(state: number, given: Int32Array | undefined, run: () => number): number {
+  /**
+   * Turns an exception into a failure. That is blamed on `state` if it is not negative, else on
+   * `packed`, else on the state that is being expanded.
+   */
+  #catchErrors(state: number, packed: Int32Array | undefined, run: () => number): number {
     try {
-      this.#offers.lastAction = -1;
+      this.#successors.lastAction = -1;
       return run();
     } catch (thrown) {
       discardArrays();
-      const words = state < 0 ? given : this.cache.wordsOf(state);
+      const words = state < 0 ? packed : this.cache.wordsOf(state);
       this.failure = {
         kind: "error",
         property: "",
         thrown,
-        throwingAction: this.#offers.lastAction,
+        throwingAction: this.#successors.lastAction,
         ...(words === undefined ? {} : { words }),
       };
       return -1;
@@ -210,10 +215,10 @@ export class StateSpace {
   }
 
   readonly #visit = (action: number, step: EnabledStep): void => {
-    this.#sampling.step(action, step);
-    if (!this.#isEnvironment[action]) this.#isLive = true;
+    this.#sampler.step(action, step);
+    if (!this.#isEnvironment[action]) this.#hasProtocolStep = true;
     if (this.failure !== undefined) return;
-    if (this.#leadsOn(action, step)) {
+    if (this.#checkStep(action, step)) {
       this.actionStatus[action] = LED_TO_SUCCESSOR;
       this.cache.addStep(action, step);
     } else {
@@ -221,30 +226,30 @@ export class StateSpace {
     }
   };
 
-  /** A step that a bound cuts, or that changes nothing, is checked as in a search, and leads nowhere. */
-  #leadsOn(action: number, step: EnabledStep): boolean {
-    const refused = this.#questions.findStepBound(step);
-    if (refused >= 0) {
-      this.#allowCut[refused]++;
+  /** Checks a step as `check` does. Returns false if it fails, is cut off or changes nothing. */
+  #checkStep(action: number, step: EnabledStep): boolean {
+    const stepBound = this.#properties.findStepBound(step);
+    if (stepBound >= 0) {
+      this.#allowCut[stepBound]++;
       this.#isCut = true;
       return false;
     }
-    const isUnchanged = this.#offers.isUnchanged();
-    const broken = this.#questions.checkStep(step, isUnchanged);
-    if (broken !== undefined) {
+    const isUnchanged = this.#successors.isUnchanged();
+    const violation = this.#properties.checkStep(step, isUnchanged);
+    if (violation !== undefined) {
       this.failure = {
-        ...broken,
+        ...violation,
         step,
         action,
         words: CURRENT.slice(0, this.#words),
-        reached: this.#reached(),
+        reached: this.#listWitnesses(),
       };
       return false;
     }
     if (isUnchanged) return false;
-    const outside = this.#questions.findStateBound();
-    if (outside < 0) return true;
-    this.#withinCut[outside]++;
+    const stateBound = this.#properties.findStateBound();
+    if (stateBound < 0) return true;
+    this.#withinCut[stateBound]++;
     this.#isCut = true;
     return false;
   }

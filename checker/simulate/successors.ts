@@ -1,4 +1,6 @@
-// The steps that are offered, held against the reference engine: all at first, and then those of one state in so many.
+// Generates the steps from the packed state in `CURRENT`, using the compiled engine's memoized
+// guards and effects. `DifferentialSampler` compares a sample of the results with the reference
+// engine.
 
 import {
   DifferentialCheck,
@@ -32,33 +34,34 @@ import { BEFORE, CURRENT, currentStore } from "../engines/compiled/state/encodin
 import type { Model, ModelAction, Parameter } from "../model/definition/model.ts";
 import { listLossyNetworks } from "../model/state/leaves.ts";
 
-/** A step as properties see it. */
+/** An action with its arguments, in the form that step properties receive. */
 export interface EnabledStep {
   readonly name: string;
   readonly args: Readonly<Record<string, unknown>>;
 }
 
-// Actions whose recipes cannot be remembered: their guards and effects are run, every time.
-
 type Args = Record<string, unknown>;
 type StepCallback = (step: EnabledStep) => void;
 
-/** Of each action: takes it with all arguments from the state at hand, and calls `done` after each step, which must undo it. */
+/**
+ * The fallback for actions that cannot be memoized. Returns a function for each action, which runs
+ * its guard and effect for all arguments. `done` is called after each step, and must undo it.
+ */
 export const createUntracedActions = (
   model: Model,
   layout: Layout,
   done: readonly StepCallback[],
-  isAt: (action: number) => void,
+  onAction: (action: number) => void,
 ): (() => void)[] => {
   const { guardView: view, draft } = getAccessors(layout.root, currentStore);
-  const offered = createArgumentLister(model);
+  const listValues = createArgumentLister(model);
 
   const take = (action: ModelAction, args: Args): void => {
-    const seen = action.upon === undefined ? view : view[action.upon];
+    const guardView = action.upon === undefined ? view : view[action.upon];
     for (const { holds } of action.conditions) {
-      const answer: unknown = runAndRethrowCaught(() => holds(seen, args));
+      const answer: unknown = runAndRethrowCaught(() => holds(guardView, args));
       if (answer !== true && answer !== false)
-        throw new SpecRuleError(`the guard gave ${String(answer)} instead of true or false`);
+        throw new SpecRuleError(`the guard returned ${String(answer)} instead of true or false`);
       if (!answer) return;
     }
     clearLosses();
@@ -71,7 +74,9 @@ export const createUntracedActions = (
   };
 
   return createCheckedActions(model, layout, currentStore).map((action) => {
-    const draws = action.parameters.map((parameter) => createMessageLister(parameter, view));
+    const messageListers = action.parameters.map((parameter) =>
+      createMessageLister(parameter, view),
+    );
     const valuesOf = (
       { source }: Parameter,
       i: number,
@@ -81,7 +86,7 @@ export const createUntracedActions = (
       if (source.kind === "domain") return source.values;
       return source.kind === "drawn"
         ? messages[i]
-        : runAndRethrowCaught(() => offered(action.index, i, view, { ...earlier }));
+        : runAndRethrowCaught(() => listValues(action.index, i, view, { ...earlier }));
     };
     const choose = (i: number, earlier: Args, messages: readonly unknown[][]): void => {
       const parameter = action.parameters[i];
@@ -90,39 +95,37 @@ export const createUntracedActions = (
         choose(i + 1, { ...earlier, [parameter.name]: value }, messages);
     };
     return () => {
-      isAt(action.index);
-      // Messages are drawn before any step is taken, since a step edits the state at hand.
+      onAction(action.index);
+      // List the messages before taking any step, since a step modifies the current state.
       choose(
         0,
         {},
-        draws.map((draw) => draw?.() ?? []),
+        messageListers.map((listMessages) => listMessages?.() ?? []),
       );
     };
   });
 };
 
-// The steps that a state offers, by the recipes as the compiled engine remembers them.
-
-/** Is shown each step in declared order: the state before it is in BEFORE, the one after it in CURRENT. */
+/** Receives each step in declaration order. `BEFORE` and `CURRENT` hold the states around it. */
 export type StepVisitor = (action: number, step: EnabledStep) => void;
 
 export class SuccessorGenerator {
   readonly #words: number;
-  readonly #traced: MemoizedActions;
-  readonly #walked = () => this.#traced.steps();
-  #steps = this.#walked;
+  readonly #actions: MemoizedActions;
+  readonly #interpret = () => this.#actions.steps();
+  #runSteps = this.#interpret;
   #visit: StepVisitor = () => {};
   #expanded = 0;
-  #next = DEFAULT_TUNING.compileFrom;
-  #codedRuns = 0;
-  /** The action whose recipe ran last. */
+  #nextCompileAt = DEFAULT_TUNING.compileFrom;
+  #runsAtLastCompile = 0;
+  /** The action whose guard or effect ran last. */
   lastAction = -1;
   /** For each lossy network, how many steps lost a message because it was full. */
   readonly losses: Float64Array;
 
   constructor(model: Model, layout: Layout, verify: StepVerifier) {
     this.#words = layout.words;
-    const offers = this;
+    const generator = this;
     const done = model.actions.map(
       ({ index }) =>
         (step: { readonly name: string; readonly args: object }) => {
@@ -143,7 +146,7 @@ export class SuccessorGenerator {
     const firstCondition = model.actions.map(
       (action) => (conditions += action.conditions.length) - action.conditions.length,
     );
-    this.#traced = new MemoizedActions(
+    this.#actions = new MemoizedActions(
       model,
       layout,
       {
@@ -153,84 +156,89 @@ export class SuccessorGenerator {
         firstCondition,
         evaluated: new Uint8Array(conditions),
         falsified: new Uint8Array(conditions),
-        // Without parameters it is never called: each step is shown, not only its state.
+        // Never called, because the simulator needs each step, and not only the state after it.
         stage: () => {},
         countSteps: () => {},
         get currentAction() {
-          return offers.lastAction;
+          return generator.lastAction;
         },
         set currentAction(action) {
-          offers.lastAction = action;
+          generator.lastAction = action;
         },
       },
       verify,
     );
   }
 
-  /** Whether each way in which a recipe behaves was verified when it was learnt. */
+  /** Whether all actions are memoized. Each memoized path was verified when it was recorded. */
   get areAllTraced(): boolean {
-    return this.#traced.areAllMemoized;
+    return this.#actions.areAllMemoized;
   }
 
-  /** Shows all steps from the state at hand, which is at hand again afterwards. */
+  /** Visits all steps from `CURRENT`, which is unchanged afterwards. */
   expand(visit: StepVisitor): void {
-    if (++this.#expanded >= this.#next || this.#traced.isStale) this.#code();
+    if (++this.#expanded >= this.#nextCompileAt || this.#actions.isStale) this.#recompile();
     for (let i = 0, words = this.#words; i < words; i++) BEFORE[i] = CURRENT[i];
     this.#visit = visit;
-    this.#steps();
+    this.#runSteps();
   }
 
-  /** Puts the state before the step in the place of the state at hand. */
+  /** Undoes the step by copying `BEFORE` into `CURRENT`. */
   restoreState(): void {
     for (let i = 0, words = this.#words; i < words; i++) CURRENT[i] = BEFORE[i];
   }
 
-  /** Whether the state at hand is also the one before the step. */
+  /** Whether the step left the state unchanged. */
   isUnchanged(): boolean {
     for (let i = 0, words = this.#words; i < words; i++) if (CURRENT[i] !== BEFORE[i]) return false;
     return true;
   }
 
-  #code(): void {
-    while (this.#next <= this.#expanded) this.#next *= RECOMPILE_FACTOR;
-    if (this.#traced.runs < this.#codedRuns * MIN_RECOMPILE_GROWTH && !this.#traced.isStale) return;
-    this.#codedRuns = this.#traced.runs;
-    this.#steps = compileOrInterpret(this.#traced, this.#walked);
+  #recompile(): void {
+    while (this.#nextCompileAt <= this.#expanded) this.#nextCompileAt *= RECOMPILE_FACTOR;
+    if (
+      this.#actions.runs < this.#runsAtLastCompile * MIN_RECOMPILE_GROWTH &&
+      !this.#actions.isStale
+    )
+      return;
+    this.#runsAtLastCompile = this.#actions.runs;
+    this.#runSteps = compileOrInterpret(this.#actions, this.#interpret);
   }
 }
 
+/** Compares expansions with the reference engine: all of them at first, and later a sample. */
 export class DifferentialSampler {
   readonly differential: DifferentialCheck;
-  readonly #pace: Tuning;
+  readonly #tuning: Tuning;
   readonly #words: number;
   readonly #recorded: RecordedStep[] = [];
   #compared = 0;
   #expanded = 0;
   #isSampled = true;
-  /** How many states were compared. */
+  /** The number of states that were compared. */
   states = 0;
 
-  constructor(model: Model, layout: Layout, pace: Tuning = DEFAULT_TUNING) {
+  constructor(model: Model, layout: Layout, tuning: Tuning = DEFAULT_TUNING) {
     this.differential = new DifferentialCheck(model, layout);
-    this.#pace = pace;
+    this.#tuning = tuning;
     this.#words = layout.words;
   }
 
-  /** Before a state is expanded. Fewer are compared when each way in which a recipe behaves was compared as it was learnt. */
+  /** Call this before expanding a state. Memoized actions are already verified, and need less. */
   begin(areAllTraced: boolean): void {
-    const { comparedSteps, comparedStates } = this.#pace;
+    const { comparedSteps, comparedStates } = this.#tuning;
     const enough = areAllTraced ? comparedSteps / MEMOIZED_COMPARISON_DIVISOR : comparedSteps;
     this.#isSampled = this.#compared < enough || this.#expanded++ % comparedStates === 0;
     this.#recorded.length = 0;
   }
 
-  /** At each step. */
+  /** Call this for each step. */
   step(action: number, { args }: EnabledStep): void {
     if (this.#isSampled)
       this.#recorded.push({ action, args, words: CURRENT.slice(0, this.#words) });
   }
 
-  /** After the last. Throws a SpecError when the engines disagree. */
+  /** Call this after the last step. @throws SpecError if the engines disagree. */
   end(): void {
     if (!this.#isSampled) return;
     this.states++;

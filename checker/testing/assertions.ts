@@ -1,3 +1,9 @@
+// Checks specs from a user's own tests.
+//
+// This file has the assertions and matchers, which work with any test runner. run-assertions.ts
+// asserts on single runs. spec-tests.ts turns a module's instances into tests, and vitest.ts
+// registers those. protocol/ tests implementations that are written with the kit.
+
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
@@ -12,7 +18,7 @@ import { formatMutantResult, measureColumns } from "../report/mutant-text.ts";
 import { resultText } from "../report/result-text.ts";
 import type { CheckOptions, Result } from "../result.ts";
 
-/** A result as the failure of a test: the counterexample as its message, at the line of the property that is broken. */
+/** Creates an error with the counterexample as its message, and the property atop its stack. */
 export const createTestFailure = (result: Result): Error => {
   const error = new Error(resultText(result));
   const at = locateProperty(result);
@@ -44,8 +50,8 @@ const findFirstColumn = (file: string, line: number): number => {
 };
 
 /**
- * Checks an instance and throws unless the result is the recorded one: `verified`, where the instance does not expect another.
- * The error's message is the counterexample. For any test runner:
+ * Checks an instance, and throws unless it has the expected result, which is `verified` by default.
+ * The error's message is the counterexample. Works with any test runner:
  *
  * ```ts
  * test("the lock is exclusive", () => assertHolds(two));
@@ -60,7 +66,7 @@ export const assertRecorded = (result: Result): void => {
   if (!isAsExpected(result)) throw createTestFailure(result);
 };
 
-/** Checks a mutant and throws unless the checker finds its mistake, exactly as the mutant says. */
+/** Checks a mutant, and throws unless the checker finds its bug exactly as the mutant declares. */
 export const assertKilled = async (
   mutant: Mutant<AnySpec>,
   options: MutantOptions = {},
@@ -80,7 +86,7 @@ interface MatcherResult {
 }
 
 /**
- * Matchers for whatever has `expect.extend`, such as jest. With vitest, `quorate/vitest` brings them along.
+ * Matchers for `expect.extend`, as in Jest. With Vitest, importing `quorate/vitest` adds them.
  *
  * ```ts
  * await expect(three).toHold();
@@ -88,12 +94,12 @@ interface MatcherResult {
  * ```
  */
 export const specMatchers = {
-  /** Every property holds, and every witness is reached. */
+  /** Passes if every property holds and every witness is reached. */
   async toHold(instance: Instance<AnySpec>, options: CheckOptions = {}): Promise<MatcherResult> {
     const result = requireConclusive(await check(instance, options));
     return toMatcherResult(result, result.verdict === "verified");
   },
-  /** The property is violated, or a witness that is never reached; or `"deadlock"`. */
+  /** Passes if the property is violated. It may also be an unreached witness, or `"deadlock"`. */
   async toBreak(
     instance: Instance<AnySpec>,
     property: string,
@@ -104,7 +110,7 @@ export const specMatchers = {
   },
 };
 
-/** What could not be decided is neither the one nor the other. */
+/** Throws, so that an undecided check fails both with and without `.not`. */
 const requireConclusive = (result: Result): Result => {
   if (result.verdict === "error" || result.verdict === "incomplete")
     throw createTestFailure(result);

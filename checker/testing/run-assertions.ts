@@ -1,3 +1,5 @@
+// Assertions about a single run of a spec, for regression tests that keep a counterexample.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf, PropertyOf } from "../../specs/language/instance.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -11,23 +13,24 @@ import { formatReplayResult } from "../report/replay-text.ts";
 import type { Json, PropertyKind, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 
-/** A run as somebody writes it down: the steps alone, since the states follow from them. */
+/** A run written as its steps. The states follow from them. */
 export interface WrittenRun<D extends AnySpec = AnySpec> {
-  /** The property that the run breaks, or `"deadlock"`. */
+  /** The property that the run violates, or `"deadlock"`. */
   readonly property: PropertyOf<D> | "deadlock";
-  /** Which initial state it begins in (default: 0). */
+  /** The index of the initial state (default: 0). */
   readonly initial?: number;
+  /** The steps, each as the name of an action and its arguments. */
   readonly steps: readonly (readonly [
     action: keyof ActionsOf<D> & string,
     args?: { readonly [name: string]: Json },
   ])[];
-  /** Of a run that goes on for ever: the number of steps after which the state is the last one again. */
+  /** For an infinite run: the last state equals the state after this many steps. */
   readonly loop?: number;
 }
 
 /**
- * Throws as long as the spec allows a run that breaks a property: a test for a counterexample whose cause was mended.
- * `quorate replay RUN --emit-test` writes it.
+ * Throws if the spec allows this run and the run violates its property. Use it as a regression test
+ * for a counterexample that you fixed. `quorate replay RUN --emit-test` writes such a test.
  */
 export const assertAvoids = <D extends AnySpec>(
   instance: Instance<D>,
@@ -37,7 +40,7 @@ export const assertAvoids = <D extends AnySpec>(
   if (confirmed) throw new Error(text);
 };
 
-/** Throws unless the run still breaks the property: for a mutant, or an instance that is expected to be violated. */
+/** Throws unless the run violates its property. Use it for mutants and expected violations. */
 export const assertBreaks = <D extends AnySpec>(
   instance: Instance<D>,
   run: WrittenRun<D>,
@@ -52,14 +55,14 @@ const replayWrittenRun = (
 ) => {
   const model = buildModel(instance, [property], false);
   const walker = new Walker(model, initial);
-  for (const [at, [action, args = {}]] of steps.entries()) {
-    // A renamed action would otherwise pass for one that is refused.
+  for (const [index, [action, args = {}]] of steps.entries()) {
+    // This throws for an unknown action. Otherwise a renamed action would pass as a disabled one.
     if (!model.actions.some(({ name }) => name === action)) walker.take(action);
     try {
       walker.take(action, args);
     } catch (error) {
       if (!(error instanceof SpecError)) throw error;
-      return { confirmed: false, text: `${instance.target}: step ${at + 1}: ${error.message}` };
+      return { confirmed: false, text: `${instance.target}: step ${index + 1}: ${error.message}` };
     }
   }
   const kind = findPropertyKind(model, property);
@@ -72,13 +75,13 @@ const replayWrittenRun = (
     ...(loop !== undefined && { loop }),
   };
   const result = replay(trace, instance);
-  const known = {
+  const context = {
     ...createReportContext(instance, process.cwd(), NO_COLORS),
     getReplayCommand: () => undefined,
   };
   return {
     confirmed: result.confirmed,
-    text: formatReplayResult(trace, result, known).slice(0, -2).join("\n"),
+    text: formatReplayResult(trace, result, context).slice(0, -2).join("\n"),
   };
 };
 

@@ -1,3 +1,5 @@
+// Turns the instances and mutants that a module exports into tests, for any test runner.
+
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
@@ -7,10 +9,11 @@ import { formatProgress } from "../report/progress-text.ts";
 import type { Progress, Result } from "../result.ts";
 import { assertHolds, assertKilled, assertRecorded } from "./assertions.ts";
 
+/** The options of `testSpecs`. */
 export interface SpecTestOptions {
   /** One test for each property of an instance (default), or one for each instance. */
   readonly each?: "instance" | "property";
-  /** The time limit of each test, in seconds (default: 60). The test runner's own limit does not apply. */
+  /** The time limit of each test (default: 60). The test runner's own limit does not apply. */
   readonly seconds?: number;
   /** Also test instances with `default: false`, which take long. */
   readonly all?: boolean;
@@ -24,13 +27,13 @@ export interface SpecTest {
 type AnyInstance = Instance<AnySpec>;
 type AnyMutant = Mutant<AnySpec>;
 
-/** Gives a search the time of one test, and says so if that was too short. */
+/** Runs a search under the time limit of one test, and explains a timeout. */
 type WithTimeLimit = <T>(
   instance: AnyInstance,
-  take: (signal: AbortSignal) => Promise<T>,
+  search: (signal: AbortSignal) => Promise<T>,
 ) => Promise<T>;
 
-/** The tests of a module's instances and mutants, by target. */
+/** Returns the tests for each instance and mutant, by target. */
 export const buildSpecTests = (
   module: object,
   options: SpecTestOptions = {},
@@ -56,49 +59,50 @@ export const buildSpecTests = (
       "testSpecs: the module exports no instance to test: export const small = instance(spec, constants)",
     );
 
-  // The checker's own limit on seconds would leave the recorded counts out.
-  const within: WithTimeLimit = async ({ target }, take) => {
+  // Use a signal: with the option `seconds`, the checker would not compare the expected counts.
+  const withTimeLimit: WithTimeLimit = async ({ target }, search) => {
     const signal = AbortSignal.timeout(seconds * 1000);
     try {
-      return await take(signal);
+      return await search(signal);
     } catch (error) {
       if (!signal.aborted) throw error;
-      const said = error instanceof Error ? error.message : String(error);
+      const message = error instanceof Error ? error.message : String(error);
       throw new Error(
-        `${target}: no result within ${seconds} s. Raise the limit: testSpecs(module, { seconds })\n${said}`,
+        `${target}: no result within ${seconds} s. Raise the limit: testSpecs(module, { seconds })\n${message}`,
       );
     }
   };
-  // Many mutants share a base, which is often tested itself.
+  // Results are cached, since many mutants share a base instance, which is often tested itself.
   const checked = new Map<AnyInstance, Promise<Result>>();
-  const resultOf = (instance: AnyInstance): Promise<Result> => {
-    const known =
-      checked.get(instance) ?? within(instance, (signal) => checkToCompletion(instance, signal));
-    checked.set(instance, known);
-    return known;
+  const getResult = (instance: AnyInstance): Promise<Result> => {
+    const result =
+      checked.get(instance) ??
+      withTimeLimit(instance, (signal) => checkToCompletion(instance, signal));
+    checked.set(instance, result);
+    return result;
   };
 
   const tests = new Map<string, SpecTest[]>();
   const add = ({ target }: AnyInstance, added: readonly SpecTest[]) =>
     tests.set(target, [...(tests.get(target) ?? []), ...added]);
   for (const instance of instances) {
-    // What is expected to be violated is one result, not one for each property.
-    const isClean = (instance.options.expect?.verdict ?? "verified") === "verified";
-    const whole = {
-      name: "comes out as recorded",
-      run: async () => assertRecorded(await resultOf(instance)),
+    // An instance that expects a violation gets one test, not one for each property.
+    const expectsVerified = (instance.options.expect?.verdict ?? "verified") === "verified";
+    const instanceTest = {
+      name: "has the expected result",
+      run: async () => assertRecorded(await getResult(instance)),
     };
     add(
       instance,
-      each === "property" && isClean
-        ? [...buildPropertyTests(instance, resultOf, within), whole]
-        : [whole],
+      each === "property" && expectsVerified
+        ? [...buildPropertyTests(instance, getResult, withTimeLimit), instanceTest]
+        : [instanceTest],
     );
   }
   for (const mutant of mutants) {
     const run = async () => {
-      const base = await resultOf(mutant.base);
-      await within(mutant, (signal) => assertKilled(mutant, { base, signal }));
+      const base = await getResult(mutant.base);
+      await withTimeLimit(mutant, (signal) => assertKilled(mutant, { base, signal }));
     };
     add(mutant, [{ name: `notices the mistake "${mutant.mutant}"`, run }]);
   }
@@ -111,24 +115,24 @@ const checkToCompletion = async (instance: AnyInstance, signal: AbortSignal): Pr
   return result;
 };
 
-/** Whoever waits for a long search is told now and then how far it is. */
+/** Logs the progress of a long search at regular intervals. */
 const createProgressLogger = ({ target }: AnyInstance) => {
-  let told = 0;
+  let lastLogSeconds = 0;
   return (progress: Progress): void => {
-    if (progress.seconds - told < PROGRESS_INTERVAL_SECONDS) return;
-    told = progress.seconds;
+    if (progress.seconds - lastLogSeconds < PROGRESS_INTERVAL_SECONDS) return;
+    lastLogSeconds = progress.seconds;
     console.log(formatProgress(target, progress, 200));
   };
 };
 const PROGRESS_INTERVAL_SECONDS = 10;
 
-/** The longest that a timer can wait, in whole seconds. */
+/** The longest time that a timer supports. */
 const MAX_SECONDS = Math.floor((2 ** 31 - 1) / 1000);
 
 const buildPropertyTests = (
   instance: AnyInstance,
-  resultOf: (instance: AnyInstance) => Promise<Result>,
-  within: WithTimeLimit,
+  getResult: (instance: AnyInstance) => Promise<Result>,
+  withTimeLimit: WithTimeLimit,
 ): readonly SpecTest[] => {
   const { spec, options } = instance;
   const { outOfReach = [], deadlockAllowed } = options;
@@ -140,10 +144,10 @@ const buildPropertyTests = (
   return [...names].map((name) => ({
     name,
     run: async () => {
-      const { properties } = await resultOf(instance);
-      // The search for everything ends at the first violation. Another property is then decided alone, with a run of its own.
+      const { properties } = await getResult(instance);
+      // The shared search stops at the first violation, so other properties need their own search.
       if (properties[name]?.verdict !== "verified")
-        await within(instance, (signal) =>
+        await withTimeLimit(instance, (signal) =>
           assertHolds(instance, {
             properties: [name],
             signal,

@@ -1,6 +1,7 @@
-// `quorate/vitest`: the instances and mutants of a module as tests, and matchers for single ones. A user may not have vitest:
-// only `quorate/conformance` imports it, too.
-// The declarations of this module keep this import alone, and add matchers to what it brings.
+// `quorate/vitest`: registers the instances and mutants of a module as tests, and adds matchers.
+// Users may not have Vitest, so only this entry and `quorate/conformance` import it.
+
+// This bare import stays in the declaration file, which adds the matchers to Vitest's types.
 import "vitest";
 import { describe, expect, test } from "vitest";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
@@ -13,10 +14,11 @@ export type { SpecTestOptions };
 
 type Property<T> = T extends Instance<infer D extends AnySpec> ? PropertyOf<D> | "deadlock" : never;
 
+/** The matchers that this module adds to `expect(instance)`. Await them. */
 export interface SpecMatchers<T> {
-  /** Of an instance: every property holds, and every witness is reached. To be awaited. */
+  /** Passes if every property holds and every witness is reached. */
   toHold(options?: CheckOptions): Promise<void>;
-  /** Of an instance: this property is violated, or this witness never reached. To be awaited. */
+  /** Passes if this property is violated, or this witness is never reached. */
   toBreak(property: Property<T>, options?: CheckOptions): Promise<void>;
 }
 
@@ -28,7 +30,8 @@ declare module "vitest" {
 expect.extend(specMatchers);
 
 /**
- * Registers a test for each property of each instance that a module exports, and one for each mutant:
+ * Registers a test for each property of each instance that a module exports, and one for each
+ * mutant:
  *
  * ```ts
  * testSpecs(import("./lock.ts"));
@@ -39,17 +42,17 @@ export const testSpecs = (
   options: SpecTestOptions = {},
 ): void => {
   if (!isPromise(module)) return register(module, options);
-  // Vitest reports a module that does not load, when it collects the tests below.
+  // Avoid an unhandled rejection. Vitest reports the error when it collects the tests below.
   module.catch(() => undefined);
   describe("specs", async () => register(await module, options));
 };
 
 const register = (module: object, options: SpecTestOptions): void => {
-  // The checker keeps the time limit, and says how far it came.
+  // The checker enforces the time limit, because it can report how far it came.
   for (const [target, tests] of buildSpecTests(module, options))
     for (const { name, run } of tests) test(`${target} ${name}`, { timeout: 0 }, run);
 };
 
-/** Vitest may run tests in a context of their own, whose promises are of another class. */
+/** Avoids `instanceof`: Vitest may run tests in a context with a different Promise class. */
 const isPromise = (module: object | Promise<object>): module is Promise<object> =>
   typeof (module as Partial<Promise<object>>)?.then === "function";

@@ -1,3 +1,10 @@
+// Traces: runs of a spec as JSON, which reports show and `quorate replay` checks again.
+//
+// This file builds a trace from the states that a search found. reconstruct-run.ts finds the steps
+// between them, and explain/ says why the property fails at the end. In the other direction,
+// validate-trace.ts checks the shape of a saved trace, confirm-trace.ts replays it, and
+// itf-import.ts reads the traces of other tools. walker.ts and route.ts build runs by hand.
+
 import type { Mutant } from "../../specs/language/mutant.ts";
 import type { Model } from "../model/definition/model.ts";
 import { createNondeterministicPropertyError } from "../model/semantics/determinism.ts";
@@ -11,35 +18,35 @@ import { endsAsClaimed } from "./confirm-trace.ts";
 import { explainDeadlock, explainViolation } from "./explain/explain-violation.ts";
 import { reconstructRun, type SpecRun } from "./reconstruct-run.ts";
 
-/** What a run goes to show. */
+/** The result that a trace is evidence for. */
 export interface TraceClaim {
   readonly verdict: Verdict;
   readonly kind?: PropertyKind;
   readonly property?: string;
-  /** Of a run that ends where the spec is wrong: what was said. */
+  /** For a run that ends in an error of the spec: the message. */
   readonly error?: string;
-  /** Of a run that goes on for ever. */
+  /** For an infinite run: its loop, and the fairness that would exclude it. */
   readonly lasso?: Pick<
     Finding,
     "loop" | "isTaken" | "choice" | "abstractFairness" | "sufficient" | "together"
   >;
-  /** Of a run whose steps are known, which those are. */
+  /** Selects the step that was taken, if the search knows it. */
   readonly isTaken?: Finding["isTaken"];
 }
 
-/** A run of states as a trace: each step named, the last one explained. */
+/** Builds a trace from a list of states: names each step, and explains the last one. */
 export const buildTrace = (
   model: Model,
   states: readonly PlainState[],
-  shown: TraceClaim,
+  claim: TraceClaim,
 ): Trace => {
-  const { verdict, kind, property, lasso, isTaken = lasso?.isTaken } = shown;
+  const { verdict, kind, property, lasso, isTaken = lasso?.isTaken } = claim;
   const run = reconstructRun(model, states, kind === "step" ? property : undefined, isTaken);
-  if (!lasso && kind && !endsAsClaimed(model, new PropertyEvaluator(model), run, shown))
+  if (!lasso && kind && !endsAsClaimed(model, new PropertyEvaluator(model), run, claim))
     throw model.symmetric.length > 0
       ? createAsymmetricTraceError(model, property)
       : createNondeterministicPropertyError(model, property!, "at the end of a run");
-  const why = explainClaim(model, run, shown);
+  const why = explainClaim(model, run, claim);
   return {
     ...buildTraceHeader(model),
     verdict,
@@ -51,7 +58,7 @@ export const buildTrace = (
   };
 };
 
-/** What a trace says of its instance, so that it can be found again. */
+/** Returns the fields that identify a trace's instance, so that a replay can find it. */
 export const buildTraceHeader = ({
   target,
   instance,

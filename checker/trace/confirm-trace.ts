@@ -1,3 +1,6 @@
+// Replays a trace in the reference engine, using only its JSON. `replaySteps` confirms that it is a
+// run of the spec, and `confirmEnd` that it shows the failure that it claims.
+
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
@@ -23,7 +26,7 @@ import { violatesAbstractFairness } from "../search/liveness/abstract-fairness.t
 import { StepLabels } from "../search/liveness/labels.ts";
 import type { RunStep, SpecRun } from "./reconstruct-run.ts";
 
-/** A trace does not show again what it says. */
+/** Thrown when a replay does not reproduce what the trace claims. */
 export class ReplayMismatch extends Error {
   override name = "Differs";
   readonly step: number | undefined;
@@ -34,24 +37,28 @@ export class ReplayMismatch extends Error {
   }
 }
 
-/** Takes a trace's steps again, from its JSON alone, and holds each state against the one it records. */
-export const replaySteps = (model: Model, judge: PropertyEvaluator, { steps }: Trace): SpecRun => {
+/** Takes the steps of a trace, and compares each state with the recorded one. */
+export const replaySteps = (
+  model: Model,
+  evaluator: PropertyEvaluator,
+  { steps }: Trace,
+): SpecRun => {
   const initial = findInitialState(model, steps[0]);
   const taken: RunStep[] = [];
   for (let i = 1; i < steps.length; i++) {
     const before = taken.at(-1)?.after ?? initial;
-    const outside = judge.findFailedWithin(before);
-    if (outside !== undefined)
+    const exceeded = evaluator.findFailedWithin(before);
+    if (exceeded !== undefined)
       throw new ReplayMismatch(
-        `the state is outside ${outside}, where nothing is explored.`,
+        `the state exceeds the bound ${exceeded}, so it is not explored.`,
         i - 1,
       );
-    taken.push(withStepNumber(i, () => replayStep(model, judge, before, steps[i], i)));
+    taken.push(withStepNumber(i, () => replayStep(model, evaluator, before, steps[i], i)));
   }
   return { initial, steps: taken };
 };
 
-/** An error of the spec or of the JSON is told with the step at which it came. */
+/** Adds the step's number to an error from the spec or from decoding the JSON. */
 const withStepNumber = <T>(step: number, run: () => T): T => {
   try {
     return run();
@@ -69,13 +76,13 @@ const findInitialState = (model: Model, { state }: TraceStep): PlainState =>
       buildState(model.variables, initial, `${model.spec.name}: init`),
     );
     const found = initials.find((initial) => getStateKey(model.variables, initial) === recorded);
-    if (!found) throw new ReplayMismatch("the state is no initial state.", 0);
+    if (!found) throw new ReplayMismatch("the state is not an initial state.", 0);
     return found;
   });
 
 const replayStep = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   before: PlainState,
   recorded: TraceStep,
   i: number,
@@ -83,25 +90,28 @@ const replayStep = (
   const action = model.actions.find(({ name }) => name === recorded.action);
   if (!action)
     throw new ReplayMismatch(
-      `there is no action ${recorded.action}; there are ${model.actions.map(({ name }) => name).join(", ")}.`,
+      `unknown action ${recorded.action}. The actions are ${model.actions.map(({ name }) => name).join(", ")}.`,
       i,
     );
   const args = findRecordedArguments(model, action, before, recorded, i);
-  const refused = findFailedCondition(model, action, before, args);
-  if (refused)
+  const failedCondition = findFailedCondition(model, action, before, args);
+  if (failedCondition)
     throw new ReplayMismatch(
-      `${formatStep(model, action, args)} is not enabled${refused.name === undefined ? "" : `: ${refused.name} does not hold`}.`,
+      `${formatStep(model, action, args)} is not enabled${failedCondition.name === undefined ? "" : `: ${failedCondition.name} does not hold`}.`,
       i,
     );
   const after = applyAction(model, action, before, args);
-  const bound = judge.findFailedAllow(before, after, { name: action.name, args });
+  const bound = evaluator.findFailedAllow(before, after, { name: action.name, args });
   if (bound !== undefined)
-    throw new ReplayMismatch(`${formatStep(model, action, args)} is cut by ${bound}.`, i);
+    throw new ReplayMismatch(
+      `${formatStep(model, action, args)} is cut off by the bound ${bound}.`,
+      i,
+    );
   compareWithRecorded(model, after, recorded, i);
   return { action, args, before, after };
 };
 
-/** The arguments must be among those that the state offers: a message must still be in its network. */
+/** The arguments must be available in the state. A message, for example, must be in flight. */
 const findRecordedArguments = (
   model: Model,
   action: ModelAction,
@@ -110,14 +120,16 @@ const findRecordedArguments = (
   i: number,
 ): Arguments => {
   const text = (args: Arguments) => JSON.stringify(argumentsToJson(action, args));
-  const given = argumentsFromJson(action, recorded.args ?? {});
-  const offered = listArguments(model, action, before).find((args) => text(args) === text(given));
-  if (!offered)
+  const decoded = argumentsFromJson(action, recorded.args ?? {});
+  const available = listArguments(model, action, before).find(
+    (args) => text(args) === text(decoded),
+  );
+  if (!available)
     throw new ReplayMismatch(
-      `${formatStep(model, action, given)} has arguments that the state does not offer.`,
+      `${formatStep(model, action, decoded)} has arguments that are not available in this state.`,
       i,
     );
-  return offered;
+  return available;
 };
 
 const compareWithRecorded = (
@@ -128,18 +140,19 @@ const compareWithRecorded = (
 ): void => {
   const recorded = stateFromJson(variables, state);
   if (getStateKey(variables, recorded) === getStateKey(variables, after)) return;
-  const [found, wanted] = [stateToJson(variables, after), stateToJson(variables, recorded)];
+  const [found, expected] = [stateToJson(variables, after), stateToJson(variables, recorded)];
   const { name } =
     variables.find(
-      (variable) => JSON.stringify(found[variable.name]) !== JSON.stringify(wanted[variable.name]),
+      (variable) =>
+        JSON.stringify(found[variable.name]) !== JSON.stringify(expected[variable.name]),
     ) ?? variables[0];
   throw new ReplayMismatch(
-    `${action} leads to another state: ${name} is ${JSON.stringify(found[name])}, and was ${JSON.stringify(wanted[name])}.`,
+    `${action} leads to a different state: ${name} is ${JSON.stringify(found[name])}, but the trace has ${JSON.stringify(expected[name])}.`,
     i,
   );
 };
 
-/** Confirms that a run goes round for ever, that it is fair, and that it breaks the property. */
+/** Confirms that a run ends in a loop, that the loop is fair, and that it violates the property. */
 export const confirmLasso = (
   model: Model,
   { initial, steps }: SpecRun,
@@ -147,32 +160,35 @@ export const confirmLasso = (
 ): void => {
   const states = [initial, ...steps.map(({ after }) => after)];
   if (loop === undefined || !Object.hasOwn(states, loop))
-    throw new ReplayMismatch("the run does not say where it goes back to.");
+    throw new ReplayMismatch("the trace does not say at which step its loop starts.");
   const key = (state: PlainState) => getStateKey(model.variables, state);
   if (key(states[loop]) !== key(states[states.length - 1]))
     throw new ReplayMismatch(
-      `the run does not come back to the state of step ${loop}.`,
+      `the run does not return to the state of step ${loop}.`,
       states.length - 1,
     );
   const unfair = findStarvedActions(model, states.slice(loop), steps.slice(loop));
   if (unfair !== undefined)
-    throw new ReplayMismatch(`the run is not fair: ${unfair} is put off for ever.`, loop);
+    throw new ReplayMismatch(`the run is not fair: the loop never takes ${unfair}.`, loop);
   if (!violatesLiveness(model, property, states, loop))
-    throw new ReplayMismatch(`${property} is as it should be.`, states.length - 1);
+    throw new ReplayMismatch(`${property} is not violated.`, states.length - 1);
 };
 
-/** Fair actions that such a round never takes, though it could always, or, where fairness is strong, though it sometimes could. */
+/**
+ * Names the actions of a fairness constraint that the loop violates. The loop never takes them,
+ * although they are enabled in all of its states (weak fairness) or in some (strong fairness).
+ */
 const findStarvedActions = (
   model: Model,
-  round: readonly PlainState[],
+  loopStates: readonly PlainState[],
   steps: SpecRun["steps"],
 ): string | undefined => {
   const labels = new StepLabels(model);
   const key = (state: PlainState) => getStateKey(model.variables, state);
-  // A step that changes nothing is none of its action.
+  // A step that changes nothing does not count as taking its action.
   const changes = steps.filter(({ before, after }) => key(before) !== key(after));
   const labelled = changes.map(({ action, args }) => labels.intern(action.index, args));
-  const labelsAt = round.map((state) => listEnabledLabels(model, labels, state));
+  const labelsAt = loopStates.map((state) => listEnabledLabels(model, labels, state));
   const { kinds, constraintsOf } = labels.fairness();
   const constraintsIn = (some: readonly number[]) =>
     new Set(some.flatMap((label) => constraintsOf[label]));
@@ -192,7 +208,7 @@ const findStarvedActions = (
     .join(" or ");
 };
 
-/** The labels of what can be done in a state and changes it. */
+/** Lists the labels of the enabled steps that change the state. */
 const listEnabledLabels = (model: Model, labels: StepLabels, state: PlainState): number[] => {
   const key = getStateKey(model.variables, state);
   const found = new Set<number>();
@@ -215,96 +231,111 @@ const violatesLiveness = (
   const refinement = model.fairRefinements.find(({ name }) => name === property);
   if (refinement !== undefined)
     return violatesAbstractFairness(model, refinement, states.slice(loop));
-  // Of a property for each value any of them will do.
+  // A property that is declared for each value has several entries. One violation is enough.
   return model.liveness.some(
     ({ name, of }) => name === property && violatesObligation(states.map(of), loop),
   );
 };
 
-const violatesObligation = (said: readonly Obligation[], loop: number): boolean => {
-  const unmet = (from: number) => said.slice(from).every(({ met }) => !met);
-  switch (said[0].kind) {
+const violatesObligation = (obligations: readonly Obligation[], loop: number): boolean => {
+  const unmet = (from: number) => obligations.slice(from).every(({ met }) => !met);
+  switch (obligations[0].kind) {
     case "eventually":
       return unmet(0);
     case "leadsTo":
       return (
-        said.some(({ raised }, i) => raised && i <= loop && unmet(i)) ||
-        (unmet(loop) && said.slice(loop).some(({ raised }) => raised))
+        obligations.some(({ raised }, i) => raised && i <= loop && unmet(i)) ||
+        (unmet(loop) && obligations.slice(loop).some(({ raised }) => raised))
       );
     case "infinitelyOften":
       return unmet(loop);
     case "eventuallyAlways":
-      return said.slice(loop).some(({ met }) => !met);
+      return obligations.slice(loop).some(({ met }) => !met);
   }
 };
 
-/** Confirms that a run ends as the trace says: in a violation, in a deadlock, or where the spec is wrong. Gives the error, if it is one. */
+/**
+ * Confirms that a run ends as its trace claims: in a violation, a deadlock, or an error of the
+ * spec. Returns the message of such an error.
+ */
 export const confirmEnd = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   run: SpecRun,
   trace: Trace,
 ): string | undefined => {
   const last = trace.steps.length - 1;
   const state = run.steps.at(-1)?.after ?? run.initial;
   if (trace.kind === "deadlock" || trace.kind === "witness")
-    requireWithinBounds(judge, state, last);
-  // A run that was only to be shown ends anywhere.
+    requireWithinBounds(evaluator, state, last);
+  // A trace that only shows a run claims nothing about its end.
   if (trace.verdict === "incomplete" && trace.kind === undefined) return undefined;
   if (trace.why?.error !== undefined) {
-    const error = findSpecError(model, judge, run, state);
-    if (error === undefined) throw new ReplayMismatch("nothing goes wrong there any more.", last);
+    const error = findSpecError(model, evaluator, run, state);
+    if (error === undefined) throw new ReplayMismatch("the recorded error no longer occurs.", last);
     return error;
   }
   if (trace.kind === "liveness" || (trace.kind === "refinement" && trace.loop !== undefined)) {
     confirmLasso(model, run, trace);
-  } else if (!endsAsClaimed(model, judge, run, trace)) {
+  } else if (!endsAsClaimed(model, evaluator, run, trace)) {
     throw new ReplayMismatch(
       trace.kind === "deadlock"
-        ? "it is no deadlock: the protocol can go on."
-        : `${trace.property} is as it should be there.`,
+        ? "the state is not a deadlock."
+        : `the recorded result for ${trace.property} no longer occurs.`,
       last,
     );
   }
   return undefined;
 };
 
-/** What lies beyond a bound is held against invariants and step properties alone. */
-const requireWithinBounds = (judge: PropertyEvaluator, state: PlainState, last: number): void => {
-  const outside = judge.findFailedWithin(state);
-  if (outside !== undefined)
-    throw new ReplayMismatch(`the state is outside ${outside}, where nothing is explored.`, last);
+/** Beyond a bound, only invariants and step properties are checked. */
+const requireWithinBounds = (
+  evaluator: PropertyEvaluator,
+  state: PlainState,
+  last: number,
+): void => {
+  const exceeded = evaluator.findFailedWithin(state);
+  if (exceeded !== undefined)
+    throw new ReplayMismatch(
+      `the state exceeds the bound ${exceeded}, so it is not explored.`,
+      last,
+    );
 };
 
-/** Whether the last state or step of a run is what a trace of this kind ends with. */
+/** Whether the last state or step of a run violates the property, or satisfies the witness. */
 export const endsAsClaimed = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   { initial, steps }: SpecRun,
   { kind, property }: Pick<Trace, "kind" | "property">,
 ): boolean => {
   const last = steps.at(-1);
   const state = last?.after ?? initial;
-  const names = (violated: readonly { readonly property: string }[]) =>
+  const includesProperty = (violated: readonly { readonly property: string }[]) =>
     violated.some((one) => one.property === property);
   switch (kind) {
     case "invariant":
-      return names(judge.checkInvariants(state));
+      return includesProperty(evaluator.checkInvariants(state));
     case "step":
       return (
         last !== undefined &&
-        names(judge.checkStep(last.before, last.after, { name: last.action.name, args: last.args }))
+        includesProperty(
+          evaluator.checkStep(last.before, last.after, { name: last.action.name, args: last.args }),
+        )
       );
     case "refinement":
       return last
-        ? names(
-            judge.checkStep(last.before, last.after, { name: last.action.name, args: last.args }),
+        ? includesProperty(
+            evaluator.checkStep(last.before, last.after, {
+              name: last.action.name,
+              args: last.args,
+            }),
           )
-        : names(judge.checkInitialState(state));
+        : includesProperty(evaluator.checkInitialState(state));
     case "witness":
-      return judge.findWitnesses(state).some((name) => name === property);
+      return evaluator.findWitnesses(state).some((name) => name === property);
     case "deadlock":
-      return !canAct(model, state) && !judge.isTerminal(state);
+      return !canAct(model, state) && !evaluator.isTerminal(state);
     default:
       throw new ReplayMismatch(`a trace of the kind ${String(kind)} cannot be replayed.`);
   }
@@ -317,28 +348,28 @@ const canAct = (model: Model, state: PlainState): boolean =>
       listArguments(model, action, state).some((args) => enabled(model, action, state, args)),
   );
 
-/** Why the state cannot be judged or expanded; undefined when it can. */
+/** Checks and expands the state as a search would. Returns the spec's error, if it throws one. */
 const findSpecError = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   run: SpecRun,
   state: PlainState,
 ): string | undefined => {
   try {
-    judge.checkInvariants(state);
-    if (run.steps.length === 0) judge.checkInitialState(state);
-    if (judge.findFailedWithin(state) !== undefined) return undefined;
-    judge.findWitnesses(state);
+    evaluator.checkInvariants(state);
+    if (run.steps.length === 0) evaluator.checkInitialState(state);
+    if (evaluator.findFailedWithin(state) !== undefined) return undefined;
+    evaluator.findWitnesses(state);
     for (const action of model.actions) {
       for (const args of listArguments(model, action, state)) {
         if (enabled(model, action, state, args))
-          evaluateStep(judge, state, applyAction(model, action, state, args), {
+          evaluateStep(evaluator, state, applyAction(model, action, state, args), {
             name: action.name,
             args,
           });
       }
     }
-    judge.isTerminal(state);
+    evaluator.isTerminal(state);
     return undefined;
   } catch (error) {
     if (error instanceof SpecError) return error.message;
@@ -347,13 +378,13 @@ const findSpecError = (
 };
 
 const evaluateStep = (
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   before: PlainState,
   after: PlainState,
   step: Parameters<PropertyEvaluator["checkStep"]>[2],
 ): void => {
-  judge.findFailedAllow(before, after, step);
-  judge.checkStep(before, after, step);
-  judge.checkInvariants(after);
-  judge.findFailedWithin(after);
+  evaluator.findFailedAllow(before, after, step);
+  evaluator.checkStep(before, after, step);
+  evaluator.checkInvariants(after);
+  evaluator.findFailedWithin(after);
 };

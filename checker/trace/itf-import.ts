@@ -1,5 +1,5 @@
-// Imports a run in the Informal Trace Format of Apalache and Quint. The format has only states, so the steps between them are
-// found again.
+// Imports a run in the Informal Trace Format (ITF) of Apalache and Quint. The format has only
+// states, so the steps between them are reconstructed.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { argumentsToJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
@@ -28,7 +28,7 @@ export const isItf = (value: unknown): value is Itf =>
   Array.isArray(value.states) &&
   value.states.every(isItfObject);
 
-/** The run as the spec takes it. @throws SpecError if the spec has no such run. */
+/** Converts the run to a trace of the spec. @throws SpecError if the spec has no such run. */
 export const importItfRun = (
   itf: Itf,
   model: Model,
@@ -45,15 +45,15 @@ export const importItfRun = (
         stateToJson(variables, buildState(variables, initial, `${spec.name}: init`)),
       ) === keys[0],
   );
-  if (from < 0) throw new SpecError(`state 0 is no initial state of ${target}.`);
+  if (from < 0) throw new SpecError(`state 0 is not an initial state of ${target}.`);
 
   const walker = new Walker(model, from);
   const advance = (before: number, next: number): void => {
-    const ways = walker
+    const matching = walker
       .choices()
       .possible.filter(({ after }) => JSON.stringify(stateToJson(variables, after)) === keys[next]);
-    const way = pickStep(ways, states[next], formatStep);
-    if (way !== undefined) walker.choose(way);
+    const step = pickStep(matching, states[next], formatStep);
+    if (step !== undefined) walker.choose(step);
     // In TLA+ a step may change nothing.
     else if (keys[next] !== keys[before])
       throw new SpecError(`no step of ${target} leads from state ${before} to state ${next}.`);
@@ -65,7 +65,7 @@ export const importItfRun = (
     if (index === loop) loopStep = walker.run.steps.length;
   }
   if (loop === undefined) return walker.trace();
-  // A file either repeats the first state of the loop at its end or leaves the step back to it implicit.
+  // A file either repeats the loop's first state at its end, or leaves the step back implicit.
   if (keys.at(-1) !== keys[loop]) advance(states.length - 1, loop);
   return buildLasso(itf, model, walker, loopStep);
 };
@@ -97,26 +97,26 @@ const stateKey = (state: ItfObject, index: number, { variables, target }: Model)
   return JSON.stringify(stateToJson(variables, stateFromJson(variables, Object.fromEntries(json))));
 };
 
-/** Several steps may lead to one state, and fairness depends on which was taken. Quint and Quorate both record it. */
+/** Several steps may lead to one state. Fairness depends on which, so use the recorded action. */
 const pickStep = (
-  ways: readonly EnabledStep[],
+  matching: readonly EnabledStep[],
   state: ItfObject,
   formatStep: FormatStep,
 ): EnabledStep | undefined => {
   const { "#meta": meta, "mbt::actionTaken": taken } = state;
   const recorded = taken ?? (isItfObject(meta) ? meta.action : undefined);
-  if (typeof recorded !== "string") return ways[0];
+  if (typeof recorded !== "string") return matching[0];
   const name = recorded.split("(")[0].split("::").at(-1);
   return (
-    ways.find(
+    matching.find(
       ({ action, args }) => formatStep(action.name, argumentsToJson(action, args)) === recorded,
     ) ??
-    ways.find(({ action }) => action.name === name) ??
-    ways[0]
+    matching.find(({ action }) => action.name === name) ??
+    matching[0]
   );
 };
 
-/** An infinite run, as a counterexample to a liveness property if it is one. */
+/** Builds an infinite trace, as a counterexample to a liveness property if it is one. */
 const buildLasso = (itf: Itf, model: Model, walker: Walker, loop: number): Trace => {
   const finite = walker.trace();
   const candidates = [...new Set(model.liveness.map(({ name }) => name))].map(

@@ -1,5 +1,5 @@
-// Converts values of the Informal Trace Format to the JSON of saved traces, guided by the types of the spec. A value of the wrong
-// shape is passed on unchanged, so that reading the JSON reports it.
+// Converts values of the Informal Trace Format to the JSON of saved traces, guided by the types of
+// the spec. A value of the wrong shape is passed on unchanged, so that reading the JSON reports it.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { formatScalar } from "../model/schema/format.ts";
 import {
@@ -63,7 +63,7 @@ const decodeScalar = (value: unknown, schema: ScalarSchema, path: string): Json 
   return all.find((set) => sortedKey(set as readonly Json[]) === sortedKey(members)) ?? members;
 };
 
-/** Decodes a big integer, a value of Apalache with its type (`rm1_OF_RM`), or a case of a Quint enum. */
+/** Decodes a big integer, a typed value of Apalache (`rm1_OF_RM`), or a case of a Quint enum. */
 const decodeAtom = (value: unknown, known: readonly Json[]): Json => {
   if (isItfObject(value) && typeof value["#bigint"] === "string") return Number(value["#bigint"]);
   if (isVariant(value) && isUnit(value.value)) return matchTag(value.tag, known);
@@ -83,11 +83,11 @@ const matchTag = (tag: string, known: readonly Json[]): string => {
 const isVariant = (value: unknown): value is { readonly tag: string; readonly value: unknown } =>
   isItfObject(value) && typeof value.tag === "string" && "value" in value;
 
-/** The payload of a constructor without arguments, as the versions of Quint and Apalache write it. */
+/** Whether this is the payload of a constructor without arguments, in any tool's notation. */
 const isUnit = (value: unknown): boolean =>
   ['{"#tup":[]}', "{}", '{"tag":"UNIT"}', '"U_OF_UNIT"'].includes(JSON.stringify(value));
 
-/** The items of a sequence, set or tuple, or of a function from 1..n, which is a sequence in TLA+. */
+/** The items of a sequence, set or tuple, or of a function from 1..n (a sequence in TLA+). */
 const listItems = (value: unknown): readonly unknown[] | undefined => {
   if (!isItfObject(value)) return Array.isArray(value) ? value : undefined;
   const items = value["#set"] ?? value["#tup"];
@@ -155,7 +155,10 @@ const decodeMap = (value: unknown, { keys, values }: MapSchema, path: string): J
   );
 };
 
-/** Decodes a record with a field `type`, or a constructor whose payload is a record, a tuple of the fields, or the only field. */
+/**
+ * Decodes a record with a field `type`, or a constructor whose payload is a record, a tuple of the
+ * fields, or the only field.
+ */
 const decodeVariant = (
   value: unknown,
   shapes: Readonly<Record<string, Fields>>,

@@ -1,3 +1,6 @@
+// A search stores only states. This finds the actions and arguments that lead from each to the
+// next.
+
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { applyAction, enabled, listArguments } from "../model/semantics/step.ts";
@@ -6,21 +9,23 @@ import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
 import type { Finding } from "../search/search.ts";
 
-/** A step of a run, as the reference engine takes it. */
+/** A step of a run in the reference engine. */
 export interface RunStep {
   readonly action: ModelAction;
   readonly args: Arguments;
   readonly before: PlainState;
   readonly after: PlainState;
 }
+
 export interface SpecRun {
   readonly initial: PlainState;
   readonly steps: readonly RunStep[];
 }
 
 /**
- * Which steps lead along these states: of those that do, and that are allowed, the first in declared order, and last, given a
- * step property, the first that violates it, if any does. That there is none means that an engine is wrong, not the spec.
+ * For each pair of states, takes the first allowed step in declaration order that connects them.
+ * For the last pair, it prefers a step that violates the step property `violated`. If no step
+ * connects two states, that is a bug in an engine, and not in the spec.
  */
 export const reconstructRun = (
   model: Model,
@@ -28,7 +33,7 @@ export const reconstructRun = (
   violated?: string,
   isAllowed: NonNullable<Finding["isTaken"]> = () => true,
 ): SpecRun => {
-  const judge = new PropertyEvaluator({
+  const evaluator = new PropertyEvaluator({
     ...model,
     steps: model.steps.filter(({ name }) => name === violated),
     refinements: [],
@@ -38,14 +43,14 @@ export const reconstructRun = (
     .find(createStateMatcher(model, states[0]));
   if (!initial)
     throw new Error(
-      `internal error in ${model.target}: a run starts in no initial state. Please report it with the spec.`,
+      `internal error in ${model.target}: a run does not start in an initial state. Please report it with the spec.`,
     );
   const steps: RunStep[] = [];
   for (let i = 1; i < states.length; i++) {
     const before = steps.at(-1)?.after ?? initial;
     const mustViolate = violated !== undefined && i === states.length - 1;
     const allowed: StepFilter = (action, args) => isAllowed(i, action.index, args);
-    steps.push(findStepTo(model, judge, before, states[i], allowed, mustViolate));
+    steps.push(findStepTo(model, evaluator, before, states[i], allowed, mustViolate));
   }
   return { initial, steps };
 };
@@ -59,27 +64,28 @@ type StepFilter = (action: ModelAction, args: Arguments) => boolean;
 
 const findStepTo = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   before: PlainState,
   state: PlainState,
   allowed: StepFilter,
   mustViolate: boolean,
 ): RunStep => {
-  const isThere = createStateMatcher(model, state);
-  let harmless: RunStep | undefined;
+  const isTarget = createStateMatcher(model, state);
+  let fallback: RunStep | undefined;
   for (const action of model.actions) {
     for (const args of listArguments(model, action, before)) {
       if (!allowed(action, args) || !enabled(model, action, before, args)) continue;
       const after = applyAction(model, action, before, args);
       const step = { name: action.name, args };
-      if (!isThere(after) || judge.findFailedAllow(before, after, step) !== undefined) continue;
-      if (!mustViolate || judge.checkStep(before, after, step).length > 0)
+      if (!isTarget(after) || evaluator.findFailedAllow(before, after, step) !== undefined)
+        continue;
+      if (!mustViolate || evaluator.checkStep(before, after, step).length > 0)
         return { action, args, before, after };
-      harmless = { action, args, before, after };
+      fallback = { action, args, before, after };
     }
   }
-  if (harmless) return harmless;
+  if (fallback) return fallback;
   throw new Error(
-    `internal error in ${model.target}: no action takes a step that was found. Please report it with the spec.`,
+    `internal error in ${model.target}: no action connects two states of a run that was found. Please report it with the spec.`,
   );
 };

@@ -1,5 +1,6 @@
-// The path of a walk as a text that fits into an address: `rmPrepare.rmPrepare~2.tmAbort`. The number says which of the choices
-// of arguments that the action has in that state, counted from 1, which is left out. Nothing on an address's way encodes these signs.
+// Encodes a run as a "route" that fits into a URL: `rmPrepare.rmPrepare~2.tmAbort`. Each segment
+// names an action. The number selects among its enabled arguments in that state, starting at 1, and
+// `~1` is omitted. URLs need no escaping for "." and "~".
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { stateToJson } from "../model/semantics/json.ts";
@@ -8,26 +9,26 @@ import type { TraceStep } from "../result.ts";
 import type { EnabledStep } from "../search/enabled-steps.ts";
 import { toNamedStep, Walker } from "./walker.ts";
 
-/** Each possible step with its part of a route. */
+/** Pairs each enabled step with its segment (`turn`). */
 export const listRouteSegments = (
   possible: readonly EnabledStep[],
 ): readonly { readonly turn: string; readonly choice: EnabledStep }[] => {
-  const seen = new Map<string, number>();
+  const countByAction = new Map<string, number>();
   return possible.map((choice) => {
     const { name } = choice.action;
-    const at = (seen.get(name) ?? 0) + 1;
-    seen.set(name, at);
-    return { turn: `${encodeActionName(name)}${at === 1 ? "" : `~${at}`}`, choice };
+    const ordinal = (countByAction.get(name) ?? 0) + 1;
+    countByAction.set(name, ordinal);
+    return { turn: `${encodeActionName(name)}${ordinal === 1 ? "" : `~${ordinal}`}`, choice };
   });
 };
 
-/** Where a route came to, and why not further. */
+/** The segments that could be taken, and why the next one could not. */
 export interface FollowedRoute {
   readonly taken: readonly string[];
   readonly error?: string;
 }
 
-/** Takes the steps of a route as far as they are possible: the spec may have changed since it was written down. */
+/** Takes as many steps of a route as possible. The spec may have changed since it was saved. */
 export const followRoute = (walker: Walker, route: string): FollowedRoute => {
   const taken: string[] = [];
   for (const written of route.split(".").filter((one) => one !== "")) {
@@ -40,11 +41,11 @@ export const followRoute = (walker: Walker, route: string): FollowedRoute => {
         if (!walker.model.actions.some((action) => action.name === name)) walker.take(name);
         const why =
           possible.length > 0
-            ? `it can be taken in ${possible.length === 1 ? "one way" : `${possible.length} ways`} there`
-            : (refused[0]?.reason ?? "it has no choices");
+            ? `the action has only ${possible.length === 1 ? "one enabled step" : `${possible.length} enabled steps`} there`
+            : (refused[0]?.reason ?? "no arguments are available");
         return {
           taken,
-          error: `Step ${taken.length + 1}, ${name}, cannot be taken as the address says: ${why}.`,
+          error: `Step ${taken.length + 1} of the URL, ${name}, cannot be taken: ${why}.`,
         };
       }
       walker.choose(found.choice);
@@ -70,29 +71,28 @@ const decodeActionName = (turn: string): string => {
   }
 };
 
-/** Where a walk begins, and how it goes on. */
+/** An initial state, and the encoded steps from there. */
 export interface Route {
   /** The index of the initial state. */
   readonly from: number;
   readonly run: string;
 }
 
-/** The route along the steps of a trace, of which the first is the initial state. @throws SpecError where the spec has no such step. */
+/** Encodes the steps of a trace. @throws SpecError if the spec has no such run. */
 export const buildRoute = (model: Model, [{ state }, ...steps]: readonly TraceStep[]): Route => {
   const text = JSON.stringify(state);
   const from = model.initials.findIndex((initial) => {
     const built = buildState(model.variables, initial, `${model.spec.name}: init`);
     return JSON.stringify(stateToJson(model.variables, built)) === text;
   });
-  if (from < 0)
-    throw new SpecError(`${model.target}: the run begins in a state that is no initial state.`);
+  if (from < 0) throw new SpecError(`${model.target}: the run does not start in an initial state.`);
   const walker = new Walker(model, from);
   const run = steps.map(({ action, args }) => {
     const wanted = JSON.stringify(args);
     const found = listRouteSegments(walker.choicesOf(action).possible).find(
       ({ choice }) => JSON.stringify(toNamedStep(choice).args) === wanted,
     );
-    // It says what is wrong.
+    // `take` throws an error that says why the step is not possible.
     if (found === undefined) walker.take(action, args);
     else walker.choose(found.choice);
     return found?.turn;

@@ -1,4 +1,4 @@
-// What is wrong with the shape of a trace that comes from a file, which may be cut short or edited by hand.
+// Validates the shape of a trace from a file, which may have been truncated or edited by hand.
 
 type JsonObject = { readonly [name: string]: unknown };
 type Validator = (value: unknown) => boolean;
@@ -9,18 +9,18 @@ const isObject: Validator = (value) =>
 const isResult: Validator = (value) => typeof value === "boolean" || typeof value === "number";
 const isAnything: Validator = () => true;
 const listOf =
-  (is: Validator): Validator =>
+  (validate: Validator): Validator =>
   (value) =>
-    Array.isArray(value) && value.every(is);
+    Array.isArray(value) && value.every(validate);
 const optional =
-  (is: Validator): Validator =>
+  (validate: Validator): Validator =>
   (value) =>
-    value === undefined || is(value);
+    value === undefined || validate(value);
 const objectWith =
   (fields: { readonly [name: string]: Validator }): Validator =>
   (value) =>
     isObject(value) &&
-    Object.entries(fields).every(([name, is]) => is((value as JsonObject)[name]));
+    Object.entries(fields).every(([name, validate]) => validate((value as JsonObject)[name]));
 
 const isStep = { action: isString, args: isObject };
 const FAIRNESS_FIELDS = { action: isString, fairness: isString, by: optional(listOf(isString)) };
@@ -79,21 +79,21 @@ const TRACE_FIELDS: { readonly [name: string]: Validator } = {
   why: optional(isWhy),
 };
 
-/** What about a trace's shape is not as it was saved, and at which step; whether it is a run is another question. */
+/** Returns the first error in a trace's format. It does not check that the trace is a run. */
 export const findFormatError = (
   trace: unknown,
 ): { readonly message: string; readonly step?: number } | undefined => {
-  if (!isObject(trace)) return { message: "this is no trace." };
+  if (!isObject(trace)) return { message: "this is not a trace." };
   const parts = trace as JsonObject;
-  const odd = Object.keys(TRACE_FIELDS).find((name) => !TRACE_FIELDS[name](parts[name]));
-  if (odd !== undefined) return { message: `the trace's ${odd} is not as it was saved.` };
+  const invalid = Object.keys(TRACE_FIELDS).find((name) => !TRACE_FIELDS[name](parts[name]));
+  if (invalid !== undefined)
+    return { message: `the trace's field ${invalid} is missing or invalid.` };
   const { steps, loop } = parts;
   if (!Array.isArray(steps) || steps.length === 0) return { message: "the trace has no steps." };
   const step = steps.findIndex((one) => !objectWith({ ...isStep, state: isObject })(one));
-  if (step >= 0)
-    return { message: "this is no step with an action, its args and the state after it.", step };
-  if (steps[0].action !== "init") return { message: "a run begins with the step init.", step: 0 };
+  if (step >= 0) return { message: "a step must have the fields action, args and state.", step };
+  if (steps[0].action !== "init") return { message: "the first step must be init.", step: 0 };
   if (loop !== undefined && !(Number.isInteger(loop) && Object.hasOwn(steps, loop as number)))
-    return { message: "the trace's loop is none of its steps." };
+    return { message: "the trace's loop must be the index of one of its steps." };
   return undefined;
 };

@@ -1,3 +1,5 @@
+// Steps through a model by hand, for `walk`, `quorate explore` and imported runs.
+
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
@@ -18,48 +20,48 @@ import { endsAsClaimed } from "./confirm-trace.ts";
 import { explainDeadlock, explainViolation } from "./explain/explain-violation.ts";
 import type { RunStep, SpecRun } from "./reconstruct-run.ts";
 
-/** Steps through a model by hand. `walk` is the same with the types of a spec. */
+/** A run that grows and shrinks one step at a time. `walk` adds the types of a spec to it. */
 export class Walker {
   readonly model: Model;
   readonly initial: PlainState;
-  readonly #judge: PropertyEvaluator;
-  readonly #taken: RunStep[] = [];
+  readonly #evaluator: PropertyEvaluator;
+  readonly #steps: RunStep[] = [];
   #choices: StepOptions | undefined;
 
   constructor(model: Model, initial: number) {
     const { initials, spec } = model;
     if (!Object.hasOwn(initials, initial))
       throw new SpecError(
-        `${model.target} has no initial state ${initial}; ${initials.length === 1 ? "there is only 0" : `they are 0 to ${initials.length - 1}`}.`,
+        `${model.target} has no initial state ${initial}; ${initials.length === 1 ? "the only one is 0" : `use 0 to ${initials.length - 1}`}.`,
       );
     this.model = model;
     this.initial = buildState(model.variables, initials[initial], `${spec.name}: init`);
-    this.#judge = new PropertyEvaluator(model);
+    this.#evaluator = new PropertyEvaluator(model);
   }
 
   get state(): PlainState {
-    return this.#taken.at(-1)?.after ?? this.initial;
+    return this.#steps.at(-1)?.after ?? this.initial;
   }
 
   get path(): readonly NamedStep[] {
-    return this.#taken.map(toNamedStep);
+    return this.#steps.map(toNamedStep);
   }
 
-  /** Whether it is right that nothing more happens. */
+  /** Whether the spec allows a run to end in this state. */
   get isTerminal(): boolean {
-    return this.#judge.isTerminal(this.state);
+    return this.#evaluator.isTerminal(this.state);
   }
 
-  /** What is possible, and what is not: found out once for each state. */
+  /** Lists the enabled and disabled steps. They are computed once for each state. */
   choices(): StepOptions {
-    this.#choices ??= listSteps(this.model, this.#judge, this.state);
+    this.#choices ??= listSteps(this.model, this.#evaluator, this.state);
     return this.#choices;
   }
 
-  /** Those of one action, without asking the others. */
+  /** Lists the steps of one action, without evaluating the others. */
   choicesOf(name: string): StepOptions {
     const actions = this.model.actions.filter((action) => action.name === name);
-    return listSteps(this.model, this.#judge, this.state, actions);
+    return listSteps(this.model, this.#evaluator, this.state, actions);
   }
 
   enabled() {
@@ -75,63 +77,63 @@ export class Walker {
   }
 
   take(name: string, args?: Arguments): this {
-    return this.choose(this.#found(name, args));
+    return this.choose(this.#findStep(name, args));
   }
 
-  /** Takes one of the choices that are possible now. */
+  /** Takes one of the currently enabled steps. */
   choose({ action, args, after }: EnabledStep): this {
-    this.#taken.push({ action, args, before: this.state, after });
+    this.#steps.push({ action, args, before: this.state, after });
     this.#choices = undefined;
     return this;
   }
 
   back(steps = 1): this {
-    const { length } = this.#taken;
+    const { length } = this.#steps;
     if (!Number.isInteger(steps) || steps < 0 || steps > length)
       throw new SpecError(
         `cannot go back by ${steps}: ${length === 0 ? "no step was taken" : `the path has ${length} steps`}.`,
       );
-    this.#taken.length -= steps;
+    this.#steps.length -= steps;
     this.#choices = undefined;
     return this;
   }
 
   violated(): readonly string[] {
-    return [...new Set(this.#broken().map(({ property }) => property))];
+    return [...new Set(this.#findViolations().map(({ property }) => property))];
   }
 
   trace(): Trace {
     return {
       ...buildTraceHeader(this.model),
-      ...this.#end(),
+      ...this.#describeEnd(),
       steps: toTraceSteps(this.model, this.run),
     };
   }
 
   get run(): SpecRun {
-    return { initial: this.initial, steps: this.#taken };
+    return { initial: this.initial, steps: this.#steps };
   }
 
-  #broken(): readonly ViolatedProperty[] {
-    const last = this.#taken.at(-1);
+  #findViolations(): readonly ViolatedProperty[] {
+    const last = this.#steps.at(-1);
     return [
-      ...this.#judge.checkInvariants(this.state),
+      ...this.#evaluator.checkInvariants(this.state),
       ...(last === undefined
-        ? this.#judge.checkInitialState(this.state)
-        : this.#judge.checkStep(last.before, last.after, {
+        ? this.#evaluator.checkInitialState(this.state)
+        : this.#evaluator.checkStep(last.before, last.after, {
             name: last.action.name,
             args: last.args,
           })),
     ];
   }
 
-  /** What the run goes to show, if it ends in a violation or in a deadlock. */
-  #end(): Pick<Trace, "verdict" | "kind" | "property" | "why"> {
+  /** Returns the run's verdict, with an explanation if it ends in a violation or a deadlock. */
+  #describeEnd(): Pick<Trace, "verdict" | "kind" | "property" | "why"> {
     const { model, state } = this;
-    const [broken] = this.#broken();
-    if (broken !== undefined) {
-      const { kind, property } = broken;
-      const last = this.#taken.at(-1);
+    const [violation] = this.#findViolations();
+    if (violation !== undefined) {
+      const { kind, property } = violation;
+      const last = this.#steps.at(-1);
       const step = last && {
         before: last.before,
         step: { name: last.action.name, args: last.args },
@@ -139,8 +141,8 @@ export class Walker {
       const why = explainViolation(model, kind, property, { after: state, ...step });
       return { verdict: "violated", kind, property, ...(why === undefined ? {} : { why }) };
     }
-    const isStuck = model.deadlock && this.#judge.findFailedWithin(state) === undefined;
-    if (isStuck && endsAsClaimed(model, this.#judge, this.run, { kind: "deadlock" }))
+    const checksDeadlock = model.deadlock && this.#evaluator.findFailedWithin(state) === undefined;
+    if (checksDeadlock && endsAsClaimed(model, this.#evaluator, this.run, { kind: "deadlock" }))
       return {
         verdict: "deadlocked",
         kind: "deadlock",
@@ -150,7 +152,7 @@ export class Walker {
     return { verdict: "incomplete" };
   }
 
-  #found(name: string, args: Arguments | undefined): EnabledStep {
+  #findStep(name: string, args: Arguments | undefined): EnabledStep {
     const { actions, spec } = this.model;
     if (!actions.some((action) => action.name === name))
       throw new SpecError(
@@ -164,17 +166,17 @@ export class Walker {
     const found =
       args === undefined ? choices : choices.filter((choice) => hasArguments(choice, args));
     if (found.length === 1 || (found.length > 1 && args !== undefined)) return found[0];
-    const asked = `${name}(${args === undefined ? "" : formatArguments(args)})`;
+    const call = `${name}(${args === undefined ? "" : formatArguments(args)})`;
     if (found.length > 1)
       throw new SpecError(
-        `${name} is possible with several arguments; choose one of ${formatList(found.map(formatChoice))}.`,
+        `${name} is enabled with several arguments; choose one of ${formatList(found.map(formatChoice))}.`,
       );
     const why = refused.find(
       (one) => one.args === undefined || args === undefined || hasArguments(one, args),
     );
-    if (why !== undefined) throw new SpecError(`${asked} is not possible now: ${why.reason}.`);
+    if (why !== undefined) throw new SpecError(`${call} is not enabled: ${why.reason}.`);
     throw new SpecError(
-      `${asked} has arguments that cannot be chosen now; possible ${choices.length > 0 ? `are ${formatList(choices.map(formatChoice))}` : "is none"}.`,
+      `${call} has arguments that are not available in this state; ${choices.length > 0 ? `choose one of ${formatList(choices.map(formatChoice))}` : "the action has no enabled step"}.`,
     );
   }
 }
@@ -184,7 +186,7 @@ interface NamedStep {
   readonly args: { readonly [name: string]: Json };
 }
 
-/** A step with its arguments by name. */
+/** Converts a step to JSON. */
 export const toNamedStep = ({
   action,
   args,
@@ -196,19 +198,19 @@ export const toNamedStep = ({
   args: argumentsToJson(action, args),
 });
 
-/** Whether these are the arguments, by name or as the values that they are. */
+/** Whether a step has these arguments, given either as JSON or as the spec's own values. */
 const hasArguments = (
   { action, args = {} }: Pick<DisabledStep, "action" | "args">,
-  given: Arguments,
+  expected: Arguments,
 ): boolean => {
   const json = argumentsToJson(action, args);
-  const names = Object.keys(given);
+  const names = Object.keys(expected);
   return (
     names.length === action.parameters.length &&
     names.every(
       (name) =>
         Object.hasOwn(args, name) &&
-        (isSameValue(given[name], json[name]) || isSameValue(given[name], args[name])),
+        (isSameValue(expected[name], json[name]) || isSameValue(expected[name], args[name])),
     )
   );
 };

@@ -1,8 +1,8 @@
-// Trace events of etcd's raft, as its TraceLogger is given them, read as events of the raft spec. They come with the build tag
-// with_tla, in one file in the order of time.
+// Translates traces of etcd's raft into log events for the Raft spec. etcd passes these events to
+// its TraceLogger when built with the tag with_tla. They must be in one file, in order of time.
 //
-// A cluster that is bootstrapped begins in term 1, with an entry for each member that all have committed. To the spec that is its
-// initial state, so that terms and indices are counted from there.
+// A bootstrapped cluster starts in term 1, with one committed entry for each member. The spec
+// treats that as its initial state, so terms and indices are counted from there.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import type { LogEvent } from "./read-log.ts";
@@ -27,11 +27,13 @@ interface EtcdEvent {
   readonly msg?: EtcdMessage;
 }
 
-/** What the spec needs to know beforehand, from a first reading. */
+/** The facts about a trace that are needed before it can be followed. */
 export interface EtcdBounds {
   readonly members: readonly string[];
+  /** The term and the log length after bootstrapping. */
   readonly term: number;
   readonly index: number;
+  /** Constants for an instance of the spec that is large enough for the trace. */
   readonly constants: { readonly [name: string]: number | boolean };
 }
 
@@ -49,73 +51,71 @@ const MESSAGE_TYPES = [
   "AppendEntriesResponse",
 ] as const;
 
-/** The event in a line; none in a line that is of something else. */
-const parseEtcdEvent = (value: unknown, place: string): EtcdEvent | undefined => {
-  const given = value as { readonly tag?: string; readonly event?: EtcdEvent } & Partial<EtcdEvent>;
-  if (given?.tag !== undefined && given.tag !== "trace") return undefined;
-  const event = given?.event ?? given;
+/** Returns the event in a line, or undefined if the line has a tag other than "trace". */
+const parseEtcdEvent = (value: unknown, location: string): EtcdEvent | undefined => {
+  const line = value as { readonly tag?: string; readonly event?: EtcdEvent } & Partial<EtcdEvent>;
+  if (line?.tag !== undefined && line.tag !== "trace") return undefined;
+  const event = line?.event ?? line;
   if (
     typeof event?.name !== "string" ||
     typeof event.nid !== "string" ||
     typeof event.state?.term !== "number"
   )
     throw new SpecError(
-      `${place}: this is no trace event of etcd's raft, which has a name, a nid and a state`,
+      `${location}: expected a trace event of etcd's raft, with the fields name, nid and state`,
     );
   return event as EtcdEvent;
 };
 
-/** What ends the part of a trace that the spec can follow. */
+/** Says why the trace cannot be followed from this event on, if that is so. */
 const findUnsupportedFeature = ({ name, msg }: EtcdEvent): string | undefined => {
   if (name === "ChangeConf") return "the configuration changes";
   return msg?.type === "MsgSnap" ? "a snapshot is sent" : undefined;
 };
 
-/** Reads the events once, for the bounds of the spec. */
+/** The first pass over a trace, which finds its bounds. */
 export class EtcdBoundsScanner {
-  private readonly started = new Map<string, EtcdEvent>();
   private readonly firstReady = new Map<string, EtcdEvent>();
   private members: readonly string[] = [];
   private isOver = false;
   private max = { term: 1, log: 0, entries: 1, sent: 0 };
 
-  add(value: unknown, place: string): void {
-    const event = parseEtcdEvent(value, place);
+  add(value: unknown, location: string): void {
+    const event = parseEtcdEvent(value, location);
     if (!event || this.isOver) return;
     const { nid, name, state, log, msg, conf } = event;
     if (findUnsupportedFeature(event)) this.isOver = true;
-    if (!this.started.has(nid)) this.started.set(nid, event);
     if (!this.firstReady.has(nid) && name === "Ready") this.firstReady.set(nid, event);
     if (conf[0].length > this.members.length) this.members = conf[0];
-    const { max: most } = this;
+    const { max } = this;
     this.max = {
-      term: Math.max(most.term, state.term, msg?.term ?? 0),
-      log: Math.max(most.log, log),
-      entries: Math.max(most.entries, msg?.type === "MsgApp" ? msg.entries : 0),
-      sent: most.sent + (name.startsWith("Send") ? 1 : 0),
+      term: Math.max(max.term, state.term, msg?.term ?? 0),
+      log: Math.max(max.log, log),
+      entries: Math.max(max.entries, msg?.type === "MsgApp" ? msg.entries : 0),
+      sent: max.sent + (name.startsWith("Send") ? 1 : 0),
     };
   }
 
   get bounds(): EtcdBounds {
     const [first, ...others] = this.firstReady.values();
-    if (!first) throw new SpecError("no node is ever ready, so that there is nothing to follow");
+    if (!first) throw new SpecError("the trace has no Ready event, so there is nothing to check");
     const { state, log } = first;
     if (others.some((other) => other.state.term !== state.term || other.log !== log))
       throw new SpecError(
-        "the nodes do not begin with the same term and log. Trace a cluster from its bootstrap on.",
+        "the nodes do not start with the same term and log. Record the trace from the cluster's bootstrap.",
       );
-    const { max: most } = this;
+    const { max } = this;
     return {
       members: [...this.members].sort((one, other) => Number(one) - Number(other)),
       term: state.term,
       index: log,
       constants: {
         servers: this.members.length,
-        terms: Math.max(1, most.term - state.term),
+        terms: Math.max(1, max.term - state.term),
         // One more, since an entry is traced before it is appended.
-        entries: Math.max(1, most.log - log + 1),
-        batch: most.entries,
-        inFlight: most.sent + 1,
+        entries: Math.max(1, max.log - log + 1),
+        batch: max.entries,
+        inFlight: max.sent + 1,
         crashes: true,
         loss: true,
       },
@@ -123,43 +123,46 @@ export class EtcdBoundsScanner {
   }
 }
 
+/** The second pass over a trace, which turns each line into log events. */
 export class EtcdTranslator {
   private readonly bounds: EtcdBounds;
+  /** Nodes that have finished bootstrapping. Their earlier events are skipped. */
   private readonly ready = new Set<string>();
-  /** What each node has received last, and answers next, and what it had committed then. */
+  /** For each node, the message that it will answer next, and its commit index on receipt. */
   private readonly received = new Map<string, EtcdMessage & { readonly committed: number }>();
   /**
-   * What leaders had committed when they sent heartbeats, which does not say so. Those that are alike in all else are taken in any
-   * order: the spec would follow each way, and come to the same.
+   * The leader's commit index when it sent each heartbeat, which the message does not carry.
+   * Heartbeats with the same key may be matched in any order, since the spec reaches the same
+   * state.
    */
   private readonly heartbeats = new Map<string, number[]>();
   private readonly restarted = new Set<string>();
-  /** Why the rest of the trace is not looked at, and from which line on. */
+  /** The line from which the rest of the trace is skipped, and why. */
   cutoffReason: string | undefined;
 
   constructor(bounds: EtcdBounds) {
     this.bounds = bounds;
   }
 
-  read(value: unknown, place: string): readonly LogEvent[] {
-    const event = parseEtcdEvent(value, place);
+  read(value: unknown, location: string): readonly LogEvent[] {
+    const event = parseEtcdEvent(value, location);
     if (!event) return [];
     const { name, nid, msg } = event;
     if (!this.ready.has(nid)) {
       if (name === "Ready") this.ready.add(nid);
       return [];
     }
-    const beyond = findUnsupportedFeature(event);
-    if (beyond)
-      this.cutoffReason ??= `${place}: ${beyond}, which the spec does not follow here. The lines from there on were not looked at.`;
+    const unsupported = findUnsupportedFeature(event);
+    if (unsupported)
+      this.cutoffReason ??= `${location}: ${unsupported}, which is not supported. The rest of the trace was not checked.`;
     if (this.cutoffReason) return [];
     if (name.startsWith("Receive") && msg)
       this.received.set(nid, { ...msg, committed: event.state.commit });
     const does = this.toHints(event);
     if (name === "InitState") this.restarted.add(nid);
-    // What is received, replicated and applied is traced before it takes effect.
+    // etcd traces received messages and new entries before they take effect.
     const isBefore = name.startsWith("Receive") || name === "Replicate";
-    const state = { toServer: { [this.server(nid)]: this.toState(event) } };
+    const state = { server: { [this.server(nid)]: this.toState(event) } };
     return [
       { event: `${name} ${nid}`, ...does, ...(isBefore ? { before: state } : { after: state }) },
     ];
@@ -181,9 +184,9 @@ export class EtcdTranslator {
       currentTerm: this.toTerm(state.term),
       role: ROLES[role] ?? role,
       log: { length: this.toIndex(log) },
-      // The spec forgets in a crash what is committed, and learns it again.
+      // The spec loses its commit index in a crash, and learns it again later.
       ...(this.restarted.has(nid) ? {} : { commitIndex: this.toIndex(state.commit) }),
-      // A vote is given after it is sent, which is before the next Ready.
+      // etcd records a vote after tracing its message, so it is only reliable at the next Ready.
       ...(name === "Ready" ? { votedFor: vote } : {}),
     };
   }
@@ -225,7 +228,7 @@ export class EtcdTranslator {
     }
   }
 
-  /** A message that one node sends to another, or receives. */
+  /** Translates the sending or receiving of a message between two nodes. */
   private toMessageHints(
     { name, nid, role, state }: EtcdEvent,
     msg: EtcdMessage,
@@ -237,7 +240,7 @@ export class EtcdTranslator {
       case "SendRequestVoteRequest":
         return { does: "requestVote", args: { i: from, j: to } };
       case "SendRequestVoteResponse":
-        // To refuse a vote changes nothing.
+        // Rejecting a vote changes nothing.
         return msg.reject
           ? { does: "stutter" }
           : {
@@ -253,8 +256,8 @@ export class EtcdTranslator {
             };
       case "SendAppendEntriesRequest":
         if (msg.type === "MsgHeartbeat") {
-          const alike = this.heartbeats.get(heartbeatKey(msg)) ?? [];
-          this.heartbeats.set(heartbeatKey(msg), [...alike, this.toIndex(state.commit)]);
+          const earlier = this.heartbeats.get(heartbeatKey(msg)) ?? [];
+          this.heartbeats.set(heartbeatKey(msg), [...earlier, this.toIndex(state.commit)]);
         }
         return { does: "streamEntries", args: { i: from, j: to, ...this.toEntryRange(msg) } };
       case "SendAppendEntriesResponse":
@@ -277,7 +280,7 @@ export class EtcdTranslator {
     }
   }
 
-  /** A heartbeat names no entry but what the other is known to have of what is committed: it is an append of nothing after that. */
+  /** Treats a heartbeat as an empty append after the last committed entry that the follower has. */
   private toEntryRange(msg: EtcdMessage): {
     readonly prevLogIndex: number;
     readonly count: number;
@@ -289,7 +292,7 @@ export class EtcdTranslator {
 
   private toAppendResponseHints(
     request: EtcdMessage & { readonly committed: number },
-    answer: EtcdMessage,
+    response: EtcdMessage,
   ): Pick<LogEvent, "does" | "args"> {
     const [from, to, term] = [
       this.server(request.from),
@@ -310,11 +313,11 @@ export class EtcdTranslator {
       entries: { length: count },
     };
     const args = { m: commitIndex === undefined ? m : { ...m, commitIndex } };
-    if (answer.reject) return { does: "rejectAppendEntriesRequest", args };
+    if (response.reject) return { does: "rejectAppendEntriesRequest", args };
     if (!isHeartbeat && request.index < request.committed)
       return { does: "acknowledgeCommitted", args };
     if (!isHeartbeat) return { does: "acceptAppendEntriesRequest", args };
-    // Its answer says nothing, and so is as good as lost.
+    // A heartbeat response carries no index, so the spec's response is treated as lost.
     const lost = {
       type: "AppendEntriesResponse",
       from: to,

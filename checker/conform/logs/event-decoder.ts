@@ -1,4 +1,5 @@
-// What a log's events tell of a spec, made ready for whoever follows it.
+// Turns log events into observations for the tracker. A log writes ids and map keys by name, so its
+// JSON is first converted to the spec's own values.
 
 import { unobserved } from "../../../specs/language/mapping.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
@@ -21,31 +22,32 @@ import type { LabeledStep } from "../explain-divergence.ts";
 import type { InternedView, Tracker } from "../tracker.ts";
 import type { LogEntry, LoggedHint } from "./read-log.ts";
 
-// Parts of a state or of arguments, from JSON to the spec's own values: ids by name, maps by the names of their keys.
-
 type JsonObject = { readonly [name: string]: Json };
 
-/** What is not a value of its domain stays as it is: then the spec can have no such state, and the report says why. */
-export const decodePartial = (schema: Schema, json: Json, place: string): unknown => {
+/**
+ * Decodes a value of which only some fields may be present. A value outside the schema is left
+ * undecoded: no state of the spec then matches it, and the report says why.
+ */
+export const decodePartial = (schema: Schema, json: Json, location: string): unknown => {
   if (isScalar(schema)) return decodeValue(schema, json);
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return isObject(json) ? decodeFields(schema.fields, json, place) : json;
+      return isObject(json) ? decodeFields(schema.fields, json, location) : json;
     case "variants":
       return isObject(json)
-        ? { ...json, ...decodeFields(schema.shapes[String(json.type)] ?? {}, json, place) }
+        ? { ...json, ...decodeFields(schema.shapes[String(json.type)] ?? {}, json, location) }
         : json;
     case "map":
-      return isObject(json) ? decodeMap(schema, json, place) : json;
+      return isObject(json) ? decodeMap(schema, json, location) : json;
     case "set":
     case "network": {
       const of = schema.kind === "set" ? schema.of : getMessageSchema(schema);
-      const all = (values: Json) =>
+      const decodeAll = (values: Json) =>
         Array.isArray(values) ? values.map((value) => decodeValue(of, value)) : values;
-      if (!isObject(json)) return all(json);
+      if (!isObject(json)) return decodeAll(json);
       return Object.fromEntries(
-        Object.entries(json).map(([asked, values]) => [asked, all(values)]),
+        Object.entries(json).map(([asked, values]) => [asked, decodeAll(values)]),
       );
     }
     default:
@@ -53,34 +55,34 @@ export const decodePartial = (schema: Schema, json: Json, place: string): unknow
   }
 };
 
-/** Fields that the schema does not have stay, and are refused by whoever reads them. */
+/** Unknown fields are kept, so that `parseView` can reject them. */
 export const decodeFields = (
   schemas: Readonly<Record<string, Schema>>,
-  given: JsonObject,
-  place: string,
+  fields: JsonObject,
+  location: string,
 ): Record<string, unknown> =>
   Object.fromEntries(
-    Object.entries(given).map(([name, value]) => {
+    Object.entries(fields).map(([name, value]) => {
       const schema = Object.hasOwn(schemas, name) ? schemas[name] : undefined;
-      return [name, schema ? decodePartial(schema, value, `${place}.${name}`) : value];
+      return [name, schema ? decodePartial(schema, value, `${location}.${name}`) : value];
     }),
   );
 
-const decodeMap = ({ keys, values }: MapSchema, given: JsonObject, place: string): object => {
+const decodeMap = ({ keys, values }: MapSchema, fields: JsonObject, location: string): object => {
   const known = new Map(keys.values.map((key) => [formatScalar(keys, key), key]));
   return Object.fromEntries(
-    Object.entries(given).map(([name, value]) => {
+    Object.entries(fields).map(([name, value]) => {
       const key = known.get(name);
       if (key === undefined)
         throw new SpecError(
-          `${place} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`,
+          `${location} has no "${name}"; ${suggestion(name, [...known.keys()], "keys")}`,
         );
-      return [key as string, decodePartial(values, value, `${place}[${name}]`)];
+      return [key as string, decodePartial(values, value, `${location}[${name}]`)];
     }),
   );
 };
 
-/** The values of a domain by their text in JSON: a log names the same ones over and over. */
+/** Maps JSON text to the values of a domain. Cached, since a log repeats the same few values. */
 const indexValuesByJson = memoizeByObject(
   (schema: ScalarSchema) =>
     new Map(
@@ -93,7 +95,7 @@ const decodeValue = (schema: Schema, json: Json): unknown => {
     const text = JSON.stringify(json);
     const known = indexValuesByJson(schema);
     if (known.has(text)) return known.get(text);
-    // Ids are numbers inside, and a number in a log names none.
+    // Ids are numbers internally. Return text, so that a logged number cannot match an id.
     return typeof json === "number" && schema.kind !== "range" ? text : json;
   }
   try {
@@ -106,8 +108,6 @@ const decodeValue = (schema: Schema, json: Json): unknown => {
 
 const isObject = (json: Json): json is JsonObject =>
   typeof json === "object" && json !== null && !Array.isArray(json);
-
-type Fields = { readonly [name: string]: Json };
 
 export class EventDecoder {
   private readonly tracker: Tracker;
@@ -132,40 +132,43 @@ export class EventDecoder {
   }
 
   step({ event, file, line }: LogEntry): LabeledStep {
-    const place = `${file}:${line}`;
+    const location = `${file}:${line}`;
     const { does, args, before, after } = event;
     const hint = typeof does === "string" && args !== undefined ? { action: does, args } : does;
     const hints = Array.isArray(hint)
-      ? hint.map((one) => this.decodeHint(one, place))
-      : this.decodeHint(hint as LoggedHint, place);
+      ? hint.map((one) => this.decodeHint(one, location))
+      : this.decodeHint(hint as LoggedHint, location);
     const name = event.event ?? (typeof does === "string" ? does : "event");
     return {
       action: name,
       args: args ?? {},
       observed: this.tracker.internStep(
-        this.tracker.parseHints(hints, place),
-        this.decodeView(before, `${place}: before`),
-        this.decodeView(after, `${place}: after`),
+        this.tracker.parseHints(hints, location),
+        this.decodeView(before, `${location}: before`),
+        this.decodeView(after, `${location}: after`),
       ),
     };
   }
 
-  private decodeView(given: Fields | undefined, place: string): InternedView {
-    return this.tracker.internView(given && decodeFields(this.variables, given, place), place);
+  private decodeView(fields: JsonObject | undefined, location: string): InternedView {
+    return this.tracker.internView(
+      fields && decodeFields(this.variables, fields, location),
+      location,
+    );
   }
 
-  private decodeHint(hint: LoggedHint | undefined, place: string): unknown {
+  private decodeHint(hint: LoggedHint | undefined, location: string): unknown {
     if (hint === undefined) return unobserved;
     if (typeof hint !== "object" || hint === null) return hint;
     if ("inOrder" in hint && Array.isArray(hint.inOrder))
-      return { ...hint, inOrder: hint.inOrder.map((step) => this.decodeHint(step, place)) };
+      return { ...hint, inOrder: hint.inOrder.map((step) => this.decodeHint(step, location)) };
     if (!("action" in hint) || hint.args === undefined) return hint;
     return {
       ...hint,
       args: decodeFields(
         this.parameters.get(hint.action) ?? {},
         hint.args,
-        `${place}: ${hint.action}`,
+        `${location}: ${hint.action}`,
       ),
     };
   }

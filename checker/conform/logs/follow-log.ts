@@ -1,4 +1,8 @@
-// One log, whose lines are in the order in which things happened: followed in constant memory.
+// Checks log files against a spec (`quorate conform`).
+//
+// read-log.ts parses the lines, with etcd-raft.ts for etcd's format, and event-decoder.ts turns
+// them into observations. This file follows one log whose lines are in the order of the events, in
+// constant memory. interleave.ts searches for an order among the logs of several nodes.
 
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { type Coverage, DEFAULT_SAMPLES, measureCoverage } from "../coverage.ts";
@@ -10,6 +14,9 @@ import type { LogEntry } from "./read-log.ts";
 
 const DEFAULT_WINDOW = 50;
 
+/** The reason for an inconclusive result when all events matched, but none said anything. */
+export const NOTHING_MATCHED = "no event matched an action of the spec, so nothing was checked";
+
 export const followLog = async (
   instance: Instance<AnySpec>,
   batches: AsyncIterable<readonly LogEntry[]>,
@@ -17,29 +24,29 @@ export const followLog = async (
 ): Promise<LogResult> => {
   const tracker = new Tracker(instance, options);
   const follower = new RunFollower(tracker, window);
-  const observer = new EventDecoder(tracker);
-  /** The last lines: a step that was looked at again may turn out to be the wrong one. */
+  const decoder = new EventDecoder(tracker);
+  /** The latest lines. A retry with more hidden steps may blame an earlier line than the last. */
   let recent: LogEntry[] = [];
   let omitted = 0;
   let first: LogEntry | undefined;
 
-  const take = (logged: LogEntry): boolean => {
+  const followEntry = (entry: LogEntry): boolean => {
     if (!first) {
-      first = logged;
-      follower.begin(logged.event.start ? observer.start(logged) : EMPTY_VIEW);
-      if (logged.event.start && logged.event.does === undefined)
+      first = entry;
+      follower.begin(entry.event.start ? decoder.start(entry) : EMPTY_VIEW);
+      if (entry.event.start && entry.event.does === undefined)
         return follower.outcome.verdict === "conforms";
     }
-    recent.push(logged);
+    recent.push(entry);
     if (recent.length > 4 * window) {
       omitted += 2 * window;
       recent = recent.slice(2 * window);
     }
-    return follower.follow(observer.step(logged)).verdict === "conforms";
+    return follower.follow(decoder.step(entry)).verdict === "conforms";
   };
 
   reading: for await (const batch of batches)
-    for (const logged of batch) if (!take(logged)) break reading;
+    for (const entry of batch) if (!followEntry(entry)) break reading;
   const { outcome, tally } = follower;
   const common = {
     schema: 1 as const,
@@ -47,17 +54,12 @@ export const followLog = async (
     ...measureCoverage(tracker, follower, DEFAULT_SAMPLES),
   };
   if (outcome.verdict === "conforms") {
-    const isEmpty = tally.isVacuous;
+    const isVacuous = tally.isVacuous;
     return {
       ...common,
-      verdict: isEmpty ? "inconclusive" : "conforms",
+      verdict: isVacuous ? "inconclusive" : "conforms",
       steps: follower.steps,
-      ...(isEmpty
-        ? {
-            because:
-              "no action of the spec was ever matched to an observation, so nothing was checked",
-          }
-        : {}),
+      ...(isVacuous ? { because: NOTHING_MATCHED } : {}),
     };
   }
   const { divergence } = outcome;
@@ -72,9 +74,7 @@ export const followLog = async (
   };
 };
 
-export const toLogLine = ({ file, line, text }: LogEntry) => ({ file, line, text });
-
-// What holding logs against a spec came to: data, and no wording.
+export const toLogLine = ({ file, line, text }: LogEntry): LogLine => ({ file, line, text });
 
 /** A line that the spec could not follow. */
 export interface LogLine {
@@ -83,22 +83,24 @@ export interface LogLine {
   readonly text: string;
 }
 
+/** The result of checking logs against a spec. */
 export interface LogResult extends Coverage {
   readonly schema: 1;
   readonly target: string;
-  /** `inconclusive` where the search was given up, where nothing was matched, or where part of the log was not looked at. */
+  /** `inconclusive` if the search gave up, nothing matched, or part of the log was skipped. */
   readonly verdict: "conforms" | "diverges" | "inconclusive";
-  /** Events that the spec could follow. */
+  /** The number of events that the spec could follow. */
   readonly steps: number;
+  /** Why the verdict is `inconclusive`. */
   readonly because?: string;
   readonly at?: LogLine;
-  /** Of several logs: where each of the others stood, since its next event could not happen yet either. */
+  /** With several logs: the next event of each other log, which could not happen either. */
   readonly waiting?: readonly LogLine[];
   readonly divergence?: Divergence;
 }
 
 export interface LogOptions {
-  /** Actions that nobody logs. */
+  /** Actions of the spec that may happen without being logged. */
   readonly hidden?: readonly string[];
   readonly maxHidden?: number;
   readonly candidates?: number;

@@ -1,8 +1,9 @@
-/**
- * Logs of several nodes without a common clock: each is in order, and between them only the spec says what came first. Looks for one
- * order of all events that the spec can follow. Where it cannot go on, it first goes back to where one of the events that come next was
- * still possible, and then tries some other orders.
- */
+// Checks the logs of several nodes that have no common clock. Each log is in order, but only the
+// spec can tell how they interleave, so this searches for an order of all events that it can
+// follow.
+//
+// At a dead end, the search first moves a blocked event back to the latest point at which it was
+// still possible. If there is none, it backtracks a limited number of times.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { DEFAULT_SAMPLES, MatchTally, measureCoverage } from "../coverage.ts";
 import type { Divergence } from "../divergence.ts";
@@ -11,27 +12,30 @@ import type { ObservedValues } from "../observation.ts";
 import { type Candidates, EMPTY_VIEW, type MatchOutcome, Tracker } from "../tracker.ts";
 import { EventDecoder } from "./event-decoder.ts";
 import type { LogOptions, LogResult } from "./follow-log.ts";
-import { toLogLine } from "./follow-log.ts";
+import { NOTHING_MATCHED, toLogLine } from "./follow-log.ts";
 import type { LogSet, NodeLog } from "./node-logs.ts";
 import type { LogEntry } from "./read-log.ts";
 
-/** So many steps can be taken back at least. */
+/** At least this many of the latest steps can be undone. */
 const BACKTRACK_WINDOW = 1_000;
-/** So often an event is put before others that made it impossible, and so many more orders are tried where there is none. */
+/** How often a blocked event may be moved before the events that blocked it. */
 const MAX_REORDERINGS = 20_000;
+/** How often the search may undo a step when no event can be moved. */
 const MAX_BACKTRACKS = 2_000;
 const MAX_CACHE_ENTRIES = 50_000;
 
+/** An event in the order that is being tried. */
 interface OrderedEvent {
   readonly log: NodeLog;
   readonly entry: LogEntry;
   readonly step: LabeledStep;
+  /** The candidates before the event. */
   from: Candidates;
-  /** What else could have come next. */
+  /** The logs whose next events have not been tried at this position. */
   readonly others: NodeLog[];
 }
 
-/** The furthest that any order came, and what was next in each log. */
+/** The longest order that was found, and the next event of each log after it. */
 interface LongestOrder {
   readonly steps: number;
   readonly path: readonly OrderedEvent[];
@@ -41,12 +45,12 @@ interface LongestOrder {
 
 export const followInterleavedLogs = async (
   instance: Instance<AnySpec>,
-  pool: LogSet,
+  logSet: LogSet,
   options: LogOptions,
 ): Promise<LogResult> => {
-  const { window: _shown, ...limits } = options;
+  const { window: _window, ...limits } = options;
   const tracker = new Tracker(instance, limits);
-  const search = new InterleavingSearch(tracker, pool);
+  const search = new InterleavingSearch(tracker, logSet);
   const found = await search.run();
   const common = {
     schema: 1 as const,
@@ -55,20 +59,18 @@ export const followInterleavedLogs = async (
     steps: found.steps,
   };
   if (found.kind === "order") {
-    const { isVacuous: empty } = search.tally;
-    const because =
-      "no action of the spec was ever matched to an observation, so nothing was checked";
+    const { isVacuous } = search.tally;
     return {
       ...common,
-      verdict: empty ? "inconclusive" : "conforms",
-      ...(empty ? { because } : {}),
+      verdict: isVacuous ? "inconclusive" : "conforms",
+      ...(isVacuous ? { because: NOTHING_MATCHED } : {}),
     };
   }
   const { divergence, at, waiting, isCertain } = found;
   return {
     ...common,
     verdict: isCertain ? "diverges" : "inconclusive",
-    ...(isCertain ? {} : { because: "too many orders of the events are possible to try them all" }),
+    ...(isCertain ? {} : { because: "the events have too many possible orders to try them all" }),
     ...(at ? { at: toLogLine(at) } : {}),
     waiting: waiting.map(toLogLine),
     divergence,
@@ -94,68 +96,72 @@ class InterleavingSearch {
   private readonly logSet: LogSet;
   private readonly steps = new WeakMap<LogEntry, LabeledStep>();
   private path: OrderedEvent[] = [];
+  /** The number of steps before `path`, which can no longer be undone. */
   private committed = 0;
   private first: ObservedValues = EMPTY_VIEW;
   private longest: LongestOrder | undefined;
+  /** Positions that led to a dead end. */
   private failed = new Set<string>();
+  /** Moves that `moveEventEarlier` has already made. */
   private tried = new Set<string>();
 
-  constructor(tracker: Tracker, pool: LogSet) {
+  constructor(tracker: Tracker, logSet: LogSet) {
     this.tracker = tracker;
-    this.logSet = pool;
+    this.logSet = logSet;
     this.decoder = new EventDecoder(tracker);
     this.tally = new MatchTally(tracker.model);
   }
 
   async run(): Promise<InterleavingResult> {
     await this.logSet.fill();
-    const begun = this.begin();
-    if (begun.kind !== "matched")
-      return this.buildFailure([], undefined, begun, undefined, [], true);
-    let now = begun.to;
-    let [moves, tries] = [0, 0];
+    const initial = this.begin();
+    if (initial.kind !== "matched")
+      return this.buildFailure([], undefined, initial, undefined, [], true);
+    let current = initial.to;
+    let [reorderings, backtracks] = [0, 0];
     let next = this.heads();
     for (;;) {
-      const taken = this.advance(now, next);
+      const taken = this.advance(current, next);
       if (taken) {
-        now = taken;
+        current = taken;
         if (this.path.length >= 2 * BACKTRACK_WINDOW) this.commitOldSteps();
-        if (this.tracker.size > MAX_CACHE_ENTRIES) now = this.evictCaches(now);
+        if (this.tracker.size > MAX_CACHE_ENTRIES) current = this.evictCaches(current);
         if (this.logSet.needsFill) await this.logSet.fill();
         next = this.heads();
-        if (next.length > 0 && !this.failed.has(this.positionKey(now))) continue;
+        if (next.length > 0 && !this.failed.has(this.positionKey(current))) continue;
         if (next.length === 0) return this.finish();
       } else if (this.path.length + this.committed > (this.longest?.steps ?? -1)) {
         const blocked = this.heads().map((log) => log.next as LogEntry);
         this.longest = {
           steps: this.path.length + this.committed,
           path: [...this.path],
-          at: now,
+          at: current,
           next: blocked,
         };
       }
-      this.failed.add(this.positionKey(now));
-      const moved = moves <= MAX_REORDERINGS ? this.moveEventEarlier() : undefined;
-      const back = moved ?? (++tries <= MAX_BACKTRACKS ? this.undoLast() : undefined);
-      if (moved) moves++;
-      if (!back) return this.blameEvent(moves <= MAX_REORDERINGS);
-      now = back.from;
-      next = back.others;
+      this.failed.add(this.positionKey(current));
+      const moved = reorderings <= MAX_REORDERINGS ? this.moveEventEarlier() : undefined;
+      const resumeAt = moved ?? (++backtracks <= MAX_BACKTRACKS ? this.undoLast() : undefined);
+      if (moved) reorderings++;
+      if (!resumeAt) return this.blameEvent(reorderings <= MAX_REORDERINGS);
+      current = resumeAt.from;
+      next = resumeAt.others;
     }
   }
 
-  /** The latest moment at which an event that comes next was possible: something after it has made it impossible. */
+  /** Undoes steps back to the latest point at which one of the blocked events was possible. */
   private moveEventEarlier(): Pick<OrderedEvent, "from" | "others"> | undefined {
     const next = this.logSet.logs.filter((log) => log.next !== undefined);
     for (let i = this.path.length - 1; i >= 0 && next.length > 0; i--) {
       const { from, log } = this.path[i];
-      // Nothing of a log can come before what stands before it there.
+      // An event cannot move before an earlier event of its own log.
       const own = next.indexOf(log);
       if (own >= 0) next.splice(own, 1);
       for (const other of next) {
         const key = `${this.committed + i} ${from.index} ${this.logSet.logs.indexOf(other)} ${other.taken}`;
-        const { observed: seen } = this.decode(other.next as LogEntry);
-        if (this.tried.has(key) || this.tracker.advance(from, seen).kind !== "matched") continue;
+        const { observed } = this.decode(other.next as LogEntry);
+        if (this.tried.has(key) || this.tracker.advance(from, observed).kind !== "matched")
+          continue;
         this.tried.add(key);
         while (this.path.length > i) this.undoLast();
         return { from, others: [other, ...this.heads().filter((each) => each !== other)] };
@@ -170,22 +176,22 @@ class InterleavingSearch {
     return last;
   }
 
-  /** What comes next in each log, the earliest first. */
+  /** Returns the logs that have a next event, the earliest first. */
   private heads(): NodeLog[] {
     return this.logSet.logs.filter((log) => log.next !== undefined).sort(compareNextEvents);
   }
 
   private begin(): MatchOutcome {
     const starts = this.logSet.logs.filter(({ next }) => next?.event.start !== undefined);
-    const looks = starts.map((log) => this.decoder.start(log.next as LogEntry));
+    const views = starts.map((log) => this.decoder.start(log.next as LogEntry));
     for (const log of starts)
       if (log.next?.event.does === undefined) {
         log.take();
         log.commit(1);
       }
     this.first = {
-      key: looks.map(({ key }) => key).join(),
-      leaves: looks.flatMap(({ leaves }) => leaves),
+      key: views.map(({ key }) => key).join(),
+      leaves: views.flatMap(({ leaves }) => leaves),
     };
     return this.tracker.start(this.first);
   }
@@ -193,28 +199,28 @@ class InterleavingSearch {
   /** Takes the first of the events that the spec can follow. */
   private advance(from: Candidates, next: readonly NodeLog[]): Candidates | undefined {
     for (const [i, log] of next.entries()) {
-      const logged = log.next as LogEntry;
-      const step = this.decode(logged);
-      const came = this.tracker.advance(from, step.observed);
-      if (came.kind !== "matched") continue;
+      const entry = log.next as LogEntry;
+      const step = this.decode(entry);
+      const outcome = this.tracker.advance(from, step.observed);
+      if (outcome.kind !== "matched") continue;
       log.take();
-      this.path.push({ log, entry: logged, step, from, others: next.slice(i + 1) });
-      this.mostCandidates = Math.max(this.mostCandidates, came.to.states.length);
-      return came.to;
+      this.path.push({ log, entry, step, from, others: next.slice(i + 1) });
+      this.mostCandidates = Math.max(this.mostCandidates, outcome.to.states.length);
+      return outcome.to;
     }
     return undefined;
   }
 
-  private decode(logged: LogEntry): LabeledStep {
-    const known = this.steps.get(logged);
+  private decode(entry: LogEntry): LabeledStep {
+    const known = this.steps.get(entry);
     if (known) return known;
-    const step = this.decoder.step(logged);
-    this.steps.set(logged, step);
+    const step = this.decoder.step(entry);
+    this.steps.set(entry, step);
     return step;
   }
 
-  private positionKey(now: Candidates): string {
-    return `${now.index} ${this.logSet.logs.map(({ taken }) => taken).join()}`;
+  private positionKey(current: Candidates): string {
+    return `${current.index} ${this.logSet.logs.map(({ taken }) => taken).join()}`;
   }
 
   private finish(): InterleavingResult {
@@ -226,7 +232,7 @@ class InterleavingSearch {
     this.tally.add(this.tracker.advance(from, step.observed));
   }
 
-  /** The first half of the steps stays as it is. */
+  /** Makes the older half of the path final, which keeps memory bounded. */
   private commitOldSteps(): void {
     const kept = this.path.slice(0, BACKTRACK_WINDOW);
     this.path = this.path.slice(BACKTRACK_WINDOW);
@@ -239,8 +245,8 @@ class InterleavingSearch {
       log.commit(kept.filter((taken) => taken.log === log).length);
   }
 
-  private evictCaches(now: Candidates): Candidates {
-    const [kept, ...froms] = this.tracker.forget([now, ...this.path.map(({ from }) => from)]);
+  private evictCaches(current: Candidates): Candidates {
+    const [kept, ...froms] = this.tracker.forget([current, ...this.path.map(({ from }) => from)]);
     this.path.forEach((taken, i) => {
       taken.from = froms[i];
     });
@@ -250,51 +256,51 @@ class InterleavingSearch {
     return kept;
   }
 
-  /** How many of the others could go on if it had been allowed. */
+  /** Counts the other blocked events that could happen if this one ignored its guard. */
   private countUnblocked(
-    logged: LogEntry,
+    entry: LogEntry,
     { states }: Candidates,
     next: readonly LogEntry[],
   ): number {
-    const { alternatives: ways } = this.decode(logged).observed.does;
-    const after = ways.flatMap((way) =>
-      way.length === 1
-        ? states.flatMap((at) => this.tracker.states.applyIgnoringGuard(at, way[0]))
+    const { alternatives } = this.decode(entry).observed.does;
+    const after = alternatives.flatMap((alternative) =>
+      alternative.length === 1
+        ? states.flatMap((at) => this.tracker.states.applyIgnoringGuard(at, alternative[0]))
         : [],
     );
     if (after.length === 0 || after.length > 100) return 0;
     return next.filter(
       (other) =>
-        other !== logged &&
+        other !== entry &&
         this.tracker.findPaths(after, this.decode(other).observed).ends.length > 0,
     ).length;
   }
 
-  /** Of all that could not come next, that for which the others wait, or else which the spec comes closest to. */
+  /** Reports the blocked event that most others wait for, or else the one closest to matching. */
   private blameEvent(isCertain: boolean): InterleavingResult {
     const { path, at, next } = this.longest as LongestOrder;
     for (const taken of path) this.count(taken);
-    const told = next.map((logged) => {
-      const step = this.decode(logged);
-      const came = this.tracker.advance(at, step.observed);
-      return { logged, found: this.buildFailure(path, step, came, logged, [], isCertain) };
+    const failures = next.map((entry) => {
+      const step = this.decode(entry);
+      const outcome = this.tracker.advance(at, step.observed);
+      return { logged: entry, found: this.buildFailure(path, step, outcome, entry, [], isCertain) };
     });
     const rank = new Map(
-      told.map((one) => [
+      failures.map((one) => [
         one,
         CLASSES_BY_RELEVANCE.length * this.countUnblocked(one.logged, at, next) -
           CLASSES_BY_RELEVANCE.indexOf(one.found.divergence.class),
       ]),
     );
-    told.sort((one, other) => (rank.get(other) as number) - (rank.get(one) as number));
-    const [best, ...others] = told;
-    return { ...best.found, waiting: others.map(({ logged }) => logged) };
+    failures.sort((one, other) => (rank.get(other) as number) - (rank.get(one) as number));
+    const [best, ...others] = failures;
+    return { ...best.found, waiting: others.map(({ logged: entry }) => entry) };
   }
 
   private buildFailure(
     path: readonly OrderedEvent[],
     step: LabeledStep | undefined,
-    came: MatchOutcome,
+    outcome: MatchOutcome,
     at: LogEntry | undefined,
     waiting: readonly LogEntry[],
     isCertain: boolean,
@@ -302,7 +308,7 @@ class InterleavingSearch {
     const steps = [...path.map((taken) => taken.step), ...(step ? [step] : [])];
     const start = path[0]?.from ?? this.longest?.at;
     const run = { omitted: this.committed, first: this.first, start, steps };
-    const divergence = explainDivergence(this.tracker, run, came);
+    const divergence = explainDivergence(this.tracker, run, outcome);
     return {
       kind: "none",
       steps: this.committed + path.length,
@@ -314,6 +320,7 @@ class InterleavingSearch {
   }
 }
 
+/** The divergences that point most directly at a bug come first. */
 const CLASSES_BY_RELEVANCE: readonly Divergence["class"][] = [
   "invariant-violated",
   "post-mismatch",
@@ -323,7 +330,7 @@ const CLASSES_BY_RELEVANCE: readonly Divergence["class"][] = [
   "no-action-enabled",
 ];
 
-/** In one file by their lines, else by their clocks, else whoever has done least. */
+/** Orders by time if both have one, else by line within one file, else by least progress. */
 const compareNextEvents = (one: NodeLog, other: NodeLog): number => {
   const [a, b] = [one.next as LogEntry, other.next as LogEntry];
   if (a.event.time !== undefined && b.event.time !== undefined) return a.event.time - b.event.time;

@@ -1,8 +1,9 @@
-// Logs that are read side by side: of each, what was taken and may be given back, and what comes next.
+// Buffers the log of each node, so that the interleaving search can take events and put them back.
 import type { LogEntry } from "./read-log.ts";
 
+/** The buffered events of one node, with a cursor. */
 export class NodeLog {
-  /** From the first that may be given back. */
+  /** Starts at the first event that can still be put back. */
   private entries: LogEntry[] = [];
   private position = 0;
 
@@ -10,18 +11,18 @@ export class NodeLog {
     return this.entries[this.position];
   }
 
-  /** How many come next and are known already. */
+  /** The number of events after the cursor that have been read. */
   get buffered(): number {
     return this.entries.length - this.position;
   }
 
-  /** How many were taken, since the last that cannot be given back. */
+  /** The number of events that were taken and can still be put back. */
   get taken(): number {
     return this.position;
   }
 
-  add(logged: LogEntry): void {
-    this.entries.push(logged);
+  add(entry: LogEntry): void {
+    this.entries.push(entry);
   }
   take(): void {
     this.position++;
@@ -29,21 +30,22 @@ export class NodeLog {
   undoTake(): void {
     this.position--;
   }
-  /** The first so many stay taken. */
+  /** Discards the first `count` taken events, which can then no longer be put back. */
   commit(count: number): void {
     this.entries = this.entries.slice(count);
     this.position -= count;
   }
 }
 
+/** The logs of all nodes. */
 export interface LogSet {
   readonly logs: readonly NodeLog[];
-  /** Whether it must read on before it is known what comes next. */
+  /** Whether `fill` must be called before the next events are known. */
   readonly needsFill: boolean;
   readonly fill: () => Promise<void>;
 }
 
-/** A file for each node. */
+/** Reads one file for each node. */
 export const combineFiles = (files: readonly AsyncGenerator<readonly LogEntry[]>[]): LogSet => {
   const logs = files.map(() => new NodeLog());
   const open = new Set(logs.keys());
@@ -51,7 +53,7 @@ export const combineFiles = (files: readonly AsyncGenerator<readonly LogEntry[]>
     while (open.has(i) && logs[i].buffered === 0) {
       const { done, value } = await files[i].next();
       if (done) open.delete(i);
-      else for (const logged of value) logs[i].add(logged);
+      else for (const entry of value) logs[i].add(entry);
     }
   };
   return {
@@ -66,22 +68,22 @@ export const combineFiles = (files: readonly AsyncGenerator<readonly LogEntry[]>
   };
 };
 
-/** How many lines of a file are looked at together: so late may a line of one node be, compared with those of others. */
+/** In a shared file, one node's lines may lag behind the others' by about this many lines. */
 export const READ_AHEAD_LINES = 10_000;
 
-/** One file with the lines of all nodes. */
+/** Splits one file into a log for each value of the events' `node` field. */
 export const splitByNode = (file: AsyncGenerator<readonly LogEntry[]>): LogSet => {
   const logs: NodeLog[] = [];
   const byNode = new Map<unknown, NodeLog>();
   let isOpen = true;
   const read = async () => {
-    while (isOpen && known() < READ_AHEAD_LINES) {
+    while (isOpen && countBuffered() < READ_AHEAD_LINES) {
       const { done, value } = await file.next();
       if (done) isOpen = false;
-      else for (const logged of value) logOf(logged.event.node).add(logged);
+      else for (const entry of value) getLog(entry.event.node).add(entry);
     }
   };
-  const logOf = (node: unknown): NodeLog => {
+  const getLog = (node: unknown): NodeLog => {
     const found = byNode.get(node);
     if (found) return found;
     const log = new NodeLog();
@@ -89,11 +91,11 @@ export const splitByNode = (file: AsyncGenerator<readonly LogEntry[]>): LogSet =
     logs.push(log);
     return log;
   };
-  const known = () => logs.reduce((sum, log) => sum + log.buffered, 0);
+  const countBuffered = () => logs.reduce((sum, log) => sum + log.buffered, 0);
   return {
     logs,
     get needsFill() {
-      return isOpen && known() < READ_AHEAD_LINES / 2;
+      return isOpen && countBuffered() < READ_AHEAD_LINES / 2;
     },
     fill: read,
   };

@@ -1,10 +1,8 @@
-// Logs as they are read: a line at a time, in batches.
+// Reads and validates a log file, which has one JSON event on each line.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { parseJsonLine, readLines } from "../../history/input/read-lines.ts";
 import type { Json } from "../../result.ts";
-
-// One line of a program's log: what the program says that it did, and as much as it likes of the state.
 
 type JsonObject = { readonly [name: string]: Json };
 
@@ -14,25 +12,29 @@ export type LoggedHint =
   | { readonly action: string; readonly args?: JsonObject }
   | { readonly inOrder: readonly LoggedHint[] };
 
+/** One line of a log: what the program did, and any part of the spec's state. */
 export interface LogEvent {
-  /** What it is to the spec: one of its actions, one of several, or "stutter" for nothing. Without it: any one action, or nothing. */
+  /**
+   * The action of the spec that the event stands for, a list of alternatives, or "stutter". If
+   * absent, the event may be any single action or a stutter.
+   */
   readonly does?: LoggedHint | readonly LoggedHint[];
-  /** Of the one action that is named. */
+  /** The arguments, if `does` names a single action. */
   readonly args?: JsonObject;
-  /** Parts of the spec's state. */
+  /** Parts of the spec's state before and after the event. */
   readonly before?: JsonObject;
   readonly after?: JsonObject;
-  /** Who logged it, where the lines of several nodes are in one file. */
+  /** The node that logged the event, if several nodes share one file. */
   readonly node?: string | number;
-  /** On any clock: of two nodes' events, the earlier is tried first. It decides nothing. */
+  /** A time on any clock. Earlier events are tried first, but the verdict does not rely on it. */
   readonly time?: number;
-  /** What reports call it. */
+  /** The name of the event in reports. */
   readonly event?: string;
-  /** Of a first line: parts of the initial state. */
+  /** Parts of the initial state. Used only on the first line. */
   readonly start?: JsonObject;
 }
 
-/** An event, and where it stands. */
+/** An event with its location in the file. */
 export interface LogEntry {
   readonly event: LogEvent;
   readonly file: string;
@@ -43,34 +45,38 @@ export interface LogEntry {
 const FIELDS = ["does", "args", "before", "after", "node", "time", "event", "start", "extra"];
 const OBJECT_FIELDS = ["args", "before", "after", "start"] as const;
 
-/** @throws SpecError that says what is wrong with it. */
-export const parseLogEvent = (given: unknown, place: string): LogEvent => {
-  const wrong = (message: string) => new SpecError(`${place}: ${message}`);
-  if (!isObject(given)) throw wrong(`expected an object such as {"does":"commit","after":{...}}`);
-  for (const name in given)
+/** @throws SpecError if the value is not a valid event. */
+export const parseLogEvent = (value: unknown, location: string): LogEvent => {
+  const createError = (message: string) => new SpecError(`${location}: ${message}`);
+  if (!isObject(value))
+    throw createError(`expected an object such as {"does":"commit","after":{...}}`);
+  for (const name in value)
     if (!FIELDS.includes(name))
-      throw wrong(
-        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`,
+      throw createError(
+        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Put your own data in the field "extra".`,
       );
   for (const name of OBJECT_FIELDS)
-    if (given[name] !== undefined && !isObject(given[name])) throw wrong(`${name} is no object`);
-  const event = given as LogEvent;
+    if (value[name] !== undefined && !isObject(value[name]))
+      throw createError(`${name} must be an object`);
+  const event = value as LogEvent;
   if (event.args !== undefined && typeof event.does !== "string")
-    throw wrong(
-      'args belong to one action. Name it in does, or give each of several its own: {"action":...,"args":{...}}.',
+    throw createError(
+      '"args" needs a single action name in "does". For several actions, give each its own: {"action":...,"args":{...}}.',
     );
-  if (event.time !== undefined && typeof event.time !== "number") throw wrong("time is no number");
+  if (event.time !== undefined && typeof event.time !== "number")
+    throw createError("time must be a number");
   return event;
 };
 
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Turns a line of another format into events; none for what says nothing of the spec. */
-export type LineTranslator = (value: unknown, place: string) => readonly LogEvent[];
+/** Turns a parsed line into events. Returns none for a line that is irrelevant to the spec. */
+export type LineTranslator = (value: unknown, location: string) => readonly LogEvent[];
 
-const translateNativeLine: LineTranslator = (value, place) => [parseLogEvent(value, place)];
+const translateNativeLine: LineTranslator = (value, location) => [parseLogEvent(value, location)];
 
+/** Yields the events of a file in batches. The file `-` is the standard input. */
 export async function* readLog(
   file: string,
   cwd: string,

@@ -1,5 +1,6 @@
-// Tours of a spec's graph that need no driver. The implementation is searched for ways to take each step of the graph, and a run that
-// takes no new step for a while is dropped. So the size of the spec decides the cost, and not the number of interleavings.
+// Covers the spec's state graph without a driver. It searches the implementation for runs that take
+// each edge of the graph, and drops a run that covers no new edge for a while. So the cost depends
+// on the size of the spec, and not on the number of interleavings.
 
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { Happened } from "../../../specs/language/mapping.ts";
@@ -14,10 +15,11 @@ import { watch } from "../watch.ts";
 import { buildStateGraph, type StateGraph } from "./tours.ts";
 
 export interface GuidedTourResult {
-  /** Steps of the graph, and how many of them were taken, as far as the mapping shows. */
+  /** The number of edges in the graph. */
   readonly steps: number;
+  /** The number of edges that were taken, as far as the mapping shows. */
   readonly taken: number;
-  /** Actions of the graph of which no step was taken. */
+  /** Actions of which no edge was taken. */
   readonly neverTaken: readonly string[];
   /** A run that the spec does not allow. */
   readonly diverged?: RunReport;
@@ -31,7 +33,7 @@ interface TourNode<State, T> {
 
 const MAX_SPEC_STATES = 100_000;
 
-/** @param detour steps of the implementation after which a run is dropped, if none of them took a new step of the graph */
+/** `detour` is the number of steps after which a run is dropped if it covered no new edge. */
 export const runGuidedTour = <State, T extends Happened>(
   instance: Instance<AnySpec>,
   system: ConformSystem<State, T>,
@@ -54,20 +56,20 @@ export const runGuidedTour = <State, T extends Happened>(
       detour,
     );
     if (run === undefined) {
-      const advances = [...tracker.cachedSets()].flatMap(({ next }) => [...next.values()]);
-      if (advances.some((advance) => advance.kind === "matched" && advance.isInformative))
+      const outcomes = [...tracker.cachedSets()].flatMap(({ next }) => [...next.values()]);
+      if (outcomes.some((match) => match.kind === "matched" && match.isInformative))
         return coverage.result();
       throw new SpecError(
         `no step named an action of ${instance.target} or showed any of its state. Check the mapping.`,
       );
     }
     const watched = watch(instance, mapping, { eager: true, window: run.length });
-    for (const { state, parent: came } of run) {
-      if (came === undefined) watched.start(state);
-      else watched.step(came.step, state);
+    for (const { state, parent } of run) {
+      if (parent === undefined) watched.start(state);
+      else watched.step(parent.step, state);
     }
     const diverged = watched.report();
-    // A hidden step may have been possible only before it was needed.
+    // A hidden step may have been enabled only before it was needed. Then retry in eager mode.
     const { outcome } = diverged;
     const fits = outcome.verdict === "conforms" || outcome.divergence.class === "nothing-observed";
     return fits && !eager ? tour(true) : { ...coverage.result(), diverged };
@@ -79,35 +81,39 @@ const trackEdgeCoverage = ({ states, edges }: StateGraph, tracker: Tracker) => {
   const indices = new Map(
     states.map((state, index) => [getStateKey(tracker.model.variables, state), index]),
   );
-  const left = new Set(edges.map(({ from, action, to }) => `${from} ${action} ${to}`));
-  const never = new Set(edges.map(({ action }) => action));
-  const steps = left.size;
+  const uncovered = new Set(edges.map(({ from, action, to }) => `${from} ${action} ${to}`));
+  const neverTaken = new Set(edges.map(({ action }) => action));
+  const steps = uncovered.size;
   return {
-    /** Whether a step was new. */
-    take: (before: Candidates, seen: ObservedStep): boolean => {
-      const { size } = left;
-      for (const { from, action, to } of tracker.findPaths(before.states, seen).steps)
-        if (left.delete(`${indices.get(from.key)} ${action.name} ${indices.get(to.key)}`))
-          never.delete(action.name);
-      return left.size < size;
+    /** Marks the edges that an observed step may stand for. Returns whether any was new. */
+    take: (before: Candidates, observed: ObservedStep): boolean => {
+      const { size } = uncovered;
+      for (const { from, action, to } of tracker.findPaths(before.states, observed).steps)
+        if (uncovered.delete(`${indices.get(from.key)} ${action.name} ${indices.get(to.key)}`))
+          neverTaken.delete(action.name);
+      return uncovered.size < size;
     },
-    result: (): GuidedTourResult => ({ steps, taken: steps - left.size, neverTaken: [...never] }),
+    result: (): GuidedTourResult => ({
+      steps,
+      taken: steps - uncovered.size,
+      neverTaken: [...neverTaken],
+    }),
   };
 };
 
-/** The first run that the spec cannot follow. */
+/** Runs the search, and returns the first run that the spec cannot follow. */
 const findDivergingRun = <State, T extends Happened>(
   system: ConformSystem<State, T>,
   tracker: Tracker,
-  sight: MappingAdapter<State, T>,
-  take: (before: Candidates, seen: ObservedStep) => boolean,
+  adapter: MappingAdapter<State, T>,
+  take: (before: Candidates, observed: ObservedStep) => boolean,
   detour: number,
 ): readonly Omit<TourNode<State, T>, "candidates">[] | undefined => {
-  /** By the number of steps since the last new one. The fewest come first. */
+  /** Indexed by the number of steps since the last new edge. Lower indices are expanded first. */
   const queues = Array.from({ length: detour }, (): TourNode<State, T>[] => []);
   const expanded = new Set<string>();
   for (const state of system.initial()) {
-    const started = tracker.start(sight.view(state));
+    const started = tracker.start(adapter.view(state));
     if (started.kind !== "matched") return [{ state }];
     queues[0].push({ state, candidates: started.to });
   }
@@ -119,19 +125,19 @@ const findDivergingRun = <State, T extends Happened>(
     if (expanded.has(key)) continue;
     expanded.add(key);
     for (const step of system.successors(from.state)) {
-      const reached = { state: step.state, came: { from, step } };
-      const seen = sight.step(step, from.state, step.state, sight.view(step.state));
-      const isNew = !from.candidates.next.has(seen) && take(from.candidates, seen);
-      const advanced = tracker.advance(from.candidates, seen);
-      if (advanced.kind !== "matched") return [...traceRunTo(from), reached];
-      queues[isNew ? 0 : idle + 1]?.push({ ...reached, candidates: advanced.to });
+      const reached = { state: step.state, parent: { from, step } };
+      const observed = adapter.step(step, from.state, step.state, adapter.view(step.state));
+      const isNew = !from.candidates.next.has(observed) && take(from.candidates, observed);
+      const outcome = tracker.advance(from.candidates, observed);
+      if (outcome.kind !== "matched") return [...traceRunTo(from), reached];
+      queues[isNew ? 0 : idle + 1]?.push({ ...reached, candidates: outcome.to });
     }
   }
 };
 
 const traceRunTo = <State, T>(last: TourNode<State, T>): TourNode<State, T>[] => {
   const run = [last];
-  for (let { parent: came } = last; came !== undefined; came = came.from.parent)
-    run.push(came.from);
+  for (let { parent } = last; parent !== undefined; parent = parent.from.parent)
+    run.push(parent.from);
   return run.reverse();
 };

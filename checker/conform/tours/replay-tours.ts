@@ -1,3 +1,6 @@
+// Runs the tests that `tours` generates on an implementation, through a driver that the user
+// writes.
+
 import type { AnySpec, Args, View } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
@@ -15,8 +18,12 @@ import { type StatePart, splitIntoParts } from "../state-parts.ts";
 import type { GraphEdge, Tours } from "./tours.ts";
 import { planTours, type TourPlan } from "./tours.ts";
 
-/** What a driver returns for a step that the implementation never takes, with a reason. It must leave the implementation as it is. */
 export const NOT_OFFERED = "not offered";
+
+/**
+ * A driver returns this for a step that the implementation never takes, optionally with a reason.
+ * It must then leave the implementation unchanged.
+ */
 export type NotOffered = typeof NOT_OFFERED | `${typeof NOT_OFFERED}: ${string}`;
 type DriverResult = NotOffered | Nothing;
 
@@ -24,18 +31,23 @@ type DriverResult = NotOffered | Nothing;
 export interface Driver<D extends AnySpec> {
   /** Starts the implementation in this initial state of the spec. */
   readonly start: (initial: Read<D["state"]>) => DriverResult;
+  /** For each action of the spec, a function that performs it, or "not offered". */
   readonly actions: {
     readonly [K in keyof ActionsOf<D>]:
       | ((args: Args<ActionsOf<D>[K]>) => DriverResult)
       | NotOffered;
   };
-  /** The implementation's state as the spec's variables. */
+  /** Returns the implementation's current state, in terms of the spec's variables. */
   readonly view: () => View<D["state"]>;
 }
 
+/** A test after which the implementation's state differed from the spec's. */
 export interface TourDivergence {
+  /** The name of the instance. */
   readonly target: string;
+  /** The steps of the test, each with what the view showed after it. */
   readonly steps: readonly (NamedStep & { readonly seen: ObservedFields })[];
+  /** The view before the first step. */
   readonly start: ObservedFields;
   /** Found after the last step, or at the start if there are no steps. */
   readonly differences: readonly Difference[];
@@ -43,48 +55,65 @@ export interface TourDivergence {
 
 /** Steps of the spec that the implementation does not take, grouped by action and reason. */
 export interface Refusal {
+  /** The name of the action. */
   readonly action: string;
-  /** Empty if no reason was given. */
+  /** The driver's reason. Empty if it gave none. */
   readonly why: string;
+  /** The number of edges that were refused for this reason. */
   readonly edges: number;
 }
 
+/** The result of `replayTours`. */
 export interface ToursResult {
+  /** The version of this format. */
   readonly schema: 1;
+  /** The name of the instance. */
   readonly target: string;
   /** `inconclusive` if no step was offered, or if the view showed nothing after any step. */
   readonly verdict: "conforms" | "diverges" | "inconclusive";
   /** Why the verdict is `inconclusive`. */
   readonly because?: "nothing-offered" | "nothing-observed";
+  /** The number of states in the spec's graph. */
   readonly states: number;
+  /** The number of edges in the spec's graph. */
   readonly edges: number;
-  /** Edges that were replayed, edges that are not offered, and edges that can only be reached through those. */
+  /** The number of edges that were replayed. */
   readonly replayed: number;
+  /** The number of edges that the implementation does not offer. */
   readonly notOffered: number;
+  /** The number of edges that can be reached only through edges that are not offered. */
   readonly unreached: number;
   /** Steps that are not offered, the most frequent first. */
-  readonly groupRefusals: readonly Refusal[];
+  readonly refusals: readonly Refusal[];
+  /** The number of tests that were run. */
   readonly tests: number;
+  /** The number of steps in those tests. */
   readonly steps: number;
+  /** The time that the tests took. */
   readonly seconds: number;
   /** Actions that were never offered. */
   readonly neverOffered: readonly string[];
+  /** The first test that failed. */
   readonly divergence?: TourDivergence;
 }
 
 /**
- * Runs the tests made by `tours` on an implementation, and compares its state with the spec's after every step. If the implementation
- * does not offer a step, that test ends, and the steps behind it are tried in another way.
+ * Runs the tests made by `tours` on an implementation, and compares its state with the spec's after
+ * every step. If the implementation does not offer a step, that test ends, and the edges behind it
+ * are tried along another path.
  * @throws SpecError if a function of the driver returns a promise.
  */
 export const replayTours = <D extends AnySpec>(
-  given: Tours<D>,
+  plannedTours: Tours<D>,
   driver: Driver<NoInfer<D>>,
 ): ToursResult =>
-  new TourReplay(given as unknown as Tours<AnySpec>, driver as unknown as Driver<AnySpec>).run();
+  new TourReplay(
+    plannedTours as unknown as Tours<AnySpec>,
+    driver as unknown as Driver<AnySpec>,
+  ).run();
 
-const isRefusal = (said: unknown): said is NotOffered =>
-  typeof said === "string" && said.startsWith(NOT_OFFERED);
+const isRefusal = (result: unknown): result is NotOffered =>
+  typeof result === "string" && result.startsWith(NOT_OFFERED);
 
 class TourReplay {
   private readonly tours: Tours<AnySpec>;
@@ -92,7 +121,7 @@ class TourReplay {
   private readonly model: Model;
   private readonly parts: StatePart;
   private readonly isReplayed: boolean[] = [];
-  /** By edge, why. */
+  /** The driver's answer for each edge that it did not offer. */
   private readonly refusalByEdge: (NotOffered | undefined)[] = [];
   private readonly refusedStarts = new Set<number>();
   private hasObservation = false;
@@ -117,11 +146,11 @@ class TourReplay {
   run(): ToursResult {
     const start = performance.now();
     const { graph } = this.tours;
-    for (let fresh = true; fresh && !this.divergence; ) {
-      fresh = false;
+    for (let hasProgressed = true; hasProgressed && !this.divergence; ) {
+      hasProgressed = false;
       for (const plan of this.planRemaining()) {
         if (this.divergence) break;
-        if (this.replay(plan)) fresh = true;
+        if (this.replay(plan)) hasProgressed = true;
       }
     }
     const count = (marks: readonly unknown[]) => marks.filter(Boolean).length;
@@ -138,7 +167,7 @@ class TourReplay {
       replayed,
       notOffered,
       unreached: this.divergence ? 0 : graph.edges.length - replayed - notOffered,
-      groupRefusals: this.refusals(),
+      refusals: this.refusals(),
       tests: this.tests,
       steps: this.steps,
       seconds: (performance.now() - start) / 1_000,
@@ -160,7 +189,7 @@ class TourReplay {
     ).filter(({ initial }) => !this.refusedStarts.has(initial));
   }
 
-  /** Whether anything was learnt: a step that was taken for the first time, or one that is not offered. */
+  /** Runs one test. Returns whether it made progress, so that planning again is worthwhile. */
   private replay({ initial, edges }: TourPlan): boolean {
     if (isRefusal(this.start(initial))) {
       this.refusedStarts.add(initial);
@@ -169,21 +198,21 @@ class TourReplay {
     this.tests++;
     const taken: GraphEdge[] = [];
     if (!this.compareState(initial, initial, taken)) return true;
-    let learnt = false;
+    let hasProgressed = false;
     for (const edge of edges) {
-      learnt ||= !this.isReplayed[edge.index];
-      const refused = this.perform(edge);
-      if (isRefusal(refused)) {
-        // What was offered before, in the same state of the spec, is refused here alone: the view does not tell everything.
-        if (!this.isReplayed[edge.index]) this.refusalByEdge[edge.index] = refused;
-        return learnt;
+      hasProgressed ||= !this.isReplayed[edge.index];
+      const answer = this.perform(edge);
+      if (isRefusal(answer)) {
+        // An edge that was replayed before stays replayed: the view does not show all the state.
+        if (!this.isReplayed[edge.index]) this.refusalByEdge[edge.index] = answer;
+        return hasProgressed;
       }
       taken.push(edge);
       this.isReplayed[edge.index] = true;
       this.steps++;
       if (!this.compareState(initial, edge.to, taken)) return true;
     }
-    return learnt;
+    return hasProgressed;
   }
 
   private start(initial: number): DriverResult {
@@ -203,24 +232,25 @@ class TourReplay {
   private refusals(): readonly Refusal[] {
     const all = new Map<string, Refusal>();
     for (const { index, action } of this.tours.graph.edges) {
-      const refused = this.refusalByEdge[index];
-      if (refused === undefined) continue;
-      const why = refused.slice(NOT_OFFERED.length + 2);
+      const answer = this.refusalByEdge[index];
+      if (answer === undefined) continue;
+      const why = answer.slice(NOT_OFFERED.length + 2);
       const key = `${action}: ${why}`;
       all.set(key, { action, why, edges: (all.get(key)?.edges ?? 0) + 1 });
     }
     return [...all.values()].sort((one, other) => other.edges - one.edges);
   }
 
+  /** Returns whether the view matches the spec's state. Records a divergence if it does not. */
   private compareState(initial: number, at: number, taken: readonly GraphEdge[]): boolean {
     const { graph } = this.tours;
-    const seen = this.readView();
-    this.hasObservation ||= taken.length > 0 && !isBlank(seen);
-    if (matchesObservation(seen, graph.states[at])) return true;
+    const observed = this.readView();
+    this.hasObservation ||= taken.length > 0 && !isBlank(observed);
+    if (matchesObservation(observed, graph.states[at])) return true;
     this.divergence = {
       target: graph.target,
       ...this.recordRun(initial, taken),
-      differences: listDifferences(seen, graph.states[at]),
+      differences: listDifferences(observed, graph.states[at]),
     };
     return false;
   }
@@ -229,7 +259,7 @@ class TourReplay {
     return parseView(this.parts, this.driver.view(), `the view of ${this.tours.target}`);
   }
 
-  /** The run once more, for what was seen on the way. */
+  /** Runs a failed test again, to record the view after each step. */
   private recordRun(
     initial: number,
     taken: readonly GraphEdge[],

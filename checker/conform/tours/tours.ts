@@ -1,3 +1,9 @@
+// Model-based testing: generates tests ("tours") that together take every edge of a spec's state
+// graph. Each test takes a shortest path to an uncovered edge, and goes on while others are near.
+//
+// replay-tours.ts runs these tests through a driver. guided-tour.ts needs no driver: it searches an
+// implementation for runs that cover the same graph.
+
 import type { AnySpec, Instance, Step } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -9,42 +15,41 @@ import { createTransitionSystem } from "../../model/semantics/transition-system.
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 
-// Tests that take every step of a state graph: a shortest way to a step that is still to be taken, and then on as long as there
-// is one.
-
 /** A test: an initial state, and the edges from there. */
 export interface TourPlan {
   readonly initial: number;
   readonly edges: readonly GraphEdge[];
 }
 
-/** How far a test looks for a step that is still to be taken before it ends. */
+/** A test ends if no state within this many steps has an uncovered edge. */
 const MAX_LOOKAHEAD = 3;
 
-/** Plans over the edges that are wanted, along open ones only. What cannot be reached so is left out. */
+/** Plans tests that cover the wanted edges, using only open edges. Skips unreachable ones. */
 export const planTours = (
   graph: StateGraph,
   isOpen: (edge: GraphEdge) => boolean,
   isWanted: (edge: GraphEdge) => boolean,
 ): TourPlan[] => {
   const tree = buildShortestPathTree(graph, isOpen);
-  const left = graph.out.map((edges) => edges.filter((edge) => isOpen(edge) && isWanted(edge)));
+  const uncovered = graph.out.map((edges) =>
+    edges.filter((edge) => isOpen(edge) && isWanted(edge)),
+  );
   const open = graph.out.map((edges) => edges.filter(isOpen));
-  const take = (edge: GraphEdge) => {
-    const at = left[edge.from].indexOf(edge);
-    if (at >= 0) left[edge.from].splice(at, 1);
+  const markCovered = (edge: GraphEdge) => {
+    const at = uncovered[edge.from].indexOf(edge);
+    if (at >= 0) uncovered[edge.from].splice(at, 1);
   };
   const plans: TourPlan[] = [];
   for (const [state, { reachable }] of tree.entries()) {
-    while (reachable && left[state].length > 0) {
+    while (reachable && uncovered[state].length > 0) {
       const edges = listEdgesTo(state, tree);
-      edges.forEach(take);
+      edges.forEach(markCovered);
       const initial = edges[0]?.from ?? state;
       for (let at = state; ; at = (edges.at(-1) as GraphEdge).to) {
-        const next = findNextEdges(at, left, open);
+        const next = findNextEdges(at, uncovered, open);
         if (next === undefined) break;
         for (const edge of next) {
-          take(edge);
+          markCovered(edge);
           edges.push(edge);
         }
       }
@@ -59,54 +64,56 @@ interface TreeEntry {
   readonly parentEdge: GraphEdge | undefined;
 }
 
-/** The graph's own tree, or another one where that goes along closed edges. */
+/** Finds a shortest path of open edges to each state, by breadth-first search. */
 const buildShortestPathTree = (
   { states, initial, out }: StateGraph,
   isOpen: (edge: GraphEdge) => boolean,
 ): readonly TreeEntry[] => {
-  const ways: TreeEntry[] = states.map((_, i) => ({ reachable: i < initial, by: undefined }));
+  const tree: TreeEntry[] = states.map((_, i) => ({
+    reachable: i < initial,
+    parentEdge: undefined,
+  }));
   const queue = states.slice(0, initial).map((_, i) => i);
   for (const at of queue) {
     for (const edge of out[at]) {
-      if (ways[edge.to].reachable || !isOpen(edge)) continue;
-      ways[edge.to] = { reachable: true, parentEdge: edge };
+      if (tree[edge.to].reachable || !isOpen(edge)) continue;
+      tree[edge.to] = { reachable: true, parentEdge: edge };
       queue.push(edge.to);
     }
   }
-  return ways;
+  return tree;
 };
 
-const listEdgesTo = (state: number, ways: readonly TreeEntry[]): GraphEdge[] => {
+const listEdgesTo = (state: number, tree: readonly TreeEntry[]): GraphEdge[] => {
   const edges: GraphEdge[] = [];
-  for (let edge = ways[state].parentEdge; edge; edge = ways[edge.from].parentEdge) edges.push(edge);
+  for (let edge = tree[state].parentEdge; edge; edge = tree[edge.from].parentEdge) edges.push(edge);
   return edges.reverse();
 };
 
 type EdgesByState = readonly (readonly GraphEdge[])[];
 
-/** A step that is still to be taken, from here or from near by: those that stay here first. */
+/** Returns an uncovered edge from this state, self-loops first, or else a short path to one. */
 const findNextEdges = (
   from: number,
-  left: EdgesByState,
+  uncovered: EdgesByState,
   open: EdgesByState,
 ): readonly GraphEdge[] | undefined => {
-  const here = left[from].find((edge) => edge.to === from) ?? left[from][0];
+  const here = uncovered[from].find((edge) => edge.to === from) ?? uncovered[from][0];
   if (here) return [here];
-  const ways = new Map<number, readonly GraphEdge[]>([[from, []]]);
-  for (const [at, way] of ways) {
-    if (way.length >= MAX_LOOKAHEAD) return undefined;
+  const paths = new Map<number, readonly GraphEdge[]>([[from, []]]);
+  for (const [at, path] of paths) {
+    if (path.length >= MAX_LOOKAHEAD) return undefined;
     for (const edge of open[at]) {
-      if (ways.has(edge.to)) continue;
-      const on = [...way, edge];
-      if (left[edge.to].length > 0) return on;
-      ways.set(edge.to, on);
+      if (paths.has(edge.to)) continue;
+      const extended = [...path, edge];
+      if (uncovered[edge.to].length > 0) return extended;
+      paths.set(edge.to, extended);
     }
   }
   return undefined;
 };
 
-// A small instance's states and every step between them, within the instance's bounds.
-
+/** A step of the spec. `from` and `to` are indices into the graph's states. */
 export interface GraphEdge {
   readonly index: number;
   readonly from: number;
@@ -115,21 +122,22 @@ export interface GraphEdge {
   readonly args: Arguments;
 }
 
+/** All states of a small instance within its bounds, and every step between them. */
 export interface StateGraph {
   readonly target: string;
   readonly states: readonly PlainState[];
-  /** How many of the first states are initial ones. */
+  /** The number of initial states. They come first in `states`. */
   readonly initial: number;
   readonly edges: readonly GraphEdge[];
   /** The edges out of each state, in declared order. */
   readonly out: readonly (readonly GraphEdge[])[];
 }
 
-/** @throws SpecError when there are more states than `most`. */
-export const buildStateGraph = (instance: Instance<AnySpec>, most: number): StateGraph => {
+/** @throws SpecError if the instance has more than `maxStates` states. */
+export const buildStateGraph = (instance: Instance<AnySpec>, maxStates: number): StateGraph => {
   const model = buildModel(instance, []);
   const system = createTransitionSystem(model);
-  const judge = new PropertyEvaluator(model);
+  const evaluator = new PropertyEvaluator(model);
   const reached = new VisitedStates<PlainState>();
   const edges: GraphEdge[] = [];
   const out: GraphEdge[][] = [];
@@ -138,24 +146,24 @@ export const buildStateGraph = (instance: Instance<AnySpec>, most: number): Stat
     const key = system.key(state);
     const known = reached.indexOf(key);
     if (known !== undefined) return known;
-    if (reached.size >= most) {
+    if (reached.size >= maxStates) {
       throw new SpecError(
-        `${instance.target} has more than ${most} states, too many to visit every step. Take a smaller instance, or raise states.`,
+        `${instance.target} has more than ${maxStates} states, too many to visit every step. Use a smaller instance, or raise the limit \`states\`.`,
       );
     }
     return reached.add(state, key, parent);
   };
 
   for (const state of system.initial())
-    if (judge.findFailedWithin(state) === undefined) indexOf(state, -1);
+    if (evaluator.findFailedWithin(state) === undefined) indexOf(state, -1);
   const initial = reached.size;
   for (let from = 0; from < reached.size; from++) {
     out.push([]);
     const before = reached.at(from);
     for (const { action, args, state } of system.successors(before)) {
       if (
-        judge.findFailedAllow(before, state, { name: action, args }) !== undefined ||
-        judge.findFailedWithin(state) !== undefined
+        evaluator.findFailedAllow(before, state, { name: action, args }) !== undefined ||
+        evaluator.findFailedWithin(state) !== undefined
       )
         continue;
       const edge = { index: edges.length, from, to: indexOf(state, from), action, args };
@@ -168,25 +176,33 @@ export const buildStateGraph = (instance: Instance<AnySpec>, most: number): Stat
 
 /** A test: an initial state of the spec, and steps from there, each with the state after it. */
 export interface Tour<D extends AnySpec> {
+  /** The state in which the test starts. */
   readonly initial: Read<D["state"]>;
+  /** The actions to take, each with the state that it must lead to. */
   readonly steps: readonly (Step<ActionsOf<D>> & { readonly state: Read<D["state"]> })[];
 }
 
 /** Tests that together take every step of an instance. */
 export interface Tours<D extends AnySpec> {
+  /** The name of the instance. */
   readonly target: string;
+  /** The instance that the tests were made from. */
   readonly instance: Instance<D>;
+  /** The instance's state graph, within its bounds. */
   readonly graph: StateGraph;
-  /** Those of the instance, within its bounds, and the steps between them. */
+  /** The number of states in the graph. */
   readonly states: number;
+  /** The number of edges in the graph. */
   readonly edges: number;
+  /** The generated tests. */
   readonly tests: readonly Tour<D>[];
-  /** Those of all tests: an edge may be taken more than once. */
+  /** The total number of steps in the tests. An edge may be taken more than once. */
   readonly steps: number;
 }
 
 /**
- * Makes tests for an implementation from the state graph of a small instance. Together they take every step of the graph.
+ * Generates tests for an implementation from the state graph of a small instance. Together they
+ * take every edge of the graph. Run them with `replayTours`.
  * @throws SpecError if there are more states than the limit (default: 100,000).
  */
 export const tours = <D extends AnySpec>(

@@ -1,5 +1,6 @@
 /**
- * Reads EDN as JSON. Keywords, symbols and characters become strings, lists become arrays, and tags are dropped. Integers are exact.
+ * Reads EDN as JSON. Keywords, symbols and characters become strings, lists become arrays, and tags
+ * are dropped. Integers are exact.
  *
  * Source: https://github.com/edn-format/edn
  */
@@ -95,7 +96,8 @@ const readAtom = (token: string): Json => {
       : fromBigInteger(BigInt(token.replace("N", "")));
   if (/^[-+]?\d+(\.\d*)?([eE][-+]?\d+)?M?$/.test(token)) {
     const number = Number.parseFloat(token);
-    // A decimal with more digits than a number holds stays text, so that it does not merge with its neighbors.
+    // A decimal with more digits than a number holds stays text, so that it does not merge with its
+    // neighbors.
     const isExact = Number.isFinite(number) && !(token.endsWith("M") && token.length > 17);
     return isExact ? number : token;
   }

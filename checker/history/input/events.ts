@@ -1,11 +1,10 @@
-// Events put together to operations: an invocation, and what came back to the same process.
+// Validates the events of a history, and pairs each invocation with its response to form
+// operations.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type HistoryEvent, type Operation, type Outcome, toCanonicalText } from "../operation.ts";
 import { normalizeValue, readBigInteger } from "../values.ts";
-
-// One line of a history in our own format, looked at closely: a misspelt field would be a value that nobody checks.
 
 /** An event that has been validated. Its key and value are normalized. */
 export interface RecordedEvent extends Omit<HistoryEvent, "start" | "end"> {
@@ -28,45 +27,47 @@ const FIELDS = [
 ];
 const TYPES = ["invoke", "ok", "fail", "info"];
 
-/** @throws SpecError that says what is wrong with it. */
-export const parseHistoryEvent = (given: unknown, place: string): RecordedEvent => {
-  const wrong = (message: string) => new SpecError(`${place}: ${message}`);
-  if (typeof given !== "object" || given === null || Array.isArray(given))
-    throw wrong(
-      `expected an object such as {"process":1,"type":"invoke","f":"read"}, and found ${formatShort(given)}`,
+/** Rejects unknown fields, since a misspelled one would go unchecked. @throws SpecError */
+export const parseHistoryEvent = (input: unknown, location: string): RecordedEvent => {
+  const createError = (message: string) => new SpecError(`${location}: ${message}`);
+  if (typeof input !== "object" || input === null || Array.isArray(input))
+    throw createError(
+      `expected an object such as {"process":1,"type":"invoke","f":"read"}, got ${formatShort(input)}`,
     );
-  for (const name in given) {
+  for (const name in input) {
     if (!FIELDS.includes(name))
-      throw wrong(
-        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Whatever else you log can go into extra.`,
+      throw createError(
+        `unknown field "${name}"; ${suggestion(name, FIELDS, "fields")} Put your own data in the field "extra".`,
       );
   }
-  const event = given as Record<string, unknown>;
+  const event = input as Record<string, unknown>;
   const process = readBigInteger(event.process)?.toString() ?? event.process;
   if (typeof process !== "string" && typeof process !== "number")
-    throw wrong(
-      `process is ${describeValue(event.process)}. It names the client, by a text or a number.`,
+    throw createError(
+      `process is ${describeValue(event.process)}. It must be a string or number that names the client.`,
     );
   if (typeof event.f !== "string")
-    throw wrong(`f is ${describeValue(event.f)}. It says what was done, such as "read".`);
+    throw createError(
+      `f is ${describeValue(event.f)}. It must name the operation, such as "read".`,
+    );
   if (event.type === undefined && event.start === undefined)
-    throw wrong(
-      "type is missing. It is one of invoke, ok, fail, info; a whole operation has a start and an end instead.",
+    throw createError(
+      "type is missing. Use one of invoke, ok, fail, info, or describe a whole operation with start and end.",
     );
   if (event.type !== undefined && !TYPES.includes(event.type as string))
-    throw wrong(`type is ${describeValue(event.type)}. It is one of ${TYPES.join(", ")}.`);
+    throw createError(`type is ${describeValue(event.type)}. Use one of ${TYPES.join(", ")}.`);
   const recorded = { process, type: event.type, f: event.f } as Record<string, unknown>;
-  if (event.key !== undefined) recorded.key = normalizeValue(event.key, place);
-  if (event.value !== undefined) recorded.value = normalizeValue(event.value, place);
+  if (event.key !== undefined) recorded.key = normalizeValue(event.key, location);
+  if (event.value !== undefined) recorded.value = normalizeValue(event.value, location);
   if (event.start !== undefined) {
     recorded.start = readTime(event.start);
     if (recorded.start === undefined)
-      throw wrong(`start is ${describeValue(event.start)}, not a number`);
+      throw createError(`start is ${describeValue(event.start)}, not a number`);
   }
   if (event.end !== undefined && event.end !== null) {
     recorded.end = readTime(event.end);
     if (recorded.end === undefined)
-      throw wrong(`end is ${describeValue(event.end)}, and neither a number nor null`);
+      throw createError(`end is ${describeValue(event.end)}, not a number or null`);
   }
   return recorded as unknown as RecordedEvent;
 };
@@ -103,18 +104,18 @@ export class OperationCollector {
   private readonly all: MutableOperation[] = [];
   private readonly pending = new Map<string, MutableOperation>();
   private readonly locate: (line: number) => string;
-  /** The times of whole operations. Nanoseconds since 1970 are too large for a number. */
+  /** The start and end times of whole operations. Nanoseconds since 1970 need a bigint. */
   private readonly moments: {
-    readonly open: MutableOperation;
+    readonly operation: MutableOperation;
     readonly at: number | bigint;
     readonly isEnd: boolean;
   }[] = [];
   private events = 0;
   private areWhole: boolean | undefined;
 
-  /** `place` names a line in errors. */
-  constructor(place: (line: number) => string) {
-    this.locate = place;
+  /** `locate` names a line in errors. */
+  constructor(locate: (line: number) => string) {
+    this.locate = locate;
   }
 
   add(event: RecordedEvent, line: number): void {
@@ -148,48 +149,51 @@ export class OperationCollector {
     if (before)
       throw this.createError(
         line,
-        `process ${process} invokes ${event.f} while its ${before.f} of line ${before.lines[0]} is pending. Clients that work at the same time need different names.`,
+        `process ${process} invokes ${event.f} while its ${before.f} of line ${before.lines[0]} is pending. Concurrent clients need different names.`,
       );
-    const open = createOperation(event, "info", this.events++, line);
-    this.pending.set(process, open);
-    this.all.push(open);
+    const operation = createOperation(event, "info", this.events++, line);
+    this.pending.set(process, operation);
+    this.all.push(operation);
   }
 
   private complete(event: RecordedEvent, line: number): void {
     const process = String(event.process);
-    const open = this.pending.get(process);
-    if (!open)
+    const operation = this.pending.get(process);
+    if (!operation)
       throw this.createError(
         line,
-        `process ${process} has no pending operation that could be "${event.type}"`,
+        `process ${process} has no pending operation for this "${event.type}" event`,
       );
-    if (open.f !== event.f)
+    if (operation.f !== event.f)
       throw this.createError(
         line,
-        `process ${process} completes ${event.f}, but line ${open.lines[0]} invoked ${open.f}`,
+        `process ${process} completes ${event.f}, but line ${operation.lines[0]} invoked ${operation.f}`,
       );
     if (event.key !== undefined && event.key !== null) {
       if (
-        open.key !== undefined &&
-        open.key !== null &&
-        toCanonicalText(open.key) !== toCanonicalText(event.key)
+        operation.key !== undefined &&
+        operation.key !== null &&
+        toCanonicalText(operation.key) !== toCanonicalText(event.key)
       )
         throw this.createError(
           line,
-          `the key is ${toCanonicalText(event.key)}, but line ${open.lines[0]} invoked it on ${toCanonicalText(open.key)}`,
+          `the key is ${toCanonicalText(event.key)}, but line ${operation.lines[0]} invoked it on ${toCanonicalText(operation.key)}`,
         );
-      open.key = event.key;
+      operation.key = event.key;
     }
     this.pending.delete(process);
-    open.lines.push(line);
-    open.outcome = event.type as Outcome;
+    operation.lines.push(line);
+    operation.outcome = event.type as Outcome;
     const at = this.events++;
-    // What is not known to have happened by now can still happen.
-    if (open.outcome !== "info") open.end = at;
-    if (open.outcome !== "ok" || event.value === undefined) return;
-    if (open.value !== event.value && toCanonicalText(open.value) !== toCanonicalText(event.value))
-      open.input = open.value;
-    open.value = event.value;
+    // An operation of unknown outcome may still take effect later, so it has no end.
+    if (operation.outcome !== "info") operation.end = at;
+    if (operation.outcome !== "ok" || event.value === undefined) return;
+    if (
+      operation.value !== event.value &&
+      toCanonicalText(operation.value) !== toCanonicalText(event.value)
+    )
+      operation.input = operation.value;
+    operation.value = event.value;
   }
 
   private addWhole(event: RecordedEvent, line: number): void {
@@ -200,22 +204,22 @@ export class OperationCollector {
     const outcome =
       type === undefined || type === "invoke" ? (end === undefined ? "info" : "ok") : type;
     if (outcome === "ok" && end === undefined)
-      throw this.createError(line, "the operation is ok and has no end");
-    const open = createOperation(event, outcome, 0, line);
-    this.all.push(open);
-    this.moments.push({ open, at: start, isEnd: false });
+      throw this.createError(line, "the operation is ok, but has no end");
+    const operation = createOperation(event, outcome, 0, line);
+    this.all.push(operation);
+    this.moments.push({ operation, at: start, isEnd: false });
     if (outcome !== "info" && end !== undefined && end !== Infinity)
-      this.moments.push({ open, at: end, isEnd: true });
+      this.moments.push({ operation, at: end, isEnd: true });
   }
 
-  /** Times become places. What begins at the very time at which another ends overlaps it. */
+  /** Replaces times by their ranks. An operation that starts just as another ends overlaps it. */
   private rankTimes(): void {
     this.moments.sort((a, b) =>
       a.at < b.at ? -1 : a.at > b.at ? 1 : Number(a.isEnd) - Number(b.isEnd),
     );
-    this.moments.forEach(({ open, isEnd }, place) => {
-      if (isEnd) open.end = place;
-      else open.start = place;
+    this.moments.forEach(({ operation, isEnd }, rank) => {
+      if (isEnd) operation.end = rank;
+      else operation.start = rank;
     });
   }
 
@@ -230,7 +234,7 @@ const createOperation = (
   start: number,
   line: number,
 ): MutableOperation => {
-  const open: MutableOperation = {
+  const operation: MutableOperation = {
     id: 0,
     process: String(process),
     f,
@@ -240,6 +244,6 @@ const createOperation = (
     end: Infinity,
     lines: [line],
   };
-  if (key !== undefined) open.key = key;
-  return open;
+  if (key !== undefined) operation.key = key;
+  return operation;
 };

@@ -1,4 +1,5 @@
-// Jepsen's operations: as EDN maps (history.edn), as columns (history.txt and jepsen.log), and exported as JSON.
+// Parses Jepsen's operations: EDN maps (history.edn), columns (history.txt and jepsen.log), and
+// exported JSON.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type Outcome, toCanonicalText } from "../operation.ts";
@@ -38,7 +39,10 @@ const readEdn = (text: string, expected: string): Json | undefined => {
 
 const COLUMNS = String.raw`\s+:(invoke|ok|fail|info)\s+:?(\S+)(.*)$`;
 const BARE_LINE = new RegExp(String.raw`^\s*(?!:type\s)([^\s{[(]+)${COLUMNS}`, "s");
-/** After the name of Jepsen's own logger any process may follow; after that of another logger, only a number. */
+/**
+ * After the name of Jepsen's own logger any process may follow; after that of another logger, only
+ * a number.
+ */
 const LOGGED_LINE = new RegExp(
   String.raw`(?:\bjepsen\.(?:util|print):?\s+(?:-\s+)?|\s(?=\d+\s))(\S+)${COLUMNS}`,
   "s",
@@ -47,7 +51,10 @@ const LOGGED_LINE = new RegExp(
 /** Whether a line is a row of history.txt, with nothing in front of it. */
 export const isBareLine = (text: string): boolean => BARE_LINE.test(text);
 
-/** Reads the columns process, type, f and value. An error may follow them. Returns undefined for any other line. */
+/**
+ * Reads the columns process, type, f and value. An error may follow them. Returns undefined for any
+ * other line.
+ */
 export const parseTextOperation = (
   { number, text }: Line,
   file: string,
@@ -63,7 +70,10 @@ export const parseTextOperation = (
   return { process, type, f, value };
 };
 
-/** Whether a JSON record comes from Jepsen, which numbers its operations and adds any fields that a test likes. */
+/**
+ * Whether a JSON record comes from Jepsen, which numbers its operations and adds any fields that a
+ * test likes.
+ */
 export const isExportedOperation = (record: unknown): record is JepsenOperation =>
   typeof record === "object" &&
   record !== null &&
@@ -76,12 +86,12 @@ export const toEvent = (
 ): RecordedEvent => {
   if (!TYPES.includes(type))
     throw new SpecError(
-      `${location}: :type is ${type === undefined ? "missing" : toCanonicalText(type)}. It is one of :invoke, :ok, :fail, :info.`,
+      `${location}: :type is ${type === undefined ? "missing" : toCanonicalText(type)}. Use one of :invoke, :ok, :fail, :info.`,
     );
   // Elle's examples omit :f, and those with a single client omit :process.
   const name = f ?? (Array.isArray(value) || type !== "invoke" ? "txn" : undefined);
   if (typeof name !== "string")
-    throw new SpecError(`${location}: :f is missing. It says what was done, such as :read.`);
+    throw new SpecError(`${location}: :f is missing. It must name the operation, such as :read.`);
   return {
     process: typeof process === "string" ? process : showValue(process ?? 0),
     type: type as "invoke" | Outcome,

@@ -1,4 +1,4 @@
-// Reads a history from a file: JSON, EDN, or Jepsen's text. The beginning of the file tells which.
+// Reads a history from a file in JSON, EDN, or Jepsen's text format. The first lines decide which.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Operation } from "../operation.ts";
 import { abbreviate } from "../printable.ts";
@@ -15,8 +15,10 @@ import {
 import { looksLikeKeyPairs, readsNameKeys, splitKeyPairs } from "./key-pairs.ts";
 import { type Line, parseJsonLine, readLines } from "./read-lines.ts";
 
-// Splits JSON or EDN into its records, however they are spread over lines, and whether or not one array holds them all.
-
+/**
+ * Splits JSON or EDN into records, however they are spread over lines, and whether or not one array
+ * holds them all.
+ */
 export class RecordSplitter {
   private readonly file: string;
   private readonly onRecord: (record: Line) => void;
@@ -70,11 +72,11 @@ export class RecordSplitter {
     return true;
   }
 
-  private emit(rest: string, isOpen: boolean): void {
+  private emit(rest: string, isUnterminated: boolean): void {
     const { number, text } = this.record as { number: number; text: string };
     this.record = undefined;
     this.depth = 0;
-    this.onRecord({ number, text: (text + rest).trimEnd(), isUnterminated: isOpen });
+    this.onRecord({ number, text: (text + rest).trimEnd(), isUnterminated });
   }
 }
 
@@ -86,12 +88,15 @@ export interface RecordedHistory {
   readonly notes: readonly string[];
 }
 
-/** Where operations have their keys: in a field of their own, or in values that are `[key, value]` pairs. */
+/**
+ * Where operations have their keys: in a field of their own, or in values that are `[key, value]`
+ * pairs.
+ */
 export type KeyStyle = "field" | "pairs";
 
-/** Beyond this, a history is refused as soon as it is known to be longer. */
+/** Reading stops with an error as soon as a history has more events than this. */
 const MAX_EVENTS = 2_000_000;
-/** The number of lines, other than blank ones and comments, that tell the format. */
+/** The number of lines, other than blank ones and comments, that decide the format. */
 const HEAD_LINES = 3;
 
 export const readHistory = async (
@@ -113,18 +118,18 @@ export const readHistory = async (
     }
   }
   (parser ?? startParser(head, events)).end();
-  const { locate: place } = events;
+  const { locate } = events;
   const operations = events.collector.operations();
-  if (operations.length === 0) throw new SpecError(`${name} holds no operations of clients`);
+  if (operations.length === 0) throw new SpecError(`${name} contains no client operations`);
   const mayGuess =
     keys === undefined && operations.every(({ key }) => key === undefined || key === null);
   const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
   if (!isCertain && !(mayGuess && events.isFromJepsen && looksLikeKeyPairs(operations)))
-    return { operations, locate: place, notes: [] };
+    return { operations, locate, notes: [] };
   const notes = isCertain
     ? []
     : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
-  return { operations: splitKeyPairs(operations, place), locate: place, notes };
+  return { operations: splitKeyPairs(operations, locate), locate, notes };
 };
 
 interface Parser {
@@ -176,7 +181,7 @@ const createTextParser = (first: Line, events: EventReader): Parser => {
     end: () => {
       if (events.isFromJepsen) return;
       throw new SpecError(
-        `${events.locate(first.number)}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen's: ${abbreviate(first.text)}`,
+        `${events.locate(first.number)}: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a Jepsen history or log: ${abbreviate(first.text)}`,
       );
     },
   };
@@ -208,7 +213,9 @@ class EventReader {
     if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
   }
 
-  /** Leaves out the nemesis, and messages of other named processes that are no operations: an info without an invocation. */
+  /**
+   * Skips the nemesis, and status messages of other named processes: an info without an invocation.
+   */
   addJepsen(operation: JepsenOperation | undefined, line: number): void {
     if (!operation) return;
     this.countEvent();
@@ -225,7 +232,7 @@ class EventReader {
   private countEvent(): void {
     if (++this.count > MAX_EVENTS)
       throw new SpecError(
-        `${this.file} has more than ${MAX_EVENTS} events. Give a part of the run, or record fewer keys: each key is judged by itself.`,
+        `${this.file} has more than ${MAX_EVENTS} events. Pass a part of the run, or split it by key: each key is checked separately.`,
       );
   }
 }

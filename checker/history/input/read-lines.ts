@@ -1,4 +1,5 @@
-// The lines of a file as programs on any system write them, a batch at a time, so that a file of any size fits into memory.
+// Reads a file in batches of lines, so that its size does not matter. Accepts any line ending, and
+// parses lines of JSON with helpful errors.
 import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -6,31 +7,31 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 export interface Line {
   readonly number: number;
   readonly text: string;
-  /** The file ends without a line break after it: it may be cut off. */
+  /** Whether this is the last line and has no line break, so that it may be cut off. */
   readonly isUnterminated: boolean;
 }
 
-/** UTF-8, or UTF-16 where the file begins with its mark. `-` is the standard input. */
+/** Reads UTF-8, or UTF-16 if the file starts with a byte order mark. `-` is the standard input. */
 export async function* readLines(file: string, cwd: string): AsyncIterable<readonly Line[]> {
   const stream =
     file === "-" ? process.stdin : createReadStream(resolve(cwd, file), { highWaterMark: 1 << 18 });
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest = "";
   let number = 0;
-  const cut = (text: string): Line[] => {
-    // A line break of Windows may be cut in two.
+  const splitLines = (text: string): Line[] => {
+    // A chunk may end between the \r and the \n of a Windows line break.
     const all = rest + text;
-    const isCut = all.endsWith("\r");
-    const lines = (isCut ? all.slice(0, -1) : all).split(/\r\n|\r|\n/);
-    rest = (lines.pop() ?? "") + (isCut ? "\r" : "");
-    return lines.map((line) => ({ number: ++number, text: line, isOpen: false }));
+    const endsWithReturn = all.endsWith("\r");
+    const lines = (endsWithReturn ? all.slice(0, -1) : all).split(/\r\n|\r|\n/);
+    rest = (lines.pop() ?? "") + (endsWithReturn ? "\r" : "");
+    return lines.map((line) => ({ number: ++number, text: line, isUnterminated: false }));
   };
   try {
     for await (const chunk of stream) {
       decoder ??= new TextDecoder(detectEncoding(chunk as Buffer), { fatal: true });
-      yield cut(decoder.decode(chunk as Buffer, { stream: true }));
+      yield splitLines(decoder.decode(chunk as Buffer, { stream: true }));
     }
-    yield cut(decoder?.decode() ?? "");
+    yield splitLines(decoder?.decode() ?? "");
   } catch (cause) {
     if (cause instanceof TypeError && number >= 0 && decoder)
       throw new SpecError(
@@ -53,17 +54,13 @@ const detectEncoding = ([first, second]: Buffer): string => {
   return "utf-8";
 };
 
-/** What to do with a file that is one array. */
 const createArrayFileError = (file: string, line: number): SpecError =>
   new SpecError(
-    `${file}:${line}: this is one JSON array. Write one event a line: jq -c '.[]' FILE > events.ndjson`,
+    `${file}:${line}: expected one event per line, not a JSON array. Convert it with: jq -c '.[]' FILE > events.ndjson`,
   );
 
-/** The value of a line of JSON. */
-export const parseJsonLine = (
-  { number, text, isUnterminated: isOpen }: Line,
-  file: string,
-): unknown => {
+/** @throws SpecError with the line and column if the line is not valid JSON. */
+export const parseJsonLine = ({ number, text, isUnterminated }: Line, file: string): unknown => {
   try {
     return JSON.parse(text);
   } catch (error) {
@@ -75,16 +72,19 @@ export const parseJsonLine = (
     if (/^\s*\[/.test(text)) throw createArrayFileError(file, number);
     const column = findErrorColumn(text);
     throw new SpecError(
-      isOpen && column > text.length
-        ? `${file}:${number}: the last line is cut off: ${shown}\nThe program stopped while it wrote. Remove the line, and read the rest.`
-        : `${file}:${number}:${column}: expected one JSON value a line. ${why}: ${shown}`,
+      isUnterminated && column > text.length
+        ? `${file}:${number}: the last line is cut off: ${shown}\nThe program probably stopped while writing it. Remove the line and try again.`
+        : `${file}:${number}:${column}: expected one JSON value per line. ${why}: ${shown}`,
     );
   }
 };
 
-/** Where a text stops being JSON, from 1. Some messages of the parser do not say so, but all tell an end that came too early. */
+/**
+ * Finds the column, from 1, at which a text stops being JSON. Not all of the parser's messages have
+ * a position, but all report an early end, so this bisects over prefixes.
+ */
 const findErrorColumn = (text: string): number => {
-  const isFineUntil = (end: number): boolean => {
+  const isValidPrefix = (end: number): boolean => {
     try {
       JSON.parse(text.slice(0, end));
       return true;
@@ -97,7 +97,7 @@ const findErrorColumn = (text: string): number => {
   let [low, high] = [0, text.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (isFineUntil(middle + 1)) low = middle + 1;
+    if (isValidPrefix(middle + 1)) low = middle + 1;
     else high = middle;
   }
   return low + 1;

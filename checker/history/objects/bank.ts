@@ -1,4 +1,5 @@
-// The bank model: `transfer` an amount between two accounts, and `read` all balances. No balance may be read as negative.
+// The bank model: `transfer` an amount between two accounts, and `read` all balances. No balance
+// may be read as negative.
 import type { Json } from "../../result.ts";
 import type { Answer, Operation } from "../operation.ts";
 import { createMachine } from "../search/machines.ts";
@@ -10,7 +11,10 @@ interface Transfer {
   readonly amount: number;
 }
 
-/** Balances by account: an object, or a list for accounts numbered from 0. An account that is not shown has 0. */
+/**
+ * Balances by account: an object, or a list for accounts numbered from 0. An account that is not
+ * shown has 0.
+ */
 type Balances = Readonly<Record<string, number>>;
 
 const isObject = (value: Json): value is { readonly [name: string]: Json } =>
@@ -26,7 +30,10 @@ export const isTransfer = (value: Json): boolean =>
   Number.isSafeInteger(value.amount);
 
 interface BankState {
-  /** False until the first read if the initial balances were not given. Until then, `balances` holds only the changes. */
+  /**
+   * False until the first read if the initial balances were not given. Until then, `balances` holds
+   * only the changes.
+   */
   readonly isKnown: boolean;
   readonly balances: readonly number[];
 }

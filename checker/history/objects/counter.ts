@@ -17,7 +17,10 @@ export const createCounterModel = (initial: number): ObjectModel => ({
     findReadOutOfBounds(withoutUnknownReads(operations), initial) ?? "unknown",
 });
 
-/** A read must include the adds that ended before it began, and can include only those that began before it ended. */
+/**
+ * A read must include the adds that ended before it began, and can include only those that began
+ * before it ended.
+ */
 const findReadOutOfBounds = (operations: readonly Operation[], initial: number): Answer => {
   const events = operations.flatMap((operation) => [
     { operation, time: operation.start, isStart: true },

@@ -1,5 +1,7 @@
-// A model that the user defines.
+// Adapts a user's own sequential model to the general search, and checks that it obeys its
+// contract.
 
+import { requireSync } from "../../../specs/language/synchronous.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { Json } from "../../result.ts";
@@ -7,25 +9,43 @@ import type { Operation } from "../operation.ts";
 import { createMachine } from "../search/machines.ts";
 import type { ObjectModel } from "./object-checker.ts";
 
-/** An operation that succeeded, or whose outcome is unknown. Failed operations never reach a model. */
+/**
+ * An operation that succeeded, or whose outcome is unknown. Failed operations never reach a model.
+ */
 export interface ModelCall {
+  /** The client. */
   readonly process: string;
+  /** The name of the operation. */
   readonly f: string;
+  /** The operation's key, if it has one. */
   readonly key: Json | undefined;
   /** The value of the invocation. */
   readonly input: Json;
-  /** The value of the response, or undefined if the outcome is unknown. Then any result must be accepted. */
+  /**
+   * The value of the response, or undefined if the outcome is unknown. Then any result must be
+   * accepted.
+   */
   readonly output: Json | undefined;
 }
 
-/** The sequential specification of an object. Operations with different keys go to separate objects. */
+/**
+ * The sequential specification of an object. Operations with different keys go to separate objects.
+ * All of its functions must be synchronous.
+ */
 export interface CustomModel<State> {
   /** Shown in the result; "custom" by default. */
   readonly name?: string;
+  /** The state before the first operation. */
   readonly initial: State;
-  /** Returns whether the call can have its output in this state, and the next state. It must not modify `state`. */
+  /**
+   * Returns whether the call can have its output in this state, and the next state. It must not
+   * modify `state`.
+   */
   step(state: State, call: ModelCall): readonly [isLegal: boolean, next: State];
-  /** Text that is equal only for states that behave the same. Needed if states hold instances of classes other than Map and Set. */
+  /**
+   * Text that is equal only for states that behave the same. Needed if states hold instances of
+   * classes other than Map and Set.
+   */
   stateKey?(state: State): string;
   /** Whether the call never changes the state. This makes the search much faster. */
   isReadOnly?(call: ModelCall): boolean;
@@ -46,15 +66,16 @@ export const adaptCustomModel = <State>(model: CustomModel<State>): ObjectModel 
       "a model needs an initial state and a step function: { initial, step(state, call) }",
     );
   const keyOf = (state: State): string => {
-    const key = model.stateKey ? model.stateKey(state) : serializeState(state);
-    if (typeof key !== "string")
-      throw new SpecError("the model's stateKey must return a string, and cannot be async");
+    const key = model.stateKey
+      ? requireSync(model.stateKey(state), "the model's stateKey")
+      : serializeState(state);
+    if (typeof key !== "string") throw new SpecError("the model's stateKey must return a string");
     return key;
   };
   const isReadOnly = (call: ModelCall): boolean => {
-    const answer = model.isReadOnly?.(call) ?? false;
+    const answer = requireSync(model.isReadOnly?.(call), "the model's isReadOnly") ?? false;
     if (typeof answer !== "boolean")
-      throw new SpecError("the model's isReadOnly must return a boolean, and cannot be async");
+      throw new SpecError("the model's isReadOnly must return a boolean");
     return answer;
   };
   return {
@@ -69,11 +90,12 @@ export const adaptCustomModel = <State>(model: CustomModel<State>): ObjectModel 
       return createMachine({
         initial: { value: model.initial, key: keyOf(model.initial) },
         step: (state, i) => {
-          const result = model.step(state.value, calls[i]);
+          const result = requireSync(model.step(state.value, calls[i]), "the model's step");
           if (!Array.isArray(result) || result.length !== 2 || typeof result[0] !== "boolean")
             throw new SpecError(
-              `the model's step must return [isLegal, nextState] for "${calls[i].f}", and cannot be async`,
+              `the model's step must return [isLegal, nextState] for "${calls[i].f}"`,
             );
+          requireSync(result[1], "the function that computes the model's next state");
           if (keyOf(state.value) !== state.key)
             throw new SpecError(
               `the model's step modified its state in "${calls[i].f}". Return a changed copy instead.`,

@@ -1,4 +1,5 @@
-// The mutex model: `acquire` succeeds when the lock is free, and `release` when it is held, by any client.
+// The mutex model: `acquire` succeeds when the lock is free, and `release` when it is held, by any
+// client.
 import { createMachine } from "../search/machines.ts";
 import type { ObjectModel } from "./object-checker.ts";
 

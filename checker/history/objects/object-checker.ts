@@ -1,4 +1,5 @@
-// Linearizability and sequential consistency of any object, with one object for each key.
+// Checks linearizability and sequential consistency for any object model, with one object for each
+// key. A model may decide a history with its own fast algorithm. Otherwise the general search runs.
 
 import {
   type Answer,
@@ -13,16 +14,22 @@ import { createKeyedMachine, type MachineFactory } from "../search/machines.ts";
 import { findOrder, type PartialOrder } from "../search/order-search.ts";
 import { buildOrder, buildRealTimeOrder, buildSessions } from "../search/partial-orders.ts";
 
-/** A model as the search sees it. Its functions get the operations of one key that did not fail, in the order of their starts. */
+/**
+ * A model as the search sees it. Its functions get the operations of one key that did not fail, in
+ * the order of their starts.
+ */
 export interface ObjectModel {
   readonly createMachine: MachineFactory;
-  /** The operations to search over, if they are not the recorded ones. One that stands for a recorded operation keeps its id. */
+  /**
+   * The operations to search over, if they are not the recorded ones. One that stands for a
+   * recorded operation keeps its id.
+   */
   readonly prepare?: (operations: readonly Operation[]) => readonly Operation[];
   /** Decides linearizability without the general search, or returns "unknown". */
   readonly checkLinearizable?: (operations: readonly Operation[], budget: Budget) => Answer;
-  /** The same for sequential consistency. */
+  /** Decides sequential consistency without the general search, or returns "unknown". */
   readonly checkSequential?: (operations: readonly Operation[], budget: Budget) => Answer;
-  /** Equal operations of different clients are not interchangeable. */
+  /** Set if equal operations of different clients are not interchangeable. */
   readonly dependsOnProcess?: boolean;
   /** Lower ranks are tried first. By default, the operation that ends first. */
   readonly rank?: (operations: readonly Operation[]) => (index: number) => number;
@@ -44,7 +51,10 @@ export const checkLinearizable = (
     return withKey(group[0].key, asRecorded(answer, group));
   });
 
-/** Sequential consistency of each key is necessary but not sufficient, so all keys are then searched together. */
+/**
+ * Sequential consistency of each key is necessary but not sufficient, so all keys are then searched
+ * together.
+ */
 export const checkSequential = (
   operations: readonly Operation[],
   model: ObjectModel,
@@ -64,7 +74,7 @@ export const checkSequential = (
 const buildSessionOrder = (operations: readonly Operation[]): PartialOrder =>
   buildOrder(operations.length, buildSessions(operations).edges);
 
-/** The parts of one successful operation keep their order. */
+/** Real-time order. If `prepare` split a successful operation, its parts also keep their order. */
 const buildKeyRealTimeOrder = (operations: readonly Operation[]): PartialOrder =>
   buildRealTimeOrder(
     operations,
@@ -91,7 +101,7 @@ const searchObjects = (
   const result = findOrder(problem, createKeyedMachine(operations, model.createMachine), budget);
   if (result.kind !== "none") return result.kind === "order" ? undefined : "unknown";
   return {
-    why: "no order of the operations explains their results; the longest valid order ends at these",
+    why: "no order of the operations explains their results; the longest valid order ends at these operations",
     operations: [...result.lastApplied, ...result.blocked].map((i) => operations[i]),
   };
 };

@@ -1,21 +1,24 @@
-// The queue model. A drain dequeues values one by one, and stops when it finds the queue empty.
+// The model of a first-in, first-out queue. A drain dequeues values one by one until it finds the
+// queue empty.
+//
+// Linearizability is decided without a search, by looking for the patterns that violate it. Only
+// some histories with repeated values or dequeues of unknown outcome need the general search. Such
+// a dequeue may have taken any "lost" value: one that was enqueued and never seen to be dequeued.
+//
+// Source: Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013: a
+// complete history whose values are enqueued once is linearizable unless it has one of four
+// patterns.
 import type { Json } from "../../result.ts";
 import { type Answer, type Conflict, type Operation, toCanonicalText } from "../operation.ts";
 import type { Machine } from "../search/order-search.ts";
 import type { ObjectModel } from "./object-checker.ts";
 
-/**
- * Linearizability of a first-in, first-out queue, by the mistakes that it can make. It needs no search, but leaves some histories
- * with repeated values or unknown dequeues undecided.
- *
- * Source: Henzinger, Sezgin and Vafeiadis, "Aspect-Oriented Linearizability Proofs", CONCUR 2013: a complete history whose values
- *         are enqueued once is linearizable unless it has one of four patterns. An unknown dequeue may have taken any lost value.
- */
-
 interface QueueItem {
   readonly enqueued: Operation;
   readonly dequeued: Operation | undefined;
-  /** When it was certainly there: from the end of the one to the beginning of the other. */
+  /**
+   * The value was certainly in the queue from the end of its enqueue to the start of its dequeue.
+   */
   readonly from: number;
   readonly until: number;
 }
@@ -36,12 +39,15 @@ export const findQueueViolation = (operations: readonly Operation[]): Answer => 
   for (const { operation, value } of dequeues) {
     if (value === "null") continue;
     const source = enqueued.get(value);
-    if (!source) return { why: "nobody enqueued what was dequeued", operations: [operation] };
+    if (!source)
+      return { why: "a value was dequeued that was never enqueued", operations: [operation] };
     if (operation.end < source.start)
-      return { why: "it was dequeued before it was enqueued", operations: [operation, source] };
+      return {
+        why: "a value was dequeued before it was enqueued",
+        operations: [operation, source],
+      };
     const other = taken.get(value);
-    if (other)
-      return { why: "the value was dequeued twice", operations: [source, other, operation] };
+    if (other) return { why: "a value was dequeued twice", operations: [source, other, operation] };
     taken.set(value, operation);
   }
   const items = [...enqueued].flatMap(([value, source]): QueueItem[] => {
@@ -58,7 +64,10 @@ export const findQueueViolation = (operations: readonly Operation[]): Answer => 
   return found === "unknown" ? guessUnknownDequeues(operations, lost, unknown) : found;
 };
 
-/** Whether all is well if each unknown dequeue took the value that was lost next. It may have taken another. */
+/**
+ * Tries one guess: the unknown dequeues took the lost values in order. If it fails, another may
+ * work.
+ */
 const guessUnknownDequeues = (
   operations: readonly Operation[],
   lost: readonly QueueItem[],
@@ -66,26 +75,28 @@ const guessUnknownDequeues = (
 ): "unknown" | undefined => {
   const values = lost.toSorted((one, other) => one.from - other.from);
   const takers = unknown.toSorted((one, other) => one.start - other.start);
-  const took = new Map(
+  const guessed = new Map(
     takers.flatMap((taker, i) => (values[i] ? [[taker, values[i].enqueued.value]] : [])),
   );
-  const supposed = operations
-    .filter((each) => took.has(each) || each.f !== "dequeue" || each.outcome !== "info")
+  const completed = operations
+    .filter((each) => guessed.has(each) || each.f !== "dequeue" || each.outcome !== "info")
     .map(
       (each): Operation =>
-        took.has(each) ? { ...each, outcome: "ok", value: took.get(each) as Json } : each,
+        guessed.has(each) ? { ...each, outcome: "ok", value: guessed.get(each) as Json } : each,
     );
-  return findQueueViolation(supposed) === undefined ? undefined : "unknown";
+  return findQueueViolation(completed) === undefined ? undefined : "unknown";
 };
 
-/** A value was dequeued, while one that was enqueued before it was still there, or is there for ever. */
+/**
+ * Finds a value that was dequeued while an earlier one was still in the queue, or never left it.
+ */
 const findOvertaking = (
   items: readonly QueueItem[],
   unknown: readonly Operation[],
 ): Conflict | undefined => {
   const late = items.toSorted((one, other) => other.enqueued.start - one.enqueued.start);
   const early = items.toSorted((one, other) => other.enqueued.end - one.enqueued.end);
-  /** Of the values enqueued after the one at hand, that which had been dequeued first. */
+  /** Among the values enqueued after `item`, the one that was dequeued first. */
   let first: QueueItem | undefined;
   let i = 0;
   const lost: { readonly item: QueueItem; readonly by: QueueItem }[] = [];
@@ -108,14 +119,14 @@ const dequeueEnd = ({ dequeued }: QueueItem): number => dequeued?.end ?? Infinit
 
 const describeOvertaking = (item: QueueItem, first: QueueItem): Conflict => ({
   why: item.dequeued
-    ? "what was enqueued first came out last"
-    : "what was enqueued first never came out",
+    ? "the value that was enqueued first was dequeued last"
+    : "the value that was enqueued first was never dequeued",
   operations: [item, first].flatMap(({ enqueued, dequeued }) =>
     dequeued ? [enqueued, dequeued] : [enqueued],
   ),
 });
 
-/** A dequeue found nothing, while at every moment something was there. */
+/** Finds a dequeue that returned nothing, although the queue held a value the whole time. */
 const findWrongEmptyDequeue = (
   items: readonly QueueItem[],
   unknown: readonly Operation[],
@@ -127,23 +138,23 @@ const findWrongEmptyDequeue = (
   const full = mergeSpans(certain);
   const wrong = empty.find((operation) => isCovered(full, operation));
   if (wrong) {
-    const there = certain
+    const present = certain
       .filter(({ from, until }) => from < wrong.end && until > wrong.start)
       .slice(0, 4);
     return {
-      why: "it found the queue empty, which it never was",
-      operations: [...there.map(({ enqueued }) => enqueued), wrong],
+      why: "a dequeue found the queue empty, but the queue held a value the whole time",
+      operations: [...present.map(({ enqueued }) => enqueued), wrong],
     };
   }
   if (unknown.length === 0) return undefined;
-  // Had no unknown dequeue taken anything, would it still be right? If not, it depends on which took what.
+  // Check the case that no unknown dequeue took anything. If it fails, the answer depends on them.
   const fuller = mergeSpans(items.filter(({ from, until }) => from < until));
   return empty.some((operation) => isCovered(fuller, operation)) ? "unknown" : undefined;
 };
 
 type Span = readonly [from: number, until: number];
 
-/** When the queue was certainly not empty, as spans that do not touch. */
+/** Returns the disjoint time spans in which the queue was certainly not empty. */
 const mergeSpans = (items: readonly QueueItem[]): Span[] => {
   const spans: [number, number][] = [];
   for (const { from, until } of items.toSorted((one, other) => one.from - other.from)) {
@@ -169,7 +180,7 @@ export const queueModel: ObjectModel = {
   createMachine: (operations) => createQueueMachine(operations),
   checkLinearizable: (operations) => checkWithoutSearch(operations),
   checkSequential: (operations) => findImpossibleDequeue(operations) ?? "unknown",
-  // What came out first went in first.
+  // Try enqueues in the order in which their values were dequeued.
   rank: (operations) => {
     const dequeueRanks = new Map<string, number>();
     const nameOf = ({ key, value }: Operation) => toCanonicalText([key ?? null, value]);
@@ -217,8 +228,9 @@ const findImpossibleDequeue = (operations: readonly Operation[]): Answer => {
 };
 
 /**
- * Replaces each drain with its dequeues. They all get the drain's interval, which allows more orders than the drain does, or with
- * `inTurn` consecutive parts of it, which allows fewer. A drain of unknown outcome may have taken every value that is missing.
+ * Replaces each drain with its dequeues. They all get the drain's interval, which allows more
+ * orders than the drain does, or with `inTurn` consecutive parts of it, which allows fewer. A drain
+ * of unknown outcome may have taken every value that is missing.
  */
 const splitDrains = (operations: readonly Operation[], inTurn: boolean): readonly Operation[] => {
   const missing =
@@ -245,7 +257,8 @@ const checkWithoutSearch = (operations: readonly Operation[]): Answer => {
   const drains = operations.filter(({ f, outcome }) => f === "drain" && outcome === "ok");
   if (relaxed !== undefined || drains.length === 0) return relaxed;
   const strict = findQueueViolation(splitDrains(operations, true));
-  // Event times are consecutive integers, so nothing starts or ends during such a drain, and its parts lose no order.
+  // Event times are consecutive integers, so nothing starts or ends during such a drain, and its
+  // parts lose no order.
   const isExact = drains.every(({ start, end }) => end === start + 1);
   return strict === undefined || isExact ? strict : "unknown";
 };

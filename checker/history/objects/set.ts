@@ -1,5 +1,6 @@
-// The set model. If the set only grows and is read as a whole, the reads must be nested, which fixes the order. If elements are only
-// asked for one by one, each is a register. Other histories need the general search.
+// The set model. If the set only grows and is read as a whole, the reads must be nested, which
+// fixes the order. If elements are only queried one by one, each is a register. Other histories
+// need the general search.
 import type { Json } from "../../result.ts";
 import { type Answer, type Conflict, type Operation, toCanonicalText } from "../operation.ts";
 import { groupIntoRegisters } from "../registers/accesses.ts";
@@ -8,7 +9,7 @@ import { type Budget, findViolation } from "../search/budget.ts";
 import type { Machine } from "../search/order-search.ts";
 import type { ObjectModel } from "./object-checker.ts";
 
-/** Splitting each read into one question for each element is skipped above this many questions. */
+/** Reads are not split if that would produce more `contains` operations than this. */
 const MAX_SPLIT_READS = 1_000_000;
 
 const isRead = ({ f }: Operation): boolean => f === "read" || f === "contains";
@@ -20,17 +21,17 @@ export const setModel: ObjectModel = {
   createMachine: (operations) => createSetMachine(operations),
   checkLinearizable: (recorded, budget) => {
     const operations = withoutUnknownReads(recorded);
-    const placed = rankOperations(operations);
-    if (placed) return "why" in placed ? placed : checkRealTimeOrder(placed);
+    const ranks = rankOperations(operations);
+    if (ranks) return "why" in ranks ? ranks : checkRealTimeOrder(ranks);
     if (!operations.some(({ f }) => f === "read")) return checkEachElement(operations, budget);
-    // A read shows all elements at one moment, which the elements alone do not check. So only a violation is certain.
+    // Checking each element alone ignores that a read is atomic, so only a violation is certain.
     const split = splitReads(operations);
     return (split && checkEachElement(split, budget.limitSteps(20 * split.length))) ?? "unknown";
   },
   checkSequential: (operations) => {
-    const placed = rankOperations(withoutUnknownReads(operations));
-    if (!placed) return "unknown";
-    return "why" in placed ? placed : checkSessionOrder(placed);
+    const ranks = rankOperations(withoutUnknownReads(operations));
+    if (!ranks) return "unknown";
+    return "why" in ranks ? ranks : checkSessionOrder(ranks);
   },
 };
 
@@ -98,12 +99,13 @@ const checkEachElement = (operations: readonly Operation[], budget: Budget): Ans
   });
 };
 
-/** Where each operation stands in any order that explains the reads. */
+/** The relative position of each operation in any order that explains the reads. */
 type Ranks = ReadonlyMap<Operation, number>;
 
 /**
- * Of a set that only grows, and is read as a whole: a read has the place of its size, an element that just before the smallest read
- * that shows it, and what was never seen comes last. Nothing of other sets.
+ * Ranks the operations of a set that only grows and is read as a whole. Reads are ranked by size.
+ * An add comes just before the smallest read that shows its element, or last if none does. Returns
+ * undefined for other histories.
  */
 const rankOperations = (operations: readonly Operation[]): Ranks | Conflict | undefined => {
   const reads = operations.filter(({ f, outcome }) => f === "read" && outcome === "ok");
@@ -111,8 +113,8 @@ const rankOperations = (operations: readonly Operation[]): Ranks | Conflict | un
   const added = new Map(adds.map((add) => [toCanonicalText(add.value), add]));
   const isGrowing = operations.every(({ f }) => f === "add" || f === "read");
   if (!isGrowing || reads.length === 0 || added.size < adds.length) return undefined;
-  const place = new Map<Operation, number>();
-  let [before, shown, at] = [undefined as Operation | undefined, new Set<string>(), 0];
+  const ranks = new Map<Operation, number>();
+  let [before, shown, rank] = [undefined as Operation | undefined, new Set<string>(), 0];
   const sizes = new Map(reads.map((read) => [read, elementsOf(read).size]));
   for (const read of reads.sort(
     (one, other) => (sizes.get(one) as number) - (sizes.get(other) as number),
@@ -124,54 +126,54 @@ const rankOperations = (operations: readonly Operation[]): Ranks | Conflict | un
         why: "each read shows an element that the other lacks",
         operations: [before, read, added.get(missing) as Operation],
       };
-    if (elements.size > shown.size) at += 2;
+    if (elements.size > shown.size) rank += 2;
     for (const text of elements) {
       if (shown.has(text)) continue;
       const add = added.get(text);
-      if (!add) return { why: `nobody added ${text}, which was read`, operations: [read] };
-      place.set(add, at - 1);
+      if (!add) return { why: `${text} was read, but never added`, operations: [read] };
+      ranks.set(add, rank - 1);
     }
-    place.set(read, at);
+    ranks.set(read, rank);
     [before, shown] = [read, elements];
   }
-  for (const add of adds) if (add.outcome === "ok" && !place.has(add)) place.set(add, Infinity);
-  return place;
+  for (const add of adds) if (add.outcome === "ok" && !ranks.has(add)) ranks.set(add, Infinity);
+  return ranks;
 };
 
-const checkRealTimeOrder = (place: Ranks): Conflict | undefined => {
-  const ended = [...place.keys()].sort((one, other) => one.end - other.end);
+const checkRealTimeOrder = (ranks: Ranks): Conflict | undefined => {
+  const ended = [...ranks.keys()].sort((one, other) => one.end - other.end);
   let [i, last] = [0, undefined as Operation | undefined];
-  for (const operation of [...place.keys()].sort((one, other) => one.start - other.start)) {
+  for (const operation of [...ranks.keys()].sort((one, other) => one.start - other.start)) {
     for (; ended[i].end < operation.start; i++)
-      if (!last || isBefore(place, last, ended[i])) last = ended[i];
-    if (last && isBefore(place, operation, last)) return describeInversion(last, operation);
+      if (!last || isBefore(ranks, last, ended[i])) last = ended[i];
+    if (last && isBefore(ranks, operation, last)) return describeInversion(last, operation);
   }
   return undefined;
 };
 
-/** The same where each client's own order alone counts. */
-const checkSessionOrder = (place: Ranks): Conflict | undefined => {
+/** Checks that the ranks agree with each client's own order. */
+const checkSessionOrder = (ranks: Ranks): Conflict | undefined => {
   const latest = new Map<string, Operation>();
-  for (const operation of [...place.keys()].sort((one, other) => one.start - other.start)) {
+  for (const operation of [...ranks.keys()].sort((one, other) => one.start - other.start)) {
     const last = latest.get(operation.process);
-    if (last && isBefore(place, operation, last)) return describeInversion(last, operation);
+    if (last && isBefore(ranks, operation, last)) return describeInversion(last, operation);
     if (operation.outcome === "ok") latest.set(operation.process, operation);
   }
   return undefined;
 };
 
-const isBefore = (place: Ranks, one: Operation, other: Operation): boolean =>
-  (place.get(one) as number) < (place.get(other) as number);
+const isBefore = (ranks: Ranks, one: Operation, other: Operation): boolean =>
+  (ranks.get(one) as number) < (ranks.get(other) as number);
 
-/** The one came first, and the other has an earlier place. */
+/** `last` happened before `operation`, but has a higher rank. */
 const describeInversion = (last: Operation, operation: Operation): Conflict => {
   const operations = [last, operation];
   if (operation.f === "add") return { why: "an element was seen before it was added", operations };
-  const there = elementsOf(operation);
+  const elements = elementsOf(operation);
   const missing =
     last.f === "add"
       ? toCanonicalText(last.value)
-      : [...elementsOf(last)].find((text) => !there.has(text));
+      : [...elementsOf(last)].find((text) => !elements.has(text));
   return {
     why: `a read lacks ${missing}, which was ${last.f === "add" ? "added" : "read"} before`,
     operations,

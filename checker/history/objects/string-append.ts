@@ -11,7 +11,8 @@ const isRead = ({ f }: Operation): boolean => f === "get" || f === "read";
 const stringOf = ({ value }: Operation): string => (value as string | null) ?? "";
 
 export const createStringAppendModel = (initial: string): ObjectModel => ({
-  // An operation of unknown outcome whose text no read shows may as well not have happened. An empty put is part of every text.
+  // An operation of unknown outcome whose text no read shows may as well not have happened. An
+  // empty put is part of every text.
   prepare: (operations) => {
     const texts = operations
       .filter((operation) => isRead(operation) && operation.outcome === "ok")
@@ -24,7 +25,8 @@ export const createStringAppendModel = (initial: string): ObjectModel => ({
   },
   createMachine: (operations) => {
     const texts = [...new Set(operations.filter(isRead).map(stringOf))].sort();
-    // All strings that no read begins with behave the same: only a put can lead to a successful read. They are the state null.
+    // All strings that no read begins with behave the same: only a put can lead to a successful
+    // read. They are the state null.
     const toState = (text: string): string | null => (isPrefixOfAny(text, texts) ? text : null);
     return createMachine<string | null>({
       initial: toState(initial),
@@ -36,7 +38,8 @@ export const createStringAppendModel = (initial: string): ObjectModel => ({
         return { state: state === null ? null : toState(state + text) };
       },
       isReadOnly: (i) => isRead(operations[i]),
-      // A prefix is identified by its length and the first text that has it, which is much shorter than the prefix itself.
+      // A prefix is identified by its length and the first text that has it, which is much shorter
+      // than the prefix itself.
       stateKey: (state) => (state === null ? "" : `${countBelow(texts, state)} ${state.length}`),
     });
   },

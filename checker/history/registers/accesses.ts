@@ -1,19 +1,20 @@
-// Operations on registers as what they read and what they write, key by key: a history is linearizable if each key's is.
+// Reduces operations on registers to the values that they read and write. Each key is a separate
+// register: a history is linearizable if that of each key is.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type Operation, toCanonicalText } from "../operation.ts";
 
-/** Values are numbered; 0 is the initial one. */
+/** An operation on a register. Values are indices into `Register.values`; 0 is the initial one. */
 export interface Access {
   readonly operation: Operation;
-  /** What it found, or has to find. */
+  /** The value that a read returned, or that a compare-and-set expects. */
   readonly reads?: number;
   readonly writes?: number;
 }
 
 export interface Register {
   readonly key: Json | undefined;
-  /** In the order of their invocations. What certainly had no effect, and what told nothing, is left out. */
+  /** In order of invocation. Failed operations and reads without a result are left out. */
   readonly accesses: readonly Access[];
   readonly values: readonly Json[];
 }
@@ -21,7 +22,7 @@ export interface Register {
 export const groupIntoRegisters = (
   operations: readonly Operation[],
   initial: Json,
-  place: (line: number) => string = (line) => `line ${line}`,
+  locate: (line: number) => string = (line) => `line ${line}`,
 ): Register[] => {
   const found = new Map<
     string,
@@ -48,7 +49,7 @@ export const groupIntoRegisters = (
       numbers.set(text, values.length);
       return values.push(value) - 1;
     };
-    const access = toAccess(operation, numberOf, place);
+    const access = toAccess(operation, numberOf, locate);
     if (access) register.accesses.push(access);
   }
   return [...found.values()];
@@ -57,7 +58,7 @@ export const groupIntoRegisters = (
 const toAccess = (
   operation: Operation,
   numberOf: (value: Json) => number,
-  place: (line: number) => string,
+  locate: (line: number) => string,
 ): Access | undefined => {
   const { f, value, outcome, lines } = operation;
   switch (f) {
@@ -69,7 +70,7 @@ const toAccess = (
     case "cas": {
       if (!Array.isArray(value) || value.length !== 2)
         throw new SpecError(
-          `${place(lines[0])}: the value of cas is ${toCanonicalText(value)}. Give [expected, new].`,
+          `${locate(lines[0])}: the value of cas is ${toCanonicalText(value)}. It must be [expected, new].`,
         );
       return { operation, reads: numberOf(value[0]), writes: numberOf(value[1]) };
     }
@@ -78,7 +79,7 @@ const toAccess = (
   }
 };
 
-/** Each value is written once, so that whoever reads it is known to have read that write. */
+/** Whether each value is written only once, so that every read identifies its write. */
 export const hasUniqueWrites = ({ accesses }: Pick<Register, "accesses">): boolean => {
   const written = new Set([0]);
   return accesses.every(
@@ -86,17 +87,19 @@ export const hasUniqueWrites = ({ accesses }: Pick<Register, "accesses">): boole
   );
 };
 
-/** Writes whose outcome is not known and that nobody saw explain nothing: they may as well not have happened. */
+/**
+ * Drops writes of unknown outcome that no operation observed. They may as well not have happened.
+ */
 export const dropUnobservedWrites = (accesses: readonly Access[]): readonly Access[] => {
   const read = new Set(
-    accesses.filter(({ operation: of }) => of.outcome === "ok").map(({ reads }) => reads),
+    accesses.filter(({ operation }) => operation.outcome === "ok").map(({ reads }) => reads),
   );
   for (;;) {
-    const left = accesses.filter(
-      ({ operation: of, writes }) => of.outcome === "ok" || read.has(writes),
+    const kept = accesses.filter(
+      ({ operation, writes }) => operation.outcome === "ok" || read.has(writes),
     );
     const known = read.size;
-    for (const { reads } of left) read.add(reads);
-    if (read.size === known) return left;
+    for (const { reads } of kept) read.add(reads);
+    if (read.size === known) return kept;
   }
 };

@@ -1,4 +1,6 @@
-// Linearizability of registers: each key by itself, by the quickest way that is exact for it.
+// Checks that one register is linearizable, with the fastest exact method. If each value is written
+// once, zones.ts decides. Otherwise a scan finds the most common violations, which a search might
+// need exponential time to prove, and register-search.ts handles the rest.
 
 import type { Answer, Conflict, Operation } from "../operation.ts";
 import type { Budget } from "../search/budget.ts";
@@ -6,18 +8,20 @@ import { type Access, dropUnobservedWrites, hasUniqueWrites, type Register } fro
 import { type RegisterSearchResult, searchOrder } from "./register-search.ts";
 import { findZoneConflict } from "./zones.ts";
 
-// Finds the most common violations of a register without a search, which may need exponential time to prove the same.
-
 /**
- * Finds a read whose value had not been written yet, or had certainly been replaced: after every write of that value had ended, and
- * before the read began, an entire operation left another value. `accesses` must be in the order of their starts.
+ * Finds a read whose value had not been written yet, or had certainly been replaced: after every
+ * write of that value had ended, and before the read began, an entire operation left another value.
+ * `accesses` must be in the order of their starts.
  */
 export const findStaleRead = (accesses: readonly Access[]): Conflict | undefined => {
-  const certain = accesses.filter(({ operation: of }) => of.outcome === "ok");
+  const certain = accesses.filter(({ operation }) => operation.outcome === "ok");
   const byEnd = certain.toSorted((a, b) => a.operation.end - b.operation.end);
   /** For each value, the write that ends last of those that have started. */
   const lastWrites = new Map<number, Operation>();
-  /** For each running read, the operation that started last of those that had ended and left another value. */
+  /**
+   * For each running read, the operation that started last of those that had ended and left another
+   * value.
+   */
   const replacements = new Map<Access, Operation | undefined>();
   const valueAfter = ({ reads, writes }: Access) => writes ?? reads;
   let latest: Access | undefined;
@@ -30,10 +34,10 @@ export const findStaleRead = (accesses: readonly Access[]): Conflict | undefined
       started++
     ) {
       const access = accesses[started];
-      const { operation: of, reads, writes } = access;
-      if (writes !== undefined && of.end > (lastWrites.get(writes)?.end ?? -1))
-        lastWrites.set(writes, of);
-      if (reads !== undefined && of.outcome === "ok")
+      const { operation, reads, writes } = access;
+      if (writes !== undefined && operation.end > (lastWrites.get(writes)?.end ?? -1))
+        lastWrites.set(writes, operation);
+      if (reads !== undefined && operation.outcome === "ok")
         replacements.set(
           access,
           (latest && valueAfter(latest) !== reads ? latest : latestOfOtherValue)?.operation,
@@ -44,10 +48,13 @@ export const findStaleRead = (accesses: readonly Access[]): Conflict | undefined
       const replacement = replacements.get(ended);
       replacements.delete(ended);
       if (!write && ended.reads !== 0)
-        return { why: "nobody had written what was read", operations: [ended.operation] };
+        return {
+          why: "a read returned a value that had not been written",
+          operations: [ended.operation],
+        };
       if (replacement && replacement.start > (write?.end ?? -1)) {
         const operations = [...(write ? [write] : []), replacement, ended.operation];
-        return { why: "a value came back after it had been replaced", operations };
+        return { why: "a value reappeared after it had been overwritten", operations };
       }
     }
     const differs = latest !== undefined && valueAfter(latest) !== valueAfter(ended);
@@ -61,7 +68,7 @@ export const findStaleRead = (accesses: readonly Access[]): Conflict | undefined
   return undefined;
 };
 
-/** The effort for making a counterexample smaller. */
+/** The search budget for shrinking a counterexample. */
 const MAX_SHRINK_STEPS = 100_000;
 
 export const findLinearizabilityViolation = (register: Register, budget: Budget): Answer => {
@@ -81,44 +88,44 @@ export const findLinearizabilityViolation = (register: Register, budget: Budget)
   const needed = shrinkViolation(
     truncateAt(all, found.stuck.operation.end),
     budget.limitSteps(MAX_SHRINK_STEPS),
-  ).map(({ operation: of }) => of);
+  ).map(({ operation }) => operation);
   if (needed.length <= MAX_OPERATIONS_REPORTED)
     return { why: "no order of these operations explains their results", operations: needed };
   return {
-    why: "no order of the operations up to here explains their results; these are the last of them",
+    why: "no order of the operations up to this point explains their results; these are the last ones",
     operations: selectNearby(needed, found.stuck.operation),
   };
 };
 
-/** More than a person would look through. */
+/** A longer counterexample is too much to read, so only its end is reported. */
 const MAX_OPERATIONS_REPORTED = 20;
 
-/** What goes on beside the operation that fits nowhere, and what had ended just before. */
+/** Selects the operations that overlap the one that fits nowhere, and the last few before it. */
 const selectNearby = (operations: readonly Operation[], stuck: Operation): readonly Operation[] => {
-  const beside = operations.filter(
+  const overlapping = operations.filter(
     ({ start, end }) => end >= stuck.start && start <= stuck.end && end !== Infinity,
   );
   const before = operations
     .filter(({ end }) => end < stuck.start)
     .sort((one, other) => other.end - one.end);
-  return [...beside, ...before.slice(0, 5)];
+  return [...overlapping, ...before.slice(0, 5)];
 };
 
-/** What was known at a moment: of operations that had not come back, the outcome was not. */
+/** Cuts the history off at a time. Operations that were still running get an unknown outcome. */
 const truncateAt = (accesses: readonly Access[], end: number): readonly Access[] =>
   accesses.flatMap((access) => {
-    const { operation: of, writes } = access;
-    if (of.start > end) return [];
-    if (of.end <= end) return [access];
+    const { operation, writes } = access;
+    if (operation.start > end) return [];
+    if (operation.end <= end) return [access];
     return writes === undefined
       ? []
-      : [{ ...access, operation: { ...of, outcome: "info", end: Infinity } }];
+      : [{ ...access, operation: { ...operation, outcome: "info", end: Infinity } }];
   });
 
-/** The first moment by which the history had gone wrong. */
+/** Finds the earliest time at which the history is no longer linearizable. */
 const findFirstViolationTime = (accesses: readonly Access[]): number => {
   const ends = accesses
-    .flatMap(({ operation: of }) => (of.end === Infinity ? [] : [of.end]))
+    .flatMap(({ operation }) => (operation.end === Infinity ? [] : [operation.end]))
     .sort((one, other) => one - other);
   let [low, high] = [0, ends.length - 1];
   while (low < high) {
@@ -130,13 +137,15 @@ const findFirstViolationTime = (accesses: readonly Access[]): number => {
 };
 
 /**
- * Leaves out what the contradiction does not need. A history stays linearizable without a read, and without everything that is about
- * one value, so that nothing is blamed that was right.
+ * Removes operations that the violation does not need. Removing a read, or all operations on one
+ * value, keeps a linearizable history linearizable, so this cannot create a false violation.
  */
 const shrinkViolation = (accesses: readonly Access[], budget: Budget): readonly Access[] => {
-  const isWrong = (left: readonly Access[]): boolean => {
-    const found: RegisterSearchResult = left.some(({ operation: of }) => of.outcome === "ok")
-      ? searchOrder(left, budget)
+  const isViolation = (remaining: readonly Access[]): boolean => {
+    const found: RegisterSearchResult = remaining.some(
+      ({ operation }) => operation.outcome === "ok",
+    )
+      ? searchOrder(remaining, budget)
       : { kind: "order" };
     return found.kind === "none";
   };
@@ -148,20 +157,20 @@ const shrinkViolation = (accesses: readonly Access[], budget: Budget): readonly 
       reads !== undefined && writes !== undefined ? [reads, writes] : [],
     ),
   );
-  let left = accesses;
+  let remaining = accesses;
   for (const value of values) {
-    if (budget.isExhausted) return left;
+    if (budget.isExhausted) return remaining;
     if (compared.has(value)) continue;
-    const fewer = left.filter(({ reads, writes }) => reads !== value && writes !== value);
-    if (fewer.length < left.length && isWrong(fewer)) left = fewer;
+    const fewer = remaining.filter(({ reads, writes }) => reads !== value && writes !== value);
+    if (fewer.length < remaining.length && isViolation(fewer)) remaining = fewer;
   }
-  const reads = left.filter(({ writes }) => writes === undefined);
+  const reads = remaining.filter(({ writes }) => writes === undefined);
   for (let size = reads.length; size >= 1; size = size === 1 ? 0 : Math.ceil(size / 2)) {
     for (let i = 0; i < reads.length && !budget.isExhausted; i += size) {
-      const some = new Set(reads.slice(i, i + size));
-      const fewer = left.filter((access) => !some.has(access));
-      if (fewer.length < left.length && isWrong(fewer)) left = fewer;
+      const chunk = new Set(reads.slice(i, i + size));
+      const fewer = remaining.filter((access) => !chunk.has(access));
+      if (fewer.length < remaining.length && isViolation(fewer)) remaining = fewer;
     }
   }
-  return left;
+  return remaining;
 };

@@ -1,23 +1,23 @@
 /**
- * What must come before what, in any order of all operations that keeps each client's own and explains the reads: followed until it
- * says nothing more. A cycle means that there is no such order; without one there nearly always is.
+ * Infers which accesses must precede which in any sequentially consistent order, until nothing new
+ * follows. A cycle proves that there is no such order. Without a cycle, there nearly always is one.
  *
- * Source: Gibbons and Korach, "Testing Shared Memories", SIAM Journal on Computing 26(4), 1997; Biswas and Enea, "On the Complexity
- *         of Checking Transactional Consistency", OOPSLA 2019, for following it along sessions.
+ * Source: Gibbons and Korach, "Testing Shared Memories", SIAM Journal on Computing 26(4), 1997;
+ * Biswas and Enea, "On the Complexity of Checking Transactional Consistency", OOPSLA 2019, for the
+ * inference along sessions.
  */
 
 import type { Budget } from "../search/budget.ts";
 import type { Access } from "./accesses.ts";
 
-/** The access of one client, in its order; an operation of unknown outcome stands alone after what its client did before. */
+/** An access with its position in its client's session. See `buildSessions`. */
 export interface PrecedenceNode extends Access {
   readonly session: number;
   readonly position: number;
-  /** The register. */
   readonly register: number;
 }
 
-/** Accesses of one value of a register. */
+/** The accesses to one value of a register. */
 interface Version {
   readonly write: number | undefined;
   /** The last reader of each session. */
@@ -29,9 +29,9 @@ export class PrecedenceGraph {
   readonly successors: number[][];
   readonly inDegree: Int32Array;
   private readonly sessions: number;
-  /** How many accesses of each session come before a node, itself included. */
+  /** Vector clocks: for each node and session, the number of accesses that precede or equal it. */
   private readonly clock: Int32Array;
-  /** The writes of each session to each register, as positions and nodes in their order. */
+  /** For each register and session, the nodes that write, in order. */
   private readonly writes = new Map<number, Map<number, number[]>>();
   private readonly versions = new Map<string, Version>();
 
@@ -48,11 +48,14 @@ export class PrecedenceGraph {
     for (const [from, to] of edges) this.link(from, to);
   }
 
-  /** Adds all that follows from values that were written once. @returns false where it contradicts itself. Stops early when the budget ends. */
+  /**
+   * Adds all edges that follow from values being written once. Returns false on a contradiction.
+   * Stops early if the budget runs out.
+   */
   saturate(budget: Budget): boolean {
     this.nodes.forEach((node, at) => this.index(node, at));
-    this.nodes.forEach(({ register: about, reads }, at) => {
-      const source = reads === undefined ? undefined : this.version(about, reads).write;
+    this.nodes.forEach(({ register, reads }, at) => {
+      const source = reads === undefined ? undefined : this.version(register, reads).write;
       if (source !== undefined) this.link(source, at);
     });
     for (;;) {
@@ -71,20 +74,20 @@ export class PrecedenceGraph {
     this.links++;
   }
 
-  private index({ reads, writes, register: about, session }: PrecedenceNode, at: number): void {
-    if (reads !== undefined) this.version(about, reads).readers.set(session, at);
+  private index({ reads, writes, register, session }: PrecedenceNode, at: number): void {
+    if (reads !== undefined) this.version(register, reads).readers.set(session, at);
     if (writes === undefined) return;
-    const version = this.version(about, writes);
-    this.versions.set(`${about} ${writes}`, { ...version, write: at });
-    const bySession = this.writes.get(about) ?? new Map<number, number[]>();
-    this.writes.set(about, bySession);
+    const version = this.version(register, writes);
+    this.versions.set(`${register} ${writes}`, { ...version, write: at });
+    const bySession = this.writes.get(register) ?? new Map<number, number[]>();
+    this.writes.set(register, bySession);
     const own = bySession.get(session) ?? [];
     bySession.set(session, own);
     own.push(at);
   }
 
-  private version(about: number, value: number): Version {
-    const key = `${about} ${value}`;
+  private version(register: number, value: number): Version {
+    const key = `${register} ${value}`;
     const known = this.versions.get(key) ?? {
       write: undefined,
       readers: new Map<number, number>(),
@@ -93,7 +96,7 @@ export class PrecedenceGraph {
     return known;
   }
 
-  /** Counts along the edges. @returns false where they go round. */
+  /** Recomputes the vector clocks in topological order. Returns false if there is a cycle. */
   private computeClocks(): boolean {
     const { sessions, clock, nodes } = this;
     const degree = this.inDegree.slice();
@@ -120,14 +123,18 @@ export class PrecedenceGraph {
     return this.clock[other * this.sessions + session] > position;
   }
 
-  /** A write that comes before a read comes before the version that was read; and whoever read an earlier version comes before a write. */
+  /**
+   * Applies two rules to a node. A write that precedes a read also precedes the write that was
+   * read. The readers of an earlier version precede a later write. Returns false on a
+   * contradiction.
+   */
   private inferEdges(at: number): boolean {
-    const { register: about, reads, writes } = this.nodes[at];
-    const source = reads === undefined ? undefined : this.version(about, reads).write;
-    for (const own of this.writes.get(about)?.values() ?? []) {
+    const { register, reads, writes } = this.nodes[at];
+    const source = reads === undefined ? undefined : this.version(register, reads).write;
+    for (const own of this.writes.get(register)?.values() ?? []) {
       const last = this.findLastWriteBefore(own, at);
       if (last === undefined) {
-        // The initial value is read before anybody writes.
+        // A read of the initial value precedes all writes.
         if (reads === 0 && own[0] !== at && !this.isBefore(at, own[0])) this.link(at, own[0]);
         continue;
       }
@@ -135,13 +142,16 @@ export class PrecedenceGraph {
       if (source !== undefined && last !== source && !this.isBefore(last, source))
         this.link(last, source);
       if (writes === undefined) continue;
-      for (const reader of this.version(about, this.nodes[last].writes as number).readers.values())
+      for (const reader of this.version(
+        register,
+        this.nodes[last].writes as number,
+      ).readers.values())
         if (reader !== at && !this.isBefore(reader, at)) this.link(reader, at);
     }
     return true;
   }
 
-  /** The last of a session's writes that comes before a node, and is not the node. */
+  /** Finds the last of a session's writes that precedes a node, other than the node itself. */
   private findLastWriteBefore(own: readonly number[], at: number): number | undefined {
     const known = this.clock[at * this.sessions + this.nodes[own[0]].session];
     let [low, high] = [0, own.length];

@@ -1,9 +1,11 @@
 /**
- * Linearizability of a register whose values are written more than once, so that a read may have found any of several writes: looks
- * for an order of the operations, and remembers from where there is none.
+ * Checks that a register is linearizable when values are written more than once, so that a read may
+ * have seen any of several writes. It searches for an order of the operations, and caches dead
+ * ends. An operation is "certain" if it succeeded, and "unknown" if it may or may not have taken
+ * effect.
  *
- * Source: Wing and Gong, "Testing and Verifying Concurrent Objects", JPDC 17, 1993; Lowe, "Testing for Linearizability", 2017, for
- *         what is remembered.
+ * Source: Wing and Gong, "Testing and Verifying Concurrent Objects", JPDC 17, 1993; Lowe, "Testing
+ * for Linearizability", 2017, for the cache.
  */
 
 import { countBelow } from "../search/binary-search.ts";
@@ -16,17 +18,21 @@ export type RegisterSearchResult =
   | { readonly kind: "none"; readonly stuck: Access }
   | { readonly kind: "unknown" };
 
-/** Where a search stands: the value, and which operations have taken effect. */
+/** A node of the search: the register's value, and the operations that have taken effect. */
 interface Configuration {
   readonly value: number;
-  /** What had begun by then could have taken effect just before the value was written, so that nobody saw it. */
+  /**
+   * A write that began before this time could have taken effect unseen, just before `value` was
+   * written.
+   */
   readonly since: number;
-  /** All certain operations up to here have, and of the later ones those that are listed. */
+  /** All certain operations before this index have taken effect. */
   readonly from: number;
+  /** The later certain operations that have taken effect, in ascending order. */
   readonly beyond: readonly number[];
-  /** Operations of unknown outcome that have, in ascending order. */
+  /** The unknown operations that have taken effect, in ascending order. */
   readonly used: readonly number[];
-  /** The last step was one of those. Overwriting its value with another of those would be pointless. */
+  /** Whether the last step was an unknown operation. Overwriting it with another is pointless. */
   readonly isAfterUnknown: boolean;
 }
 
@@ -40,9 +46,10 @@ const NONE = -1;
 export const searchOrder = (accesses: readonly Access[], budget: Budget): RegisterSearchResult =>
   new RegisterSearch(accesses).run(budget);
 
-/** A place whose certain steps are being tried, and then those of unknown outcome. */
+/** A branching point. Its certain steps are tried first, and then the unknown ones. */
 interface Choice {
   readonly configuration: Configuration;
+  /** The certain operations that can take effect next. */
   readonly next: readonly number[];
   /** The operation of `next` that ends first. */
   readonly limit: number;
@@ -64,18 +71,20 @@ class RegisterSearch {
   private stuck = 0;
 
   constructor(accesses: readonly Access[]) {
-    const certain = accesses.filter(({ operation: of }) => of.outcome === "ok");
+    const certain = accesses.filter(({ operation }) => operation.outcome === "ok");
     this.certain = certain;
-    this.starts = new Int32Array(certain.map(({ operation: of }) => of.start));
-    this.ends = new Int32Array(certain.map(({ operation: of }) => of.end));
+    this.starts = new Int32Array(certain.map(({ operation }) => operation.start));
+    this.ends = new Int32Array(certain.map(({ operation }) => operation.end));
     this.reads = new Int32Array(certain.map(({ reads }) => reads ?? NONE));
     this.writes = new Int32Array(certain.map(({ writes }) => writes ?? NONE));
-    this.unknown = new UnknownWrites(accesses.filter(({ operation: of }) => of.outcome !== "ok"));
+    this.unknown = new UnknownWrites(
+      accesses.filter(({ operation }) => operation.outcome !== "ok"),
+    );
   }
 
   run(budget: Budget): RegisterSearchResult {
     const choices: Choice[] = [];
-    let place: Configuration | undefined = {
+    let configuration: Configuration | undefined = {
       value: 0,
       since: -1,
       from: 0,
@@ -84,23 +93,26 @@ class RegisterSearch {
       isAfterUnknown: false,
     };
     while (budget.spend()) {
-      if (place) {
-        if (place.from === this.certain.length) return { kind: "order" };
-        place = this.enter(place, choices);
+      if (configuration) {
+        if (configuration.from === this.certain.length) return { kind: "order" };
+        configuration = this.enter(configuration, choices);
       } else if (choices.length === 0) {
         return { kind: "none", stuck: this.certain[this.stuck] };
       } else {
-        place = this.takeStep(choices[choices.length - 1]);
-        if (!place) choices.pop();
+        configuration = this.takeStep(choices[choices.length - 1]);
+        if (!configuration) choices.pop();
       }
     }
     return { kind: "unknown" };
   }
 
-  /** Returns the next place if there is nothing to choose. Otherwise adds a choice, unless the search has been here. */
-  private enter(place: Configuration, choices: Choice[]): Configuration | undefined {
+  /**
+   * Returns the next configuration if there is an obvious one. Adds a choice if there are
+   * alternatives, unless the search has been here.
+   */
+  private enter(configuration: Configuration, choices: Choice[]): Configuration | undefined {
     const { starts, ends, reads, writes } = this;
-    const { value, from, beyond } = place;
+    const { value, from, beyond } = configuration;
     // An operation can take effect next if none that is left has ended before it began.
     const next: number[] = [];
     let limit = from;
@@ -110,70 +122,79 @@ class RegisterSearch {
         continue;
       }
       // A read that finds its value changes nothing, and is best done at once.
-      if (writes[i] === NONE && reads[i] === value) return advance(place, i, value, place.since);
+      if (writes[i] === NONE && reads[i] === value)
+        return advance(configuration, i, value, configuration.since);
       next.push(i);
       if (ends[i] < ends[limit]) limit = i;
     }
-    if (!this.visit(place)) return undefined;
+    if (!this.visit(configuration)) return undefined;
     if (ends[limit] > ends[this.stuck]) this.stuck = limit;
     choices.push({
-      configuration: place,
+      configuration,
       next,
       limit,
-      writers: this.listWriters(place, next, limit),
+      writers: this.listWriters(configuration, next, limit),
       unknownSteps: undefined,
     });
-    // What has to come now, and could have come unseen, leaves the value to those who still want it.
-    return reads[limit] === NONE && starts[limit] < place.since
-      ? advance(place, limit, value, place.since)
+    // If the most urgent write could have happened unseen, assume that. The value then stays
+    // available for operations that still need it.
+    return reads[limit] === NONE && starts[limit] < configuration.since
+      ? advance(configuration, limit, value, configuration.since)
       : undefined;
   }
 
   /**
-   * The value has to change here. Whoever compares it comes before whoever only writes, since that costs nothing; then what the
-   * operation that ends first has to find; then what ends first.
+   * Orders the operations that can change the value. Compare-and-sets go before plain writes, since
+   * that costs nothing. Then come those that write what the most urgent operation must read, and
+   * then those that end first.
    */
   private listWriters({ value }: Configuration, next: readonly number[], limit: number): number[] {
     const { ends, reads, writes } = this;
     const wanted = reads[limit] === value ? NONE : reads[limit];
-    const turn = (i: number) => (writes[i] === wanted ? 0 : 1) + (reads[i] === NONE ? 2 : 0);
+    const priority = (i: number) => (writes[i] === wanted ? 0 : 1) + (reads[i] === NONE ? 2 : 0);
     return next
       .filter((i) => writes[i] !== NONE && (reads[i] === NONE || reads[i] === value))
-      .sort((a, b) => turn(b) - turn(a) || ends[b] - ends[a]);
+      .sort((a, b) => priority(b) - priority(a) || ends[b] - ends[a]);
   }
 
   private takeStep(choice: Choice): Configuration | undefined {
-    const { configuration: place, limit } = choice;
+    const { configuration, limit } = choice;
     const writer = choice.writers.pop();
-    // Nothing can come between a value and who compares it.
+    // No write can happen unseen between a value and the compare-and-set that expects it.
     if (writer !== undefined)
       return advance(
-        place,
+        configuration,
         writer,
         this.writes[writer],
-        this.reads[writer] === NONE ? this.ends[limit] : place.since,
+        this.reads[writer] === NONE ? this.ends[limit] : configuration.since,
       );
     choice.unknownSteps ??= this.listUnknownSteps(choice);
     const step = choice.unknownSteps.pop();
     if (!step) return undefined;
     return {
       value: step.writes,
-      since: step.reads === NONE ? this.ends[limit] : place.since,
-      from: place.from,
-      beyond: place.beyond,
-      used: insertSorted(place.used, step.id),
+      since: step.reads === NONE ? this.ends[limit] : configuration.since,
+      from: configuration.from,
+      beyond: configuration.beyond,
+      used: insertSorted(configuration.used, step.id),
       isAfterUnknown: true,
     };
   }
 
-  /** A step is useful only if the very next operation expects its value. Direct ways are listed last, and so tried first. */
-  private listUnknownSteps({ configuration: place, next, limit }: Choice): UnknownWrite[] {
-    const available = this.unknown.listAvailable(place.used, this.ends[limit]);
+  /**
+   * An unknown step is useful only if the very next operation expects its value. Steps that
+   * directly enable a certain operation are listed last, and so tried first.
+   */
+  private listUnknownSteps({ configuration, next, limit }: Choice): UnknownWrite[] {
+    const available = this.unknown.listAvailable(configuration.used, this.ends[limit]);
     const indirect: UnknownWrite[] = [];
     const direct: UnknownWrite[] = [];
     for (const step of available) {
       const { reads, writes } = step;
-      if (writes === place.value || (reads === NONE ? place.isAfterUnknown : reads !== place.value))
+      if (
+        writes === configuration.value ||
+        (reads === NONE ? configuration.isAfterUnknown : reads !== configuration.value)
+      )
         continue;
       if (!next.some((i) => this.reads[i] === writes)) {
         if (available.some((other) => other.reads === writes)) indirect.push(step);
@@ -183,17 +204,18 @@ class RegisterSearch {
     return indirect.concat(direct);
   }
 
-  /** Returns false if the search has been here, with no less that could have come unseen, and having assumed no more. */
-  private visit(place: Configuration): boolean {
-    let hash = Math.imul(place.from, 0x9e3779b1) + place.value;
-    for (const i of place.beyond) hash = Math.imul(hash, 0x01000193) ^ i;
+  /** Returns false if the search has already visited a configuration that covers this one. */
+  private visit(configuration: Configuration): boolean {
+    let hash = Math.imul(configuration.from, 0x9e3779b1) + configuration.value;
+    for (const i of configuration.beyond) hash = Math.imul(hash, 0x01000193) ^ i;
     // Small integers are the fastest keys of a Map.
     hash >>= 2;
     const visited = this.cache.get(hash);
-    if (!visited) this.cache.set(hash, [place]);
-    else if (visited.some((other) => covers(other, place))) return false;
-    else visited.push(place);
-    this.cacheBytes += BYTES_PER_CONFIGURATION + (place.isAfterUnknown ? 8 * place.used.length : 0);
+    if (!visited) this.cache.set(hash, [configuration]);
+    else if (visited.some((other) => covers(other, configuration))) return false;
+    else visited.push(configuration);
+    this.cacheBytes +=
+      BYTES_PER_CONFIGURATION + (configuration.isAfterUnknown ? 8 * configuration.used.length : 0);
     if (this.cacheBytes > MAX_CACHE_BYTES) {
       this.cache.clear();
       this.cacheBytes = 0;
@@ -202,13 +224,14 @@ class RegisterSearch {
   }
 }
 
-const covers = (earlier: Configuration, place: Configuration): boolean =>
-  earlier.value === place.value &&
-  earlier.from === place.from &&
-  earlier.since >= place.since &&
-  earlier.beyond.length === place.beyond.length &&
-  isSubset(earlier.beyond, place.beyond) &&
-  isSubset(earlier.used, place.used);
+/** Whether everything that is possible from `configuration` was possible from `earlier`. */
+const covers = (earlier: Configuration, configuration: Configuration): boolean =>
+  earlier.value === configuration.value &&
+  earlier.from === configuration.from &&
+  earlier.since >= configuration.since &&
+  earlier.beyond.length === configuration.beyond.length &&
+  isSubset(earlier.beyond, configuration.beyond) &&
+  isSubset(earlier.used, configuration.used);
 
 const advance = (
   { from, beyond, used }: Configuration,
@@ -252,7 +275,10 @@ interface UnknownWrite {
   readonly writes: number;
 }
 
-/** Equal writes of unknown outcome are interchangeable, so they are used in the order of their starts, and have consecutive ids. */
+/**
+ * Equal writes of unknown outcome are interchangeable, so they are used in the order of their
+ * starts, and have consecutive ids.
+ */
 class UnknownWrites {
   private readonly kinds: UnknownWrite[][];
 
@@ -266,9 +292,9 @@ class UnknownWrites {
     }
     let id = 0;
     this.kinds = [...kinds.values()].map((kind) =>
-      kind.map(({ operation: of, reads = NONE, writes = 0 }) => ({
+      kind.map(({ operation, reads = NONE, writes = 0 }) => ({
         id: id++,
-        start: of.start,
+        start: operation.start,
         reads,
         writes,
       })),

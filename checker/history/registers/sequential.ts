@@ -1,4 +1,5 @@
-// Sequential consistency of registers: of all together, since it does not follow from that of each.
+// Checks that registers are sequentially consistent. All keys are checked together, because the
+// property does not follow from that of each key.
 
 import type { Answer } from "../operation.ts";
 import type { Budget } from "../search/budget.ts";
@@ -7,75 +8,83 @@ import { buildOrder, buildSessions } from "../search/partial-orders.ts";
 import { type Access, dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
 import { PrecedenceGraph, type PrecedenceNode } from "./precedence.ts";
 
-// As little of a history as is still wrong: whoever reads it should look at nothing that was right.
-
-/** Leaves out groups, many at a time at first. `isWrong` must hold of all of them together. */
+/**
+ * Removes groups, in large chunks at first, while `isViolation` holds. It must hold at the start.
+ */
 export const shrink = <G>(
   groups: readonly G[],
-  isWrong: (left: readonly G[]) => boolean,
+  isViolation: (remaining: readonly G[]) => boolean,
 ): readonly G[] => {
-  let left = groups;
-  for (let size = Math.ceil(left.length / 2); size >= 1; ) {
-    const before = left.length;
-    for (let i = 0; i < left.length; ) {
-      const fewer = left.toSpliced(i, size);
-      if (fewer.length > 0 && isWrong(fewer)) left = fewer;
+  let remaining = groups;
+  for (let size = Math.ceil(remaining.length / 2); size >= 1; ) {
+    const before = remaining.length;
+    for (let i = 0; i < remaining.length; ) {
+      const fewer = remaining.toSpliced(i, size);
+      if (fewer.length > 0 && isViolation(fewer)) remaining = fewer;
       else i += size;
     }
-    if (size === 1 && left.length === before) break;
+    if (size === 1 && remaining.length === before) break;
     size = size === 1 ? 1 : Math.ceil(size / 2);
   }
-  return left;
+  return remaining;
 };
 
-/** An access, and which register it is to. */
+/** An access, with the index of its register. */
 interface RegisterAccess extends Access {
   readonly register: number;
 }
 
-/** What is remembered of the clients' progress grows with the operations times the clients. */
+/**
+ * Limits the precedence graph, whose vector clocks need an entry for each operation and session.
+ */
 const MAX_CLOCK_ENTRIES = 100_000_000;
 
 export const findSequentialViolation = (registers: readonly Register[], budget: Budget): Answer => {
   const isUnique = registers.every(hasUniqueWrites);
-  const all = registers.flatMap(({ accesses }, about) =>
-    dropUnobservedWrites(accesses).map(
-      (access): RegisterAccess => ({ ...access, register: about }),
-    ),
+  const all = registers.flatMap(({ accesses }, register) =>
+    dropUnobservedWrites(accesses).map((access): RegisterAccess => ({ ...access, register })),
   );
   const found = searchSequentialOrder(all, isUnique, budget);
   if (found !== "none") return found === "unknown" ? found : undefined;
-  const isWrong = (groups: readonly (readonly RegisterAccess[])[]) => {
+  const isViolation = (groups: readonly (readonly RegisterAccess[])[]) => {
     if (budget.isExhausted) return false;
-    const left = groups.flat();
+    const remaining = groups.flat();
     return (
-      searchSequentialOrder(left, isUnique, budget.limitSteps(2_000 + 20 * left.length)) === "none"
+      searchSequentialOrder(
+        remaining,
+        isUnique,
+        budget.limitSteps(2_000 + 20 * remaining.length),
+      ) === "none"
     );
   };
   const groups = groupByValue(all);
-  const fewer = isWrong(groups) ? shrink(groups, isWrong).flat() : all;
+  const fewer = isViolation(groups) ? shrink(groups, isViolation).flat() : all;
   const reads = fewer.filter(({ writes }) => writes === undefined);
   const writes = fewer.filter((access) => access.writes !== undefined);
-  const needed = isWrong([fewer]) ? shrink(reads, (left) => isWrong([writes, left])) : reads;
-  const operations = [...writes, ...needed].map(({ operation: of }) => of);
+  const needed = isViolation([fewer])
+    ? shrink(reads, (remaining) => isViolation([writes, remaining]))
+    : reads;
+  const operations = [...writes, ...needed].map(({ operation }) => operation);
   return {
-    why: "no single order of these operations keeps that of each client and explains the results",
+    why: "no order of these operations both preserves each client's order and explains the results",
     operations,
   };
 };
 
-/** Without all accesses of a value, or of values that were compared and replaced, a history is no worse. */
+/**
+ * Groups the accesses by value, joining values that a compare-and-set links. Removing a whole group
+ * cannot create a violation.
+ */
 const groupByValue = (accesses: readonly RegisterAccess[]): RegisterAccess[][] => {
   const parents = new Map<string, string>();
   const root = (key: string): string => {
     const parent = parents.get(key);
     return parent === undefined || parent === key ? key : root(parent);
   };
-  const keyOf = ({ register: about, reads, writes }: RegisterAccess) =>
-    `${about} ${reads ?? writes}`;
-  for (const { register: about, reads, writes } of accesses)
+  const keyOf = ({ register, reads, writes }: RegisterAccess) => `${register} ${reads ?? writes}`;
+  for (const { register, reads, writes } of accesses)
     if (reads !== undefined && writes !== undefined)
-      parents.set(root(`${about} ${writes}`), root(`${about} ${reads}`));
+      parents.set(root(`${register} ${writes}`), root(`${register} ${reads}`));
   const groups = new Map<string, RegisterAccess[]>();
   for (const access of accesses) {
     const key = root(keyOf(access));
@@ -87,13 +96,13 @@ const groupByValue = (accesses: readonly RegisterAccess[]): RegisterAccess[][] =
 };
 
 const searchSequentialOrder = (
-  given: readonly RegisterAccess[],
+  unsorted: readonly RegisterAccess[],
   isUnique: boolean,
   budget: Budget,
 ): "order" | "none" | "unknown" => {
-  // Each client's accesses must stand in its order, and a group of them may come in any.
-  const accesses = given.toSorted((one, other) => one.operation.start - other.operation.start);
-  const operations = accesses.map(({ operation: of }) => of);
+  // Shrinking reorders the accesses by group, so restore each client's order.
+  const accesses = unsorted.toSorted((one, other) => one.operation.start - other.operation.start);
+  const operations = accesses.map(({ operation }) => operation);
   const { session, position, count, edges } = buildSessions(operations);
   let order = buildOrder(accesses.length, edges);
   if (isUnique && accesses.length * count <= MAX_CLOCK_ENTRIES) {
@@ -106,10 +115,10 @@ const searchSequentialOrder = (
   }
   // An operation that others depend on has been observed, so it took effect.
   const optionalKind = (at: number): string | undefined => {
-    const { operation: of, register: about, reads, writes } = accesses[at];
-    return of.outcome === "ok" || order.successors[at].length > 0
+    const { operation, register, reads, writes } = accesses[at];
+    return operation.outcome === "ok" || order.successors[at].length > 0
       ? undefined
-      : `${about} ${reads} ${writes}`;
+      : `${register} ${reads} ${writes}`;
   };
   const rank = (at: number) => Math.min(operations[at].end, operations[at].start + accesses.length);
   return findOrder(
@@ -124,28 +133,30 @@ const createRegistersMachine = (
   isUnique: boolean,
 ): Machine => {
   const values = new Map<number, number>();
-  /** How many have still to read a value. One that was written once does not come back. */
+  /**
+   * The number of outstanding reads of each value. A unique value must not be overwritten before
+   * them.
+   */
   const readers = new Map<string, number>();
-  const count = (about: number, value: number, more: number) => {
-    const key = `${about} ${value}`;
-    readers.set(key, (readers.get(key) ?? 0) + more);
+  const count = (register: number, value: number, delta: number) => {
+    const key = `${register} ${value}`;
+    readers.set(key, (readers.get(key) ?? 0) + delta);
   };
-  for (const { register: about, reads } of accesses)
-    if (reads !== undefined) count(about, reads, 1);
+  for (const { register, reads } of accesses) if (reads !== undefined) count(register, reads, 1);
   return {
     isReadOnly: (at) => accesses[at].writes === undefined,
     apply: (at) => {
-      const { register: about, reads, writes } = accesses[at];
-      const value = values.get(about) ?? 0;
+      const { register, reads, writes } = accesses[at];
+      const value = values.get(register) ?? 0;
       if (reads !== undefined && reads !== value) return undefined;
       const own = reads === undefined ? 0 : 1;
-      if (isUnique && writes !== undefined && (readers.get(`${about} ${value}`) ?? 0) > own)
+      if (isUnique && writes !== undefined && (readers.get(`${register} ${value}`) ?? 0) > own)
         return undefined;
-      if (reads !== undefined) count(about, reads, -1);
-      if (writes !== undefined) values.set(about, writes);
+      if (reads !== undefined) count(register, reads, -1);
+      if (writes !== undefined) values.set(register, writes);
       return () => {
-        if (reads !== undefined) count(about, reads, 1);
-        values.set(about, value);
+        if (reads !== undefined) count(register, reads, 1);
+        values.set(register, value);
       };
     },
     stateKey: () =>

@@ -1,6 +1,6 @@
 /**
- * Session guarantees: whether the versions of each key can be in an order in which no client ever goes back. Nothing is said about
- * real time, nor about what other clients see.
+ * Checks session guarantees: whether the versions of each key have an order in which no client ever
+ * goes back. They say nothing about real time, or about what other clients see.
  *
  * Source: Terry et al., "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994.
  */
@@ -10,10 +10,16 @@ import { type Conflict, type Operation, toCanonicalText } from "../operation.ts"
 import { allowKinds, type Edge, findComponents, findShortestPath, Graph } from "../search/graph.ts";
 import { dropUnobservedWrites, hasUniqueWrites, type Register } from "./accesses.ts";
 
-/** Why one version comes before another: it is the initial one, or a client wrote or read them in this order. */
+/**
+ * Why one version comes before another: it is the initial one, or a client wrote or read them in
+ * this order.
+ */
 const KIND = { initial: 1, wroteWrote: 2, wroteRead: 4, readRead: 8, readWrote: 16 } as const;
 
-/** What each guarantee takes for granted, and what it adds: a cycle breaks it if it needs what is added. */
+/**
+ * For each guarantee, `all` are the kinds of edges that count. A cycle violates the guarantee if it
+ * has an edge of the kind `own`.
+ */
 const RULES: Readonly<
   Record<SessionGuarantee, { readonly all: number; readonly own: number; readonly why: string }>
 > = {
@@ -30,7 +36,7 @@ const RULES: Readonly<
   "monotonic-writes": {
     all: KIND.initial | KIND.readRead | KIND.wroteWrote,
     own: KIND.wroteWrote,
-    why: "a client's writes were seen in the other order",
+    why: "a client's writes were seen out of order",
   },
   "writes-follow-reads": {
     all: KIND.initial | KIND.readRead | KIND.readWrote,
@@ -42,10 +48,10 @@ const RULES: Readonly<
 export const findSessionViolation = (
   registers: readonly Register[],
   guarantee: SessionGuarantee,
-  place: (line: number) => string,
+  locate: (line: number) => string,
 ): Conflict | undefined => {
   for (const register of registers) {
-    if (!hasUniqueWrites(register)) throw createRepeatedWriteError(register, place);
+    if (!hasUniqueWrites(register)) throw createRepeatedWriteError(register, locate);
     const conflict = checkRegister(register, guarantee);
     if (conflict) return register.key === undefined ? conflict : { ...conflict, key: register.key };
   }
@@ -54,20 +60,20 @@ export const findSessionViolation = (
 
 const createRepeatedWriteError = (
   { key, accesses, values }: Register,
-  place: (line: number) => string,
+  locate: (line: number) => string,
 ): SpecError => {
   const written = new Map<number, Operation>([]);
-  for (const { writes, operation: of } of accesses) {
+  for (const { writes, operation } of accesses) {
     if (writes === undefined) continue;
     const before = written.get(writes);
     if (before || writes === 0) {
-      const where = before ? `, after ${place(before.lines[0])}` : ", and is the initial value";
+      const where = before ? `, after ${locate(before.lines[0])}` : ", and is the initial value";
       const what = key === undefined ? "" : ` to ${toCanonicalText(key)}`;
       return new SpecError(
-        `${place(of.lines[0])}: ${toCanonicalText(values[writes])} is written${what} a second time${where}. Session guarantees can be decided only where the values of a key differ, since a read must tell whose version it found.`,
+        `${locate(operation.lines[0])}: ${toCanonicalText(values[writes])} is written${what} a second time${where}. Session guarantees need unique values for each key, so that a read identifies its write.`,
       );
     }
-    written.set(writes, of);
+    written.set(writes, operation);
   }
   return new SpecError("a value is written twice");
 };
@@ -78,49 +84,55 @@ const checkRegister = (
 ): Conflict | undefined => {
   const { all, own, why } = RULES[guarantee];
   const written = new Set([0, ...accesses.map(({ writes }) => writes)]);
-  // A compare-and-set of unknown outcome took effect if its value was seen, so it found what it expected.
-  const effective = new Set(dropUnobservedWrites(accesses).map(({ operation: of }) => of));
+  // A compare-and-set of unknown outcome took effect if its value was seen, so it found what it
+  // expected.
+  const effective = new Set(dropUnobservedWrites(accesses).map(({ operation }) => operation));
   const unwritten = accesses.find(
-    ({ operation: of, reads }) => reads !== undefined && effective.has(of) && !written.has(reads),
+    ({ operation, reads }) =>
+      reads !== undefined && effective.has(operation) && !written.has(reads),
   );
-  if (unwritten) return { why: "nobody wrote what was read", operations: [unwritten.operation] };
+  if (unwritten)
+    return {
+      why: "a read returned a value that was never written",
+      operations: [unwritten.operation],
+    };
   const graph = new Graph(values.length);
-  /** The operations that an edge is about. */
-  const telling: (readonly [Operation, Operation])[] = [];
+  /** For each edge label, the two operations that caused the edge. */
+  const causes: (readonly [Operation, Operation])[] = [];
   const add = (kind: number, from: ClientState["read"], to: number, by: Operation) => {
     if (!from || from.version === to) return;
-    graph.add(from.version, to, kind, telling.length);
-    telling.push([from.by, by]);
+    graph.add(from.version, to, kind, causes.length);
+    causes.push([from.by, by]);
   };
   const clients = new Map<string, ClientState>();
   const writers = new Map<number, Operation>();
-  for (const { operation: of, reads, writes } of accesses) {
-    const client = clients.get(of.process) ?? {};
-    clients.set(of.process, client);
-    if (reads !== undefined && of.outcome === "ok") {
-      add(KIND.wroteRead, client.wrote, reads, of);
-      add(KIND.readRead, client.read, reads, of);
-      client.read = { version: reads, by: of };
+  for (const { operation, reads, writes } of accesses) {
+    const client = clients.get(operation.process) ?? {};
+    clients.set(operation.process, client);
+    if (reads !== undefined && operation.outcome === "ok") {
+      add(KIND.wroteRead, client.wrote, reads, operation);
+      add(KIND.readRead, client.read, reads, operation);
+      client.read = { version: reads, by: operation };
     }
     if (writes === undefined) continue;
     if (guarantee === "writes-follow-reads" && client.read?.version === writes)
       return {
         why: "a client read a version before it wrote it",
-        operations: [...new Set([client.read.by, of])],
+        operations: [...new Set([client.read.by, operation])],
       };
-    writers.set(writes, of);
-    graph.add(0, writes, KIND.initial, telling.push([of, of]) - 1);
-    add(KIND.wroteWrote, client.wrote, writes, of);
-    add(KIND.readWrote, client.read, writes, of);
-    // One of unknown outcome may be the newest version only later.
-    if (of.outcome === "ok") client.wrote = { version: writes, by: of };
+    writers.set(writes, operation);
+    graph.add(0, writes, KIND.initial, causes.push([operation, operation]) - 1);
+    add(KIND.wroteWrote, client.wrote, writes, operation);
+    add(KIND.readWrote, client.read, writes, operation);
+    // A write of unknown outcome may take effect later, so the client need not see it yet.
+    if (operation.outcome === "ok") client.wrote = { version: writes, by: operation };
   }
   const cycle = findCycleThrough(graph, all, own);
   if (!cycle) return undefined;
   const versions = cycle.flatMap(({ from }) => writers.get(from) ?? []);
   const shown = cycle
     .filter(({ kind }) => kind !== KIND.initial)
-    .flatMap(({ label: about }) => telling[about]);
+    .flatMap(({ label }) => causes[label]);
   return { why, operations: [...new Set([...versions, ...shown])] };
 };
 
@@ -129,18 +141,18 @@ interface ClientState {
   read?: { readonly version: number; readonly by: Operation };
 }
 
-/** A short cycle over edges of all these kinds that has one of its own. */
+/** Finds a short cycle of edges of the kinds `all` that contains an edge of the kind `own`. */
 const findCycleThrough = (graph: Graph, all: number, own: number): readonly Edge[] | undefined => {
-  const walk = allowKinds(all);
-  const component = findComponents(graph, walk);
+  const automaton = allowKinds(all);
+  const component = findComponents(graph, automaton);
   let best: readonly Edge[] | undefined;
   let tried = 0;
   for (let at = 0; at < graph.edges && tried < 200 && best?.length !== 2; at++) {
     const edge = graph.edge(at);
     if (!(edge.kind & own) || component[edge.from] !== component[edge.to]) continue;
     tried++;
-    const isIn = (place: number) => component[place] === component[edge.from];
-    const back = findShortestPath(graph, walk, edge.to, (place) => place === edge.from, isIn);
+    const isIn = (node: number) => component[node] === component[edge.from];
+    const back = findShortestPath(graph, automaton, edge.to, (node) => node === edge.from, isIn);
     if (back && (!best || back.length + 1 < best.length)) best = [edge, ...back];
   }
   return best;

@@ -1,15 +1,17 @@
 /**
- * Linearizability of a register whose values are each written once. Then every read names its write, and operations on one value
- * stand together in any order that explains them. All that is left to ask is whether such groups fit into time one after the other.
+ * Checks that a register is linearizable when each value is written once. Every read then
+ * identifies its write, and the operations on one value are contiguous in any valid order. It only
+ * remains to check that these groups, the "zones", fit one after the other in real time.
  *
- * Source: Gibbons and Korach, "Testing Shared Memories", SIAM Journal on Computing 26(4), 1997, for reads and writes. A
- *         compare-and-set joins the group of the value that it expects to that of the value that it writes.
+ * Source: Gibbons and Korach, "Testing Shared Memories", SIAM Journal on Computing 26(4), 1997, for
+ * reads and writes. A compare-and-set joins the group of the value that it expects to that of the
+ * value that it writes.
  */
 
 import type { Conflict, Operation } from "../operation.ts";
 import type { Access } from "./accesses.ts";
 
-/** A value: who wrote it, who read it, and who replaced it by comparing. */
+/** The operations on one value: its write, its reads, and the compare-and-sets that replace it. */
 interface ValueGroup {
   readonly value: number;
   readonly write: Access | undefined;
@@ -17,7 +19,7 @@ interface ValueGroup {
   readonly replacedBy: Access[];
 }
 
-/** Groups that stand together, from the first that ends to the last that begins. */
+/** A chain of groups that must be contiguous, with its earliest end and its latest start. */
 interface Zone {
   readonly groups: readonly ValueGroup[];
   readonly firstEnd: number;
@@ -33,34 +35,34 @@ export const findZoneConflict = (accesses: readonly Access[]): Conflict | undefi
   );
   if (unwritten)
     return {
-      why: "nobody wrote what was read",
+      why: "a read returned a value that was never written",
       operations: listOperations([unwritten]).slice(0, 1),
     };
-  const twice = [...groups.values()].find(({ replacedBy: next }) => next.length > 1);
+  const twice = [...groups.values()].find(({ replacedBy }) => replacedBy.length > 1);
   if (twice)
     return {
-      why: "both replaced the same value, which was written once",
+      why: "two compare-and-sets replaced the same value, which was written only once",
       operations: [
         ...writerOf(twice),
-        ...twice.replacedBy.slice(0, 2).map(({ operation: of }) => of),
+        ...twice.replacedBy.slice(0, 2).map(({ operation }) => operation),
       ],
     };
   const zones: Zone[] = [];
   const seen = new Set<number>();
   for (const group of groups.values()) {
-    // Those that begin with a write; whatever compares is reached from there, unless it goes round.
+    // Chains start at plain writes. Every compare-and-set is on such a chain, or else on a cycle.
     if (group.write?.reads !== undefined) continue;
     const chain = followChain(group, groups);
     for (const { value } of chain) seen.add(value);
-    const wrong = checkChainOrder(chain);
-    if (wrong) return wrong;
+    const conflict = checkChainOrder(chain);
+    if (conflict) return conflict;
     zones.push(buildZone(chain));
   }
-  const round = [...groups.values()].find(({ value }) => !seen.has(value));
-  if (round)
+  const cyclic = [...groups.values()].find(({ value }) => !seen.has(value));
+  if (cyclic)
     return {
-      why: "each expects what another of them writes",
-      operations: listOperations(roundFrom(round, groups)),
+      why: "these compare-and-sets form a cycle: each expects the value that another one writes",
+      operations: listOperations(followChain(cyclic, groups)),
     };
   return findOverlap(zones);
 };
@@ -86,7 +88,8 @@ const groupByValue = (accesses: readonly Access[]): Map<number, ValueGroup> => {
   for (const access of accesses) {
     const { reads, writes } = access;
     if (writes !== undefined) groupOf(writes);
-    if (reads !== undefined) groupOf(reads)[writes === undefined ? "reads" : "next"].push(access);
+    if (reads !== undefined)
+      groupOf(reads)[writes === undefined ? "reads" : "replacedBy"].push(access);
   }
   return groups;
 };
@@ -100,19 +103,21 @@ const followChain = (first: ValueGroup, groups: ReadonlyMap<number, ValueGroup>)
   }
   return chain;
 };
-const roundFrom = followChain;
 
 const writerOf = ({ write }: ValueGroup): Operation[] => (write ? [write.operation] : []);
 const listOperations = (groups: readonly ValueGroup[]): Operation[] =>
-  groups.flatMap((group) => [...writerOf(group), ...group.reads.map(({ operation: of }) => of)]);
+  groups.flatMap((group) => [...writerOf(group), ...group.reads.map(({ operation }) => operation)]);
 
-/** The write, its reads, the next write, and so on: none may have ended before an earlier one began. */
+/**
+ * A chain's order is fixed: a write, its reads, the next write. No operation may end before an
+ * earlier one starts.
+ */
 const checkChainOrder = (chain: readonly ValueGroup[]): Conflict | undefined => {
   let latest: Operation | undefined;
   for (const { write, reads } of chain) {
     for (const layer of [write ? [write] : [], reads]) {
       const early = layer.find(
-        ({ operation: of }) => latest !== undefined && of.end < latest.start,
+        ({ operation }) => latest !== undefined && operation.end < latest.start,
       );
       if (early && latest) {
         const isRead = write?.operation === latest && early.writes === undefined;
@@ -121,13 +126,13 @@ const checkChainOrder = (chain: readonly ValueGroup[]): Conflict | undefined => 
         ];
         return {
           why: isRead
-            ? "it was read before anybody wrote it"
-            : "the values were written in another order",
+            ? "a value was read before it was written"
+            : "a value was seen after a compare-and-set had replaced it, or before it was written",
           operations,
         };
       }
-      for (const { operation: of } of layer)
-        if (latest === undefined || of.start > latest.start) latest = of;
+      for (const { operation } of layer)
+        if (latest === undefined || operation.start > latest.start) latest = operation;
     }
   }
   return undefined;
@@ -137,26 +142,29 @@ const buildZone = (groups: readonly ValueGroup[]): Zone => {
   const operations = listOperations(groups);
   // The initial value was there before anything else.
   const isInitial = groups[0].value === 0;
-  const ends = isInitial
+  const firstToEnd = isInitial
     ? undefined
     : operations.reduce((one, other) => (other.end < one.end ? other : one));
-  const starts = operations.reduce<Operation | undefined>(
+  const lastToStart = operations.reduce<Operation | undefined>(
     (one, other) => (one && one.start > other.start ? one : other),
     undefined,
   );
   return {
     groups,
-    firstToEnd: ends,
-    lastToStart: starts,
-    firstEnd: ends?.end ?? -1,
-    lastStart: starts?.start ?? -1,
+    firstToEnd,
+    lastToStart,
+    firstEnd: firstToEnd?.end ?? -1,
+    lastStart: lastToStart?.start ?? -1,
   };
 };
 
-/** Two zones of which each would have to come first: something of the one ended before something of the other began, both ways. */
+/**
+ * Finds two zones that would each have to come first: each has an operation that ended before one
+ * of the other began.
+ */
 const findOverlap = (zones: readonly Zone[]): Conflict | undefined => {
   const sorted = zones.toSorted((one, other) => one.firstEnd - other.firstEnd);
-  // Of the zones up to each place, the two that begin last.
+  // For each prefix of `sorted`, the two zones with the latest start.
   const latest: (readonly [Zone, Zone | undefined])[] = [];
   sorted.forEach((zone, i) => {
     const [first, second] = latest[i - 1] ?? [];
@@ -171,26 +179,26 @@ const findOverlap = (zones: readonly Zone[]): Conflict | undefined => {
   return undefined;
 };
 
-/** The last place whose zone ends first before this moment. */
-const findLastEndingBefore = (sorted: readonly Zone[], moment: number): number => {
+/** Returns the index of the last zone whose first end is before this time. */
+const findLastEndingBefore = (sorted: readonly Zone[], time: number): number => {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >> 1;
-    if (sorted[middle].firstEnd < moment) low = middle + 1;
+    if (sorted[middle].firstEnd < time) low = middle + 1;
     else high = middle;
   }
   return low - 1;
 };
 
 const describeOverlap = (one: Zone, other: Zone): Conflict => {
-  const telling = [one, other].flatMap(({ groups, firstToEnd: ends, lastToStart: starts }) => {
+  const evidence = [one, other].flatMap(({ groups, firstToEnd, lastToStart }) => {
     const touched = groups.filter(({ write, reads }) =>
       [write, ...reads].some(
-        (each) => each && (each.operation === ends || each.operation === starts),
+        (each) => each && (each.operation === firstToEnd || each.operation === lastToStart),
       ),
     );
-    return [...touched.flatMap(writerOf), ends, starts];
+    return [...touched.flatMap(writerOf), firstToEnd, lastToStart];
   });
-  const operations = [...new Set(telling.filter((each) => each !== undefined))];
-  return { why: "a value came back after it had been replaced", operations };
+  const operations = [...new Set(evidence.filter((each) => each !== undefined))];
+  return { why: "a value reappeared after it had been overwritten", operations };
 };

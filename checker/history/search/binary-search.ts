@@ -1,4 +1,6 @@
-/** How many members of an ascending list are less than `limit`. */
+// Binary search in sorted lists.
+
+/** Counts the members of an ascending list that are less than `limit`. */
 export const countBelow = <T extends number | string>(sorted: readonly T[], limit: T): number => {
   let low = 0;
   let high = sorted.length;

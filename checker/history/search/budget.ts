@@ -1,4 +1,5 @@
-// Limits on searches: a deadline for the whole check, and optionally a number of steps for one part of it.
+// Limits on searches: a deadline for the whole check, and optionally a number of steps for one part
+// of it.
 
 /** Reading the clock costs more than a step of a search. */
 const STEPS_PER_CLOCK_READ = 128;
@@ -62,8 +63,9 @@ export class Budget {
 const FIRST_ROUND_STEPS = 50_000;
 
 /**
- * Returns a violation in any of several independent parts, or "unknown" if a part stays undecided. The parts take turns with growing
- * limits, so that one hard part cannot hide an obvious violation in another.
+ * Returns a violation in any of several independent parts, or "unknown" if a part stays undecided.
+ * The parts take turns with growing limits, so that one hard part cannot hide an obvious violation
+ * in another.
  */
 export const findViolation = <Part, Found extends object>(
   parts: readonly Part[],

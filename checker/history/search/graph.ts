@@ -1,10 +1,14 @@
-// A graph of a million edges: who comes before whom, and in which way.
+// A compact directed graph for millions of edges, and searches for cycles in it.
+//
+// Each edge has a kind, and an `EdgeAutomaton` says which sequences of kinds a path may have. The
+// searches work on "vertices": pairs of a node and an automaton state, numbered
+// `node * stateCount + state`.
 
 export interface Edge {
   readonly from: number;
   readonly to: number;
   readonly kind: number;
-  /** What it is about, such as a key. */
+  /** A number for the caller's use, such as the index of a key. */
   readonly label: number;
 }
 
@@ -22,13 +26,13 @@ export class Graph {
   }
 
   /** Kinds are bits, so that a set of kinds is a number, too. */
-  add(from: number, to: number, kind: number, about: number): void {
+  add(from: number, to: number, kind: number, label: number): void {
     if (from === to) return;
     this.first = undefined;
     this.froms.push(from);
     this.tos.push(to);
     this.kinds.push(kind);
-    this.labels.push(about);
+    this.labels.push(label);
   }
 
   edge(at: number): Edge {
@@ -39,7 +43,7 @@ export class Graph {
     return this.froms.length;
   }
 
-  /** The edges that leave a node, as places for `edge`. */
+  /** Returns the indices of the edges that leave a node. */
   outgoing(node: number): Int32Array {
     const first = this.first ?? this.sort();
     return this.sorted.subarray(first[node], first[node + 1]);
@@ -53,6 +57,7 @@ export class Graph {
     return this.kinds[at];
   }
 
+  /** Groups the edges by their source with a counting sort, and returns where each group starts. */
   private sort(): Int32Array {
     const first = new Int32Array(this.size + 2);
     for (const from of this.froms) first[from + 2]++;
@@ -64,10 +69,11 @@ export class Graph {
   }
 }
 
-/** Which edges may follow one another. What matters of the last edge is a number below `memories`; below 0, the edge may not follow. */
+/** A finite automaton over edge kinds. */
 export interface EdgeAutomaton {
   readonly stateCount: number;
-  readonly next: (memory: number, kind: number) => number;
+  /** Returns the next state, or -1 if an edge of this kind may not follow. */
+  readonly next: (state: number, kind: number) => number;
 }
 
 export const allowKinds = (kinds: number): EdgeAutomaton => ({
@@ -76,121 +82,123 @@ export const allowKinds = (kinds: number): EdgeAutomaton => ({
 });
 
 /**
- * The strongly connected components of the places of a walk, a place being a node with a memory: two places that reach each other
- * have the same number. Numbers fall along the edges.
+ * Finds the strongly connected components: two vertices get the same number if each can reach the
+ * other. The numbers never increase along an edge.
  *
- * Source: Tarjan, "Depth-First Search and Linear Graph Algorithms", SIAM Journal on Computing 1(2), 1972.
+ * Source: Tarjan, "Depth-First Search and Linear Graph Algorithms", SIAM Journal on Computing 1(2),
+ * 1972.
  */
-export const findComponents = (
-  graph: Graph,
-  { stateCount: memories, next }: EdgeAutomaton,
-): Int32Array => {
-  const places = graph.size * memories;
-  const component = new Int32Array(places).fill(-1);
-  const reached = new Int32Array(places);
-  const low = new Int32Array(places);
-  const done = new Int32Array(places);
-  const open: number[] = [];
+export const findComponents = (graph: Graph, { stateCount, next }: EdgeAutomaton): Int32Array => {
+  const vertices = graph.size * stateCount;
+  const component = new Int32Array(vertices).fill(-1);
+  const reached = new Int32Array(vertices);
+  const low = new Int32Array(vertices);
+  const done = new Int32Array(vertices);
+  const stack: number[] = [];
   const path: number[] = [];
   let [count, components] = [0, 0];
-  const enter = (place: number) => {
-    reached[place] = low[place] = ++count;
-    open.push(place);
-    path.push(place);
+  const enter = (vertex: number) => {
+    reached[vertex] = low[vertex] = ++count;
+    stack.push(vertex);
+    path.push(vertex);
   };
-  for (let root = 0; root < places; root++) {
+  for (let root = 0; root < vertices; root++) {
     if (reached[root]) continue;
     enter(root);
     while (path.length > 0) {
-      const place = path[path.length - 1];
-      const leaving = graph.outgoing(Math.floor(place / memories));
-      if (done[place] < leaving.length) {
-        const at = leaving[done[place]++];
-        const memory = next(place % memories, graph.kind(at));
-        if (memory < 0) continue;
-        const to = graph.target(at) * memories + memory;
+      const vertex = path[path.length - 1];
+      const outgoing = graph.outgoing(Math.floor(vertex / stateCount));
+      if (done[vertex] < outgoing.length) {
+        const at = outgoing[done[vertex]++];
+        const state = next(vertex % stateCount, graph.kind(at));
+        if (state < 0) continue;
+        const to = graph.target(at) * stateCount + state;
         if (!reached[to]) enter(to);
-        else if (component[to] < 0) low[place] = Math.min(low[place], reached[to]);
+        else if (component[to] < 0) low[vertex] = Math.min(low[vertex], reached[to]);
         continue;
       }
       path.pop();
       if (path.length > 0)
-        low[path[path.length - 1]] = Math.min(low[path[path.length - 1]], low[place]);
-      if (low[place] !== reached[place]) continue;
+        low[path[path.length - 1]] = Math.min(low[path[path.length - 1]], low[vertex]);
+      if (low[vertex] !== reached[vertex]) continue;
       let member: number;
       do {
-        member = open.pop() as number;
+        member = stack.pop() as number;
         component[member] = components;
-      } while (member !== place);
+      } while (member !== vertex);
       components++;
     }
   }
   return component;
 };
 
-/** The fewest edges from a place of the walk to a place that is wanted, over places that are `allowed`. */
+/** Finds a shortest path from `start` to a wanted vertex, using only allowed vertices. */
 export const findShortestPath = (
   graph: Graph,
-  { stateCount: memories, next }: EdgeAutomaton,
+  { stateCount, next }: EdgeAutomaton,
   start: number,
-  isWanted: (place: number) => boolean,
-  isAllowed: (place: number) => boolean,
+  isWanted: (vertex: number) => boolean,
+  isAllowed: (vertex: number) => boolean,
 ): Edge[] | undefined => {
-  const cameBy = new Map<number, readonly [edge: number, before: number]>();
-  let places = [start];
-  while (places.length > 0) {
-    const later: number[] = [];
-    for (const place of places) {
-      for (const at of graph.outgoing(Math.floor(place / memories))) {
-        const memory = next(place % memories, graph.kind(at));
-        const to = graph.target(at) * memories + memory;
-        if (memory < 0 || cameBy.has(to) || !isAllowed(to)) continue;
-        cameBy.set(to, [at, place]);
-        if (isWanted(to)) return tracePath(graph, cameBy, to, start);
-        later.push(to);
+  const reachedBy = new Map<number, readonly [edge: number, before: number]>();
+  let vertices = [start];
+  while (vertices.length > 0) {
+    const nextLevel: number[] = [];
+    for (const vertex of vertices) {
+      for (const at of graph.outgoing(Math.floor(vertex / stateCount))) {
+        const state = next(vertex % stateCount, graph.kind(at));
+        const to = graph.target(at) * stateCount + state;
+        if (state < 0 || reachedBy.has(to) || !isAllowed(to)) continue;
+        reachedBy.set(to, [at, vertex]);
+        if (isWanted(to)) return tracePath(graph, reachedBy, to, start);
+        nextLevel.push(to);
       }
     }
-    places = later;
+    vertices = nextLevel;
   }
   return undefined;
 };
 
 const tracePath = (
   graph: Graph,
-  cameBy: ReadonlyMap<number, readonly [number, number]>,
+  reachedBy: ReadonlyMap<number, readonly [number, number]>,
   end: number,
   start: number,
 ): Edge[] => {
   const edges: Edge[] = [];
-  let place = end;
+  let vertex = end;
   do {
-    const [at, before] = cameBy.get(place) as readonly [number, number];
+    const [at, before] = reachedBy.get(vertex) as readonly [number, number];
     edges.unshift(graph.edge(at));
-    place = before;
-  } while (place !== start);
+    vertex = before;
+  } while (vertex !== start);
   return edges;
 };
 
-/** One of the shortest cycles of a walk; nothing if there is none. */
+/** Returns the shortest cycle through any of the first `maxStarts` vertices that lie on one. */
 export const findShortestCycle = (
   graph: Graph,
-  walk: EdgeAutomaton,
-  most = 200,
+  automaton: EdgeAutomaton,
+  maxStarts = 200,
 ): Edge[] | undefined => {
-  const component = findComponents(graph, walk);
+  const component = findComponents(graph, automaton);
   const sizes = new Map<number, number>();
   for (const each of component) sizes.set(each, (sizes.get(each) ?? 0) + 1);
   let best: Edge[] | undefined;
   let tried = 0;
-  for (let place = 0; place < component.length && tried < most && best?.length !== 2; place++) {
-    if (sizes.get(component[place]) === 1) continue;
+  for (
+    let vertex = 0;
+    vertex < component.length && tried < maxStarts && best?.length !== 2;
+    vertex++
+  ) {
+    if (sizes.get(component[vertex]) === 1) continue;
     tried++;
     const found = findShortestPath(
       graph,
-      walk,
-      place,
-      (to) => to === place,
-      (to) => component[to] === component[place],
+      automaton,
+      vertex,
+      (to) => to === vertex,
+      (to) => component[to] === component[vertex],
     );
     if (found && (!best || found.length < best.length)) best = found;
   }

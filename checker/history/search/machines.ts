@@ -1,4 +1,4 @@
-// Ways to build the objects that the general search runs.
+// Helpers that build a `Machine`, the sequential object that the general search runs.
 import { groupByKey, type Operation, toCanonicalText } from "../operation.ts";
 import type { Machine } from "./order-search.ts";
 

@@ -1,17 +1,24 @@
 /**
- * The general search for linearizability and sequential consistency. It looks for a total order of operations that extends a given
- * partial order, and in which an object gives each operation its recorded result.
+ * The general search for linearizability and sequential consistency. It looks for a total order of
+ * operations that extends a given partial order, and in which an object gives each operation its
+ * recorded result.
  *
- * Source: Wing and Gong, "Testing and Verifying Concurrent Objects", JPDC 17, 1993; Lowe, "Testing for Linearizability", 2017, for
- *         the cache of visited configurations.
+ * Source: Wing and Gong, "Testing and Verifying Concurrent Objects", JPDC 17, 1993; Lowe, "Testing
+ * for Linearizability", 2017, for the cache of visited configurations.
  */
 import type { Budget } from "./budget.ts";
 
 /** A sequential object. Operations are numbered from 0. */
 export interface Machine {
-  /** Applies an operation and returns a function that undoes it, or undefined if the operation cannot have its result now. */
+  /**
+   * Applies an operation and returns a function that undoes it, or undefined if the operation
+   * cannot have its result now.
+   */
   readonly apply: (operation: number) => (() => void) | undefined;
-  /** Whether the operation changes neither this state nor any later one. It is then applied as soon as it fits. */
+  /**
+   * Whether the operation changes neither this state nor any later one. It is then applied as soon
+   * as it fits.
+   */
   readonly isReadOnly: (operation: number) => boolean;
   /** Equal only for states that behave the same. */
   readonly stateKey: () => string;
@@ -28,8 +35,8 @@ export interface OrderProblem {
   readonly size: number;
   readonly order: PartialOrder;
   /**
-   * Defined for an operation that may never have taken effect. Such an operation must have no successors. Those with the same text are
-   * interchangeable, so only one of them is tried.
+   * Defined for an operation that may never have taken effect. Such an operation must have no
+   * successors. Those with the same text are interchangeable, so only one of them is tried.
    */
   readonly optionalKind: (operation: number) => string | undefined;
   /** Operations with a lower rank are tried first. */
@@ -38,7 +45,10 @@ export interface OrderProblem {
 
 export type OrderResult =
   | { readonly kind: "order" | "unknown" }
-  /** `lastApplied` is the end of the longest order that was found, and none of `blocked` could follow it. */
+  /**
+   * `lastApplied` is the end of the longest order that was found, and none of `blocked` could
+   * follow it.
+   */
   | {
       readonly kind: "none";
       readonly lastApplied: readonly number[];
@@ -46,20 +56,21 @@ export type OrderResult =
     };
 
 /**
- * Proving that no combination of optional operations helps can take exponential time, while a real history seldom needs many at once.
- * So when the full search stalls, searches with these limits on optional operations between two reads take their turns.
+ * Proving that no combination of optional operations helps can take exponential time, while a real
+ * history seldom needs many at once. So when the full search stalls, searches with these limits on
+ * optional operations between two reads take their turns.
  */
 const OPTIONAL_LIMITS = [Infinity, 1, 2, 3];
 const FIRST_STALL_LIMIT = 5_000;
 
 export const findOrder = (problem: OrderProblem, machine: Machine, budget: Budget): OrderResult => {
   let limits = OPTIONAL_LIMITS;
-  for (let patience = FIRST_STALL_LIMIT; ; patience *= 4) {
+  for (let stallLimit = FIRST_STALL_LIMIT; ; stallLimit *= 4) {
     for (const limit of limits) {
       const search = new OrderSearch(problem, machine, limit);
       const result = search.run(
         budget,
-        search.hasOptional && limits.length > 1 ? patience : Infinity,
+        search.hasOptional && limits.length > 1 ? stallLimit : Infinity,
       );
       if (
         result.kind === "order" ||
@@ -80,12 +91,15 @@ interface Kind {
   used: number;
 }
 
-/** A list of the optional operations that have been applied: this one was number `count` of its kind. */
+/**
+ * A list of the optional operations that have been applied: this one was number `count` of its
+ * kind.
+ */
 interface Usage {
   readonly kind: Kind;
   readonly count: number;
   readonly previous: Usage | undefined;
-  /** It belongs to the current order, and so does the rest of its list. */
+  /** Whether this entry, and so the rest of its list, belongs to the current order. */
   isCurrent: boolean;
 }
 
@@ -108,7 +122,9 @@ interface Choice {
 /** The cache is emptied at about this size. That costs time, but does not change the result. */
 const MAX_CACHE_BYTES = 256 * 2 ** 20;
 const BYTES_PER_ENTRY = 160;
-/** Where operations commute, thousands of usages lead to one state and none is a subset of another. */
+/**
+ * Where operations commute, thousands of usages lead to one state and none is a subset of another.
+ */
 const MAX_USAGES_COMPARED = 64;
 const MAX_LAST_APPLIED = 5;
 
@@ -147,8 +163,8 @@ class OrderSearch {
     this.hasOptional = kinds.size > 0;
   }
 
-  /** Gives up after `patience` steps without getting further than before. */
-  run(budget: Budget, patience: number): OrderResult {
+  /** Gives up after `stallLimit` steps without getting further than before. */
+  run(budget: Budget, stallLimit: number): OrderResult {
     const choices: Choice[] = [];
     let furthest: OrderResult = { kind: "unknown" };
     let fewestRemaining = Infinity;
@@ -156,7 +172,7 @@ class OrderSearch {
     // Nothing can be visited twice before the first dead end, so no keys are computed until then.
     let hasBacktracked = false;
     let isCached = false;
-    while (budget.spend() && stalledSteps++ < patience) {
+    while (budget.spend() && stalledSteps++ < stallLimit) {
       if (this.applyReads()) isCached = false;
       if (this.remaining === 0) return { kind: "order" };
       if (this.remaining < fewestRemaining) {
@@ -243,7 +259,10 @@ class OrderSearch {
     else this.ready.delete(node);
   }
 
-  /** Applies barriers and the reads that fit, which can spoil nothing. The loop also reaches nodes that become ready meanwhile. */
+  /**
+   * Applies barriers and the reads that fit, which can spoil nothing. The loop also reaches nodes
+   * that become ready meanwhile.
+   */
   private applyReads(): boolean {
     const before = this.applied.length;
     for (const node of this.ready)
@@ -258,7 +277,10 @@ class OrderSearch {
       .sort((a, b) => rank(b) - rank(a));
   }
 
-  /** All of these enter the cache before any is explored, so that a longer way to the same state is recognized as useless. */
+  /**
+   * All of these enter the cache before any is explored, so that a longer way to the same state is
+   * recognized as useless.
+   */
   private listOptional(budget: Budget): number[] {
     const available = this.kinds.filter(({ ready, used }) => ready > used);
     if (available.length === 0) return [];
@@ -284,7 +306,10 @@ class OrderSearch {
     return [...this.ready].sort((a, b) => a - b).join();
   }
 
-  /** Returns false if the search has been here having used a subset of the optional operations: from there, more was possible. */
+  /**
+   * Returns false if the search has been here having used a subset of the optional operations: from
+   * there, more was possible.
+   */
   private visit(readyKey: string): boolean {
     const key = `${readyKey} ${this.machine.stateKey()}`;
     const usages = this.cache.get(key);

@@ -1,8 +1,7 @@
-// The operations of each client in its order. One of unknown outcome may take effect at any time after what its client did before.
+// The partial orders that a search must respect: real time for linearizability, and each client's
+// own order for sequential consistency.
 import type { Operation } from "../operation.ts";
 import type { PartialOrder } from "./order-search.ts";
-
-// The orders that a search has to respect.
 
 export type OrderEdge = readonly [from: number, to: number];
 
@@ -16,7 +15,10 @@ export const buildOrder = (nodes: number, edges: readonly OrderEdge[]): PartialO
   return { successors, inDegree };
 };
 
-/** An operation precedes all that start after its end. A chain of barriers keeps the number of edges linear. */
+/**
+ * An operation precedes all that start after its end. A chain of barriers keeps the number of edges
+ * linear.
+ */
 export const buildRealTimeOrder = (
   operations: readonly Operation[],
   extraEdges: readonly OrderEdge[] = [],
@@ -42,14 +44,19 @@ export const buildRealTimeOrder = (
 };
 
 export interface Sessions {
-  /** By operation, as given: whose it is, and the how manieth. */
+  /** For each operation, the number of its session. */
   readonly session: Int32Array;
+  /** For each operation, its position in that session. */
   readonly position: Int32Array;
   readonly count: number;
   /** From each operation to the next of the same client. */
   readonly edges: readonly (readonly [number, number])[];
 }
 
+/**
+ * Groups operations by client. One of unknown outcome may take effect at any time after its
+ * client's earlier operations, so it gets a session of its own.
+ */
 export const buildSessions = (operations: readonly Operation[]): Sessions => {
   const session = new Int32Array(operations.length);
   const position = new Int32Array(operations.length);

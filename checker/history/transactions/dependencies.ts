@@ -1,18 +1,22 @@
-// What the versions of each key say of the order of transactions, as a graph whose size is linear in that of the history.
+// The dependency graph of transactions, which list-append.ts and rw-register.ts fill in. Its size
+// is linear in that of the history.
 import type { Json } from "../../result.ts";
 import type { Operation } from "../operation.ts";
 import { Graph } from "../search/graph.ts";
 
 /**
- * The kinds of dependencies, as bits. `overwrote` and `missed` follow from time, and count only where time does: there, what was
- * written later is the later version.
+ * The kinds of dependencies, as bits. `overwrote` and `missed` are ww and rw edges that hold only
+ * for levels that respect real time, where a later write must be the later version.
  */
 export const KIND = { ww: 1, wr: 2, rw: 4, time: 8, overwrote: 16, missed: 32 } as const;
 
-/** The levels that forbid a mistake: all, read committed and stronger, or parallel snapshot isolation and stronger. */
+/**
+ * The levels that forbid an anomaly: all, read committed and stronger, or parallel snapshot
+ * isolation and stronger.
+ */
 export type Severity = "always" | "committed" | "atomic";
 
-/** What is wrong without a cycle. */
+/** An anomaly that shows without a cycle, such as a read of an aborted write. */
 export interface DirectAnomaly {
   readonly anomaly: string;
   readonly why: string;
@@ -24,7 +28,10 @@ export interface DirectAnomaly {
 /** The versions of a key whose order the history does not show. Numbers are nodes of the graph. */
 export interface UnorderedVersions {
   readonly key: string;
-  /** The readers of the version that precedes all of these: the initial value of a register, or the longest list that was read. */
+  /**
+   * The readers of the version that precedes all of these: the initial value of a register, or the
+   * longest list that was read.
+   */
   readonly baseReaders: readonly number[];
   /** Each writer, with the readers of its version. */
   readonly readersByWriter: ReadonlyMap<number, readonly number[]>;
@@ -36,7 +43,10 @@ export interface InferenceOptions {
   readonly locate: (line: number) => string;
   /** The value of a register before the first write. */
   readonly initial: Json;
-  /** For read uncommitted, where reading a write proves neither that it committed nor that it came first. */
+  /**
+   * For read uncommitted, where reading a write proves neither that it committed nor that it came
+   * first.
+   */
   readonly allowsDirtyReads: boolean;
 }
 
@@ -44,7 +54,7 @@ export interface InferenceOptions {
 export interface Dependencies {
   readonly transactions: readonly Operation[];
   readonly graph: Graph;
-  /** By the number that an edge is about. */
+  /** The keys, indexed by the labels of the edges. */
   readonly keys: readonly string[];
   readonly anomalies: readonly DirectAnomaly[];
   readonly unordered: readonly UnorderedVersions[];
@@ -73,8 +83,9 @@ export class DependencyBuilder implements Dependencies {
   }
 
   /**
-   * Adds an edge from each of `ones` to each of `others`. If both lists are long, only some of the edges are added. That happens only
-   * between the readers of a base version and unordered writers, which the search for a version order checks in full.
+   * Adds an edge from each of `ones` to each of `others`. If both lists are long, only some of the
+   * edges are added. That happens only between the readers of a base version and unordered writers,
+   * which the search for a version order checks in full.
    */
   addAll(
     kind: number,
@@ -119,8 +130,8 @@ const MAX_EDGES_PER_VERSION = 100_000;
 const ABRIDGED_TARGETS = 8;
 
 /**
- * The order in time, with as few edges as say it: from each transaction to those that began after it had ended, unless another lies
- * wholly between the two.
+ * Links each transaction to those that began after it ended, unless a third one lies entirely
+ * between the two. This is the transitive reduction of the real-time order.
  */
 export const addRealTimeOrder = (
   transactions: readonly Operation[],
@@ -145,18 +156,18 @@ export const addRealTimeOrder = (
   }
 };
 
-/** What is known of each key. It begins when the key is first named. */
-export class DefaultMap<K> extends Map<string, K> {
-  readonly #begin: () => K;
+/** A map that creates a value when its key is first used. */
+export class DefaultMap<Value> extends Map<string, Value> {
+  readonly #create: () => Value;
 
-  constructor(begin: () => K) {
+  constructor(create: () => Value) {
     super();
-    this.#begin = begin;
+    this.#create = create;
   }
 
-  getOrCreate(name: string): K {
-    const key = this.get(name) ?? this.#begin();
-    this.set(name, key);
-    return key;
+  getOrCreate(key: string): Value {
+    const value = this.get(key) ?? this.#create();
+    this.set(key, value);
+    return value;
   }
 }

@@ -1,4 +1,12 @@
-// Which isolation levels a history of transactions keeps.
+// Checks a history of transactions against an isolation level.
+//
+// list-append.ts and rw-register.ts infer a graph of dependencies (dependencies.ts). A level
+// forbids some direct anomalies and some cycles in that graph. If it has neither, version-search.ts
+// looks for an order of the remaining writes that creates no such cycle.
+//
+// Source: Adya, "Weak Consistency: A Generalized Theory and Optimistic Implementations for
+// Distributed Transactions", MIT, 1999; Cerone and Gotsman, "Analysing Snapshot Isolation",
+// PODC 2016, for the two snapshot levels.
 
 import type { Json } from "../../result.ts";
 import type { Isolation } from "../consistency.ts";
@@ -33,8 +41,7 @@ import {
   withShortcuts,
 } from "./version-search.ts";
 
-// What cycles of dependencies are called.
-
+/** Whether a transaction writes anything. */
 type WriterTest = (node: number) => boolean;
 
 const KIND_NAMES = new Map<number, string>([
@@ -48,7 +55,7 @@ const KIND_NAMES = new Map<number, string>([
 
 export const formatKind = (kind: number): string => KIND_NAMES.get(kind) ?? "";
 
-/** By the kinds in their order, from any edge on. */
+/** The names of cycles. A pattern matches the kinds of the edges, starting from any edge. */
 const ANOMALY_PATTERNS: readonly (readonly [
   name: string,
   kinds: RegExp,
@@ -69,32 +76,26 @@ const ANOMALY_PATTERNS: readonly (readonly [
   ["stale read", /^time rw$/],
 ];
 
-/** The cycle, turned so that it begins as its name describes it. */
+/** Names a cycle, and rotates it to start where its pattern does. */
 export const classifyCycle = (
   cycle: readonly Edge[],
   writes: WriterTest,
 ): { readonly name?: string; readonly cycle: readonly Edge[] } => {
-  const turns = cycle.map((_, i) => [...cycle.slice(i), ...cycle.slice(0, i)]);
+  const rotations = cycle.map((_, i) => [...cycle.slice(i), ...cycle.slice(0, i)]);
   for (const [name, kinds, holds = () => true] of ANOMALY_PATTERNS) {
-    const turned = turns.find(
+    const rotated = rotations.find(
       (each) =>
         kinds.test(each.map(({ kind }) => formatKind(kind)).join(" ")) && holds(each, writes),
     );
-    if (turned) return { name, cycle: turned };
+    if (rotated) return { name, cycle: rotated };
   }
   return { cycle };
 };
 
-/**
- * What each isolation level forbids: cycles of dependencies, and mistakes that one transaction shows alone.
- *
- * Source: Adya, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions", MIT, 1999;
- *         Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016, for the two snapshot levels.
- */
-
+/** The anomalies and cycles that one isolation level forbids. */
 interface LevelRules {
   readonly severities: readonly Severity[];
-  /** The shortest cycle that it forbids. */
+  /** Finds a short cycle that the level forbids. */
   readonly cycle: (graph: Graph, budget: Budget) => readonly Edge[] | undefined;
   /** Absent if any topological order of the known dependencies is a valid version order. */
   readonly search?: Search;
@@ -104,22 +105,25 @@ const WW_OR_WR = KIND.ww | KIND.wr;
 const DATA_EDGES = WW_OR_WR | KIND.rw;
 const DATA_OR_TIME_EDGES = DATA_EDGES | KIND.time | KIND.overwrote | KIND.missed;
 
-const createCycleFinder = (walk: EdgeAutomaton) => (graph: Graph) => findShortestCycle(graph, walk);
+const createCycleFinder = (automaton: EdgeAutomaton) => (graph: Graph) =>
+  findShortestCycle(graph, automaton);
 
-/** No two anti-dependencies follow one another. */
+/** Accepts the paths in which no two anti-dependencies (rw edges) are adjacent. */
 const NO_CONSECUTIVE_RW: EdgeAutomaton = {
   stateCount: 2,
-  next: (wasMissed, kind) => {
+  next: (wasRw, kind) => {
     if (!(kind & DATA_EDGES)) return -1;
     if (!(kind & KIND.rw)) return 0;
-    return wasMissed ? -1 : 1;
+    return wasRw ? -1 : 1;
   },
 };
 
-/** One anti-dependency at most: what follows it leads back without another. A cycle that it has no time for is left to the search. */
+/**
+ * Finds a cycle with at most one rw edge. If the budget runs out, the version search takes over.
+ */
 const findSingleRwCycle = (graph: Graph, budget: Budget): readonly Edge[] | undefined => {
-  const seen = findShortestCycle(graph, allowKinds(WW_OR_WR));
-  if (seen) return seen;
+  const withoutRw = findShortestCycle(graph, allowKinds(WW_OR_WR));
+  if (withoutRw) return withoutRw;
   // Snapshot isolation forbids these cycles too, and is checked in linear time.
   if (!findShortestCycle(graph, NO_CONSECUTIVE_RW, 1)) return undefined;
   const component = findComponents(graph, allowKinds(DATA_EDGES));
@@ -132,8 +136,8 @@ const findSingleRwCycle = (graph: Graph, budget: Budget): readonly Edge[] | unde
       graph,
       allowKinds(WW_OR_WR),
       edge.to,
-      (place) => place === edge.from,
-      (place) => component[place] === component[edge.from],
+      (node) => node === edge.from,
+      (node) => component[node] === component[edge.from],
     );
     if (back && (!best || back.length + 1 < best.length)) best = [edge, ...back];
   }
@@ -172,7 +176,7 @@ export const LEVELS: Readonly<Record<Isolation, LevelRules>> = {
     cycle: createCycleFinder(NO_CONSECUTIVE_RW),
     search: withShortcuts([searchStrict, searchStrictSnapshots], searchSnapshots),
   },
-  // It differs from serializable in scans for rows alone, which these histories do not have.
+  // This differs from serializable only in predicate reads, which these histories do not have.
   "repeatable-read": SERIALIZABLE,
   serializable: SERIALIZABLE,
   "strict-serializable": {
@@ -188,16 +192,19 @@ type IsolationCheck = (
   budget?: Budget,
 ) => Omit<Violation, "consistency"> | "unknown" | undefined;
 
-/** Returns a function that decides whether some outcome of the timed-out transactions and some version order satisfy a level. */
+/**
+ * Returns a function that decides whether some outcome of the timed-out transactions and some
+ * version order satisfy a level.
+ */
 export const createIsolationCheck = (
   operations: readonly Operation[],
   model: Model,
-  place: (line: number) => string,
+  locate: (line: number) => string,
   initial: Json = null,
 ): IsolationCheck => {
   const infer = (allowsDirtyReads: boolean) =>
     (model === "list-append" ? inferListDependencies : inferRegisterDependencies)(operations, {
-      locate: place,
+      locate,
       initial,
       allowsDirtyReads,
     });
@@ -206,11 +213,11 @@ export const createIsolationCheck = (
   return (level, budget = Budget.unlimited()) => {
     const found = level === "read-uncommitted" ? infer(true) : committed;
     const rule = LEVELS[level];
-    const mistake = found.anomalies.find(({ severity }) => rule.severities.includes(severity));
-    if (mistake) return describeAnomaly(mistake);
+    const anomaly = found.anomalies.find(({ severity }) => rule.severities.includes(severity));
+    if (anomaly) return describeAnomaly(anomaly);
     const cycle = rule.cycle(found.graph, budget);
     const writes = (node: number) =>
-      parseSteps(found.transactions[node], model, place).some(({ does }) => does === "write");
+      parseSteps(found.transactions[node], model, locate).some(({ does }) => does === "write");
     if (cycle) return describeCycle(found, classifyCycle(cycle, writes));
     const result = rule.search?.(found, budget);
     return typeof result === "object" ? describeRefutation(found, result) : result;
@@ -218,12 +225,12 @@ export const createIsolationCheck = (
 };
 
 const addRealTimeEdges = ({ transactions, graph }: Dependencies): void => {
-  const inTime = transactions
+  const byStart = transactions
     .map((_, node) => node)
     .sort((one, other) => transactions[one].start - transactions[other].start);
   addRealTimeOrder(
-    inTime.map((node) => transactions[node]),
-    (from, to) => graph.add(inTime[from], inTime[to], KIND.time, -1),
+    byStart.map((node) => transactions[node]),
+    (from, to) => graph.add(byStart[from], byStart[to], KIND.time, -1),
   );
 };
 
@@ -259,10 +266,10 @@ const describeCycle = (
   ...(name === undefined ? {} : { anomaly: name }),
   why: "each of these transactions must come before the next, and the last before the first",
   operations: cycle.map(({ from }) => transactions[from]),
-  dependencies: cycle.map(({ from, to, kind, label: about }) => ({
+  dependencies: cycle.map(({ from, to, kind, label }) => ({
     from: transactions[from].id,
     to: transactions[to].id,
     kind: formatKind(kind) as "ww" | "wr" | "rw" | "time",
-    ...(about < 0 ? {} : { key: JSON.parse(keys[about]) }),
+    ...(label < 0 ? {} : { key: JSON.parse(keys[label]) }),
   })),
 });

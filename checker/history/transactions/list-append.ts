@@ -1,8 +1,9 @@
 /**
- * Dependencies of transactions that append to lists and read them whole. A read shows the order of all versions up to its own, so only
- * the order of appends that nobody read is unknown.
+ * Dependencies of transactions that append to lists and read them whole. A read shows the order of
+ * all versions up to its own, so only the order of appends that nobody read is unknown.
  *
- * Source: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 14(3), 2020.
+ * Source: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental
+ * Observations", VLDB 14(3), 2020.
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
@@ -61,39 +62,40 @@ const idOf = (element: Json): number | string =>
 /** Infers the dependencies of a `list-append` history. */
 export const inferListDependencies = (
   operations: readonly Operation[],
-  { locate: place, allowsDirtyReads }: InferenceOptions,
+  { locate, allowsDirtyReads }: InferenceOptions,
 ): Dependencies => {
-  const lists = collectLists(operations, place);
-  const mistakes: DirectAnomaly[] = [];
+  const lists = collectLists(operations, locate);
+  const anomalies: DirectAnomaly[] = [];
   const reportOn =
     (key: string): Report =>
     (anomaly, why, severity, operations) =>
-      mistakes.push({ anomaly, why, severity, operations, key });
+      anomalies.push({ anomaly, why, severity, operations, key });
   const observed = new Set<Operation>();
   for (const [name, list] of lists) {
     orderAppends(name, list, allowsDirtyReads, reportOn(name));
     for (const { by } of list.order) observed.add(by);
   }
-  // A transaction that timed out has committed if any of its appends was read. Otherwise it may have aborted, which breaks no level.
+  // A transaction that timed out has committed if any of its appends was read. Otherwise it may
+  // have aborted, which breaks no level.
   const committed = new Set(
     operations.filter(
       (each) => each.outcome === "ok" || (each.outcome === "info" && observed.has(each)),
     ),
   );
-  const found = new DependencyBuilder([...committed]);
-  for (const [name, list] of lists) addEdges(found, name, list, committed, reportOn(name));
-  for (const mistake of mistakes) found.anomalies.push(mistake);
-  return found;
+  const builder = new DependencyBuilder([...committed]);
+  for (const [name, list] of lists) addEdges(builder, name, list, committed, reportOn(name));
+  for (const anomaly of anomalies) builder.anomalies.push(anomaly);
+  return builder;
 };
 
 const collectLists = (
   operations: readonly Operation[],
-  place: InferenceOptions["locate"],
+  locate: InferenceOptions["locate"],
 ): DefaultMap<List> => {
   const lists = new DefaultMap(() => new List());
   for (const by of operations) {
     const ownAppends = new DefaultMap((): Append[] => []);
-    parseSteps(by, "list-append", place).forEach(({ does, key: name, value }, step) => {
+    parseSteps(by, "list-append", locate).forEach(({ does, key: name, value }, step) => {
       const { reads, appends } = lists.getOrCreate(name);
       const own = ownAppends.getOrCreate(name);
       if (does === "read") {
@@ -104,7 +106,7 @@ const collectLists = (
       const before = appends.get(idOf(value));
       if (before)
         throw new SpecError(
-          `${place(by.lines[0])}: ${toCanonicalText(value)} is appended to ${name} a second time, after line ${before.by.lines[0]}. Elements of a list must differ, so that each can be followed.`,
+          `${locate(by.lines[0])}: ${toCanonicalText(value)} is appended to ${name} a second time, after line ${before.by.lines[0]}. The elements of a list must be unique, so that a read identifies each append.`,
         );
       const previous = own.at(-1);
       if (previous) previous.isLast = false;
@@ -132,7 +134,7 @@ const orderAppends = (
     const appends = allowsDirtyReads ? all.filter(({ by }) => by.outcome === "ok") : all;
     const failed = appends.find(({ by }) => by.outcome === "fail");
     if (failed) {
-      const why = `${toCanonicalText(failed.element)} was read from ${name}, and its transaction failed`;
+      const why = `${toCanonicalText(failed.element)} was read from ${name}, but the transaction that appended it failed`;
       report("dirty read", why, "committed", [failed.by, read.by]);
       continue;
     }
@@ -173,10 +175,10 @@ const resolveRead = (
     if (!append)
       return reject(
         "unwritten",
-        `${toCanonicalText(element)} was read from ${name}, and nobody appended it`,
+        `${toCanonicalText(element)} was read from ${name}, but never appended`,
       );
     if (append.seenIn === read)
-      return reject("duplicate", `an element that was appended to ${name} once stands there twice`);
+      return reject("duplicate", `an element that was appended to ${name} once appears twice`);
     if (append.by === read.by && append.step > read.step)
       return reject(
         "future read",
@@ -197,7 +199,7 @@ const resolveRead = (
 };
 
 const addEdges = (
-  found: DependencyBuilder,
+  builder: DependencyBuilder,
   name: string,
   list: List,
   committed: ReadonlySet<Operation>,
@@ -214,16 +216,16 @@ const addEdges = (
   const writersAfter = (length: number) =>
     length < order.length ? [order[length].by] : [...lastWriters];
 
-  found.addAll(KIND.rw, readersOf(0), writersAfter(0), name);
+  builder.addAll(KIND.rw, readersOf(0), writersAfter(0), name);
   order.forEach(({ by }, i) => {
     const [readers, next] = [readersOf(i + 1), writersAfter(i + 1)];
-    found.addAll(KIND.ww, [by], next, name);
-    found.addAll(KIND.wr, [by], readers, name);
-    found.addAll(KIND.rw, readers, next, name);
+    builder.addAll(KIND.ww, [by], next, name);
+    builder.addAll(KIND.wr, [by], readers, name);
+    builder.addAll(KIND.rw, readers, next, name);
   });
 
   const lastReaders = readersOf(order.length);
-  found.addUnordered(name, lastReaders, new Map([...lastWriters].map((writer) => [writer, []])));
+  builder.addUnordered(name, lastReaders, new Map([...lastWriters].map((writer) => [writer, []])));
   const [one, other] = lastReaders.filter((reader) => lastWriters.has(reader));
   if (other)
     report(

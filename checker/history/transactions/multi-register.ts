@@ -1,4 +1,5 @@
-// The multi-register model: transactions that read and write registers, whose values may repeat. An order is searched for.
+// The multi-register model: transactions that read and write registers whose values may repeat.
+// Dependencies cannot be inferred then, so the general search looks for a serial order.
 import type { Json } from "../../result.ts";
 import { type Answer, type Operation, toCanonicalText } from "../operation.ts";
 import type { Budget } from "../search/budget.ts";
@@ -7,7 +8,10 @@ import { findOrder } from "../search/order-search.ts";
 import { buildOrder, buildRealTimeOrder } from "../search/partial-orders.ts";
 import { parseSteps } from "./steps.ts";
 
-/** Whether a value is written to a key twice, or the initial null is written, so that a read does not identify its write. */
+/**
+ * Whether a value is written to a key twice, or the initial null is written, so that a read does
+ * not identify its write.
+ */
 export const hasRepeatedWrites = (
   operations: readonly Operation[],
   locate: (line: number) => string,
@@ -76,7 +80,7 @@ export const checkMultiRegister = (
   const result = findOrder(problem, machine, budget);
   if (result.kind !== "none") return result.kind === "order" ? undefined : "unknown";
   return {
-    why: "no order of the transactions explains their reads; the longest valid order ends at these",
+    why: "no order of the transactions explains their reads; the longest valid order ends at these transactions",
     operations: [...result.lastApplied, ...result.blocked].map((i) => operations[i]),
   };
 };

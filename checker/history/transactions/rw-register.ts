@@ -1,8 +1,10 @@
 /**
- * Dependencies of transactions that read and write registers. A value names its write, but nothing shows the order of all versions:
- * a transaction that read a version and wrote the next tells of two of them, and the initial version comes first.
+ * Infers the dependencies of transactions that read and write registers. A value identifies its
+ * write, but the order of versions is only partly known: the initial version comes first, and a
+ * transaction that read one version and wrote another orders those two.
  *
- * Source: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental Observations", VLDB 14(3), 2020.
+ * Source: Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental
+ * Observations", VLDB 14(3), 2020.
  */
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { type Operation, toCanonicalText } from "../operation.ts";
@@ -20,14 +22,15 @@ import { parseSteps } from "./steps.ts";
 interface Write {
   readonly by: Operation;
   readonly value: string;
-  /** The version that the same transaction had found before. */
+  /** The version that the same transaction had read before. */
   readonly after: string | undefined;
 }
 
 class RegisterHistory {
   readonly readers = new Map<string, Operation[]>();
-  /** All writes, by value; the last of each transaction are versions that others may see. */
+  /** All writes, by value. */
   readonly writes = new Map<string, Write>();
+  /** The last write of each transaction, which is the only one that others may see. */
   readonly versions = new Map<Operation, Write>();
 }
 
@@ -38,25 +41,26 @@ export const inferRegisterDependencies = (
 ): Dependencies => {
   const initial = toCanonicalText(options.initial);
   const keys = new DefaultMap(() => new RegisterHistory());
-  const mistakes: DirectAnomaly[] = [];
-  for (const by of operations) collectSteps(by, keys, options, mistakes);
+  const anomalies: DirectAnomaly[] = [];
+  for (const by of operations) collectSteps(by, keys, options, anomalies);
   const seen = new Set(
     [...keys.values()].flatMap(({ readers, writes }) =>
       [...readers.keys()].map((value) => writes.get(value)?.by),
     ),
   );
-  // A transaction that timed out has committed if any of its writes was read. Otherwise it may have aborted, which breaks no level.
-  const took = new DependencyBuilder(
+  // A transaction that timed out has committed if any of its writes was read. Otherwise it may have
+  // aborted, which breaks no level.
+  const builder = new DependencyBuilder(
     operations.filter(
       (each) => each.outcome === "ok" || (each.outcome === "info" && seen.has(each)),
     ),
   );
-  const effective = new Set(took.transactions);
+  const effective = new Set(builder.transactions);
   for (const [name, key] of keys) {
     for (const [value, [reader]] of key.readers) {
       if (value === initial || key.writes.has(value)) continue;
-      const why = `${value} was read from ${name}, and nobody wrote it`;
-      mistakes.push({
+      const why = `${value} was read from ${name}, but never written`;
+      anomalies.push({
         anomaly: "unwritten",
         why,
         severity: "always",
@@ -65,35 +69,35 @@ export const inferRegisterDependencies = (
       });
     }
   }
-  for (const mistake of mistakes) took.anomalies.push(mistake);
+  for (const anomaly of anomalies) builder.anomalies.push(anomaly);
   // If reads may be dirty, they say nothing about the order of versions.
   if (!options.allowsDirtyReads)
-    for (const [name, key] of keys) addEdges(took, name, key, effective, initial);
-  return took;
+    for (const [name, key] of keys) addEdges(builder, name, key, effective, initial);
+  return builder;
 };
 
-/** Records the reads and writes of one transaction, and the mistakes that it shows on its own. */
+/** Records the reads and writes of one transaction, and the anomalies that it shows on its own. */
 const collectSteps = (
   by: Operation,
   keys: DefaultMap<RegisterHistory>,
-  { locate: place, initial }: InferenceOptions,
-  mistakes: DirectAnomaly[],
+  { locate, initial }: InferenceOptions,
+  anomalies: DirectAnomaly[],
 ): void => {
   const lastRead = new Map<string, string>();
-  for (const { does, key: name, value } of parseSteps(by, "rw-register", place)) {
+  for (const { does, key: name, value } of parseSteps(by, "rw-register", locate)) {
     const key = keys.getOrCreate(name);
     const text = toCanonicalText(value);
     const report = (anomaly: string, why: string, severity: DirectAnomaly["severity"]) =>
-      mistakes.push({ anomaly, why, severity, operations: [by], key: name });
+      anomalies.push({ anomaly, why, severity, operations: [by], key: name });
     if (does === "write") {
       if (text === toCanonicalText(initial))
         throw new SpecError(
-          `${place(by.lines[0])}: ${text} is written to ${name}, but it is also the initial value, so a read of it could come from either. Write another value.`,
+          `${locate(by.lines[0])}: ${text} is written to ${name}, but it is also the initial value, so a read of it could come from either. Write another value.`,
         );
       const before = key.writes.get(text);
       if (before)
         throw new SpecError(
-          `${place(by.lines[0])}: ${text} is written to ${name} a second time, after line ${before.by.lines[0]}. The values of a key must differ, so that each can be followed.`,
+          `${locate(by.lines[0])}: ${text} is written to ${name} a second time, after line ${before.by.lines[0]}. The values of a key must be unique, so that a read identifies its write.`,
         );
       if (key.readers.get(text)?.at(-1) === by)
         report(
@@ -110,11 +114,7 @@ const collectSteps = (
     const own = key.versions.get(by);
     if (own) {
       if (own.value !== text)
-        report(
-          "internal",
-          `a transaction does not see what it has itself written to ${name}`,
-          "always",
-        );
+        report("internal", `a transaction does not see its own write to ${name}`, "always");
       continue;
     }
     const earlier = lastRead.get(name) ?? text;
@@ -132,7 +132,7 @@ const collectSteps = (
 };
 
 const addEdges = (
-  took: DependencyBuilder,
+  builder: DependencyBuilder,
   name: string,
   { readers, writes, versions }: RegisterHistory,
   effective: ReadonlySet<Operation>,
@@ -145,9 +145,9 @@ const addEdges = (
     followers.set(version, others);
   };
   const visible = [...versions.values()].filter(({ by }) => effective.has(by));
-  // Whatever follows another version comes after the initial one by way of it.
+  // A write that follows another version follows the initial one transitively.
   for (const write of visible) follow(write.after ?? initial, write);
-  took.addUnordered(
+  builder.addUnordered(
     name,
     readers.get(initial) ?? [],
     new Map(visible.map(({ by, value }) => [by, readers.get(value) ?? []])),
@@ -155,36 +155,36 @@ const addEdges = (
 
   for (const [value, by] of readers) {
     const write = writes.get(value);
-    if (write) reportUncommittedRead(took, name, write, versions, by);
-    if (write) took.addAll(KIND.wr, [write.by], by, name);
+    if (write) reportUncommittedRead(builder, name, write, versions, by);
+    if (write) builder.addAll(KIND.wr, [write.by], by, name);
     const next = (followers.get(value) ?? []).map((each) => each.by);
-    took.addAll(KIND.rw, by, next, name);
+    builder.addAll(KIND.rw, by, next, name);
   }
   for (const [value, after] of followers) {
     const write = writes.get(value);
     if (write)
-      took.addAll(
+      builder.addAll(
         KIND.ww,
         [write.by],
         after.map(({ by }) => by),
         name,
       );
-    reportLostUpdate(took, name, value, after);
+    reportLostUpdate(builder, name, value, after);
   }
 
-  const inTime = visible.toSorted((one, other) => one.by.start - other.by.start);
+  const byStart = visible.toSorted((one, other) => one.by.start - other.by.start);
   addRealTimeOrder(
-    inTime.map(({ by }) => by),
+    byStart.map(({ by }) => by),
     (from, to) => {
-      took.add(KIND.overwrote, inTime[from].by, inTime[to].by, name);
-      for (const reader of readers.get(inTime[from].value) ?? [])
-        took.add(KIND.missed, reader, inTime[to].by, name);
+      builder.add(KIND.overwrote, byStart[from].by, byStart[to].by, name);
+      for (const reader of readers.get(byStart[from].value) ?? [])
+        builder.add(KIND.missed, reader, byStart[to].by, name);
     },
   );
 };
 
 const reportUncommittedRead = (
-  took: DependencyBuilder,
+  builder: DependencyBuilder,
   key: string,
   { by, value }: Write,
   versions: RegisterHistory["versions"],
@@ -194,22 +194,25 @@ const reportUncommittedRead = (
   if (!other) return;
   const common = { severity: "committed", operations: [by, other], key } as const;
   if (by.outcome === "fail")
-    took.anomalies.push({
+    builder.anomalies.push({
       ...common,
       anomaly: "dirty read",
-      why: `${value} was read from ${key}, and its transaction failed`,
+      why: `${value} was read from ${key}, but the transaction that wrote it failed`,
     });
   else if (versions.get(by)?.value !== value)
-    took.anomalies.push({
+    builder.anomalies.push({
       ...common,
       anomaly: "intermediate read",
       why: `${key} was read in the middle of a transaction`,
     });
 };
 
-/** Two transactions read the same version and wrote the next: whichever was first, the other had not seen it. */
+/**
+ * Two transactions read the same version and wrote the next: whichever was first, the other had not
+ * seen it.
+ */
 const reportLostUpdate = (
-  took: DependencyBuilder,
+  builder: DependencyBuilder,
   key: string,
   value: string,
   after: readonly Write[],
@@ -217,7 +220,7 @@ const reportLostUpdate = (
   const [one, other] = after.filter((write) => write.after === value);
   if (!other) return;
   const why = `two transactions read ${value} from ${key}, and each wrote the next version`;
-  took.anomalies.push({
+  builder.anomalies.push({
     anomaly: "lost update",
     why,
     severity: "atomic",

@@ -1,4 +1,5 @@
-// The steps of a transaction, as they are recorded: `["r", key, value]`, `["w", key, value]`, `["append", key, element]`.
+// Parses the steps of a transaction: `["r", key, value]`, `["w", key, value]` and `["append", key,
+// element]`.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
 import { type Operation, toCanonicalText } from "../operation.ts";
@@ -19,38 +20,41 @@ const STEP_KINDS: Readonly<
   append: { does: "write", only: "list-append" },
 };
 
-/** A transaction with a `key` of its own runs on a separate store, so that key becomes part of the keys of its steps. */
+/**
+ * A transaction with a `key` of its own runs on a separate store, so that key becomes part of the
+ * keys of its steps.
+ */
 export const parseSteps = (
   { key: store, value, lines, outcome }: Operation,
   model: string,
-  place: (line: number) => string,
+  locate: (line: number) => string,
 ): TransactionStep[] => {
-  const at = place(lines.at(-1) ?? 0);
+  const location = locate(lines.at(-1) ?? 0);
   if (!Array.isArray(value))
     throw new SpecError(
-      `${at}: the value of a txn is ${toCanonicalText(value)}. Give a list of its steps.`,
+      `${location}: the value of a txn is ${toCanonicalText(value)}. It must be a list of steps.`,
     );
   return value.map((step: Json): TransactionStep => {
-    const known = Array.isArray(step) && step.length >= 2 ? STEP_KINDS[String(step[0])] : undefined;
-    if (!known || (known.only ?? model) !== model)
+    const kind = Array.isArray(step) && step.length >= 2 ? STEP_KINDS[String(step[0])] : undefined;
+    if (!kind || (kind.only ?? model) !== model)
       throw new SpecError(
-        `${at}: ${toCanonicalText(step)} is no step of a ${model}. Steps are ["r", key, value] and ${model === "list-append" ? '["append", key, element]' : '["w", key, value]'}.`,
+        `${location}: ${toCanonicalText(step)} is not a step of a ${model}. Steps are ["r", key, value] and ${model === "list-append" ? '["append", key, element]' : '["w", key, value]'}.`,
       );
-    const [, key, given = null] = step as readonly Json[];
+    const [, key, stepValue = null] = step as readonly Json[];
     if (
       model === "list-append" &&
-      known.does === "read" &&
+      kind.does === "read" &&
       outcome === "ok" &&
-      given !== null &&
-      !Array.isArray(given)
+      stepValue !== null &&
+      !Array.isArray(stepValue)
     )
       throw new SpecError(
-        `${at}: ${toCanonicalText(step)} reads no list. Give the whole list, or null where there is none.`,
+        `${location}: ${toCanonicalText(step)} does not read a list. Record the whole list, or null if there is none.`,
       );
     return {
-      does: known.does,
+      does: kind.does,
       key: toCanonicalText(store === undefined ? key : [store, key]),
-      value: given,
+      value: stepValue,
     };
   });
 };

@@ -1,8 +1,9 @@
 /**
- * A directed acyclic graph that keeps its nodes in topological order while edges are added and removed. Adding an edge touches only
- * the nodes between its two ends.
+ * A directed acyclic graph that keeps its nodes in topological order while edges are added and
+ * removed. Adding an edge touches only the nodes between its two ends.
  *
- * Source: Pearce and Kelly, "A Dynamic Topological Sort Algorithm for Directed Acyclic Graphs", ACM JEA 11, 2006.
+ * Source: Pearce and Kelly, "A Dynamic Topological Sort Algorithm for Directed Acyclic Graphs", ACM
+ * JEA 11, 2006.
  */
 
 export interface Arc<Label> {
@@ -15,14 +16,19 @@ export interface Arc<Label> {
 export class TopologicalOrder<Label> {
   /** The index of each node in the order. */
   readonly position: Int32Array;
-  /** The nodes of a cycle among the arcs that the graph began with. If there is one, the graph must not be used. */
+  /**
+   * The nodes of a cycle among the arcs that the graph began with. If there is one, the graph must
+   * not be used.
+   */
   readonly initialCycle: readonly number[] | undefined;
   /** Called for each node whose position changes. */
   onMove: (node: number) => void = () => undefined;
   readonly #outgoing: Arc<Label>[][];
   readonly #incoming: Arc<Label>[][];
 
-  /** Nodes start in the order `preferred`, except that a node pulls its predecessors ahead of it. */
+  /**
+   * Nodes start in the order `preferred`, except that a node pulls its predecessors ahead of it.
+   */
   constructor(preferred: readonly number[], arcs: Iterable<Arc<Label>>) {
     this.position = new Int32Array(preferred.length).fill(-1);
     this.#outgoing = preferred.map(() => []);
@@ -43,7 +49,7 @@ export class TopologicalOrder<Label> {
     return undefined;
   }
 
-  /** Removes an arc that was added. The order stays as it is. */
+  /** Removes an arc that was added. The order does not change. */
   remove(arc: Arc<Label>): void {
     for (const arcs of [this.#outgoing[arc.from], this.#incoming[arc.to]])
       arcs.splice(arcs.lastIndexOf(arc), 1);
@@ -75,7 +81,10 @@ export class TopologicalOrder<Label> {
     return undefined;
   }
 
-  /** The nodes that the arc's target reaches without passing its source, each with the arc that led there. */
+  /**
+   * The nodes that the arc's target reaches without passing its source, each with the arc that led
+   * there.
+   */
   #findDescendants(arc: Arc<Label>): Map<number, Arc<Label>> {
     const limit = this.position[arc.from];
     const reachedBy = new Map([[arc.to, arc]]);

@@ -1,10 +1,12 @@
 /**
- * Searches for an order of the versions of each key under which an isolation level holds. The problem is NP-complete, but most of a
- * real history is easy. So the search starts from the order in which transactions ended, and branches only on pairs of writes for
- * which the current order is wrong.
+ * Searches for an order of the versions of each key under which an isolation level holds. The
+ * problem is NP-complete, but most of a real history is easy. So the search starts from the order
+ * in which transactions ended, and branches only on pairs of writes for which the current order is
+ * wrong.
  *
- * Source: Papadimitriou, "The Serializability of Concurrent Database Updates", JACM 26(4), 1979, for the choices;
- *         Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016, for the cycles that the snapshot levels forbid.
+ * Source: Papadimitriou, "The Serializability of Concurrent Database Updates", JACM 26(4), 1979,
+ * for the choices; Cerone and Gotsman, "Analysing Snapshot Isolation", PODC 2016, for the cycles
+ * that the snapshot levels forbid.
  */
 import type { Budget } from "../search/budget.ts";
 import { type Dependencies, KIND, type UnorderedVersions } from "./dependencies.ts";
@@ -20,7 +22,7 @@ export interface Refutation {
 /** `undefined` means that an order was found, and "unknown" that the time ran out. */
 export type SearchResult = Refutation | "unknown" | undefined;
 
-/** The dependencies must have no mistakes, and no cycle of ww and wr edges. */
+/** The dependencies must have no direct anomalies, and no cycle of ww and wr edges. */
 export type Search = (dependencies: Dependencies, budget: Budget) => SearchResult;
 
 /** A step of the budget is one decision, or a scan of this many pairs of transactions. */
@@ -28,8 +30,8 @@ const PAIRS_PER_STEP = 64;
 const MAX_SHORTCUT_STEPS_PER_TRANSACTION = 20;
 
 /**
- * Tries the searches of stronger levels first, for a limited number of steps. An order that they find will do, and they often find
- * it sooner because they have fewer choices.
+ * Tries the searches of stronger levels first, for a limited number of steps. An order that they
+ * find will do, and they often find it sooner because they have fewer choices.
  */
 export const withShortcuts =
   (shortcuts: readonly Search[], search: Search): Search =>
@@ -45,15 +47,19 @@ export const withShortcuts =
   };
 
 interface Timeline {
-  /** Whether transactions read at one point and commit at a later one. Otherwise they do both at once. */
+  /**
+   * Whether transactions read at one point and commit at a later one. Otherwise they do both at
+   * once.
+   */
   readonly hasSnapshots: boolean;
   /** Whether a transaction that ended before another began must come first. */
   readonly isRealTime: boolean;
 }
 
 /**
- * Searches for one sequence of all transactions. Node `t` is the commit of transaction `t`, and node `count + t` its snapshot if it
- * has one. Later nodes are helpers that link many readers to many writers with few arcs.
+ * Searches for one sequence of all transactions. Node `t` is the commit of transaction `t`, and
+ * node `count + t` its snapshot if it has one. Later nodes are helpers that link many readers to
+ * many writers with few arcs.
  */
 export const searchTimeline =
   ({ hasSnapshots, isRealTime }: Timeline): Search =>
@@ -77,7 +83,8 @@ export const searchTimeline =
     }
     for (const { baseReaders, readersByWriter } of unordered) {
       const helper = nodes.push(nodes.length) - 1;
-      // At most one reader is also a writer. Two would be a lost update, which is reported before any search.
+      // At most one reader is also a writer. Two would be a lost update, which is reported before
+      // any search.
       const updater = baseReaders.find((reader) => readersByWriter.has(reader));
       for (const reader of baseReaders)
         if (reader !== updater) known.push({ from: snapshot(reader), to: helper });
@@ -134,7 +141,10 @@ export const searchTimeline =
     return undefined;
   };
 
-/** A path from a writer to a transaction that read an older version, and the choices that this relies on. */
+/**
+ * A path from a writer to a transaction that read an older version, and the choices that this
+ * relies on.
+ */
 interface MissedWrite {
   readonly choices: readonly Choice[];
   readonly path: readonly number[];
@@ -147,7 +157,10 @@ interface Link {
   readonly choice?: Choice;
 }
 
-/** Searches for version orders under which no transaction depends, even indirectly, on a write that it missed. */
+/**
+ * Searches for version orders under which no transaction depends, even indirectly, on a write that
+ * it missed.
+ */
 export const searchCausalOrder: Search = ({ transactions, graph, unordered }, budget) => {
   const known: Link[] = [];
   const knownMisses: Link[] = [];
@@ -163,7 +176,10 @@ export const searchCausalOrder: Search = ({ transactions, graph, unordered }, bu
   const successors = transactions.map((): Link[] => []);
   for (const link of known) successors[link.from].push(link);
 
-  /** Takes the versions to be in the current order, and lists the writes that transactions then missed. */
+  /**
+   * Takes the versions to be in the current order, and lists the writes that transactions then
+   * missed.
+   */
   const assumeCurrentOrder = () => {
     const assumed = transactions.map((): Link[] => []);
     const misses = [...knownMisses];

@@ -1,10 +1,11 @@
 /**
- * Backtracking over choices of the form "this transaction wrote the key before that one". Each choice adds arcs to a graph that must
- * stay acyclic. A conflict undoes the latest decision that contributed to it and forces the opposite choice, so unrelated parts of a
- * history do not multiply the work.
+ * Backtracking over choices of the form "this transaction wrote the key before that one". Each
+ * choice adds arcs to a graph that must stay acyclic. A conflict undoes the latest decision that
+ * contributed to it and forces the opposite choice, so unrelated parts of a history do not multiply
+ * the work.
  *
- * Source: Prosser, "Hybrid Algorithms for the Constraint Satisfaction Problem", Computational Intelligence 9(3), 1993, for
- *         conflict-directed backjumping.
+ * Source: Prosser, "Hybrid Algorithms for the Constraint Satisfaction Problem", Computational
+ * Intelligence 9(3), 1993, for conflict-directed backjumping.
  */
 import type { Arc, TopologicalOrder } from "./topological-order.ts";
 
@@ -44,7 +45,10 @@ export class VersionSolver {
   readonly #order: TopologicalOrder<Assignment>;
   readonly #arcsOf: (choice: Choice) => readonly Arc<never>[];
   readonly #assignments = new Map<string, Assignment>();
-  /** Each level from 1 on holds a decision, followed by the choices that it helped to force. Level 0 is never undone. */
+  /**
+   * Each level from 1 on holds a decision, followed by the choices that it helped to force. Level 0
+   * is never undone.
+   */
   readonly #levels: Assignment[][] = [[]];
 
   constructor(
@@ -59,7 +63,10 @@ export class VersionSolver {
     return this.#assignments.has(idOf(choice));
   }
 
-  /** Tries a choice that is not yet assigned either way. It may end up reversed, and earlier decisions may be undone. */
+  /**
+   * Tries a choice that is not yet assigned either way. It may end up reversed, and earlier
+   * decisions may be undone.
+   */
   decide(choice: Choice): void {
     const reason = {
       levels: new Set([this.#levels.length]),
@@ -70,7 +77,9 @@ export class VersionSolver {
     this.#backjump(this.#assign(choice, reason));
   }
 
-  /** Reports that these assigned choices cannot stand together, because of a cycle through `nodes`. */
+  /**
+   * Reports that these assigned choices cannot stand together, because of a cycle through `nodes`.
+   */
   reject(choices: readonly Choice[], nodes: readonly number[]): void {
     const assignments = choices.map((choice) => this.#assignments.get(idOf(choice)) as Assignment);
     this.#backjump(explain(assignments, nodes));

@@ -1,4 +1,10 @@
-// `quorate/conformance`: all tests of a protocol that is declared with the kit, from one table. It needs vitest.
+// `quorate/conformance`: tests a protocol that is written with the kit, from one table. It needs
+// Vitest.
+//
+// table.ts defines the table. Each row tests the protocol in one mode: `explored` and `simulated`
+// (trials.ts), `toured` (rows.ts), `followed`, `scripted` or `processes` (the files of those
+// names). histories.ts checks that what clients saw is linearizable. rows.ts gives all rows one
+// interface, and table-tests.ts turns them and the mutants into tests.
 import { test } from "vitest";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
@@ -10,12 +16,14 @@ export { alone } from "./histories.ts";
 export type { Script, Scripted } from "./scripted.ts";
 export type { Mutant, Scene, Table } from "./table.ts";
 
-/** For what hangs. */
+/** One hour, which only a test that hangs should reach. */
 const TIMEOUT_MS = 3_600_000;
 
 /**
- * Registers a test for each row of the table, and for each mutant. A large run takes the rows that are marked `large`, more seeds,
- * and each mutant against each mode; `CONFORMANCE=large` in the environment asks for one.
+ * Registers a test for each row of the table, and for each mutant.
+ *
+ * A large run also takes the rows that are marked `large`, uses more seeds, and tries each mutant
+ * in each mode. Set `CONFORMANCE=large` in the environment to get one.
  */
 export const conformance = <W extends Schema, S, State, C, D extends AnySpec>(
   table: Table<W, S, State, C, D>,
@@ -24,7 +32,7 @@ export const conformance = <W extends Schema, S, State, C, D extends AnySpec>(
   for (const { name, run } of buildTableTests(table, large))
     test(name, { timeout: TIMEOUT_MS }, async ({ annotate }) => {
       const remark = await run();
-      // Vitest has annotations from 3.2 on.
+      // Vitest has annotations since version 3.2.
       if (remark !== undefined) await annotate?.(remark);
     });
 };

@@ -1,4 +1,5 @@
-// Every interleaving of a protocol of the kit, or random ones, followed step by step in its spec.
+// The mode `followed`: checks all runs of a protocol, or random ones, step by step against its
+// spec.
 
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
@@ -21,20 +22,20 @@ import { type ClusterShape, listNodes } from "./trials.ts";
 export interface FollowedRow<W extends Schema, S, C>
   extends Pick<ClusterShape, "nodes" | "config">,
     Pick<SystemOptions<RuntimeTypes<W, S>>, "crashes" | "losses" | "duplicates" | "timers"> {
-  /** Of the spec. */
+  /** The constants of the spec's instance. */
   readonly constants: C;
-  /** What each client asks of the node of that name, one request after the other. */
+  /** For each client, its requests in order, each with the name of the node that receives it. */
   readonly clients: readonly (readonly (readonly [to: string, command: Union<W["commands"]>])[])[];
-  /** So many random runs, where there are too many interleavings. */
+  /** Takes this many random runs instead of all runs. Use it if there are too many. */
   readonly walks?: number;
-  /** Leaves out steps that the protocol assumes not to happen. */
+  /** Returns false for steps that the protocol assumes cannot happen. They are left out. */
   readonly allows?: (
     step: ClusterEvent<RuntimeTypes<W, S>>,
     before: Cluster<RuntimeTypes<W, S>>,
   ) => boolean;
   /** Actions of the spec that some run must take. */
   readonly takes: readonly string[];
-  /** Takes more than seconds. */
+  /** Runs this row only in a large run. Use it for rows that take more than a few seconds. */
   readonly large?: true;
 }
 
@@ -45,42 +46,42 @@ interface SpecWithMapping {
   readonly target: Instance<AnySpec>;
   readonly mapping: Mapping<AnySpec, Cluster<Types>, ClusterEvent<Types>>;
 }
-/** How a run left the spec, or else the actions that none took. */
+/** The report of a divergence, or else the actions of the spec that no run took. */
 type FollowOutcome = string | readonly string[];
 
 const MAX_STATES = 100_000;
-/** Of a random run: nodes may talk for ever. */
+/** Limits a random run, since nodes may exchange messages forever. */
 const MAX_STEPS = 1_000;
 
 export const buildClientScene = (row: AnyFollowedRow) => ({
   nodes: listNodes(row),
-  requests: row.clients.flatMap((asked, i) =>
-    asked.map(([to, command], n) => ({ session: `client${i}`, seq: n + 1, to, command })),
+  requests: row.clients.flatMap((requests, i) =>
+    requests.map(([to, command], n) => ({ session: `client${i}`, seq: n + 1, to, command })),
   ),
 });
 
-/** What is wrong, if anything is. Throws if it cannot tell. */
+/** Returns a description of the failure, if there is one. Throws if the check is inconclusive. */
 export const followInSpec = async (
   protocol: Protocol<Schema, unknown>,
   row: AnyFollowedRow,
-  specified: SpecWithMapping,
+  specWithMapping: SpecWithMapping,
 ): Promise<string | undefined> => {
   const { walks, takes } = row;
-  const { spec, target } = specified.target;
+  const { spec, target } = specWithMapping.target;
   const actions = Object.keys(spec.actions).filter((name) => spec.actions[name].when !== false);
-  const stranger = takes.find((action) => !actions.includes(action));
-  if (stranger !== undefined)
+  const unknown = takes.find((action) => !actions.includes(action));
+  if (unknown !== undefined)
     throw new SpecError(
-      `takes: ${target} has no action "${stranger}"; ${suggestion(stranger, actions, "actions")}`,
+      `takes: ${target} has no action "${unknown}"; ${suggestion(unknown, actions, "actions")}`,
     );
   if (walks !== undefined && !(Number.isInteger(walks) && walks > 0))
-    throw new SpecError(`walks: expected a whole number from 1, got ${walks}.`);
+    throw new SpecError(`walks: expected a whole number of at least 1, got ${walks}.`);
 
   const runs = buildSystem(protocol, row);
   const outcome =
     walks === undefined
-      ? await followAllRuns(runs, specified)
-      : followRandomRuns(runs, specified, walks, takes);
+      ? await followAllRuns(runs, specWithMapping)
+      : followRandomRuns(runs, specWithMapping, walks, takes);
   if (typeof outcome === "string") return outcome;
   const missed = takes.filter((action) => outcome.includes(action));
   return missed.length === 0
@@ -91,29 +92,33 @@ export const followInSpec = async (
 const buildSystem = (protocol: Protocol<Schema, unknown>, row: AnyFollowedRow) => {
   const { config, crashes = 0, losses = 0, duplicates = 0, timers = 0, allows = () => true } = row;
   const { nodes, requests } = buildClientScene(row);
-  const whole = createSystem({
+  const system = createSystem({
     core: createPureCore(protocol),
     nodes: Object.fromEntries(
       nodes.map((node) => [node, resolveConfig(protocol, { nodes, ...config })]),
     ),
-    ...{ requests, crashes, losses, duplicates, timers },
+    requests,
+    crashes,
+    losses,
+    duplicates,
+    timers,
   });
   return {
-    initial: () => whole.initial(),
-    key: (state: SystemState<Types>) => whole.key(state),
+    initial: () => system.initial(),
+    key: (state: SystemState<Types>) => system.key(state),
     successors: (state: SystemState<Types>) =>
-      [...whole.successors(state)].filter((step) => requireSync(allows(step, state), "allows")),
+      [...system.successors(state)].filter((step) => requireSync(allows(step, state), "allows")),
   };
 };
 
 const followAllRuns = async (
   runs: RowSystem,
-  { target, mapping: mapped }: SpecWithMapping,
+  { target, mapping }: SpecWithMapping,
 ): Promise<FollowOutcome> => {
-  const result = await conforms(target, runs, mapped as never, { states: MAX_STATES, samples: 0 });
+  const result = await conforms(target, runs, mapping as never, { states: MAX_STATES, samples: 0 });
   if (result.verdict === "conforms") return result.neverMatched;
   const text = conformanceText(target, result);
-  // A mutant that throws says nothing of the mapping.
+  // A mutant that throws must not count as found: that would say nothing about the mapping.
   if (result.verdict === "inconclusive" || result.divergence?.class === "threw")
     throw new SpecError(text);
   return text;
@@ -121,24 +126,24 @@ const followAllRuns = async (
 
 const followRandomRuns = (
   runs: RowSystem,
-  { target, mapping: mapped }: SpecWithMapping,
+  { target, mapping }: SpecWithMapping,
   walks: number,
   takes: readonly string[],
 ): FollowOutcome => {
   let missed = Object.keys(target.spec.actions);
   let hasObservation = false;
   for (let seed = 0; seed < walks; seed++) {
-    const draw = new Tape({ seed });
-    const watched = watch(target, mapped, { window: MAX_STEPS });
+    const tape = new Tape({ seed });
+    const watched = watch(target, mapping, { window: MAX_STEPS });
     let [state] = runs.initial();
     let { verdict } = watched.start(state);
     for (let taken = 0; taken < MAX_STEPS && verdict === "conforms"; taken++) {
       const steps = runs.successors(state);
       if (steps.length === 0) break;
-      // Or the few faults would all come at the beginning.
+      // Prefer normal steps. Otherwise the few allowed faults would all happen at the beginning.
       const usual = steps.filter(({ action }) => ["request", "deliver", "sync"].includes(action));
-      const some = usual.length > 0 && draw.chance(0.85) ? usual : steps;
-      const step = some[draw.choose(some.length)];
+      const choices = usual.length > 0 && tape.chance(0.85) ? usual : steps;
+      const step = choices[tape.choose(choices.length)];
       state = step.state;
       ({ verdict } = watched.step(step, state));
     }
@@ -148,7 +153,7 @@ const followRandomRuns = (
     hasObservation ||= report.outcome.verdict === "conforms";
     missed = missed.filter((action) => report.neverMatched.includes(action));
   }
-  // A required action that never happened is the more specific complaint.
+  // If a required action never happened, the caller reports that, which is more specific.
   if (!hasObservation && !takes.some((action) => missed.includes(action)))
     throw new SpecError(
       `no run named an action of ${target.target} or showed any of its state. Check the mapping and the clients.`,

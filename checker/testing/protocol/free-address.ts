@@ -1,10 +1,12 @@
+// Finds a free TCP port on the loopback interface, for tests that start nodes.
+
 import { randomInt } from "node:crypto";
 import { createServer } from "node:net";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 
 const host = "127.0.0.1";
 
-/** Below those that systems give to clients, so that none takes them while a node is down. */
+/** Below the ephemeral ports, so that no client takes a node's port while the node is down. */
 const [MIN_PORT, MAX_PORT] = [10_000, 32_000];
 
 export const findFreeAddress = async (): Promise<Address> => {

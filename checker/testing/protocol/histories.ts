@@ -1,4 +1,5 @@
-// What clients of a cluster saw, while every interleaving is explored: the system's states, with the history that led to them.
+// Records the requests and responses of a cluster's clients, and checks that this history is
+// linearizable with respect to a sequential model.
 
 import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
@@ -11,95 +12,99 @@ import { findOrder } from "../../history/search/order-search.ts";
 import { buildOrder, type OrderEdge } from "../../history/search/partial-orders.ts";
 import type { Transition, TransitionSystem } from "../../model/semantics/transition-system.ts";
 
+/** A command or a result. */
 export interface Tagged {
   readonly type: string;
 }
 
+/** A client's request, and its response if one has arrived. */
 export interface ClientOperation {
   readonly id: string;
   readonly client: string;
   readonly call: Tagged;
-  /** None while it is pending. */
+  /** Undefined while the request is pending. */
   readonly result: Tagged | undefined;
-  /** The operations that had come back when it was invoked. */
+  /** The ids of the operations that had completed when this one was invoked. */
   readonly after: ReadonlySet<string>;
 }
 
-/** What an object does when it is used alone, and which answers leave open what happened. */
+/** The sequential specification of a service: how it behaves with one command at a time. */
 export interface Model<State, Command extends Tagged = Tagged> {
+  /** The state before the first command. */
   readonly initial: State;
+  /** Returns the next state and the result of a command. It must not modify `state`. */
   apply(
     state: State,
     command: Command,
   ): { readonly state: State; readonly result: Tagged | (Tagged & Record<string, unknown>) };
+  /** Result types that leave open whether the command took effect, such as a timeout. */
   readonly open: readonly string[];
-  /** Answers which say that nothing was done, beside `refused`. */
+  /** Result types which mean that the command had no effect. `refused` always does. */
   readonly undone?: readonly string[];
-  /** Fields of answers that the object does not decide, such as a version. */
+  /** Fields of results that the model does not predict, such as a version. */
   readonly ignored?: readonly string[];
-  /** Commands for different parts do not concern each other: a key's history is judged by itself. */
+  /** Names the independent part, such as a key, that a command uses. Each is checked separately. */
   partOf(command: Command): string;
-  /** Commands that are not for the object, but for the cluster that holds it. */
+  /** Whether a command is for the cluster itself and not for the service. It is not checked. */
   isBeside?(command: Command): boolean;
 }
 
-/** Whether clients could have seen this of an object that does one thing at a time. */
 export const isLinearizable = <State>(
   history: readonly ClientOperation[],
   model: Model<State>,
 ): boolean => {
-  // An answer that leaves it open says as much as none.
-  const known = history
+  // A result that leaves the outcome open is treated like no result.
+  const relevant = history
     .filter(
       ({ call, result }) =>
         result?.type !== "refused" && !requireSync(model.isBeside?.(call), "the model's isBeside"),
     )
     .filter(({ result }) => !model.undone?.includes(result?.type ?? ""))
     .map(
-      (one): ClientOperation =>
-        model.open.includes(one.result?.type ?? "")
-          ? { ...one, result: undefined }
-          : omitResultFields(one, model.ignored),
+      (operation): ClientOperation =>
+        model.open.includes(operation.result?.type ?? "")
+          ? { ...operation, result: undefined }
+          : omitResultFields(operation, model.ignored),
     );
   const parts = new Set(
-    known.map(({ call }) => requireSync(model.partOf(call), "the model's partOf")),
+    relevant.map(({ call }) => requireSync(model.partOf(call), "the model's partOf")),
   );
   return [...parts].every((part) =>
     hasLinearization(
-      known.filter(({ call }) => model.partOf(call) === part),
+      relevant.filter(({ call }) => model.partOf(call) === part),
       model,
     ),
   );
 };
 
 const omitResultFields = (
-  one: ClientOperation,
+  operation: ClientOperation,
   fields: readonly string[] | undefined,
 ): ClientOperation => {
-  if (fields === undefined || one.result === undefined) return one;
-  const kept = Object.entries(one.result).filter(([field]) => !fields.includes(field));
-  return { ...one, result: { ...Object.fromEntries(kept), type: one.result.type } };
+  if (fields === undefined || operation.result === undefined) return operation;
+  const kept = Object.entries(operation.result).filter(([field]) => !fields.includes(field));
+  return { ...operation, result: { ...Object.fromEntries(kept), type: operation.result.type } };
 };
 
-/** The operations on a part that is not linearizable, if there is one. */
+/** If the history is not linearizable, lists the operations of a part that is not. */
 export const findHistoryViolation = <State>(
   history: readonly ClientOperation[],
   model: Model<State>,
 ): string | undefined => {
   if (isLinearizable(history, model)) return undefined;
-  const own = history.filter(
+  const relevant = history.filter(
     ({ call, result }) => result?.type !== "refused" && !model.isBeside?.(call),
   );
-  const parts = [...new Set(own.map(({ call }) => model.partOf(call)))];
-  const wrong = parts
-    .map((part) => own.filter(({ call }) => model.partOf(call) === part))
+  const parts = [...new Set(relevant.map(({ call }) => model.partOf(call)))];
+  const failingPart = parts
+    .map((part) => relevant.filter(({ call }) => model.partOf(call) === part))
     .find((part) => !isLinearizable(part, model));
-  const lineOf = ({ client, call, result }: ClientOperation) =>
+  const formatOperation = ({ client, call, result }: ClientOperation) =>
     `  ${client}: ${JSON.stringify(call)} -> ${JSON.stringify(result) ?? "no answer"}`;
-  return ["not linearizable:", ...(wrong ?? own).map(lineOf)].join("\n");
+  return ["not linearizable:", ...(failingPart ?? relevant).map(formatOperation)].join("\n");
 };
 
-/** Whether the operations can be put in an order that time allows, and in which the object gives these answers. */
+/** Searches for an order that respects real time, and in which the model gives these results. */
 const hasLinearization = <State>(
   operations: readonly ClientOperation[],
   model: Model<State>,
@@ -107,7 +112,7 @@ const hasLinearization = <State>(
   const results = operations.map(({ result }) =>
     result === undefined ? undefined : canonicalText(result),
   );
-  // An operation without an answer may take effect at any later time, so nothing has to wait for it.
+  // A pending operation may take effect at any later time, so nothing has to wait for it.
   const answered = new Map(
     operations.flatMap(({ id, result }, i) => (result === undefined ? [] : [[id, i]])),
   );
@@ -136,7 +141,7 @@ const hasLinearization = <State>(
   return findOrder(problem, machine, Budget.unlimited()).kind === "order";
 };
 
-/** The history after a step of a cluster: a request begins when a node is first asked, and ends with its answer. */
+/** Updates the history after a step. An operation lasts from its first request to its reply. */
 export const extendHistory = <P extends Protocol>(
   history: readonly ClientOperation[],
   step: { readonly action: string; readonly args: unknown },
@@ -150,9 +155,9 @@ export const extendHistory = <P extends Protocol>(
       command: Tagged;
     };
     const id = `${session} ${seq}`;
-    if (!history.some((one) => one.id === id)) {
+    if (!history.some((operation) => operation.id === id)) {
       const after = new Set(
-        history.filter(({ result }) => result !== undefined).map((one) => one.id),
+        history.filter(({ result }) => result !== undefined).map((operation) => operation.id),
       );
       next = [...history, { id, client: session, call: command, result: undefined, after }];
     }
@@ -161,7 +166,11 @@ export const extendHistory = <P extends Protocol>(
     replies.map(({ session, seq, result }) => [`${session} ${seq}`, result as Tagged]),
   );
   return next.some(({ id, result }) => result === undefined && answers.has(id))
-    ? next.map((one) => (one.result === undefined ? { ...one, result: answers.get(one.id) } : one))
+    ? next.map((operation) =>
+        operation.result === undefined
+          ? { ...operation, result: answers.get(operation.id) }
+          : operation,
+      )
     : next;
 };
 
@@ -170,6 +179,7 @@ export interface WithHistory<State> {
   readonly history: readonly ClientOperation[];
 }
 
+/** Adds the history to each state of a system, so that a search covers every history. */
 export const withHistory = <State extends Cluster<Protocol>>(
   system: TransitionSystem<State, unknown>,
 ): TransitionSystem<WithHistory<State>, unknown> => ({
@@ -185,7 +195,7 @@ export const withHistory = <State extends Cluster<Protocol>>(
     `${system.key(state)} ${history.map(({ id, result, after }) => `${id}:${result === undefined ? "" : canonicalText(result)}:${[...after].sort()}`).sort()}`,
 });
 
-/** A state machine used alone: carried by several nodes, it must look the same to clients. */
+/** Uses a state machine as the model: replicated, it must look to clients like a single copy. */
 export const alone = (machine: AnyStateMachine): Model<unknown> => ({
   initial: machine.initial(),
   apply: (state, command) => {

@@ -1,4 +1,4 @@
-// Nodes as processes on loopback, with their logs in a temporary folder.
+// Runs nodes as child processes on the loopback interface, with their logs in a temporary folder.
 import { type ChildProcess, fork } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -12,37 +12,36 @@ import type { NodeProgram } from "./node-process.ts";
 
 export interface ProcessCluster {
   readonly peers: Readonly<Record<NodeId, Address>>;
-  /** Done when each listens or has ended. */
+  /** Resolves when each node is listening or has exited. */
   start(nodes: readonly NodeId[]): Promise<unknown>;
   kill(nodes: readonly NodeId[]): Promise<unknown>;
-  /** The last words of the first node that ended by itself. */
+  /** The end of the stderr of the first node that exited without being killed. */
   failure(): string | undefined;
   close(): Promise<void>;
 }
 
 const EXTENSION = extname(import.meta.url);
 const NODE_PROGRAM = join(fileURLToPath(import.meta.url), "..", `node-process${EXTENSION}`);
-/** Run from its sources, the program itself needs the loader. */
+/** When Quorate runs from its TypeScript sources, the child needs the tsx loader too. */
 const execArgv =
   EXTENSION === ".ts"
     ? ["--import", pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href]
     : [];
 
-/** Characters of a node's stderr that are kept. */
 const MAX_STDERR_CHARS = 4_000;
 
 export const createProcessCluster = async (
   program: NodeProgram,
-  all: readonly NodeId[],
+  nodeIds: readonly NodeId[],
   config: object,
 ): Promise<ProcessCluster> => {
   const peers: Record<NodeId, Address> = {};
-  for (const id of all)
+  for (const id of nodeIds)
     while (peers[id] === undefined) {
       const address = await findFreeAddress();
       if (Object.values(peers).every(({ port }) => port !== address.port)) peers[id] = address;
     }
-  const home = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
+  const folder = mkdtempSync(join(tmpdir(), "quorate-conformance-"));
   const running = new Map<
     NodeId,
     { readonly child: ChildProcess; readonly ended: Promise<void> }
@@ -50,18 +49,18 @@ export const createProcessCluster = async (
   let failure: string | undefined;
 
   const start = (id: NodeId): Promise<unknown> => {
-    const order = JSON.stringify({ ...program, id, peers, config, data: join(home, id) });
-    const child = fork(NODE_PROGRAM, [order], {
+    const argument = JSON.stringify({ ...program, id, peers, config, data: join(folder, id) });
+    const child = fork(NODE_PROGRAM, [argument], {
       execArgv,
       stdio: ["ignore", "ignore", "pipe", "ipc"],
     });
-    let said = "";
-    const hear = (more: unknown): void => {
-      said = `${said}${more}`.slice(-MAX_STDERR_CHARS);
+    let stderr = "";
+    const collect = (chunk: unknown): void => {
+      stderr = `${stderr}${chunk}`.slice(-MAX_STDERR_CHARS);
     };
-    child.on("error", hear).stderr?.on("data", hear);
+    child.on("error", collect).stderr?.on("data", collect);
     const ended = new Promise((resolve) => child.once("close", resolve)).then(() => {
-      if (!child.killed || child.exitCode !== null) failure ??= `node ${id} ended:\n${said}`;
+      if (!child.killed || child.exitCode !== null) failure ??= `node ${id} exited:\n${stderr}`;
     });
     running.set(id, { child, ended });
     return Promise.race([ended, new Promise((resolve) => child.once("message", resolve))]);
@@ -71,8 +70,8 @@ export const createProcessCluster = async (
     return Promise.all(nodes.map((id) => running.get(id)?.ended));
   };
   const close = async (): Promise<void> => {
-    await kill(all);
-    rmSync(home, { recursive: true, force: true });
+    await kill(nodeIds);
+    rmSync(folder, { recursive: true, force: true });
   };
   return {
     peers,

@@ -1,4 +1,5 @@
-// A protocol as processes, with a client at each node. Nodes are killed while requests are under way: all at once, then one, in turns.
+// The mode `processes`: runs a protocol as real processes, with one client for each node. Nodes are
+// killed while requests are in flight, alternating between all nodes at once and a single node.
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
 import { connect } from "../../../impl/kit/client.ts";
@@ -13,18 +14,19 @@ import { listNodes, type ProtocolChecks, type SimulatedRow } from "./trials.ts";
 
 export interface ProcessesRow<W extends Schema>
   extends Pick<SimulatedRow<W>, "nodes" | "config" | "next" | "to"> {
-  /** Each process imports it: a path from the working folder, or a URL. It exports the protocol, and the table's `mutants`. */
+  /** The path or URL of a module that exports the protocol, and the table's `mutants`. */
   readonly module: string | URL;
-  /** How often nodes are killed: 4. */
+  /** How often nodes are killed (default: 4). */
   readonly kills?: number;
-  /** Answers before each kill, and after the last: 20. */
+  /** The number of responses to wait for before each kill, and after the last (default: 20). */
   readonly answers?: number;
-  /** How long these may take, in seconds: 120. */
+  /** The time limit for each such round of responses (default: 120). */
   readonly seconds?: number;
+  /** Runs this row only in a large run. */
   readonly large?: true;
 }
 
-/** What went wrong, if anything did. @throws SpecError if the nodes cannot be started at all. */
+/** Returns a description of the failure, if any. @throws SpecError if the nodes cannot start. */
 export const runProcessesRow = async <State>(
   protocol: Protocol<Schema, unknown>,
   { config, model }: ProtocolChecks<unknown, State>,
@@ -45,28 +47,28 @@ export const runProcessesRow = async <State>(
       ...row.config,
     },
   );
-  const draw = new Tape({ seed: 0 });
+  const tape = new Tape({ seed: 0 });
   const history: ClientOperation[] = [];
   const isAnswered = ({ result }: ClientOperation): boolean =>
     result !== undefined && ![...model.open, "refused"].includes(result.type);
 
-  /** Asks until there are enough answers, and kills these nodes then. */
-  const round = async (victims: readonly string[]): Promise<string | undefined> => {
+  /** Sends requests until there are enough responses, and then kills the given nodes. */
+  const runRound = async (victims: readonly string[]): Promise<string | undefined> => {
     const clients = nodes.map((node) =>
       connect(protocol, { at: [cluster.peers[node]], timeoutMs: seconds * 1_000 }),
     );
     const deadline = performance.now() + seconds * 1_000;
-    let left = answers;
+    let remaining = answers;
     let isOver = false;
-    const working = clients.map(async (own, i) => {
+    const workers = clients.map(async (ownClient, i) => {
       while (
         !isOver &&
-        left > 0 &&
+        remaining > 0 &&
         performance.now() < deadline &&
         cluster.failure() === undefined
       ) {
-        const call = next(draw, history.length, history);
-        const client = row.to ? clients[nodes.indexOf(row.to(call))] : own;
+        const call = next(tape, history.length, history);
+        const client = row.to ? clients[nodes.indexOf(row.to(call))] : ownClient;
         const after = new Set(history.filter(isAnswered).map(({ id }) => id));
         const at =
           history.push({
@@ -80,25 +82,25 @@ export const runProcessesRow = async <State>(
           ...history[at],
           result: await client[call.type](call).catch(toFailedResult),
         };
-        if (isAnswered(history[at])) left--;
+        if (isAnswered(history[at])) remaining--;
         else await sleep(RETRY_DELAY_MS);
       }
     });
     try {
-      await Promise.race(working);
+      await Promise.race(workers);
       await cluster.kill(victims);
     } finally {
       isOver = true;
       await Promise.all(clients.map((client) => client.close()));
     }
-    await Promise.all(working);
+    await Promise.all(workers);
     const last = JSON.stringify(
       history.findLast(({ result }) => result !== undefined)?.result ?? "none",
     );
     return (
       cluster.failure() ??
-      (left > 0
-        ? `only ${answers - left} of ${answers} answers in ${seconds} s; the last: ${last}`
+      (remaining > 0
+        ? `only ${answers - remaining} of ${answers} requests were answered in ${seconds} s; the last response: ${last}`
         : undefined)
     );
   };
@@ -108,17 +110,17 @@ export const runProcessesRow = async <State>(
     if (cluster.failure() !== undefined) throw new SpecError(`processes: ${cluster.failure()}`);
     for (let kill = 0; kill < kills; kill++) {
       const victims = kill % 2 === 0 ? nodes : [nodes[((kill - 1) / 2) % nodes.length]];
-      const wrong = (await round(victims)) ?? findHistoryViolation(history, model);
-      if (wrong !== undefined) return wrong;
+      const failure = (await runRound(victims)) ?? findHistoryViolation(history, model);
+      if (failure !== undefined) return failure;
       await cluster.start(victims);
     }
-    return (await round([])) ?? findHistoryViolation(history, model);
+    return (await runRound([])) ?? findHistoryViolation(history, model);
   } finally {
     await cluster.close();
   }
 };
 
-/** Milliseconds after a request without an answer. Each such request makes the history harder to judge. */
+/** The pause after an unanswered request. Each one makes the history harder to check. */
 const RETRY_DELAY_MS = 100;
 
 const toFailedResult = (error: unknown): Tagged | undefined => {

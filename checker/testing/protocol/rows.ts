@@ -1,4 +1,5 @@
-// The rows of a table, all in one form: each takes a protocol, and says what is wrong with it.
+// Gives the rows of all modes one interface: a row runs against a protocol, and returns its
+// failure.
 
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
@@ -26,10 +27,10 @@ export type AnyTable = Table<Schema, unknown, unknown, object, AnySpec> &
 
 export interface ProtocolUnderTest {
   readonly protocol: Protocol<Schema, unknown>;
-  /** The name of its mistake. Recorded numbers do not apply to a mutant. */
+  /** The name of the mutant, if it is one. A row's recorded counts do not apply to a mutant. */
   readonly mutant?: string;
-  /** How many random runs, given how many the row asks for. */
-  readonly seeds: (asked: number) => number;
+  /** Returns the number of random runs to take, given the number in the row. */
+  readonly seeds: (requested: number) => number;
 }
 
 type RowFailure = string | undefined;
@@ -38,7 +39,7 @@ export interface RunnableRow {
   readonly mode: "explored" | "toured" | "followed" | "simulated" | "scripted" | "processes";
   readonly name: string;
   readonly large: boolean;
-  /** Throws if it cannot tell: that finds no mutant. */
+  /** Throws if the check is inconclusive, so that this does not count as finding a mutant. */
   readonly run: (subject: ProtocolUnderTest) => RowFailure | Promise<RowFailure>;
 }
 
@@ -47,11 +48,13 @@ export const listRows = (table: AnyTable): readonly RunnableRow[] => {
   const rows = <R extends object>(
     mode: RunnableRow["mode"],
     all: Readonly<Record<string, R>> | undefined,
-    wrong: (table: AnyTable, row: R, subject: ProtocolUnderTest) => ReturnType<RunnableRow["run"]>,
+    runRow: (table: AnyTable, row: R, subject: ProtocolUnderTest) => ReturnType<RunnableRow["run"]>,
   ): RunnableRow[] =>
     Object.entries(all ?? {}).map(([name, row]) => ({
-      ...{ mode, name, large: "large" in row && row.large === true },
-      wrong: (subject) => wrong(table, row, subject),
+      mode,
+      name,
+      large: "large" in row && row.large === true,
+      run: (subject) => runRow(table, row, subject),
     }));
   return [
     ...rows("explored", table.explored, runExploredRow),
@@ -75,7 +78,7 @@ const instantiateSpec = ({ spec, mapping }: AnyTable, scene: Scene<Schema>, cons
   if (spec === undefined || mapping === undefined)
     throw new SpecError("a row has `constants`, so the table needs `spec` and `mapping`.");
   const target = instance(spec, constants);
-  return { target, mapped: requireSync(mapping(target, scene), "the table's mapping") };
+  return { target, mapping: requireSync(mapping(target, scene), "the table's mapping") };
 };
 
 const runExploredRow = async (
@@ -83,20 +86,20 @@ const runExploredRow = async (
   row: ExploredRow<Schema> & { readonly constants?: object },
   { protocol, mutant }: ProtocolUnderTest,
 ): Promise<RowFailure> => {
-  const { searched, systemOf } = createTrials(table);
-  const { ended, states, wrong } = searched(protocol, row);
-  if (wrong)
+  const { exploreRow, buildSystem } = createTrials(table);
+  const { ended, states, wrong: violation } = exploreRow(protocol, row);
+  if (violation)
     return [
-      wrong.what,
-      ...wrong.steps.map(({ action, args }) => `  ${action} ${JSON.stringify(args)}`),
+      violation.what,
+      ...violation.steps.map(({ action, args }) => `  ${action} ${JSON.stringify(args)}`),
     ].join("\n");
   if (ended === "bounded")
     throw new SpecError(
-      `the row has more than ${MAX_EXPLORED_STATES} states. Take fewer nodes, requests or faults.`,
+      `the row has more than ${MAX_EXPLORED_STATES} states. Use fewer nodes, requests or faults.`,
     );
   if (row.constants !== undefined) {
-    const { target, mapped } = instantiateSpec(table, buildScene(row), row.constants);
-    const result = await conforms(target, systemOf(protocol, row), mapped);
+    const { target, mapping } = instantiateSpec(table, buildScene(row), row.constants);
+    const result = await conforms(target, buildSystem(protocol, row), mapping);
     if (result.verdict === "diverges") return conformanceText(target, result);
     if (result.verdict === "inconclusive") throw new SpecError(conformanceText(target, result));
   }
@@ -109,18 +112,18 @@ const runTouredRow = (
   { protocol, mutant }: ProtocolUnderTest,
 ): RowFailure => {
   const { constants, detour = 4, never = [] } = row;
-  const { target, mapped } = instantiateSpec(table, buildScene(row), constants);
+  const { target, mapping } = instantiateSpec(table, buildScene(row), constants);
   const { steps, taken, neverTaken, diverged } = runGuidedTour(
     target,
-    createTrials(table).systemOf(protocol, row),
-    mapped,
+    createTrials(table).buildSystem(protocol, row),
+    mapping,
     detour,
   );
   if (diverged?.outcome.verdict === "inconclusive") throw new SpecError(runText(target, diverged));
   if (diverged) return runText(target, diverged);
   const missing = neverTaken.filter((action) => !never.includes(action));
   if (missing.length > 0)
-    return `actions of ${target.target} that never happen: ${missing.join(", ")}. If that is right, list them in \`never\`; if they take longer, raise \`detour\`.`;
+    return `actions of ${target.target} that never happen: ${missing.join(", ")}. If that is expected, list them in \`never\`. If they need longer runs, raise \`detour\`.`;
   return mutant === undefined ? compareWithRecorded("steps", row.steps, [taken, steps]) : undefined;
 };
 
@@ -129,7 +132,7 @@ const runFollowedRow = (
   row: FollowedRow<Schema, unknown, object>,
   { protocol, mutant }: ProtocolUnderTest,
 ): Promise<RowFailure> => {
-  // A mutant counts as found only if it leaves the spec.
+  // A mutant counts as found only if it diverges from the spec, not if it misses an action.
   const takes = mutant === undefined ? row.takes : [];
   const config = { ...table.config, ...row.config };
   return followInSpec(
@@ -144,9 +147,9 @@ const runSimulatedRow = (
   row: SimulatedRow<Schema>,
   { protocol, seeds }: ProtocolUnderTest,
 ): RowFailure => {
-  const { failureOf } = createTrials(table);
+  const { simulateSeed } = createTrials(table);
   for (let seed = 0; seed < seeds(row.seeds); seed++) {
-    const failure = failureOf(protocol, seed, row);
+    const failure = simulateSeed(protocol, seed, row);
     if (failure !== undefined) return `seed ${seed}: ${failure}`;
   }
   return undefined;

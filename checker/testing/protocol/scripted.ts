@@ -1,4 +1,5 @@
-// Runs in which a test says what happens next: for faults that random runs seldom find.
+// The mode `scripted`: runs in which the test chooses each step, for bugs that random runs rarely
+// hit.
 
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
@@ -12,9 +13,11 @@ import { requireSync, synchronous } from "../../../specs/language/synchronous.ts
 import { type ClientOperation, extendHistory, findHistoryViolation } from "./histories.ts";
 import { type ClusterShape, NODE_NAMES, type ProtocolChecks } from "./trials.ts";
 
+/** A row of the table in which a script controls the run. */
 export interface Scripted<W extends Schema, S> extends ClusterShape {
-  /** Each is a client's only request, and goes to the node of that name. */
+  /** One request for each client, with the name of the node that receives it. */
   readonly requests: readonly (readonly [to: string, command: Union<W["commands"]>])[];
+  /** Takes the steps of the run. */
   readonly script: (run: Script<W, S>) => void;
 }
 
@@ -26,38 +29,47 @@ type EnvelopeFilter = (envelope: {
   readonly message: ScriptMessage;
 }) => boolean;
 
-/** What cannot happen is left out: a protocol with a mistake may not come to it. */
+/**
+ * Controls a scripted run. A step that is not possible is skipped, because a mutant may never get
+ * to it. Use `require` to state what must have happened.
+ */
 export class Script<W extends Schema, S> {
   readonly #system: System<Types<W, S>>;
-  readonly #wrong: (states: readonly S[]) => string | undefined;
+  readonly #findViolation: (states: readonly S[]) => string | undefined;
   #state: SystemState<Types<W, S>>;
+  /** The clients' requests and responses so far. */
   history: readonly ClientOperation[] = [];
+  /** The first failed requirement or invariant. */
   failure: string | undefined;
 
-  constructor(whole: System<Types<W, S>>, wrong: (states: readonly S[]) => string | undefined) {
-    this.#system = whole;
-    this.#wrong = wrong;
-    [this.#state] = [...whole.initial()];
+  constructor(system: System<Types<W, S>>, wrong: (states: readonly S[]) => string | undefined) {
+    this.#system = system;
+    this.#findViolation = wrong;
+    [this.#state] = [...system.initial()];
   }
 
-  /** The request with this number, from 0. */
+  /** Sends the request with this index in `requests`. */
   ask(request: number): void {
     this.#take(({ action, args }) => action === "request" && args.session === `client${request}`);
   }
 
+  /** Whether the request with this index has been answered. */
   isAnswered(request: number): boolean {
     return this.#state.replies.some(({ session }) => session === `client${request}`);
   }
 
-  /** By now this must hold. */
+  /** Fails the row unless the condition holds. `what` describes it. */
   require(what: string, holds: boolean): void {
-    if (!requireSync(holds, `the condition "${what}"`)) this.failure ??= `not so: ${what}`;
+    if (!requireSync(holds, `the condition "${what}"`))
+      this.failure ??= `requirement failed: ${what}`;
   }
 
+  /** Fails the row unless the request with this index has been answered. */
   requireAnswer(request: number): void {
     this.require(`request ${request} has an answer`, this.isAnswered(request));
   }
 
+  /** Fires a node's timer of this type. */
   fire(node: string, type: string): void {
     this.#take(
       ({ action, args }) =>
@@ -65,21 +77,22 @@ export class Script<W extends Schema, S> {
     );
   }
 
-  /** Delivers one such message. */
+  /** Delivers one matching message. Returns false if there is none. */
   deliver(
     from: string,
     to: string,
-    isIt: (message: ScriptMessage) => boolean = () => true,
+    matches: (message: ScriptMessage) => boolean = () => true,
   ): boolean {
     return this.#take(
       ({ action, args }) =>
         action === "deliver" &&
         args.from === from &&
         args.to === to &&
-        requireSync(isIt(args.message as ScriptMessage), "the predicate of deliver"),
+        requireSync(matches(args.message as ScriptMessage), "the predicate of deliver"),
     );
   }
 
+  /** Drops all matching messages that are in flight. */
   lose(isLost: EnvelopeFilter = () => true): void {
     while (
       this.#take(
@@ -89,22 +102,26 @@ export class Script<W extends Schema, S> {
     );
   }
 
-  /** Writes what is pending, or only the first so many records of it. */
+  /** Makes a node's pending log records durable: all of them, or only the first `records`. */
   sync(node: string, records = this.#state.nodes[node].disk.pending.length): void {
     const last = this.#state.nodes[node].disk.lsn + records;
     this.#take(({ action, args }) => action === "sync" && args.node === node && args.lsn === last);
   }
 
-  /** What is not on disk is lost. */
+  /** Crashes a node. It loses whatever is not on disk. */
   crash(node: string): void {
     this.#take(({ action, args }) => action === "crash" && args.node === node);
   }
 
+  /** Restarts a crashed node. */
   restart(node: string): void {
     this.#take(({ action, args }) => action === "restart" && args.node === node);
   }
 
-  /** These nodes talk and write until there is nothing more, or until then. Only some of their disks may do anything. */
+  /**
+   * Delivers messages among `nodes` and syncs their disks, until nothing is left or `until` holds,
+   * for at most 1,000 steps. `about` selects message types, and `disks` the nodes that may sync.
+   */
   settle(
     nodes: readonly string[],
     until: () => boolean = () => false,
@@ -118,7 +135,7 @@ export class Script<W extends Schema, S> {
     ) {
       const isAmong = ({ from, to, message }: Envelope<Types<W, S>>) =>
         nodes.includes(from) && nodes.includes(to) && about.test(message.type);
-      // What is written comes first, or messages that never end would keep it from being on disk.
+      // Sync first. Otherwise an endless exchange of messages would starve the disks.
       const isSync = ({ action, args }: SystemTransition<Types<W, S>>) =>
         action === "sync" && disks.includes(args.node);
       if (
@@ -129,16 +146,17 @@ export class Script<W extends Schema, S> {
     }
   }
 
+  /** Returns a node's state, or undefined if it is down. */
   stateOf(node: string): S | undefined {
     return this.#state.nodes[node].core?.state;
   }
 
-  #take(isIt: (step: SystemTransition<Types<W, S>>) => boolean): boolean {
+  #take(matches: (step: SystemTransition<Types<W, S>>) => boolean): boolean {
     for (const step of this.#system.successors(this.#state)) {
-      if (!isIt(step)) continue;
+      if (!matches(step)) continue;
       this.#state = step.state;
       this.history = extendHistory(this.history, step, step.state);
-      this.failure ??= this.#wrong(
+      this.failure ??= this.#findViolation(
         Object.values(step.state.nodes).flatMap(({ core }) =>
           core === undefined ? [] : [core.state],
         ),
@@ -149,25 +167,27 @@ export class Script<W extends Schema, S> {
   }
 }
 
-/** What went wrong, if anything did. */
+/** Returns a description of the failure, if there is one. */
 export const runScriptedRow = <W extends Schema, S, State>(
   protocol: Protocol<W, S>,
   { config, model, wrong = () => undefined }: ProtocolChecks<S, State>,
-  { nodes, joining = 0, config: own, requests, script, gathers }: Scripted<W, S>,
+  { nodes, joining = 0, config: rowConfig, requests, script, gathers }: Scripted<W, S>,
 ): string | undefined => {
-  const all = resolveConfig(protocol, {
+  const nodeConfig = resolveConfig(protocol, {
     nodes: NODE_NAMES.slice(0, nodes - joining),
     ...config,
-    ...own,
+    ...rowConfig,
   });
-  const whole = createSystem<Types<W, S>>({
+  const system = createSystem<Types<W, S>>({
     core: createPureCore(protocol, { gathers: gathers ?? false }),
-    nodes: Object.fromEntries(NODE_NAMES.slice(0, nodes).map((node) => [node, all])),
-    ...{ crashes: 100, losses: 10_000, unchecked: true },
+    nodes: Object.fromEntries(NODE_NAMES.slice(0, nodes).map((node) => [node, nodeConfig])),
+    crashes: 100,
+    losses: 10_000,
+    unchecked: true,
     requests: requests.map(([to, command], i) => ({ session: `client${i}`, seq: 1, command, to })),
   });
-  const run = new Script<W, S>(whole, synchronous(wrong, "wrong"));
-  // Each has started, and written that it has.
+  const run = new Script<W, S>(system, synchronous(wrong, "wrong"));
+  // Make the records durable that each node writes when it starts.
   for (const node of NODE_NAMES.slice(0, nodes)) run.sync(node);
   requireSync(script(run), "the script");
   return run.failure ?? findHistoryViolation(run.history, model);

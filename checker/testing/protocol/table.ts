@@ -1,4 +1,4 @@
-// All tests of a protocol that is declared with the kit, as one table.
+// The table that users pass to `conformance`: a protocol, the rows that test it, and its mutants.
 import type { RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
@@ -11,9 +11,11 @@ import type { ProcessesRow } from "./processes.ts";
 import type { Scripted } from "./scripted.ts";
 import type { BoundedRow, ExploredRow, ProtocolChecks, SimulatedRow } from "./trials.ts";
 
-/** The nodes of a row, and what its clients ask. */
+/** The nodes and client requests of a row, which a mapping may depend on. */
 export interface Scene<W extends Schema> {
+  /** The names of the nodes. */
   readonly nodes: readonly NodeId[];
+  /** The requests of all clients. */
   readonly requests: readonly {
     readonly session: string;
     readonly seq: number;
@@ -23,54 +25,62 @@ export interface Scene<W extends Schema> {
 }
 
 export interface TouredRow<W extends Schema, C> extends BoundedRow<W> {
-  /** Of the spec. */
+  /** The constants of the spec's instance. */
   readonly constants: C;
-  /** Actions of the spec that cannot happen in this row. All others must. */
+  /** Actions of the spec that cannot happen in this row. All others must happen. */
   readonly never?: readonly string[];
-  /** A run is dropped after so many steps without a new step of the spec: 4. */
+  /** A run is dropped after this many steps without a new edge of the spec (default: 4). */
   readonly detour?: number;
-  /** Steps of the spec's graph that are taken, and all of them: a change must be made knowingly. */
+  /** The expected numbers of covered edges and of all edges. A change fails the test. */
   readonly steps?: readonly [taken: number, of: number];
 }
 
+/** A deliberate bug in the protocol, which the table's rows must find. */
 export interface Mutant<W extends Schema, S> {
+  /** The change to the protocol. */
   readonly mistake: Mistake<W, S>;
   /**
-   * A mode (`explored`, `toured`, `followed`, `simulated`, `scripted`, `processes`) or a row that must find it. A list names all
-   * modes that find it: a large run tries every mode, and any other run the first of the list.
+   * The mode (`explored`, `toured`, `followed`, `simulated`, `scripted`, `processes`) or the row
+   * that must find the bug. A list must name all modes that find it: a large run tries every mode,
+   * and a normal run only the first of the list.
    */
   readonly foundBy: string | readonly string[];
-  /** What takes long to find is left to a large run. */
+  /** Tries this mutant only in a large run. Use it if the bug takes long to find. */
   readonly large?: true;
 }
 
 type Rows<Row> = Readonly<Record<string, Row>>;
 
+/** All tests of a protocol. Each row runs the protocol in one mode, and becomes one test. */
 export interface Table<W extends Schema, S, State, C = never, D extends AnySpec = AnySpec>
   extends Omit<ProtocolChecks<NoInfer<S>, State>, "model"> {
+  /** The protocol under test. */
   readonly protocol: Protocol<W, S>;
-  /** What clients may see: every history must be linearizable for it. Toured and followed rows need none. */
+  /** Client histories must be linearizable for this. Toured and followed rows do not need it. */
   readonly model?: Model<State, NoInfer<Union<W["commands"]>>>;
+  /** Builds the protocol's spec. Rows with `constants` need it. */
   readonly spec?: (constants: C) => D;
+  /** Maps the cluster's states and steps to the spec's. Rows with `constants` need it. */
   readonly mapping?: NoInfer<
     (
       target: Instance<D>,
       scene: Scene<W>,
     ) => Mapping<D, Cluster<RuntimeTypes<W, S>>, ClusterEvent<RuntimeTypes<W, S>>>
   >;
-  /** Every interleaving. A row with `constants` is held against the spec, too. */
+  /** Explores every interleaving. A row with `constants` is also checked against the spec. */
   readonly explored?: NoInfer<Rows<ExploredRow<W> & { readonly constants?: C }>>;
-  /** Along the spec's graph. */
+  /** Searches for runs that cover the edges of the spec's state graph. */
   readonly toured?: NoInfer<Rows<TouredRow<W, C>>>;
-  /** Step by step in the spec, with clients that ask several things, and under the assumptions of the protocol. */
+  /** Checks runs against the spec, with several requests per client and optional assumptions. */
   readonly followed?: NoInfer<Rows<FollowedRow<W, S, C>>>;
   /** Random runs with faults. */
   readonly simulated?: NoInfer<SimulatedRow<W>>;
-  /** Random runs of other kinds. */
+  /** Further rows of random runs, by name. */
   readonly alsoSimulated?: NoInfer<Rows<SimulatedRow<W>>>;
-  /** Runs in which the test says what happens. */
+  /** Runs in which the test chooses each step. */
   readonly scripted?: NoInfer<Rows<Scripted<W, S>>>;
-  /** Over TCP, with logs on disk and `kill -9`. */
+  /** Runs real processes over TCP, with logs on disk and `kill -9`. */
   readonly processes?: NoInfer<ProcessesRow<W>>;
+  /** Deliberate bugs that the rows must find, by name. */
   readonly mutants?: NoInfer<Rows<Mutant<W, S>>>;
 }

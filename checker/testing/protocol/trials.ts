@@ -1,4 +1,5 @@
-// The ways in which a protocol of the kit is tried: every interleaving at a small size, and random runs with faults.
+// The modes `explored` (every interleaving of a small cluster) and `simulated` (random runs with
+// faults), and the options that the rows of all modes share.
 
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
@@ -22,52 +23,57 @@ import {
 } from "./histories.ts";
 
 export interface ClusterShape {
+  /** The number of nodes, from 1 to 6. They are named "a" to "f". */
   readonly nodes: number;
-  /** So many of them, the last, are no members at first. */
+  /** How many of the last nodes are not members at the start. */
   readonly joining?: number;
   /** Other inputs may come before a timer that expires `SOON`, as in a server. */
   readonly gathers?: true;
-  /** Beside that of all sizes. */
+  /** Protocol options for this row. They override the table's `config`. */
   readonly config?: object;
 }
 
 export interface BoundedRow<W extends Schema>
   extends ClusterShape,
     Pick<SystemOptions<RuntimeTypes<W, unknown>>, "crashes" | "losses" | "timers" | "inFlight"> {
-  /** Each is a client's only request, and goes to the node of that number, from 0. */
+  /** One request for each client, with the index of the node that receives it. */
   readonly requests: readonly (readonly [to: number, command: Union<W["commands"]>])[];
-  /** Takes more than seconds. */
+  /** Runs this row only in a large run. Use it for rows that take more than a few seconds. */
   readonly large?: true;
 }
 
 export interface ExploredRow<W extends Schema> extends BoundedRow<W> {
-  /** States that it has: a change must be made knowingly. */
+  /** The expected number of states. A change fails the test. */
   readonly states?: number;
 }
 
 export interface SimulatedRow<W extends Schema> extends ClusterShape {
-  /** The next command, of a client that has asked so many before. */
+  /** Returns the next command. `count` is the number of commands issued so far in the run. */
   readonly next: (
     draw: Chooser,
     count: number,
     history: readonly ClientOperation[],
   ) => Union<W["commands"]>;
-  /** The node that a command is for, where not every node serves it. */
+  /** Returns the node that must receive a command. By default a random node does. */
   readonly to?: (command: Union<W["commands"]>) => string;
+  /** The number of random runs. */
   readonly seeds: number;
-  /** Beside the usual ones. */
+  /** Overrides the default faults. */
   readonly faults?: Partial<Faults>;
-  /** What a client asks at most: 6. */
+  /** The maximum number of requests of each client (default: 6). */
   readonly requests?: number;
 }
 
 export interface ProtocolChecks<S, State> {
+  /** Protocol options for all rows. */
   readonly config?: object;
-  /** What clients may see: the history must be linearizable for it. */
+  /** Client histories must be linearizable for this model. */
   readonly model: Model<State>;
-  /** What must hold of the nodes' states; says what is wrong. */
+  /** An invariant over the nodes' states. Returns a description of a violation, or undefined. */
   readonly wrong?: (states: readonly S[]) => string | undefined;
-  /** What a healed cluster still has to reach in random runs; undefined when nothing is missing. */
+  /**
+   * For random runs after faults stop: describes what the cluster has yet to reach, if anything.
+   */
   readonly unsettled?: (states: readonly S[]) => string | undefined;
 }
 
@@ -79,9 +85,9 @@ export const listNodes = ({ nodes }: ClusterShape): string[] => {
   throw new RangeError(`nodes: ${nodes} is not allowed; a row has 1 to ${NODE_NAMES.length} nodes`);
 };
 
-export const buildScene = <W extends Schema>(size: BoundedRow<W>) => ({
-  nodes: listNodes(size),
-  requests: size.requests.map(([to, command], i) => ({
+export const buildScene = <W extends Schema>(row: BoundedRow<W>) => ({
+  nodes: listNodes(row),
+  requests: row.requests.map(([to, command], i) => ({
     session: `client${i}`,
     seq: 1,
     command,
@@ -91,78 +97,77 @@ export const buildScene = <W extends Schema>(size: BoundedRow<W>) => ({
 
 export const MAX_EXPLORED_STATES = 2_000_000;
 
-/** A run is short, so a lot must go wrong in it. */
+/** High rates, because a run is short. */
 const DEFAULT_FAULTS: Partial<Faults> = {
-  ...{
-    loss: 0.3,
-    delay: 0.3,
-    latency: 30,
-    crashes: 5,
-    pauses: 2,
-    partitions: 2,
-    crashesOnAppend: 0.2,
-  },
+  loss: 0.3,
+  delay: 0.3,
+  latency: 30,
+  crashes: 5,
+  pauses: 2,
+  partitions: 2,
+  crashesOnAppend: 0.2,
 };
 
-export const createTrials = <W extends Schema, S, State>(tried: ProtocolChecks<S, State>) => {
-  const { config, model, wrong = () => undefined, unsettled = () => undefined } = tried;
-  const configsOf = (
+/** Returns the functions that explore and simulate a protocol under a table's checks. */
+export const createTrials = <W extends Schema, S, State>(checks: ProtocolChecks<S, State>) => {
+  const { config, model, wrong = () => undefined, unsettled = () => undefined } = checks;
+  const buildConfigs = (
     protocol: Protocol<W, S>,
-    { nodes, joining = 0, config: own }: ClusterShape,
+    { nodes, joining = 0, config: rowConfig }: ClusterShape,
   ) => {
-    const all = resolveConfig(protocol, {
+    const nodeConfig = resolveConfig(protocol, {
       nodes: NODE_NAMES.slice(0, nodes - joining),
       ...config,
-      ...own,
+      ...rowConfig,
     });
-    return Object.fromEntries(listNodes({ nodes }).map((node) => [node, all]));
+    return Object.fromEntries(listNodes({ nodes }).map((node) => [node, nodeConfig]));
   };
-  const statesOf = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
+  const listStates = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
     Object.values(hosts).flatMap(({ core }) => (core === undefined ? [] : [core.state]));
-  const wrongStates = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
-    requireSync(wrong(statesOf(hosts)), "wrong");
+  const checkInvariant = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
+    requireSync(wrong(listStates(hosts)), "wrong");
 
-  const systemOf = (protocol: Protocol<W, S>, size: BoundedRow<W>) => {
-    const { crashes, losses, timers = 0, inFlight } = size;
+  const buildSystem = (protocol: Protocol<W, S>, row: BoundedRow<W>) => {
+    const { crashes, losses, timers = 0, inFlight } = row;
     const bounds = {
       ...(crashes && { crashes }),
       ...(losses && { losses }),
       ...(inFlight && { inFlight }),
     };
     return createSystem({
-      core: createPureCore(protocol, { gathers: size.gathers ?? false }),
-      nodes: configsOf(protocol, size),
+      core: createPureCore(protocol, { gathers: row.gathers ?? false }),
+      nodes: buildConfigs(protocol, row),
       timers,
       ...bounds,
-      requests: buildScene(size).requests,
+      requests: buildScene(row).requests,
     });
   };
 
-  const searched = (protocol: Protocol<W, S>, size: BoundedRow<W>) => {
-    const whole = systemOf(protocol, size);
+  const exploreRow = (protocol: Protocol<W, S>, row: BoundedRow<W>) => {
+    const system = buildSystem(protocol, row);
     return explore(
-      withHistory(whole as unknown as TransitionSystem<SystemState<RuntimeTypes<W, S>>, unknown>),
+      withHistory(system as unknown as TransitionSystem<SystemState<RuntimeTypes<W, S>>, unknown>),
       {
         states: MAX_EXPLORED_STATES,
         wrongState: ({ state, history }) =>
-          wrongStates(state.nodes) ?? findHistoryViolation(history, model),
+          checkInvariant(state.nodes) ?? findHistoryViolation(history, model),
       },
     );
   };
 
-  /** What went wrong with the run of a seed, if anything did. */
-  const failureOf = (
+  /** Takes one random run, and returns a description of its failure, if there is one. */
+  const simulateSeed = (
     protocol: Protocol<W, S>,
     seed: number,
-    kind: SimulatedRow<W>,
+    row: SimulatedRow<W>,
   ): string | undefined => {
-    const { nodes, next, faults, requests = 6 } = kind;
+    const { nodes, next, faults, requests = 6 } = row;
     let history: readonly ClientOperation[] = [];
     let count = 0;
     const { failure } = simulate<RuntimeTypes<W, S>>(
       {
-        core: createPureCore(protocol, { slack: 6, gathers: kind.gathers ?? false }),
-        nodes: configsOf(protocol, kind),
+        core: createPureCore(protocol, { slack: 6, gathers: row.gathers ?? false }),
+        nodes: buildConfigs(protocol, row),
         workload: {
           clients: 3,
           requests,
@@ -171,17 +176,17 @@ export const createTrials = <W extends Schema, S, State>(tried: ProtocolChecks<S
           next: (draw) => {
             const drawn = NODE_NAMES[draw.choose(nodes)];
             const command = requireSync(next(draw, count++, history), "next");
-            return { to: requireSync(kind.to?.(command), "to") ?? drawn, command };
+            return { to: requireSync(row.to?.(command), "to") ?? drawn, command };
           },
         },
         faulty: 8_000,
         events: 20_000,
         faults: { ...DEFAULT_FAULTS, ...faults },
-        unsettled: ({ nodes }) => requireSync(unsettled(statesOf(nodes)), "unsettled"),
+        unsettled: ({ nodes }) => requireSync(unsettled(listStates(nodes)), "unsettled"),
         observe: () => ({
           step: (step) => {
             history = extendHistory(history, step, step.after);
-            return wrongStates(step.after.nodes);
+            return checkInvariant(step.after.nodes);
           },
         }),
       },
@@ -190,5 +195,5 @@ export const createTrials = <W extends Schema, S, State>(tried: ProtocolChecks<S
     return failure?.what ?? findHistoryViolation(history, model);
   };
 
-  return { systemOf, searched, failureOf };
+  return { buildSystem, exploreRow, simulateSeed };
 };

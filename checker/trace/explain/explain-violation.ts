@@ -1,3 +1,9 @@
+// Explains why a property fails at the end of a trace. The result is the trace's `why`.
+//
+// A violated predicate is run again to collect three things: the texts that it passes to `explain`
+// (here), the quantifiers that decided it (quantifiers.ts), and its false conjunct (false-part.ts,
+// which parses and evaluates the predicate's source). A deadlock is explained by its false guards.
+
 import { withExplanationListener } from "../../../specs/language/explain.ts";
 import type {
   Arguments,
@@ -16,18 +22,18 @@ import { createDomainValueEncoder, explainQuantifiers } from "./quantifiers.ts";
 
 const MAX_EXPLANATIONS = 12;
 
-/** The reasons that a predicate gives by `explain`, in the order given, each once. */
+/** Collects the distinct texts that a predicate passes to `explain`, in order. */
 export const collectExplanations = (predicate: () => unknown): readonly string[] => {
   const texts = new Set<string>();
   try {
-    // Finding a reason may call predicates that give reasons of their own: those are of no interest.
+    // Computing a text may call other predicates. Their explanations are ignored.
     withExplanationListener(
       (reason) =>
         void texts.add(withExplanationListener(undefined, () => evaluateExplanation(reason))),
       predicate,
     );
   } catch {
-    // What was said before it failed is still worth telling.
+    // The texts from before the error are still useful.
   }
   return [...texts].slice(0, MAX_EXPLANATIONS);
 };
@@ -40,21 +46,21 @@ const evaluateExplanation = (reason: () => string): string => {
   }
 };
 
-/** Where a property is violated: the last state, and of a step the state before it and what was done. */
+/** The last state of a run, and for a step also the state before it and the step itself. */
 export interface ViolationSite {
   readonly after: PlainState;
   readonly before?: PlainState;
   readonly step?: { readonly name: string; readonly args: Arguments };
 }
 
-/** Why a property is violated there; a deadlock has no other reason than that nothing happens. */
+/** Explains a violation. Deadlocks and liveness properties are explained elsewhere. */
 export const explainViolation = (
   model: Model,
   kind: PropertyKind,
   property: string,
   { before, after, step }: ViolationSite,
 ): Why | undefined => {
-  const because = (predicate: () => unknown, parts?: FalseParts): Why => {
+  const explainPredicate = (predicate: () => unknown, parts?: FalseParts): Why => {
     const explanations = collectExplanations(predicate);
     return {
       because: explainQuantifiers(predicate, createDomainValueEncoder(model), parts?.inQuantifier),
@@ -65,15 +71,15 @@ export const explainViolation = (
   switch (kind) {
     case "invariant": {
       const holds: Untyped = findProperty(model.invariants, property).holds;
-      // Of an implication the premise held, or it would not be violated.
+      // A violated implication has a true premise, so only its conclusion needs explaining.
       const conclusion = holds.conclusion ?? holds;
-      return because(() => conclusion(after), findFalseParts(model, conclusion, after));
+      return explainPredicate(() => conclusion(after), findFalseParts(model, conclusion, after));
     }
     case "witness":
-      return because(() => findProperty(model.witnesses, property).holds(after));
+      return explainPredicate(() => findProperty(model.witnesses, property).holds(after));
     case "step":
       return before && step
-        ? because(() => findProperty(model.steps, property).holds(before, after, step))
+        ? explainPredicate(() => findProperty(model.steps, property).holds(before, after, step))
         : undefined;
     case "refinement":
       return explainRefinement(model, property, before, after);
@@ -82,7 +88,7 @@ export const explainViolation = (
   }
 };
 
-/** The step as the other spec sees it, which has no such step. */
+/** Shows the step in terms of the abstract spec, which does not allow it. */
 const explainRefinement = (
   model: Model,
   property: string,
@@ -90,10 +96,13 @@ const explainRefinement = (
   after: PlainState,
 ): Why => {
   const check = new RefinementCheck(model, findProperty(model.refinements, property));
-  const seen = (state: PlainState) =>
+  const toAbstractJson = (state: PlainState) =>
     stateToJson(check.abstractModel.variables, check.mapState(state));
-  const abstract = { of: check.abstractModel.spec.name, after: seen(after) };
-  return { because: [], abstract: before ? { ...abstract, before: seen(before) } : abstract };
+  const abstract = { of: check.abstractModel.spec.name, after: toAbstractJson(after) };
+  return {
+    because: [],
+    abstract: before ? { ...abstract, before: toAbstractJson(before) } : abstract,
+  };
 };
 
 const findProperty = <T extends { readonly name: string }>(
@@ -105,25 +114,25 @@ const findProperty = <T extends { readonly name: string }>(
   return found;
 };
 
-/** Why nothing of the protocol can happen: what refuses each of its actions. That the environment could go on is worth a word. */
+/** Lists the false conditions of each action, and the environment steps that are still enabled. */
 export const explainDeadlock = (model: Model, state: PlainState): Why => {
   const environment: {
     readonly action: ModelAction;
     readonly args: ReturnType<typeof argumentsToJson>;
   }[] = [];
   const refused = model.actions.flatMap((action) => {
-    const by = new Map<GuardCondition, number>();
+    const countByCondition = new Map<GuardCondition, number>();
     const choices = listArguments(model, action, state);
     for (const args of choices) {
       const condition = findFailedCondition(model, action, state, args);
       if (condition === undefined)
         environment.push({ action, args: argumentsToJson(action, args) });
-      else by.set(condition, (by.get(condition) ?? 0) + 1);
+      else countByCondition.set(condition, (countByCondition.get(condition) ?? 0) + 1);
     }
     if (action.environment) return [];
     return choices.length === 0
       ? [{ action: action.name, choices: 0 }]
-      : [...by].map((one) => describeFailedGuard(action, ...one));
+      : [...countByCondition].map((one) => describeFailedGuard(action, ...one));
   });
   return {
     because: [],

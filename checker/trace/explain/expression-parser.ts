@@ -1,4 +1,5 @@
-// A parser of the expressions that predicates are made of. What it does not know becomes opaque, never an exception.
+// Parses the subset of JavaScript expressions that predicates usually consist of. Unsupported
+// syntax becomes an `opaque` node, and never an exception.
 
 interface Span {
   readonly start: number;
@@ -21,9 +22,10 @@ export type Expression = Span &
     | { readonly kind: "opaque" }
   );
 
-/** A function as its text has it: its parameters, where they are plain names, and the expression that it returns. */
+/** An arrow function with an expression as its body. */
 export interface ParsedFunction {
   readonly text: string;
+  /** A parameter that is not a plain name is undefined. */
   readonly parameters: readonly (string | undefined)[];
   readonly body: Expression;
 }
@@ -67,7 +69,7 @@ export const parseFunction = (text: string): ParsedFunction | undefined => {
   if (tokens === undefined) return undefined;
   const parser = new Parser(tokens);
   const body = parser.parseExpression(0);
-  // A part of destructuring is no name, and is not known.
+  // Destructured parameters have no name that could be looked up.
   const parameters = (head[1] ?? head[2])
     .split(",")
     .map((name) => (/^\s*[\w$]+\s*$/.test(name) ? name.trim() : undefined));
@@ -88,45 +90,46 @@ const tokenize = (text: string, from: number): Token[] | undefined => {
   return tokens;
 };
 
+/** A precedence-climbing parser. */
 class Parser {
   readonly #tokens: readonly Token[];
-  #at = 0;
+  #position = 0;
 
   constructor(tokens: readonly Token[]) {
     this.#tokens = tokens;
   }
 
   get isDone(): boolean {
-    return this.#at === this.#tokens.length;
+    return this.#position === this.#tokens.length;
   }
 
-  parseExpression(binding: number): Expression {
-    let left = this.#operand();
+  parseExpression(minPrecedence: number): Expression {
+    let left = this.#parseOperand();
     for (;;) {
-      const operator = this.#tokens[this.#at]?.text;
-      const binds = PRECEDENCE[operator] ?? 0;
-      if (binds <= binding) return left;
-      this.#at++;
-      const right = this.parseExpression(binds);
+      const operator = this.#tokens[this.#position]?.text;
+      const precedence = PRECEDENCE[operator] ?? 0;
+      if (precedence <= minPrecedence) return left;
+      this.#position++;
+      const right = this.parseExpression(precedence);
       left = { kind: "binary", operator, left, right, start: left.start, end: right.end };
     }
   }
 
-  #operand(): Expression {
-    const token = this.#tokens[this.#at];
+  #parseOperand(): Expression {
+    const token = this.#tokens[this.#position];
     if (token === undefined) return { kind: "opaque", start: 0, end: 0 };
     const { start } = token;
-    if (this.#isFunction()) return this.#skipped(start);
-    this.#at++;
+    if (this.#isFunction()) return this.#skipOpaque(start);
+    this.#position++;
     if (token.text === "!") {
-      const of = this.#operand();
+      const of = this.#parseOperand();
       return { kind: "not", of, start, end: of.end };
     }
     if (token.text === "(") {
       const inner = this.parseExpression(0);
-      const end = this.#tokens[this.#at]?.end ?? inner.end;
-      this.#at++;
-      return this.#followed({ ...inner, start, end });
+      const end = this.#tokens[this.#position]?.end ?? inner.end;
+      this.#position++;
+      return this.#parsePostfix({ ...inner, start, end });
     }
     if (token.type === "number")
       return {
@@ -136,72 +139,78 @@ class Parser {
         end: token.end,
       };
     if (token.type === "string")
-      return this.#followed({
+      return this.#parsePostfix({
         kind: "literal",
         value: unquote(token.text),
         start,
         end: token.end,
       });
     if (token.type === "sign") {
-      this.#at--;
-      return this.#skipped(start);
+      this.#position--;
+      return this.#skipOpaque(start);
     }
     if (Object.hasOwn(KEYWORD_VALUES, token.text))
       return { kind: "literal", value: KEYWORD_VALUES[token.text], start, end: token.end };
-    return this.#followed({ kind: "name", name: token.text, start, end: token.end });
+    return this.#parsePostfix({ kind: "name", name: token.text, start, end: token.end });
   }
 
-  /** What stands behind an operand: members, indices and calls. */
-  #followed(first: Expression): Expression {
+  /** Parses the member accesses, indices and calls after an operand. */
+  #parsePostfix(first: Expression): Expression {
     let of = first;
     for (;;) {
-      const next = this.#tokens[this.#at]?.text;
+      const next = this.#tokens[this.#position]?.text;
       const { start } = of;
       if (next === "." || next === "?.") {
-        const name = this.#tokens[this.#at + 1];
-        this.#at += 2;
+        const name = this.#tokens[this.#position + 1];
+        this.#position += 2;
         of = { kind: "member", of, name: name?.text ?? "", start, end: name?.end ?? of.end };
       } else if (next === "[") {
-        this.#at++;
+        this.#position++;
         const at = this.parseExpression(0);
-        of = { kind: "index", of, at, start, end: this.#tokens[this.#at]?.end ?? at.end };
-        this.#at++;
+        of = { kind: "index", of, at, start, end: this.#tokens[this.#position]?.end ?? at.end };
+        this.#position++;
       } else if (next === "(") {
-        this.#at++;
+        this.#position++;
         const args: Expression[] = [];
-        while (!this.isDone && this.#tokens[this.#at].text !== ")") {
+        while (!this.isDone && this.#tokens[this.#position].text !== ")") {
           args.push(this.parseExpression(0));
-          if (this.#tokens[this.#at]?.text === ",") this.#at++;
+          if (this.#tokens[this.#position]?.text === ",") this.#position++;
           else break;
         }
-        of = { kind: "call", callee: of, args, start, end: this.#tokens[this.#at]?.end ?? of.end };
-        this.#at++;
+        of = {
+          kind: "call",
+          callee: of,
+          args,
+          start,
+          end: this.#tokens[this.#position]?.end ?? of.end,
+        };
+        this.#position++;
       } else return of;
     }
   }
 
   #isFunction(): boolean {
-    const [first, second] = [this.#tokens[this.#at], this.#tokens[this.#at + 1]];
+    const [first, second] = [this.#tokens[this.#position], this.#tokens[this.#position + 1]];
     if (first.type === "name") return second?.text === "=>";
     if (first.text !== "(") return false;
     let depth = 0;
-    for (let i = this.#at; i < this.#tokens.length; i++) {
+    for (let i = this.#position; i < this.#tokens.length; i++) {
       if (this.#tokens[i].text === "(") depth++;
       if (this.#tokens[i].text === ")" && --depth === 0) return this.#tokens[i + 1]?.text === "=>";
     }
     return false;
   }
 
-  /** Up to the comma or bracket that ends it. */
-  #skipped(start: number): Expression {
+  /** Skips to the comma or bracket that ends the expression. */
+  #skipOpaque(start: number): Expression {
     let depth = 0;
     let end = start;
-    for (; !this.isDone; this.#at++) {
-      const { text, end: here } = this.#tokens[this.#at];
+    for (; !this.isDone; this.#position++) {
+      const { text, end: tokenEnd } = this.#tokens[this.#position];
       if (depth === 0 && /^[,)\]}]$/.test(text)) break;
       if (/^[([{]$/.test(text)) depth++;
       if (/^[)\]}]$/.test(text)) depth--;
-      end = here;
+      end = tokenEnd;
     }
     return { kind: "opaque", start, end };
   }

@@ -1,3 +1,7 @@
+// Finds the conjunct that makes a predicate false, such as `b` in `a && b && c`, and the values of
+// the state that it mentions. This works on the predicate's source text, and gives up when in
+// doubt.
+
 import type { QuantifierResult } from "../../../specs/language/quantify.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Schema, Untyped } from "../../model/schema/schema.ts";
@@ -14,24 +18,23 @@ import {
 import { recordQuantifiers } from "./quantifiers.ts";
 
 /**
- * The part of a false predicate that is false, `b` of `a && b && c`, and the values of the state in it. Undefined where that is not
- * known, or where the part is a quantifier, which tells of itself.
+ * Returns undefined if the conjunct is unknown, or is a quantifier, which is explained separately.
  */
 export const findFalsePart = (predicate: unknown, scope: EvaluationScope): Part | undefined => {
   const parsed = parseFunction(String(predicate));
   if (parsed === undefined) return undefined;
   const { text, body } = parsed;
-  const evaluation = new PartialEvaluator(text, scope);
-  const part = findFalseConjunct(body, evaluation);
-  if (part === undefined || callsQuantifier(part, evaluation)) return undefined;
-  evaluation.evaluate(part);
+  const evaluator = new PartialEvaluator(text, scope);
+  const part = findFalseConjunct(body, evaluator);
+  if (part === undefined || callsQuantifier(part, evaluator)) return undefined;
+  evaluator.evaluate(part);
   const values = new Map<string, Part["values"][number]>();
   for (const path of listStatePaths(part)) {
-    const known = evaluation.getCached(path);
-    const of = text.slice(path.start, path.end);
+    const known = evaluator.getCached(path);
+    const source = text.slice(path.start, path.end);
     if (known?.schema === undefined || known.value === undefined || known.schema.kind === "map")
       continue;
-    values.set(of, { text: of, value: toJson(known.schema, known.value) });
+    values.set(source, { text: source, value: toJson(known.schema, known.value) });
   }
   if (part === body && values.size === 0) return undefined;
   return {
@@ -42,16 +45,16 @@ export const findFalsePart = (predicate: unknown, scope: EvaluationScope): Part 
 
 const findFalseConjunct = (
   expression: Expression,
-  evaluation: PartialEvaluator,
+  evaluator: PartialEvaluator,
 ): Expression | undefined => {
   if (expression.kind !== "binary" || expression.operator !== "&&") return expression;
   const { left, right } = expression;
-  const known = evaluation.evaluate(left);
-  if (known !== undefined) return findFalseConjunct(known.value ? right : left, evaluation);
-  // A quantifier that was never asked stands behind what was false.
+  const known = evaluator.evaluate(left);
+  if (known !== undefined) return findFalseConjunct(known.value ? right : left, evaluator);
+  // If the quantifier on the right never ran, the left side must have been false.
   const first = findLeftmost(right);
-  return isQuantifier(first) && evaluation.findQuantifier(first) === undefined
-    ? findFalseConjunct(left, evaluation)
+  return isQuantifier(first) && evaluator.findQuantifier(first) === undefined
+    ? findFalseConjunct(left, evaluator)
     : undefined;
 };
 
@@ -66,20 +69,20 @@ const isQuantifier = (expression: Expression): boolean =>
   ["every", "some", "count"].includes(expression.callee.name) &&
   expression.args[0]?.kind === "opaque";
 
-const callsQuantifier = (expression: Expression, evaluation: PartialEvaluator): boolean => {
-  if (evaluation.findQuantifier(expression) !== undefined) return true;
-  if (expression.kind === "not") return callsQuantifier(expression.of, evaluation);
+const callsQuantifier = (expression: Expression, evaluator: PartialEvaluator): boolean => {
+  if (evaluator.findQuantifier(expression) !== undefined) return true;
+  if (expression.kind === "not") return callsQuantifier(expression.of, evaluator);
   return (
     expression.kind === "binary" &&
-    (callsQuantifier(expression.left, evaluation) || callsQuantifier(expression.right, evaluation))
+    (callsQuantifier(expression.left, evaluator) || callsQuantifier(expression.right, evaluator))
   );
 };
 
-/** The longest paths, such as `s.node[n].votes`: of a call that of its object. */
+/** Lists the longest paths, such as `s.node[n].votes`. For a method call, that is its object. */
 const listStatePaths = (expression: Expression): readonly Expression[] => {
   switch (expression.kind) {
     case "member":
-      // Of a size the collection itself says more.
+      // The collection itself is more informative than its size.
       return ["size", "length"].includes(expression.name) ? [expression.of] : [expression];
     case "index":
       return [expression];
@@ -98,20 +101,20 @@ const listStatePaths = (expression: Expression): readonly Expression[] => {
 };
 
 export interface FalseParts {
-  /** Which part of the property is false. */
+  /** The false part of the property itself. */
   readonly inProperty: Part | undefined;
-  /** The same of a quantifier's predicate, asked of one after the other, the outer ones first. */
-  readonly inQuantifier: (told: QuantifierResult) => Part | undefined;
+  /** The false part of a quantifier's predicate. Call it for outer quantifiers first. */
+  readonly inQuantifier: (evaluated: QuantifierResult) => Part | undefined;
 }
 
-/** Tells which part of a property of states is false in a state, and which values are in it. */
+/** Finds the false parts of a state property in the given state. */
 export const findFalseParts = (
   { variables }: Model,
   holds: Untyped,
   state: Untyped,
 ): FalseParts => {
   const reads: PropertyRead[] = [];
-  const told = recordQuantifiers(() => holds(trackReads(state, reads)));
+  const evaluated = recordQuantifiers(() => holds(trackReads(state, reads)));
   const fields = Object.fromEntries(variables.map(({ name, schema }) => [name, schema]));
   const names = new Map<string, KnownValue>();
   const declare = (predicate: unknown, known: KnownValue) => {
@@ -119,19 +122,21 @@ export const findFalseParts = (
     if (name !== undefined) names.set(name, known);
   };
   declare(holds, { value: state, schema: { kind: "record", fields } satisfies Schema });
-  const scope: EvaluationScope = { names, quantifiers: told, reads };
+  const scope: EvaluationScope = { names, quantifiers: evaluated, reads };
   return {
     inProperty: ignoreErrors(() => findFalsePart(holds, scope)),
-    inQuantifier: (one) => {
-      if (one.because.length !== 1) return undefined;
-      declare(one.predicate, { value: one.because[0] });
-      // The reads of one call cannot be told from those of another.
-      const isFalse = one.quantifier === "every" && one.result === false;
+    inQuantifier: (quantified) => {
+      if (quantified.because.length !== 1) return undefined;
+      declare(quantified.predicate, { value: quantified.because[0] });
+      // `reads` is left empty below: the reads of one call cannot be told from those of another.
+      const isFalse = quantified.quantifier === "every" && quantified.result === false;
       return isFalse
         ? ignoreErrors(() =>
-            findFalsePart(one.predicate, {
+            findFalsePart(quantified.predicate, {
               ...scope,
-              quantifiers: recordQuantifiers(() => (one.predicate as Untyped)(one.because[0])),
+              quantifiers: recordQuantifiers(() =>
+                (quantified.predicate as Untyped)(quantified.because[0]),
+              ),
               reads: [],
             }),
           )
@@ -140,7 +145,7 @@ export const findFalseParts = (
   };
 };
 
-/** No report fails for want of a detail. */
+/** A missing detail must not make the report fail. */
 const ignoreErrors = <T>(find: () => T): T | undefined => {
   try {
     return find();

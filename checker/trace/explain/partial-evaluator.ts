@@ -1,18 +1,22 @@
+// Evaluates parts of a predicate's source text again. Variables from its closure are not
+// accessible, so the evaluator also uses a recording of the real call: its quantifiers and its
+// reads.
+
 import type { QuantifierResult } from "../../../specs/language/quantify.ts";
 import type { Schema } from "../../model/schema/schema.ts";
 import type { Expression } from "./expression-parser.ts";
 
-/** A part of the state that was read: of which object, under which key. */
+/** A recorded read of `object[key]` within the state. */
 export interface PropertyRead {
   readonly object: object;
   readonly key: PropertyKey;
 }
 
-/** The value, with a note of whatever is read of it. What it gives stands for the parts of the value, which stay as they are. */
+/** Wraps a value in a proxy that records all reads, at any depth. The value is not modified. */
 export const trackReads = (value: unknown, reads: PropertyRead[]): unknown => {
   if (typeof value !== "object" || value === null) return value;
   const of: object = value;
-  // Frozen objects would not let a proxy give anything else, so that it has another target.
+  // A proxy of a frozen object must return its real fields, so the proxy gets another target.
   return new Proxy(Array.isArray(of) ? [...of] : {}, {
     get: (_, key) => {
       const found = Reflect.get(of, key, of);
@@ -24,47 +28,46 @@ export const trackReads = (value: unknown, reads: PropertyRead[]): unknown => {
   });
 };
 
-/** A value, and its type where it is a part of the state. */
+/** A value, with its schema if it is a part of the state. */
 export interface KnownValue {
   readonly value: unknown;
   readonly schema?: Schema | undefined;
 }
 
-/** What a predicate refers to, as far as it can be known from outside. */
+/** The information that is available about a call of a predicate. */
 export interface EvaluationScope {
   readonly names: ReadonlyMap<string, KnownValue>;
-  /** The quantifiers that were evaluated, which tells the results of calls to them. */
+  /** The quantifiers that ran. They provide the results of calls such as `every`. */
   readonly quantifiers: readonly QuantifierResult[];
-  /** What was read of the state, in this order: it tells indices that cannot be evaluated. */
+  /** The reads of the state, in order. They provide indices that cannot be evaluated. */
   readonly reads: readonly PropertyRead[];
 }
 
-type Loose = Readonly<Record<PropertyKey, unknown>>;
+type AnyObject = Readonly<Record<PropertyKey, unknown>>;
 
-/** Evaluates the expressions of a predicate again, as far as possible: what a closure holds is not known. */
 export class PartialEvaluator {
   readonly #text: string;
   readonly #scope: EvaluationScope;
-  readonly #known = new Map<Expression, KnownValue | undefined>();
-  #read = 0;
+  readonly #cache = new Map<Expression, KnownValue | undefined>();
+  #nextReadIndex = 0;
 
   constructor(text: string, scope: EvaluationScope) {
     this.#text = text;
     this.#scope = scope;
   }
 
-  /** Undefined of what is not known. */
+  /** Returns undefined if the value cannot be determined. */
   evaluate(expression: Expression): KnownValue | undefined {
-    if (!this.#known.has(expression)) this.#known.set(expression, this.#evaluated(expression));
-    return this.#known.get(expression);
+    if (!this.#cache.has(expression)) this.#cache.set(expression, this.#compute(expression));
+    return this.#cache.get(expression);
   }
 
-  /** What has been evaluated so far. */
+  /** Returns the value of an expression only if it has already been evaluated. */
   getCached(expression: Expression): KnownValue | undefined {
-    return this.#known.get(expression);
+    return this.#cache.get(expression);
   }
 
-  /** The quantifier that this calls, if it was evaluated. */
+  /** Returns the recorded quantifier that this expression calls, if it ran. */
   findQuantifier(expression: Expression): QuantifierResult | undefined {
     if (
       expression.kind !== "call" ||
@@ -80,7 +83,7 @@ export class PartialEvaluator {
     );
   }
 
-  #evaluated(expression: Expression): KnownValue | undefined {
+  #compute(expression: Expression): KnownValue | undefined {
     switch (expression.kind) {
       case "literal":
         return { value: expression.value };
@@ -94,49 +97,49 @@ export class PartialEvaluator {
         return at === undefined ? undefined : readMember(of, at as PropertyKey);
       }
       case "call":
-        return this.#called(expression);
+        return this.#evaluateCall(expression);
       case "not": {
         const of = this.evaluate(expression.of);
         return of && { value: !of.value };
       }
       case "binary":
-        return this.#combined(expression);
+        return this.#evaluateBinary(expression);
       case "opaque":
         return undefined;
     }
   }
 
-  /** The key under which the object was read next. */
+  /** Returns the key of the next recorded read of this object. */
   #nextRead(of: unknown): PropertyKey | undefined {
     const { reads } = this.#scope;
-    const found = reads.findIndex((read, i) => i >= this.#read && read.object === of);
+    const found = reads.findIndex((read, i) => i >= this.#nextReadIndex && read.object === of);
     if (found < 0) return undefined;
-    this.#read = found + 1;
+    this.#nextReadIndex = found + 1;
     return reads[found].key;
   }
 
-  #called(expression: Expression & { readonly kind: "call" }): KnownValue | undefined {
-    const told = this.findQuantifier(expression);
-    if (told !== undefined)
-      return told.quantifier === "filter" ? undefined : { value: told.result };
+  #evaluateCall(expression: Expression & { readonly kind: "call" }): KnownValue | undefined {
+    const quantified = this.findQuantifier(expression);
+    if (quantified !== undefined)
+      return quantified.quantifier === "filter" ? undefined : { value: quantified.result };
     const { callee, args } = expression;
     if (callee.kind !== "member") return undefined;
     const of = this.evaluate(callee.of);
-    const given = args.map((argument) => this.evaluate(argument));
-    if (of?.schema === undefined || given.includes(undefined)) return undefined;
-    // Only what is read of the state is called, which changes nothing.
-    const method = (of.value as Loose | null)?.[callee.name];
+    const argumentValues = args.map((argument) => this.evaluate(argument));
+    if (of?.schema === undefined || argumentValues.includes(undefined)) return undefined;
+    // Only methods of state values are called, and those have no side effects.
+    const method = (of.value as AnyObject | null)?.[callee.name];
     return typeof method === "function"
       ? {
           value: method.apply(
             of.value,
-            given.map((one) => one?.value),
+            argumentValues.map((one) => one?.value),
           ),
         }
       : undefined;
   }
 
-  #combined({
+  #evaluateBinary({
     operator,
     left,
     right,
@@ -170,7 +173,7 @@ const OPERATORS: Readonly<Record<string, (one: number, other: number) => unknown
 
 const readMember = (of: KnownValue | undefined, key: PropertyKey): KnownValue | undefined => {
   if (of === undefined || typeof of.value !== "object" || of.value === null) return undefined;
-  const value = (of.value as Loose)[key];
+  const value = (of.value as AnyObject)[key];
   return typeof value === "function" ? undefined : { value, schema: findMemberSchema(of, key) };
 };
 

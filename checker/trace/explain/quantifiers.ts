@@ -1,3 +1,6 @@
+// Finds the quantifiers (`every`, `some` and so on) that decided a predicate, and the values that
+// decided them, such as the node for which `every` failed.
+
 import { type QuantifierResult, withQuantifierListener } from "../../../specs/language/quantify.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
@@ -15,58 +18,59 @@ const MAX_QUANTIFIERS = 12;
 const MAX_SOURCE_LENGTH = 500;
 
 /**
- * The quantifiers that decided a predicate, outer ones before those within. One tells of itself when it ends, so of those
- * within another all values are told; only the value that decided the outer one is of interest, so it is asked again.
+ * Lists the deciding quantifiers, outer ones first. A nested quantifier reports once for each value
+ * of the outer one, so it is run again for only the value that decided the outer one.
  */
 export const explainQuantifiers = (
   predicate: () => unknown,
-  valueOf: DomainValueEncoder,
-  partOf: (told: QuantifierResult) => Part | undefined = () => undefined,
+  encodeValue: DomainValueEncoder,
+  findPart: (evaluated: QuantifierResult) => Part | undefined = () => undefined,
 ): readonly Because[] =>
   findDecisive(predicate, 3)
     .slice(0, MAX_QUANTIFIERS)
-    .map((told) => {
-      const part = partOf(told);
+    .map((evaluated) => {
+      const part = findPart(evaluated);
       return {
-        over: told.over,
-        quantifier: told.quantifier,
-        predicate: formatSource(told.predicate),
-        result: told.result,
-        values: told.because.map((value) => valueOf(told.over, value)),
+        over: evaluated.over,
+        quantifier: evaluated.quantifier,
+        predicate: formatSource(evaluated.predicate),
+        result: evaluated.result,
+        values: evaluated.because.map((value) => encodeValue(evaluated.over, value)),
         ...(part === undefined ? {} : { part }),
       };
     });
 
 const findDecisive = (predicate: () => unknown, levels: number): readonly QuantifierResult[] => {
-  const told = recordQuantifiers(predicate);
+  const evaluated = recordQuantifiers(predicate);
   const inner = new Map(
-    told.map((quantified) => [
+    evaluated.map((quantified) => [
       quantified,
       levels > 0 ? findDecisiveWithin(quantified, levels) : [],
     ]),
   );
   const nested = new Set([...inner.values()].flat().map(quantifierKey));
-  const outer = told.filter(
+  const outer = evaluated.filter(
     (quantified) =>
       !nested.has(quantifierKey(quantified)) &&
-      !told.some((other) => containsSource(other, quantified)),
+      !evaluated.some((other) => containsSource(other, quantified)),
   );
   return removeDuplicates(
     outer.flatMap((quantified) => [quantified, ...(inner.get(quantified) ?? [])]),
   );
 };
 
+/** Runs a predicate, and returns the result of each quantifier in it. */
 export const recordQuantifiers = (predicate: () => unknown): readonly QuantifierResult[] => {
-  const told: QuantifierResult[] = [];
+  const evaluated: QuantifierResult[] = [];
   try {
-    withQuantifierListener((quantified) => void told.push(quantified), predicate);
+    withQuantifierListener((quantified) => void evaluated.push(quantified), predicate);
   } catch {
-    // Whatever it told until it failed is still worth telling.
+    // The results from before the error are still useful.
   }
-  return told;
+  return evaluated;
 };
 
-/** What decided the outer quantifier's predicate at the one value that decided the outer quantifier. */
+/** Finds the deciding quantifiers inside another, at the one value that decided that other. */
 const findDecisiveWithin = (
   { predicate, because, quantifier }: QuantifierResult,
   levels: number,
@@ -83,14 +87,14 @@ const containsSource = (outer: QuantifierResult, inner: QuantifierResult): boole
 const quantifierKey = ({ over, quantifier, predicate }: QuantifierResult): string =>
   `${quantifier} ${over} ${String(predicate)}`;
 
-const removeDuplicates = (told: readonly QuantifierResult[]): readonly QuantifierResult[] => {
-  const seen = new Map(
-    told.map((quantified) => [
+const removeDuplicates = (evaluated: readonly QuantifierResult[]): readonly QuantifierResult[] => {
+  const byKey = new Map(
+    evaluated.map((quantified) => [
       `${quantifierKey(quantified)} ${String(quantified.result)} ${JSON.stringify(quantified.because)}`,
       quantified,
     ]),
   );
-  return [...seen.values()];
+  return [...byKey.values()];
 };
 
 const formatSource = (predicate: unknown): string => {
@@ -98,63 +102,63 @@ const formatSource = (predicate: unknown): string => {
   return text.length > MAX_SOURCE_LENGTH ? `${text.slice(0, MAX_SOURCE_LENGTH - 3)}...` : text;
 };
 
-/** Values as JSON, by what a quantifier over them was called: the only trace that it leaves of its domain. */
+/** Converts a value to JSON, given the title of its domain, which is all a quantifier reports. */
 export type DomainValueEncoder = (over: string, value: unknown) => Json;
 
-/** Knows every domain that the model's variables and parameters mention, and the subsets of those. */
+/** Knows the domains of the model's variables and parameters, and the subsets of those. */
 export const createDomainValueEncoder = (model: Model): DomainValueEncoder => {
-  const known = new Map<string, Schema>();
+  const domains = new Map<string, Schema>();
   for (const { name, schema } of model.variables) {
-    if (schema.kind === "network") known.set(name, getMessageSchema(schema));
-    collectDomains(schema, known);
+    if (schema.kind === "network") domains.set(name, getMessageSchema(schema));
+    collectDomains(schema, domains);
   }
   for (const { parameters } of model.actions)
-    for (const { source } of parameters) collectDomains(getParameterSchema(source), known);
+    for (const { source } of parameters) collectDomains(getParameterSchema(source), domains);
   return (over, value) => {
-    const schema = known.get(over) ?? parseSubsetsTitle(over, known);
+    const schema = domains.get(over) ?? parseSubsetsTitle(over, domains);
     return schema ? toJson(schema, value) : toUntypedJson(value);
   };
 };
 
-const collectDomains = (schema: Schema, known: Map<string, Schema>): void => {
+const collectDomains = (schema: Schema, domains: Map<string, Schema>): void => {
   if (isScalar(schema)) {
-    known.set(schema.title, schema);
-    if (schema.of) collectDomains(schema.of, known);
+    domains.set(schema.title, schema);
+    if (schema.of) collectDomains(schema.of, domains);
     return;
   }
   switch (schema.kind) {
     case "tuple":
-      for (const item of schema.items) collectDomains(item, known);
+      for (const item of schema.items) collectDomains(item, domains);
       return;
     case "record":
     case "ghost":
-      return collectFieldDomains(schema.fields, known);
+      return collectFieldDomains(schema.fields, domains);
     case "network":
     case "variants":
-      for (const fields of Object.values(schema.shapes)) collectFieldDomains(fields, known);
+      for (const fields of Object.values(schema.shapes)) collectFieldDomains(fields, domains);
       return;
     case "map":
-      collectDomains(schema.keys, known);
-      return collectDomains(schema.values, known);
+      collectDomains(schema.keys, domains);
+      return collectDomains(schema.values, domains);
     case "set":
-      known.set(schema.title, schema.of);
-      return collectDomains(schema.of, known);
+      domains.set(schema.title, schema.of);
+      return collectDomains(schema.of, domains);
     case "list":
-      return collectDomains(schema.of, known);
+      return collectDomains(schema.of, domains);
   }
 };
 
 const collectFieldDomains = (
   fields: Readonly<Record<string, Schema>>,
-  known: Map<string, Schema>,
+  domains: Map<string, Schema>,
 ): void => {
-  for (const field of Object.values(fields)) collectDomains(field, known);
+  for (const field of Object.values(fields)) collectDomains(field, domains);
 };
 
-/** Majorities and the like are often no variable's and no parameter's: `majorities(acceptor)`. */
-const parseSubsetsTitle = (over: string, known: Map<string, Schema>): Schema | undefined => {
+/** Recognizes titles like `majorities(acceptor)`, which often no variable or parameter has. */
+const parseSubsetsTitle = (over: string, domains: Map<string, Schema>): Schema | undefined => {
   const title = /^(?:majorities|subsets|subsetsOfSize)\((.*?)(?:, \d+)?\)$/.exec(over)?.[1];
-  const of = title === undefined ? undefined : known.get(title);
+  const of = title === undefined ? undefined : domains.get(title);
   return of && isScalar(of)
     ? ({ kind: "subsets", title: over, values: [], of } satisfies ScalarSchema)
     : undefined;
