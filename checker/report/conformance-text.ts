@@ -141,7 +141,7 @@ export const formatToursResult = (result: ToursResult, around: ConformanceContex
     steps,
     seconds,
     neverOffered,
-    groupRefusals: refusals,
+    refusals,
   } = result;
   const colour = {
     conforms: around.colors.good,

@@ -1,8 +1,8 @@
 // Adapts a user's own sequential model to the general search, and checks that it obeys its
 // contract.
 
-import { requireSync } from "../../../specs/language/synchronous.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { requireSync } from "../../../specs/language/synchronous.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import type { Json } from "../../result.ts";
 import type { Operation } from "../operation.ts";

@@ -44,10 +44,10 @@ test("mistakes in views", async () => {
   ]).toMatchInlineSnapshot(`
     [
       "the view of two-phase-commit/2: unknown member "tn"; did you mean tm or rm? The members are rm, tm, messages.",
-      "the view of two-phase-commit/2: tm is undefined. Give a value, or say that it is unobserved.",
+      "the view of two-phase-commit/2: tm is undefined. Provide a value, or use \`unobserved\`.",
       "the view of two-phase-commit/2: tm: unknown member "stat"; did you mean state? The members are state, prepared.",
       "the view of two-phase-commit/2: tm: expected an object with the observed fields, got 1.",
-      "the view of two-phase-commit/2: rm[rm1] is undefined. Give a value, or say that it is unobserved.",
+      "the view of two-phase-commit/2: rm[rm1] is undefined. Provide a value, or use \`unobserved\`.",
       "the view of two-phase-commit/2: rm: unknown member "7"; did you mean 0 or 1? The members are 0, 1.",
       "the view of two-phase-commit/2: messages: unknown member "hass"; did you mean has? The members are has, lacks, size.",
       "the view of two-phase-commit/2: messages.has: expected a list, got 1.",
@@ -71,10 +71,10 @@ test("mistakes in hints", async () => {
   ]).toMatchInlineSnapshot(`
     [
       "the mapping of step names an unknown action "tmAbrt" of two-phase-commit/2; did you mean tmAbort? The actions are rmPrepare, rmChooseToAbort, tmReceivePrepared, tmCommit, tmAbort, rmReceiveCommit, rmReceiveAbort.",
-      "the mapping of step gives an empty list of hints. Use "stutter" for a step in which the spec does nothing.",
-      "the mapping of step gives the hint 7. Give an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.",
+      "the mapping of step has an empty list of hints. Use "stutter" for a step in which the spec does nothing.",
+      "the mapping of step has the invalid hint 7. Use an action's name, { action, args }, { inOrder: [...] }, "stutter" or unobserved.",
       "the mapping of step: rmPrepare: unknown member "rn"; did you mean rm? The only member is rm.",
-      "the mapping of step: rmPrepare: rm is undefined. Give a value, or say that it is unobserved.",
+      "the mapping of step: rmPrepare: rm is undefined. Provide a value, or use \`unobserved\`.",
       "the mapping of step: a hint: unknown member "arg"; did you mean args? The members are action, args.",
       "the mapping of step names an unknown action "tmAbrt" of two-phase-commit/2; did you mean tmAbort? The actions are rmPrepare, rmChooseToAbort, tmReceivePrepared, tmCommit, tmAbort, rmReceiveCommit, rmReceiveAbort.",
       "hidden names an unknown action "lose" of two-phase-commit/2; the actions are rmPrepare, rmChooseToAbort, tmReceivePrepared, tmCommit, tmAbort, rmReceiveCommit, rmReceiveAbort.",
@@ -120,10 +120,10 @@ test("mistakes in calls", async () => {
       "the options of conforms: unknown member "state"; did you mean states? The members are states, seconds, candidates, samples, eager, signal, onProgress.",
       "the option seconds: expected a number of at least 0, got NaN.",
       "the options of a matcher: unknown member "windows"; did you mean window? The members are candidates, window, eager, hidden, maxHidden.",
-      "the window: expected the number of steps to remember, at least 1, got 0.",
+      "the option window: expected a number of steps of at least 1, got 0.",
       "the run has not started. Call start first.",
       "the run has already started. Create a new matcher for each run.",
-      "the system does not offer a step that it offered before. Its successors must depend on the state alone.",
+      "the system returned different successors for the same state. They must depend only on the state.",
     ]
   `);
 });
@@ -174,12 +174,12 @@ test("mistakes in systems", async () => {
     await told({}),
   ]).toMatchInlineSnapshot(`
     [
-      "the system has no function key. It gives initial(), successors(state) and key(state).",
-      "the system has no function successors. It gives initial(), successors(state) and key(state).",
-      "the system's key of a state is 7. Give a text: the same for states that are the same.",
-      "the system's key takes states for the same that the mapping's view tells apart: one. Put into the key all that a state's views and steps depend on.",
-      "the system changes the state whose successors it is asked for: its key is another afterwards. Give states of their own, and leave the given one as it is.",
-      "the system changes the state whose successors it is asked for: its key is another afterwards. Give states of their own, and leave the given one as it is.",
+      "the system has no function key. It needs initial(), successors(state) and key(state).",
+      "the system has no function successors. It needs initial(), successors(state) and key(state).",
+      "the system's key function returned 7. Return a string that is equal for equal states.",
+      "two states with different views have the same key: one. Include everything in the key that a state's view and steps depend on.",
+      "the system's successors function modified the state that it was given: its key changed. Return new states instead.",
+      "the system's successors function modified the state that it was given: its key changed. Return new states instead.",
       "expected an instance: instance(spec, constants).",
       "expected an instance: instance(spec, constants).",
       "diverges",
@@ -204,6 +204,6 @@ test("a hint at an action that the constants leave out", async () => {
   const matcher = new Matcher(one);
   matcher.start({ sent: 0 });
   expect(() => matcher.step({ does: "drop" })).toThrowErrorMatchingInlineSnapshot(
-    `[SpecError: step 1 names "drop", which the constants of line/only leave out, by its when. Say "stutter" where the spec is to do nothing, or take an instance that has it.]`,
+    `[SpecError: step 1 names the action "drop", but its \`when\` is false for the constants of line/only. Use "stutter" if the spec should do nothing, or use an instance that has this action.]`,
   );
 });

@@ -136,7 +136,7 @@ test("what is not offered is counted by action and reason, and so is what lies b
   expect(result.notOffered).toBeGreaterThan(0);
   expect(result.unreached).toBeGreaterThan(0);
   expect(result.replayed + result.notOffered + result.unreached).toBe(153);
-  expect(result.groupRefusals).toEqual([
+  expect(result.refusals).toEqual([
     { action: "tmAbort", why: "it never gives up", edges: result.notOffered },
   ]);
   expect(formatToursResult(result, EMPTY_CONFORMANCE_CONTEXT)).toContain(

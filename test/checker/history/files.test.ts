@@ -28,7 +28,7 @@ const STALE = `{"process":"ann","type":"invoke","f":"write","key":"x","value":1}
 {"process":"ann","type":"ok","f":"read","key":"x","value":1}
 {"process":"bob","type":"info","f":"write","key":"x"}
 `;
-const DRAWN = `× linearizable: a value came back after it had been replaced (key "x")
+const DRAWN = `× linearizable: a value reappeared after it had been overwritten (key "x")
     line 1-2  client ann  write x 1          ├─┤
     line 3-8  client bob  write x 2 unknown      ├─────────?
     line 4-5  client cy   read x → 2               ├─┤
@@ -55,7 +55,7 @@ test("Jepsen's EDN gives the same result, line by line, in a vector, and with ta
     '{:process :nemesis, :type :info, :f :start, :value "cut"}',
     "{:process 1, :type :ok, :f :read, :value [:x nil], :time 12}",
   ];
-  const result = `× linearizable: a value came back after it had been replaced (key "x")
+  const result = `× linearizable: a value reappeared after it had been overwritten (key "x")
     line 1-2  client 0  write x 1      ├─┤
     line 3-5  client 1  read x → null      ├─┤
 violated run.ndjson model=register operations=2 linearizable=violated sequential=holds seconds=0.0`;
@@ -68,7 +68,7 @@ violated run.ndjson model=register operations=2 linearizable=violated sequential
 test.each([
   [
     '{"process":1,"type":"invoke" "f":"read"}',
-    "run.ndjson:1:30: expected one JSON value a line. Expected ',' or '}' after property value",
+    "run.ndjson:1:30: expected one JSON value per line. Expected ',' or '}' after property value",
   ],
   [
     '{"process":1,"type":"invoke","f":"read"}\n{"process":1,"ty',
@@ -76,7 +76,7 @@ test.each([
   ],
   [
     '{"process":1,"type":"done","f":"read"}',
-    'run.ndjson:1: type is "done". It is one of invoke, ok, fail, info.',
+    'run.ndjson:1: type is "done". Use one of invoke, ok, fail, info.',
   ],
   [
     '{"process":1,"type":"invoke","f":"read","vlaue":1}',
@@ -84,7 +84,7 @@ test.each([
   ],
   [
     '{"process":1,"type":"ok","f":"read"}',
-    'run.ndjson:1: process 1 has no pending operation that could be "ok"',
+    'run.ndjson:1: process 1 has no pending operation for this "ok" event',
   ],
   ['[{"process":1}]', "run.ndjson:1: f is missing"],
   [
@@ -100,13 +100,13 @@ test.each([
   ["0\t:invoke\t:read\tnil\n0\t:ok\t:read", "run.ndjson:2: expected a value in EDN after :read"],
   [
     "process,type,f\n1,invoke,read",
-    'run.ndjson:1: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a history or log of Jepsen\'s: process,type,f',
+    'run.ndjson:1: expected an event such as {"process":1,"type":"invoke","f":"read"}, or a Jepsen history or log: process,type,f',
   ],
   [
     "{:process 0, :type :invoke, :f :read",
     "run.ndjson:1: expected an operation such as {:process 0, :type :invoke, :f :read}",
   ],
-  ["", "run.ndjson holds no operations of clients"],
+  ["", "run.ndjson contains no client operations"],
   [
     '{"process":1,"start":1,"end":2,"f":"push","value":1}',
     'run.ndjson:1: unknown operation "push"; did you mean put?',

@@ -78,7 +78,7 @@ test("of many operations that are all needed, the last are shown", () => {
     end: i > 30 ? 100 + i : 2 * i + 1,
   }));
   const { violations } = checkHistory(history);
-  expect(violations[0].why).toContain("these are the last of them");
+  expect(violations[0].why).toContain("these are the last ones");
   expect(violations[0].operations.map(({ id }) => id)).toEqual([31, 32, 30, 29, 28, 27, 26]);
 });
 

@@ -81,7 +81,6 @@ test("a custom model decides the verdict", () => {
 });
 
 test.each([
-  ["must return [isLegal, nextState]", { step: async () => [true, []] }],
   ["must return [isLegal, nextState]", { step: () => false }],
   ["modified its state", { initial: [], step: (state: Json[]) => [state.push(1) > 0, state] }],
   ["its step changes the state", { isReadOnly: () => true }],
@@ -90,6 +89,22 @@ test.each([
 ])("a mistake in a custom model is an error: %s", (message, mistake) => {
   const model = { ...stack, ...mistake } as unknown as typeof stack;
   expect(() => checkHistory(inTurn(["push", 1]), { model })).toThrow(message);
+});
+
+test.each([
+  ["the model's step", { step: async () => [true, []] }],
+  ["the model's step", { step: () => Promise.reject(new Error("late")) }],
+  ["the model's stateKey", { stateKey: async () => "" }],
+  ["the model's isReadOnly", { isReadOnly: async () => false }],
+  [
+    "the function that computes the model's next state",
+    { step: () => [true, Promise.resolve([])], stateKey: String },
+  ],
+])("a promise from a custom model is rejected: %s", (callback, mistake) => {
+  const model = { ...stack, ...mistake } as unknown as typeof stack;
+  expect(() => checkHistory(inTurn(["push", 1]), { model })).toThrow(
+    `${callback} returned a promise, but it must be synchronous`,
+  );
 });
 
 test("a part that cannot be decided does not hide a violation in another", () => {

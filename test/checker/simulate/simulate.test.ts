@@ -288,7 +288,7 @@ describe("a spec that is wrong", () => {
     expect(await simulate(beyond, { seed: 1 })).toMatchObject({
       verdict: "error",
       message:
-        "counters/good declares the witness someoneArrives out of reach, and 3 actions reach it. Take it off outOfReach.",
+        "counters/good lists the witness someoneArrives in outOfReach, but it is reached after 3 actions. Remove it from outOfReach.",
       violations: [{ property: "someoneArrives", kind: "witness" }],
       found: { shown: 3, isShortest: true },
     });
@@ -337,14 +337,14 @@ describe("an end before all runs are through", () => {
 
 describe("a call that means nothing", () => {
   const cases = [
-    [{ runs: 0 }, "runs is 0. Give a whole number, at least 1, or leave it out."],
-    [{ depth: 1.5 }, "depth is 1.5. Give a whole number, at least 1, or leave it out."],
-    [{ run: -1 }, "run is -1. Give a whole number, at least 1, or leave it out."],
-    [{ seed: -1 }, "the seed is -1. Give a whole number from 0 to 2^53 - 1, or leave it out."],
+    [{ runs: 0 }, "runs is 0. Use a whole number of at least 1, or omit it."],
+    [{ depth: 1.5 }, "depth is 1.5. Use a whole number of at least 1, or omit it."],
+    [{ run: -1 }, "run is -1. Use a whole number of at least 1, or omit it."],
+    [{ seed: -1 }, "the seed is -1. Use a whole number from 0 to 2^53 - 1, or omit it."],
     [{ seconds: 0 }, "the limit seconds is 0. Give a positive number, or leave it out."],
     [
       { guide: "odd" as never },
-      'there is no guide "odd"; there are mixed, uniform, rare, swarm, fresh.',
+      'unknown guide "odd". Use one of mixed, uniform, rare, swarm, fresh.',
     ],
   ] as const;
   test.for(cases)("%j", async ([options, message]) => {

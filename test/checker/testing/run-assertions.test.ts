@@ -23,10 +23,10 @@ test("a run that a mistake allows is avoided without it", () => {
     /3 {2}rmReceiveCommit\(rm2\)\n[\s\S]*× consistent: /,
   );
   expect(() => assertBreaks(two, run)).toThrow(
-    "two-phase-commit/2: step 2: tmCommit({}) is not possible now: everyonePrepared does not hold.",
+    "two-phase-commit/2: step 2: tmCommit({}) is not enabled: everyonePrepared does not hold.",
   );
   expect(() => assertBreaks(commitsUnasked, { ...run, steps: run.steps.slice(0, 2) })).toThrow(
-    "consistent is as it should be there",
+    "the recorded result for consistent no longer occurs",
   );
 });
 

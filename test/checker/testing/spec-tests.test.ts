@@ -28,9 +28,9 @@ const outcomes = async (
 
 test("each instance and each mutant is a test", async () => {
   expect(await outcomes(lamp, { each: "instance" })).toEqual({
-    "lamp/2 comes out as recorded": "passes",
-    "lamp/3 comes out as recorded": "passes",
-    "lamp/5 comes out as recorded": "passes",
+    "lamp/2 has the expected result": "passes",
+    "lamp/3 has the expected result": "passes",
+    "lamp/5 has the expected result": "passes",
     'lamp/3 notices the mistake "it does not go off"': "passes",
     'lamp/3 notices the mistake "nothing differs"': expect.stringContaining(
       "the mistake goes unnoticed",
@@ -45,13 +45,13 @@ test("each property is a test, and fails with a run of its own", async () => {
     "lamp/2 lower": "passes",
     "lamp/2 lit": "passes",
     "lamp/2 deadlock": "passes",
-    "lamp/2 comes out as recorded": "passes",
+    "lamp/2 has the expected result": "passes",
     "lamp/9 low": expect.stringMatching(/n: 3 -> 4\n {2}× low: [\s\S]*^violated lamp\/9 /m),
     "lamp/9 lower": expect.stringMatching(/n: 4 -> 5\n {2}× lower: [\s\S]*^violated lamp\/9 /m),
     "lamp/9 lit": "passes",
     "lamp/9 bright": "passes",
     "lamp/9 deadlock": "passes",
-    "lamp/9 comes out as recorded": expect.stringMatching(/^violated lamp\/9 /m),
+    "lamp/9 has the expected result": expect.stringMatching(/^violated lamp\/9 /m),
   });
 });
 
@@ -68,7 +68,7 @@ test("a test that takes too long says so", async () => {
       invariants: { small: (s) => s.a <= 3000 },
     });
   const all = await outcomes({ big: instance(big, {}) }, { seconds: 0.01 });
-  expect(all["big/only comes out as recorded"]).toMatch(
+  expect(all["big/only has the expected result"]).toMatch(
     /^big\/only: no result within 0.01 s\.[\s\S]*^incomplete big\/only /m,
   );
 });

@@ -47,10 +47,10 @@ describe("a run of states", () => {
 
   test("that no action takes is an error of ours", () => {
     expect(() => reconstructRun(buildModel(counting(6)), states(0, 3))).toThrow(
-      "internal error in counter/6: no action takes a step that was found.",
+      "internal error in counter/6: no action connects two states of a run that was found.",
     );
     expect(() => reconstructRun(buildModel(counting(6)), states(1))).toThrow(
-      "internal error in counter/6: a run starts in no initial state.",
+      "internal error in counter/6: a run does not start in an initial state.",
     );
   });
 

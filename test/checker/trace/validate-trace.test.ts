@@ -36,33 +36,37 @@ describe("a trace that was changed", () => {
   const [[of, trace]] = traces;
   const step = trace.steps[1];
   test.for<[string, object, { message: string; step?: number }]>([
-    ["no target", { target: undefined }, { message: "the trace's target is not as it was saved." }],
+    [
+      "no target",
+      { target: undefined },
+      { message: "the trace's field target is missing or invalid." },
+    ],
     [
       "a kind that there is not",
       { kind: "sort" },
-      { message: "the trace's kind is not as it was saved." },
+      { message: "the trace's field kind is missing or invalid." },
     ],
     [
       "reasons that are none",
       { why: { because: [null] } },
-      { message: "the trace's why is not as it was saved." },
+      { message: "the trace's field why is missing or invalid." },
     ],
     ["no steps", { steps: [] }, { message: "the trace has no steps." }],
     [
       "a beginning that is none",
       { steps: [step] },
-      { message: "a run begins with the step init.", step: 0 },
+      { message: "the first step must be init.", step: 0 },
     ],
     [
       "a round back to nowhere",
       { loop: "length" },
-      { message: "the trace's loop is none of its steps." },
+      { message: "the trace's loop must be the index of one of its steps." },
     ],
     ...[null, { ...step, state: null }, { ...step, args: [] }, { ...step, action: 1 }].map(
       (one): [string, object, { message: string; step: number }] => [
         `the step ${JSON.stringify(one)?.slice(0, 40)}`,
         { steps: [trace.steps[0], one] },
-        { message: "this is no step with an action, its args and the state after it.", step: 1 },
+        { message: "a step must have the fields action, args and state.", step: 1 },
       ],
     ),
   ])("%s", ([, change, wrong]) => {

@@ -137,9 +137,11 @@ const table: Conformance<typeof threePhaseCommit.schema, ThreePhaseCommitState, 
 conformance(threePhaseCommit, table);
 
 test("a partition can split the sites", () => {
-  const { failureOf } = createTrials<typeof threePhaseCommit.schema, ThreePhaseCommitState, null>(
-    table,
-  );
+  const { simulateSeed: failureOf } = createTrials<
+    typeof threePhaseCommit.schema,
+    ThreePhaseCommitState,
+    null
+  >(table);
   const cut = { ...table.simulated, faults: { ...onlyCrashes, partitions: 2 } };
   const isSplit = (seed: number) =>
     failureOf(threePhaseCommit, seed, cut) === "t0 is committed and aborted";

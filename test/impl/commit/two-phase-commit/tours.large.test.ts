@@ -33,7 +33,7 @@ const each = (small: typeof tourInstances, large: typeof tourInstances) =>
 
 describe("the sites can be led along the steps of the spec, but for those that they do not take for a reason", () => {
   test.each(each(tourInstances, largeTourInstances))("%s", { timeout: PATIENCE }, (_, instance) => {
-    const { verdict, groupRefusals: refusals } = replayed(instance);
+    const { verdict, refusals } = replayed(instance);
     expect(verdict).toBe("conforms");
     expect(refusals.filter(({ why }) => !reasons.includes(why))).toEqual([]);
   });
@@ -44,7 +44,7 @@ describe("where the spec allows no more than that, they can be led along all of 
     "%s",
     { timeout: PATIENCE },
     (_, instance) => {
-      const { verdict, edges, replayed: taken, groupRefusals: refusals } = replayed(instance);
+      const { verdict, edges, replayed: taken, refusals } = replayed(instance);
       expect({ verdict, taken, refusals }).toEqual({
         verdict: "conforms",
         taken: edges,
