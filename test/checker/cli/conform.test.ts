@@ -124,8 +124,8 @@ test.each([
     'bad.ndjson:1: after: tm: expected an object with the observed fields, got "committed"',
   ],
   ["", "bad.ndjson is empty"],
-  ['[{"does":"tmCommit"}', "bad.ndjson:1: this is one JSON array."],
-  ['{"does":"tmCommit",}', "bad.ndjson:1:20: expected one JSON value a line."],
+  ['[{"does":"tmCommit"}', "bad.ndjson:1: expected one event per line, not a JSON array."],
+  ['{"does":"tmCommit",}', "bad.ndjson:1:20: expected one JSON value per line."],
 ])("%s is refused: %s", async (line, message) => {
   const { status, stderr } = await called(
     folder,

@@ -75,10 +75,10 @@ test("an address is followed as far as the spec allows, and the page says why no
   const { explore } = await pageAt(`${getInstancePath(two)}?run=rmPrepare.tmCommit.rmPrepare`);
   expect(explore.taken).toEqual(["rmPrepare"]);
   expect(explore.wrong).toBe(
-    "Step 2, tmCommit, cannot be taken as the address says: everyonePrepared does not hold.",
+    "Step 2 of the URL, tmCommit, cannot be taken: everyonePrepared does not hold.",
   );
   expect((await pageAt(`${getInstancePath(two)}?run=rmPrepare~3`)).explore.wrong).toContain(
-    "it can be taken in 2 ways there.",
+    "the action has only 2 enabled steps there.",
   );
   expect((await pageAt(`${getInstancePath(two)}?run=nothing%ZZ`)).explore.wrong).toContain(
     'has no action "nothing%ZZ"',

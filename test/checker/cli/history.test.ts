@@ -42,7 +42,7 @@ test("the status says whether every promise holds", async () => {
   expect(await called(folder, "history", good, bad)).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(
-      /what was enqueued first came out last[\s\S]*\nviolated .*bad.ndjson model=queue/,
+      /the value that was enqueued first was dequeued last[\s\S]*\nviolated .*bad.ndjson model=queue/,
     ),
   });
 });
@@ -56,7 +56,7 @@ test("--json prints the result as data", async () => {
     consistency: { linearizable: "violated", sequential: "holds" },
     violations: [
       {
-        why: "it found the queue empty, which it never was",
+        why: "a dequeue found the queue empty, but the queue held a value the whole time",
         operations: [{ lines: [2] }, { lines: [3] }, { lines: [5] }],
       },
     ],
@@ -72,7 +72,7 @@ test("a mistake in the call is status 2, and says what is allowed", async () => 
   expect(await called(folder, "history", good, "--consistency", "serializable")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(
-      '"serializable" cannot be asked of a history of the model queue',
+      'the level "serializable" is not available for the model queue',
     ),
   });
   expect(await called(folder, "history", join(folder, "none.ndjson"))).toMatchObject({

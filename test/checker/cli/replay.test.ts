@@ -64,7 +64,7 @@ describe("replay", () => {
     trace.steps[1].state.counter.counter1.count = 2;
     writeFileSync(join(cwd, "changed.json"), JSON.stringify(trace));
     expect((await called(cwd, "replay", "changed.json")).stdout).toMatch(
-      /^ {2}× at step 1: up leads to another state/m,
+      /^ {2}× at step 1: up leads to a different state/m,
     );
   });
 
@@ -85,7 +85,7 @@ describe("replay", () => {
     expect(await called(cwd, "replay", "hollow.json")).toMatchObject({
       status: 2,
       stderr:
-        "quorate: hollow.json is damaged: step 1: this is no step with an action, its args and the state after it.\n",
+        "quorate: hollow.json is damaged: step 1: a step must have the fields action, args and state.\n",
     });
   });
 

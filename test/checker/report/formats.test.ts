@@ -116,7 +116,7 @@ test("a run that Apalache wrote is read: types in names, variants, and steps tha
 test("a run that the spec does not take is refused at its state", () => {
   const read = (given: readonly object[]) => () =>
     importItfRun({ states: given as never }, buildModel(two, undefined, false));
-  expect(read([states[1]])).toThrow("state 0 is no initial state of two-phase-commit/2.");
+  expect(read([states[1]])).toThrow("state 0 is not an initial state of two-phase-commit/2.");
   expect(read([states[0], states[3]])).toThrow(
     "no step of two-phase-commit/2 leads from state 0 to state 1.",
   );

@@ -69,7 +69,7 @@ test("a run that is refuted does not go on for ever", async () => {
     replay(violations[0], changed),
     EMPTY_CONTEXT,
   ).join("\n");
-  expect(lines).toContain("× at step 1: up leads to another state");
+  expect(lines).toContain("× at step 1: up leads to a different state");
   expect(lines).not.toContain("for ever");
 });
 

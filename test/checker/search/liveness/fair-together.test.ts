@@ -118,7 +118,7 @@ test("a run that puts off actions which are fair together is not confirmed", asy
   expect(replay({ ...violations[0], mutant: together.mutant }, together)).toMatchObject({
     confirmed: false,
     message: expect.stringContaining(
-      "the run is not fair: closeLeft or closeRight is put off for ever",
+      "the run is not fair: the loop never takes closeLeft or closeRight",
     ),
   });
 });
