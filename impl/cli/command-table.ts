@@ -1,47 +1,63 @@
-// How commands and their options are declared. The services' command line and the checker's share this.
+// Declares commands and their options as tables. The checker's command line uses these types too.
+//
+// This folder holds the commands that run and query services. `checker/cli/program.ts` installs
+// them. Declarations are kept apart from the code that runs, so that `--help` loads little:
+// - `node-commands.ts`, `kv-commands.ts` and `query-command.ts` declare commands, and the
+// `*-options.ts` files declare their flags.
+// - `kit-protocols.ts` lists the protocols for `quorate run` and `quorate ask`, and
+// `kit-commands.ts` derives their flags from their schemas.
+// - `run-*.ts`, `*-client.ts` and `status.ts` do the work. Nodes start through `serve.ts`, and
+// clients share `request.ts`.
 import { type Command, InvalidArgumentError } from "commander";
 import { flagName } from "../kit/flags.ts";
 import type { FieldTypes } from "../kit/schema.ts";
 
-/** A command of `quorate`. Its code is loaded only when it runs: help must be quick. */
+/** A command of `quorate`. Its code is loaded only when it runs, to keep `--help` fast. */
 export interface CommandRow<F> {
-  /** As commander writes arguments: `[target...]`. */
+  /** The name and the arguments in commander's syntax, such as `get <key>`. */
   readonly usage: string;
   readonly description: string;
+  /** Printed after the list of options. */
   readonly helpText: string;
   readonly options: OptionTable<F>;
   /** Loads the schema fields that also become flags. It runs only when this command is called. */
   readonly fields?: () => Promise<FieldTypes>;
+  /** Loads the handler, which resolves with the exit status. */
   readonly load: () => Promise<(args: readonly string[], flags: F) => Promise<number>>;
 }
 
-/** Imports a user's module, which may be TypeScript. The program that installs the commands supplies it. */
+/**
+ * Imports a user's module, which may be TypeScript. The program that installs the commands supplies
+ * it.
+ */
 export type LoadModule = (path: string, cwd: string) => Promise<Readonly<Record<string, unknown>>>;
 
-/** One option: how it is written, what it does, and how its text becomes a value. */
+/** One option: its syntax, its help text and the parser of its value. */
 export interface OptionRow<T> {
   readonly flags: string;
   readonly description: string;
   readonly parse?: (text: string, before: T | undefined) => NonNullable<T>;
 }
 
-/** The options of a command. One without a row does not compile. */
+/** The options of a command. The type requires a row for every flag in `F`. */
 export type OptionTable<F> = { readonly [K in keyof F]-?: OptionRow<F[K]> };
 
+/** Creates a parser for numbers above 0. `expected` describes a valid value in the error. */
 export const positiveNumberParser =
-  (noun: string) =>
+  (expected: string) =>
   (text: string): number => {
     const value = Number(text.replaceAll("_", ""));
     if (!(value > 0) || !Number.isFinite(value))
-      throw new InvalidArgumentError(`Expected ${noun}.`);
+      throw new InvalidArgumentError(`Expected ${expected}.`);
     return value;
   };
 
+/** Like `positiveNumberParser`, but also rejects fractions. */
 export const positiveIntegerParser =
-  (noun: string) =>
+  (expected: string) =>
   (text: string): number => {
-    const value = positiveNumberParser(noun)(text);
-    if (!Number.isInteger(value)) throw new InvalidArgumentError(`Expected ${noun}.`);
+    const value = positiveNumberParser(expected)(text);
+    if (!Number.isInteger(value)) throw new InvalidArgumentError(`Expected ${expected}.`);
     return value;
   };
 
@@ -67,7 +83,7 @@ const addOption = <T>(
     ? command.option(flags, description)
     : command.option<T | undefined>(flags, description, parse);
 
-/** Adds a flag for each field of a schema. `valuesOf` parses what the user gives. */
+/** Adds a flag for each field of a schema. `parseFlags` parses the values later. */
 export const addFields = (command: Command, fields: FieldTypes): Command => {
   for (const [field, type] of Object.entries(fields)) {
     const { success, data } = type.safeParse(undefined);

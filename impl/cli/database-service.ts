@@ -1,4 +1,4 @@
-// `quorate ask database`: each command is a transaction of its own, or changes the ranges.
+// `quorate ask database`. Each command runs as one transaction, or manages ranges or members.
 
 import { natural, type z } from "../kit/fields.ts";
 import { clusterCommands } from "../kit/log/cluster-commands.ts";
@@ -17,15 +17,15 @@ const commands = {
   put: { key, value },
   delete: { key },
   list: {
-    prefix: key.optional().describe("what the keys begin with"),
-    from: key.optional().describe("the first key"),
-    until: key.optional().describe("the key after the last one"),
-    most: natural.min(1).max(10_000).default(100).describe("rows at most"),
+    prefix: key.optional().describe("only keys with this prefix"),
+    from: key.optional().describe("start at this key"),
+    until: key.optional().describe("stop before this key"),
+    most: natural.min(1).max(10_000).default(100).describe("maximum number of rows"),
   },
   ranges: {},
-  split: { key: key.describe("where the second range begins") },
+  split: { key: key.describe("the first key of the new range") },
   merge: { key: rangeStart.describe("the first key of the second range") },
-  move: { key: rangeStart, to: natural.describe("number of the shard") },
+  move: { key: rangeStart, to: natural.describe("number of the target shard") },
   members: {},
   "add-member": clusterCommands["add-member"],
   "remove-member": clusterCommands["remove-member"],
@@ -48,7 +48,7 @@ const createHandlers = (
     get: async ({ key }) => ({ type: "value", value: await db.transaction((tx) => tx.get(key)) }),
     put: ({ key, value }) => awaitCommit(db.transaction((tx) => tx.put(key, value))),
     delete: ({ key }) => awaitCommit(db.transaction((tx) => tx.delete(key))),
-    list: async (wanted) => ({ type: "rows", rows: await db.transaction((tx) => tx.list(wanted)) }),
+    list: async (range) => ({ type: "rows", rows: await db.transaction((tx) => tx.list(range)) }),
     ranges: () => ranges(),
     split: ({ key }) => ranges(db.split(key)),
     merge: ({ key }) => ranges(db.merge(key)),
@@ -64,7 +64,7 @@ const awaitCommit = async (transaction: Promise<void>): Promise<object> => {
   return { type: "committed" };
 };
 
-/** What went wrong, as an answer. */
+/** Turns an expected error into an answer to print, and rethrows any other. */
 const errorToAnswer = (error: unknown): object => {
   if (error instanceof RangeError) return { type: "refused", why: error.message };
   if (!(error instanceof TransactionFailed)) throw error;

@@ -1,5 +1,5 @@
-// `quorate run NAME` and `quorate ask NAME` for protocols that are declared with the kit. Their options follow from the declaration,
-// which is loaded when the command is called.
+// `quorate run NAME` and `quorate ask NAME` for protocols that are declared with the kit. The flags
+// are derived from the protocol's schema, which is loaded only when the command is called.
 import type { Command } from "commander";
 import { type ClientOptions, connect } from "../kit/client.ts";
 import { withoutClock } from "../kit/clock.ts";
@@ -35,7 +35,7 @@ type AnyProtocol = Protocol<Schema, unknown>;
 type FlagTexts = Readonly<Record<string, string | undefined>>;
 type ExitCallback = (status: number) => void;
 
-/** What can be asked, and how. */
+/** The commands that `quorate ask` offers for a protocol, and a client that sends them. */
 export interface Service {
   readonly name: string;
   readonly commands: Variants;
@@ -47,13 +47,13 @@ export interface Service {
   };
 }
 
-/** Settings that must stay as they were at the first start, with the reason. */
+/** Settings that cannot change after the first start, each with the reason to show the user. */
 export type FixedSettings = Readonly<Record<string, string>>;
 
 const machineOption: OptionTable<{ readonly machine?: string }> = {
   machine: {
     flags: "--machine <file>",
-    description: "of a replicated log: the module whose state machine it carries",
+    description: "for a replicated log: the module that exports its state machine",
   },
 };
 
@@ -68,30 +68,31 @@ const joinOption: OptionTable<JoinFlags> = {
   join: {
     flags: "--join",
     description:
-      "create the folder of a new node for a cluster that runs; `quorate ask … add-member` makes it a member",
+      "initialise a new node for a running cluster; then add it with `quorate ask … add-member`",
   },
 };
 
-/** For those that carry the key-value store. */
+/** Offered for the protocols that can replicate the built-in key-value store. */
 const redisOption: OptionTable<{ readonly redis?: string }> = {
   redis: {
     flags: "--redis <port>",
     description:
-      "serve clients of Redis, too, on this port of this machine, or on host:port; the store must be the built-in one",
+      "also serve Redis clients, on this local port or on host:port; cannot be used with --machine",
   },
 };
 const REDIS_PROTOCOLS = ["raft", "multi-paxos", "zab", "primary-backup"];
-/** An entry holds the commands of many clients, so that fewer entries say as much. */
+/** With `--redis`, one log entry holds the commands of many clients, so fewer are retained. */
 const REDIS_DEFAULTS = { keep: 1_000 } as const;
 
+/** Adds `quorate run NAME`. */
 export const installRun = (
-  running: Command,
+  runCommand: Command,
   name: string,
   protocol: AnyProtocol,
-  done: ExitCallback,
+  onExit: ExitCallback,
   fixed: FixedSettings = {},
 ): void => {
-  const command = running.command(name).description(`run a node of ${protocol.name}`);
+  const command = runCommand.command(name).description(`run a node of ${protocol.name}`);
   if (REDIS_PROTOCOLS.includes(name)) addOptions(command, redisOption);
   if (protocol.members) addOptions(command, joinOption);
   if (protocol.replacing) addOptions(command, replaceOption);
@@ -104,7 +105,7 @@ export const installRun = (
     const data = requireFlag(flags.data, `--data data/${self}`);
     const options = withFlagErrors(() =>
       buildNodeOptions(protocol, {
-        ...{ self, peers, listen, data },
+        self, peers, listen, data,
         cluster: flags.cluster ?? DEFAULT_CLUSTER,
         initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
         replace: flags.replace ?? false,
@@ -116,17 +117,17 @@ export const installRun = (
       }),
     );
     const config = options.config as Readonly<Record<string, unknown>>;
-    const kept = Object.entries(fixed).map(([field, why]) => [
+    const fixedEntries = Object.entries(fixed).map(([field, why]) => [
       flagName(field),
       { value: String(config[field]), why },
     ]);
-    // Where members can change, the log says who they are.
+    // If the membership can change, the log records it, so `--peers` may differ between starts.
     const members = protocol.members ? {} : fixedPeers(nodes);
-    const settings = { ...members, ...Object.fromEntries(kept) };
-    const joining = { ...options, isJoining: flags.join ?? false };
-    if (flags.redis === undefined) return done(await serve(joining, settings, flags));
+    const settings = { ...members, ...Object.fromEntries(fixedEntries) };
+    const nodeOptions = { ...options, isJoining: flags.join ?? false };
+    if (flags.redis === undefined) return onExit(await serve(nodeOptions, settings, flags));
     const { serveWithRedis } = await import("./serve-with-redis.ts");
-    done(await serveWithRedis(protocol, flags.redis, joining, settings, flags));
+    onExit(await serveWithRedis(protocol, flags.redis, nodeOptions, settings, flags));
   });
 };
 
@@ -136,30 +137,31 @@ export const createService = (protocol: AnyProtocol): Service => ({
   connect: (options) => connect(protocol, options) as unknown as ReturnType<Service["connect"]>,
 });
 
-const ASK_HELP = `The answer is a line of JSON.
+const ASK_HELP = `The answer is printed as one line of JSON.
 
 Exit status:
-  0  there is an answer
-  1  the command is refused
-  3  not known: it may have happened, or happen yet
-  2  an error: the call is wrong`;
+  0  the node answered
+  1  the command was refused
+  3  outcome unknown: the command may have taken effect, or may still do so
+  2  usage error`;
 
-/** What a request says, as its options: `--key --value`. */
+/** Lists a command's fields as flags, such as `--key --value`. */
 const formatFieldFlags = (fields: FieldTypes): string =>
   Object.keys(withoutClock(fields)).map(flagName).join(" ");
 
+/** Adds `quorate ask NAME`, with a subcommand for each command of the service. */
 export const installAsk = (
-  asking: Command,
+  askCommand: Command,
   name: string,
   service: Service,
-  done: ExitCallback,
+  onExit: ExitCallback,
 ): void => {
-  const all = addOptions(
-    asking.command(name).description(`ask a node of ${service.name}`),
+  const serviceCommand = addOptions(
+    askCommand.command(name).description(`send a command to a node of ${service.name}`),
     machineOption,
   );
   for (const [type, fields] of Object.entries(service.commands)) {
-    const command = all
+    const command = serviceCommand
       .command(type)
       .description(formatFieldFlags(fields))
       .addHelpText("after", `\n${ASK_HELP}`);
@@ -169,8 +171,8 @@ export const installAsk = (
       ...machineOption,
     }).action(async () => {
       const flags = command.opts<AskFlags & FlagTexts>();
-      const given = withFlagErrors(() => parseFlags(fields, flags));
-      done(await runAskCommand(service, type, given, flags));
+      const values = withFlagErrors(() => parseFlags(fields, flags));
+      onExit(await runAskCommand(service, type, values, flags));
     });
   }
 };
@@ -182,10 +184,11 @@ const runAskCommand = async (
   flags: AskFlags,
 ): Promise<number> => {
   const at = requireFlag(flags.at, "--at 127.0.0.1:7001");
+  // Report an unusable TLS file as an error in its flag, before the client tries to load it.
   loadTlsFiles(flags);
   const client = service.connect({
     ...parseTlsFlags(flags),
-    at: at.split(",").map((one) => parseAddressFlag("--at", one.trim())),
+    at: at.split(",").map((address) => parseAddressFlag("--at", address.trim())),
     cluster: flags.cluster ?? DEFAULT_CLUSTER,
     timeoutMs: (flags.timeout ?? 10) * 1000,
   });

@@ -1,4 +1,5 @@
-// The protocols declared with the kit that run as processes. Each is loaded only when it is called.
+// The table of protocols for `quorate run` and `quorate ask`. Only the one that is called is
+// loaded.
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import type { Command } from "commander";
@@ -10,11 +11,11 @@ import type { FixedSettings, Service } from "./kit-commands.ts";
 
 interface ProtocolRow {
   readonly description: string;
-  /** The protocols of the catalogue that it implements, if not the one of the same name. `quorate list` shows it beside them. */
+  /** The catalogue specs that it implements, if their names differ. `quorate list` shows this. */
   readonly of?: readonly string[];
-  /** A replicated log calls `loadMachine` for the state machine that it carries. */
+  /** Loads the protocol. A replicated log calls `loadMachine` to get its state machine. */
   readonly load: (loadMachine: () => Promise<AnyStateMachine>) => Promise<unknown>;
-  /** How it is asked, if not by the protocol's own commands. */
+  /** Loads a custom client for `quorate ask`. The default sends the protocol's own commands. */
   readonly service?: () => Promise<Service>;
   readonly fixed?: FixedSettings;
 }
@@ -30,7 +31,7 @@ const loadStateMachine = async (
   );
   if (machines.length === 1) return machines[0];
   throw new SpecError(
-    `--machine: ${path} exports ${machines.length} state machines, made by replicated(); expected one`,
+    `--machine: ${path} exports ${machines.length} state machines; export exactly one, created with replicated()`,
   );
 };
 
@@ -44,7 +45,7 @@ const isStateMachine = (value: unknown): value is AnyStateMachine => {
 
 export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   "cas-paxos": {
-    description: "registers that are changed by compare-and-set, without a leader",
+    description: "leaderless compare-and-set registers",
     load: async () => (await import("../consensus/cas-paxos.ts")).casPaxos,
   },
   raft: {
@@ -72,7 +73,7 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   "primary-backup": {
     description:
-      "a state machine on a primary and its backup, which spares replace, with --machine as for raft",
+      "a state machine on a primary and a backup, with spares, and --machine as for raft",
     load: async (loadMachine) =>
       (await import("../consensus/primary-backup/primary-backup.ts")).primaryBackup(
         await loadMachine(),
@@ -80,12 +81,12 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
   },
   "sloppy-quorum": {
     description:
-      "a key-value store over data centres, in which other nodes stand in for replicas that are down",
+      "a key-value store across data centres, with sloppy quorums and hinted handoff",
     of: ["sloppy-quorum", "consistency-levels"],
     load: async () => (await import("../replication/sloppy-quorum/sloppy-quorum.ts")).sloppyQuorum,
   },
   "multi-leader": {
-    description: "a key-value store whose nodes all take writes, and keep those that conflict",
+    description: "a key-value store in which every node accepts writes, and conflicts are kept",
     load: async () => (await import("../replication/multi-leader.ts")).multiLeader,
   },
   "lock-service": {
@@ -96,56 +97,56 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
     },
   },
   "paxos-commit": {
-    description: "sites that commit a transaction together, or all abort it, though some crash",
+    description: "atomic commit that tolerates crashes, using Paxos",
     load: async () => (await import("../commit/paxos-commit.ts")).paxosCommit,
   },
   "three-phase-commit": {
     description:
-      "sites that commit a transaction together; no crash blocks them, but a partition can split them",
+      "atomic commit that never blocks after a crash, but is unsafe under network partitions",
     load: async () =>
       (await import("../commit/three-phase-commit/three-phase-commit.ts")).threePhaseCommit,
   },
   "byzantine-broadcast": {
-    description: "reliable broadcast, though fewer than a third of the nodes lie",
+    description: "reliable broadcast, provided that fewer than a third of the nodes are Byzantine",
     load: async () => (await import("../consensus/byzantine-broadcast.ts")).byzantineBroadcast,
   },
   "bully-election": {
-    description: "nodes that elect a leader: the highest that reaches a majority",
+    description: "leader election: the highest node that can reach a majority wins",
     of: ["leader-election"],
     load: async () => (await import("../consensus/leader-election/bully.ts")).bullyElection,
   },
   "ring-election": {
-    description: "nodes on a ring that elect the highest of them",
+    description: "leader election on a ring: the highest node wins",
     of: ["leader-election"],
     load: async () => (await import("../consensus/leader-election/ring.ts")).ringElection,
   },
   "gossip-membership": {
-    description: "nodes that learn from each other who belongs to the cluster, and who has crashed",
+    description: "cluster membership and crash detection by gossip",
     load: async () => (await import("../dissemination/gossip-membership.ts")).gossipMembership,
   },
   "failure-detector": {
-    description: "nodes that say which of the others they suspect to have crashed",
+    description: "a failure detector: each node reports which peers it suspects have crashed",
     load: async () => (await import("../dissemination/failure-detector.ts")).failureDetector,
   },
   gossip: {
-    description: "items that spread by rumours and by anti-entropy",
+    description: "dissemination of items by rumour mongering and anti-entropy",
     load: async () => (await import("../dissemination/gossip.ts")).gossip,
   },
   paxos: {
-    description: "one value for each name, chosen once and for all",
+    description: "single-decree Paxos: chooses one permanent value for each name",
     of: ["paxos", "paxos-roles"],
     load: async () => (await import("../consensus/paxos.ts")).paxos,
   },
   "lamport-mutex": {
-    description: "one lock that no node is in charge of, granted in the order of the requests",
+    description: "a decentralised lock that is granted in request order",
     load: async () => (await import("../clocks/lamport-mutex.ts")).lamportMutex,
   },
   "deadlock-detection": {
-    description: "lock managers that find deadlocks across their nodes",
+    description: "lock managers that detect deadlocks across nodes",
     load: async () => (await import("../transactions/deadlock-detection.ts")).deadlockDetection,
   },
   "hash-partitioning": {
-    description: "a store whose keys are spread over the nodes by hash, in slots that move",
+    description: "a key-value store partitioned into hash slots, which can move between nodes",
     service: async () => (await import("./router-service.ts")).routerService,
     load: async () =>
       (await import("../partitioning/hash-partitioning/hash-partitioning.ts")).hashPartitioning,
@@ -164,18 +165,18 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
     load: async () => (await import("../services/database/database.ts")).database,
     service: async () => (await import("./database-service.ts")).databaseService,
     fixed: {
-      isolation: "The isolation of a database is decided when it is first started.",
-      shards: "The number of shards is decided when the database is first started.",
+      isolation: "The isolation level of a database is fixed at its first start.",
+      shards: "The number of shards is fixed at the database's first start.",
     },
   },
 };
 
-/** Protocols that are run by commands of their own. */
+/** Protocols whose `run` command is declared in `node-commands.ts`. */
 const askOnlyServices: Readonly<
   Record<string, { readonly description: string; readonly load: () => Promise<Service> }>
 > = {
   "quorum-store": {
-    description: "a replicated key-value store with quorums of your choice",
+    description: "a replicated key-value store with configurable quorums",
     load: async () => ({
       name: "quorum-store",
       commands: (await import("../replication/quorum-store/schema.ts")).quorumStoreSchema.commands,
@@ -184,7 +185,7 @@ const askOnlyServices: Readonly<
   },
 };
 
-/** `quorate run ./vote.ts` */
+/** Supports `quorate run ./vote.ts`. The result is empty unless `path` looks like a module. */
 const createUserProtocolRow = (
   path: string,
   loadModule: LoadModule,
@@ -193,7 +194,7 @@ const createUserProtocolRow = (
     const found = findProtocols(await loadModule(resolve(path), process.cwd()));
     if (found.length === 1) return found[0];
     throw new SpecError(
-      `${path} exports ${found.length} protocols, made by protocol(); expected one`,
+      `${path} exports ${found.length} protocols; export exactly one, created with protocol()`,
     );
   };
   return /^[^\s-]\S*\.[cm]?[jt]s$/.test(path)
@@ -201,7 +202,10 @@ const createUserProtocolRow = (
     : {};
 };
 
-/** The arguments that decide which schema is loaded. Commander parses the rest once that schema has given it the flags. */
+/**
+ * The arguments that decide which schema is loaded. Commander parses the rest once that schema has
+ * given it the flags.
+ */
 const parseSelection = (
   argv: readonly string[],
 ): { verb: string; called: string; machine: string | undefined } => {
@@ -215,21 +219,23 @@ const parseSelection = (
 };
 
 interface KitHost {
+  /** The `quorate run` command. */
   readonly running: Command;
+  /** The `quorate ask` command. */
   readonly asking: Command;
   readonly loadModule: LoadModule;
 }
 
-/** Adds the protocol that is called, with its options; of the others the names alone. */
+/** Adds the protocol that is called with all its options, and only the names of the others. */
 export const installKit = async (
   { running, asking, loadModule }: KitHost,
   argv: readonly string[],
-  done: (status: number) => void,
+  onExit: (status: number) => void,
 ): Promise<void> => {
   const { verb, called, machine } = parseSelection(argv);
   for (const [name, { description, load }] of Object.entries(askOnlyServices)) {
     if (called === name && verb === "ask")
-      (await import("./kit-commands.ts")).installAsk(asking, name, await load(), done);
+      (await import("./kit-commands.ts")).installAsk(asking, name, await load(), onExit);
     else asking.command(name).description(description);
   }
   for (const [name, { description, load, service, fixed }] of Object.entries({
@@ -237,16 +243,12 @@ export const installKit = async (
     ...createUserProtocolRow(called, loadModule),
   })) {
     if (called === name && (verb === "run" || verb === "ask")) {
-      const {
-        installAsk,
-        installRun,
-        createService: serviceOf,
-      } = await import("./kit-commands.ts");
+      const { installAsk, installRun, createService } = await import("./kit-commands.ts");
       const protocol = (await load(() => loadStateMachine(machine, loadModule))) as Parameters<
         typeof installRun
       >[2];
-      if (verb === "run") installRun(running, name, protocol, done, fixed);
-      else installAsk(asking, name, service ? await service() : serviceOf(protocol), done);
+      if (verb === "run") installRun(running, name, protocol, onExit, fixed);
+      else installAsk(asking, name, service ? await service() : createService(protocol), onExit);
     } else {
       running.command(name).description(description);
       asking.command(name).description(description);

@@ -1,4 +1,4 @@
-// What the commands of `quorate kv` do.
+// Runs the commands of `quorate kv`, which `kv-commands.ts` declares.
 import { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
 import { primaryBackup } from "../consensus/primary-backup/primary-backup.ts";
 import { raft } from "../consensus/raft/raft.ts";
@@ -29,11 +29,14 @@ import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult } from "./request.t
 
 const logProtocols = { raft, "multi-paxos": multiPaxos, zab, "primary-backup": primaryBackup };
 
-/** To a client they differ only in their names. */
+/** For a client, the protocols differ only in their names, so one type serves for all. */
 const connectKv = (name: keyof typeof logProtocols, options: ClientOptions) =>
   connect((logProtocols[name] as typeof multiPaxos)(keyValue), options);
 
-/** What the first node to answer runs. If none does, the client keeps trying, and reports why. */
+/**
+ * Returns the protocol of the first node that answers. If none does, it assumes Raft, and the
+ * client then retries and reports the failure.
+ */
 const detectProtocol = async (
   addresses: readonly Address[],
   timeoutMs: number,
@@ -47,20 +50,20 @@ const detectProtocol = async (
 
 type KvClient = ReturnType<typeof connectKv>;
 type Answer = Awaited<ReturnType<KvClient["get"]>>;
-/** Without a text there is nothing to print, not even an empty line. */
+/** An exit status and the text to print. Without a text, not even an empty line is printed. */
 type Output = readonly [status: number, text?: string];
 
-/** Asks any of the nodes, which passes it on to the leader. */
+/** Sends a request to any node, which forwards it to the leader, and prints the result. */
 const runKvCommand = async <A extends Answer>(
   { at, cluster = DEFAULT_CLUSTER, timeout = 10, protocol, ...flags }: KvFlags,
   key: string | undefined,
-  ask: (store: KvClient) => Promise<A>,
-  told: (answer: A) => Output,
+  send: (store: KvClient) => Promise<A>,
+  formatAnswer: (answer: A) => Output,
 ): Promise<number> => {
   assertUtf8Arguments();
   const nodes = requireFlag(at, "--at 127.0.0.1:7601")
     .split(",")
-    .map((one) => parseAddressFlag("--at", one.trim()));
+    .map((address) => parseAddressFlag("--at", address.trim()));
   const security = loadTlsFiles(flags);
   const store = connectKv(
     protocol ?? (await detectProtocol(nodes, Math.min(timeout * 1000, 2_000), security)),
@@ -72,9 +75,9 @@ const runKvCommand = async <A extends Answer>(
     },
   );
   try {
-    const answer = await ask(store);
+    const answer = await send(store);
     const [status, text]: Output =
-      answer.type === "refused" ? [EXIT_NOT_DONE, `refused: ${answer.why}`] : told(answer);
+      answer.type === "refused" ? [EXIT_NOT_DONE, `refused: ${answer.why}`] : formatAnswer(answer);
     if (text === undefined && !flags.json) return status;
     return printResult(
       status,
@@ -95,7 +98,7 @@ const runKvCommand = async <A extends Answer>(
   }
 };
 
-/** JSON has no bytes, so that a value that is no text is written as base64. */
+/** JSON cannot hold bytes, so a binary value is encoded as base64. */
 const toJsonAnswer = (answer: Answer): object => {
   if (!("value" in answer) || answer.value === null || isText(answer.value)) return answer;
   return { ...answer, value: textToBytes(answer.value).toString("base64"), encoding: "base64" };
@@ -111,7 +114,7 @@ export const kvGet = ([key]: readonly string[], flags: KvFlags): Promise<number>
       if (value === null) return [EXIT_NOT_DONE, `there is no key ${JSON.stringify(key)}`];
       return isText(value) || flags.json
         ? [EXIT_DONE, value]
-        : [EXIT_NOT_DONE, "the value is not text; --json prints it as base64"];
+        : [EXIT_NOT_DONE, "the value is binary; pass --json to print it as base64"];
     },
   );
 
@@ -156,22 +159,22 @@ export const kvCas = ([key]: readonly string[], flags: KvCasFlags): Promise<numb
   );
 };
 
-/** Keys that a node gives at a time. */
+/** Number of keys to fetch in one request. */
 const PAGE_SIZE = 1_000;
 
 export const kvList = ([prefix = ""]: readonly string[], flags: KvListFlags): Promise<number> => {
   const { after = "", most = Number.POSITIVE_INFINITY } = flags;
-  const all = async (store: KvClient): Promise<Answer> => {
+  const fetchAllPages = async (store: KvClient): Promise<Answer> => {
     const keys: string[] = [];
     for (;;) {
-      const page = Math.min(PAGE_SIZE, most - keys.length);
-      const answer = await store.list({ prefix, after: keys.at(-1) ?? after, most: page });
+      const limit = Math.min(PAGE_SIZE, most - keys.length);
+      const answer = await store.list({ prefix, after: keys.at(-1) ?? after, most: limit });
       if (answer.type !== "keys") return answer;
       keys.push(...answer.keys);
-      if (answer.keys.length < page || keys.length === most) return { type: "keys", keys };
+      if (answer.keys.length < limit || keys.length === most) return { type: "keys", keys };
     }
   };
-  return runKvCommand(flags, undefined, all, (answer) =>
+  return runKvCommand(flags, undefined, fetchAllPages, (answer) =>
     "keys" in answer && answer.keys.length > 0 ? [EXIT_DONE, answer.keys.join("\n")] : [EXIT_DONE],
   );
 };

@@ -1,4 +1,4 @@
-// `quorate kv …`: what asks the key-value store that Raft or Multi-Paxos replicates.
+// Declares the commands of `quorate kv`, the client of the replicated key-value store.
 import type { Command } from "commander";
 import type { CommandRow } from "./command-table.ts";
 import {
@@ -17,10 +17,10 @@ const EXAMPLE_AT = "--at 127.0.0.1:7601,127.0.0.1:7602,127.0.0.1:7603";
 const formatExitStatuses = (done: string, notDone: string): string => `Exit status:
   0  ${done}
   1  ${notDone}
-  3  not known: no node has answered in time
-  2  an error in the call`;
+  3  outcome unknown: no node answered in time
+  2  usage error`;
 
-const REFUSED = "it was refused, and nothing is changed";
+const REFUSED = "the request was refused, and nothing changed";
 
 const get: CommandRow<KvFlags> = {
   usage: "get <key>",
@@ -37,7 +37,7 @@ const put: CommandRow<KvPutFlags> = {
   quorate kv put colour blue ${EXAMPLE_AT}
   quorate kv put session 7f3a --ttl 3600 ${EXAMPLE_AT}
 
-${formatExitStatuses("the value is written", REFUSED)}`,
+${formatExitStatuses("the value was written", REFUSED)}`,
   options: kvPutOptions,
   load: async () => (await import("./kv-client.ts")).kvPut,
 };
@@ -45,7 +45,7 @@ ${formatExitStatuses("the value is written", REFUSED)}`,
 const remove: CommandRow<KvFlags> = {
   usage: "delete <key>",
   description: "delete a key",
-  helpText: formatExitStatuses("there is no such key now", REFUSED),
+  helpText: formatExitStatuses("the key was deleted, or did not exist", REFUSED),
   options: kvOptions,
   load: async () => (await import("./kv-client.ts")).kvDelete,
 };
@@ -55,22 +55,22 @@ const cas: CommandRow<KvCasFlags> = {
   description: "change a key only if it has the expected value",
   helpText: `Examples:
   quorate kv cas colour --expected blue --value green ${EXAMPLE_AT}
-  quorate kv cas colour --value green ${EXAMPLE_AT}      only if there is no such key
-  quorate kv cas colour --expected green ${EXAMPLE_AT}   deletes it
+  quorate kv cas colour --value green ${EXAMPLE_AT}      only if the key does not exist
+  quorate kv cas colour --expected green ${EXAMPLE_AT}   deletes the key
 
-${formatExitStatuses("the value is changed", "the key has another value, which is on stderr, and nothing is changed")}`,
+${formatExitStatuses("the value was changed", "nothing changed, because the key has another value, which is on stderr")}`,
   options: kvCasOptions,
   load: async () => (await import("./kv-client.ts")).kvCas,
 };
 
 const list: CommandRow<KvListFlags> = {
   usage: "list [prefix]",
-  description: "print the keys that begin with a prefix, in order, one a line",
+  description: "print the keys with a prefix, in order, one per line",
   helpText: `Examples:
   quorate kv list user/ ${EXAMPLE_AT}
   quorate kv list user/ --after user/ann --most 20 ${EXAMPLE_AT}
 
-${formatExitStatuses("the keys are on stdout", "it was refused")}`,
+${formatExitStatuses("the keys are on stdout", "the request was refused")}`,
   options: kvListOptions,
   load: async () => (await import("./kv-client.ts")).kvList,
 };

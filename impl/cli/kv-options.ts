@@ -28,7 +28,7 @@ export const kvOptions: OptionTable<KvFlags> = {
   },
   protocol: {
     flags: "--protocol <name>",
-    description: `what the nodes run: ${PROTOCOLS.join(", ")} (default: ask them)`,
+    description: `protocol that the nodes run: ${PROTOCOLS.join(", ")} (default: detected)`,
     parse: (text) => {
       const found = PROTOCOLS.find((name) => name === text);
       if (found === undefined)
@@ -40,7 +40,7 @@ export const kvOptions: OptionTable<KvFlags> = {
 
 const ttl = {
   flags: "--ttl <s>",
-  description: "seconds after which the key expires (default: it stays)",
+  description: "seconds after which the key expires (default: never)",
   parse: positiveNumberParser("a number of seconds above 0"),
 };
 
@@ -50,7 +50,7 @@ export const kvCasOptions: OptionTable<KvCasFlags> = {
   ...kvPutOptions,
   expected: {
     flags: "--expected <value>",
-    description: "the value that it must have (default: there must be no such key)",
+    description: "the value that the key must have (default: the key must not exist)",
   },
   value: { flags: "--value <value>", description: "the new value (default: delete the key)" },
 };
@@ -60,7 +60,7 @@ export const kvListOptions: OptionTable<KvListFlags> = {
   after: { flags: "--after <key>", description: "only keys after this one" },
   most: {
     flags: "--most <n>",
-    description: "at most so many (default: all)",
+    description: "maximum number of keys (default: all)",
     parse: positiveIntegerParser("a whole number of keys, at least 1"),
   },
 };

@@ -1,4 +1,4 @@
-// The commands that run protocols as processes, and those that ask them.
+// Declares `quorate status` and the commands of the quorum store and two-phase commit.
 import type { CommandRow } from "./command-table.ts";
 import {
   type AskFlags,
@@ -20,21 +20,25 @@ import {
   transferOptions,
 } from "./node-options.ts";
 
-const RUN_HELP = `One line on stdout says that the node is ready, and its address. Messages go to stderr. Ctrl-C or SIGTERM stops the node
-cleanly. After a crash, including kill -9, start it again with the same command without --initialise: nothing that was
-answered is lost. Without --tls-cert, --tls-key and --tls-ca nothing is encrypted, and whoever reaches the node can read and
-change everything: then use it only on loopback or a private network.
+const RUN_HELP = `When the node is ready, it prints one line with its address to stdout. It logs to stderr. Ctrl-C or
+SIGTERM stops it cleanly. After a crash, including kill -9, run the same command without
+--initialise; no acknowledged request is lost.
+
+Without --tls-cert, --tls-key and --tls-ca, traffic is not encrypted, and anyone who can reach the
+node can read and change everything. In that case use only loopback or a private network.
 
 Exit status:
   0    the node was stopped
-  2    it could not start or continue; stderr says why, for example: the address is in use, the folder has no log or
-       that of another node, another process uses the folder, the disk failed
-  130  it was interrupted twice`;
+  2    the node could not start or continue, and stderr says why. For example: the address is in
+       use, the folder has no log or another node's log, another process uses the folder, or the
+       disk failed
+  130  the node was interrupted twice`;
 
 export const runStore: CommandRow<RunStoreFlags> = {
   usage: "quorum-store",
   description: "a replicated key-value store: every node stores all keys and answers clients",
-  helpText: `A get returns the latest put if --read plus --write is greater than the number of nodes, which is true of majorities.
+  helpText: `A get returns the latest put if --read plus --write is greater than the number of nodes. This holds
+for the default, which is a majority for both.
 
 Examples:
   P=a=127.0.0.1:7001,b=127.0.0.1:7002,c=127.0.0.1:7003
@@ -68,18 +72,18 @@ ${RUN_HELP}`,
 
 export const status: CommandRow<StatusFlags> = {
   usage: "status",
-  description: "show how running nodes are: role, peers, log, disk and requests",
-  helpText: `It works for every protocol that \`quorate run\` knows. "behind" is by how many entries a peer lacks what this node has, as far as
-the node knows; "waiting" and "dropped" are messages to the peer.
+  description: "show the status of running nodes: role, peers, log, disk and requests",
+  helpText: `Works with every protocol of \`quorate run\`. "behind" is the number of this node's entries that a peer
+is missing, as far as the node knows. "waiting" and "dropped" count messages to the peer.
 
 Examples:
   quorate status --at 127.0.0.1:7001
   quorate status --at 127.0.0.1:7001,127.0.0.1:7002 --json | jq '{node, role}'
 
 Exit status:
-  0  all nodes have answered
-  3  some have not
-  2  an error in the call`,
+  0  all nodes answered
+  3  at least one node did not answer
+  2  usage error`,
   options: statusOptions,
   load: async () => (await import("./status.ts")).statusCommand,
 };
@@ -87,17 +91,18 @@ Exit status:
 export const put: CommandRow<PutFlags> = {
   usage: "put <key> <value>",
   description: "write to a quorum-store",
-  helpText: `If the connection is lost, the same node is asked again. It recognises the request, also after a restart, and writes the
-value only once. A value is text of up to 65536 UTF-16 units, unless the nodes run with another --max-value.
+  helpText: `If the connection is lost, the request is retried at the same node. The node recognises it, even
+after a restart, and writes the value only once. A value is text of up to 65536 UTF-16 units,
+unless the nodes run with another --max-value.
 
 Examples:
   quorate put colour blue --at 127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
 
 Exit status:
-  0  the value is written
-  1  the value is not written: the request was refused, or too few replicas answered
-  3  unknown: the value may be written now or later; check with get, or put again
-  2  an error in the call`,
+  0  the value was written
+  1  the value was not written: the request was refused, or too few replicas answered
+  3  outcome unknown: the value may be written now or later; check with get, or put again
+  2  usage error`,
   options: putOptions,
   load: async () => (await import("./quorum-store-client.ts")).putCommand,
 };
@@ -113,7 +118,7 @@ Exit status:
   0  the value is on stdout
   1  the key has no value, or the request was refused
   3  no answer: no node could be reached, or too few replicas answered in time
-  2  an error in the call`,
+  2  usage error`,
   options: getOptions,
   load: async () => (await import("./quorum-store-client.ts")).getCommand,
 };
@@ -126,10 +131,10 @@ export const transfer: CommandRow<TransferFlags> = {
 
 Exit status:
   0  committed: the money was moved
-  1  aborted or refused: no money was moved, and none will be; to try again use another --id
-  3  no answer: repeat the command with the same --id, which moves the money only once. If that --id is too old to be known,
-     look at the accounts
-  2  an error in the call`,
+  1  aborted or refused: no money was moved, and none will be; to try again, use another --id
+  3  no answer: repeat the command with the same --id, which moves the money only once. If the
+     coordinator no longer remembers that --id, check the balances
+  2  usage error`,
   options: transferOptions,
   load: async () => (await import("./two-phase-commit-client.ts")).transferCommand,
 };
@@ -137,8 +142,8 @@ Exit status:
 const ACCOUNT_STATUS = `Exit status:
   0  done
   1  refused, or the account is in an undecided transfer
-  3  no answer: repeat the command, which does nothing twice
-  2  an error in the call`;
+  3  no answer: it is safe to repeat the command
+  2  usage error`;
 
 export const openAccount: CommandRow<OpenFlags> = {
   usage: "open <account>",
@@ -164,13 +169,13 @@ ${ACCOUNT_STATUS}`,
 
 const IN_DOUBT_STATUS = `Exit status:
   0  done
-  1  refused, or the coordinator has not heard all stores yet
-  3  no answer: repeat the command, which does nothing twice
-  2  an error in the call`;
+  1  refused, or the coordinator has not heard from all stores yet
+  3  no answer: it is safe to repeat the command
+  2  usage error`;
 
 export const listInDoubt: CommandRow<AskFlags> = {
   usage: "list",
-  description: "list the transactions whose outcome no store knows, and say how new ids must begin",
+  description: "list the transactions whose outcome no store knows, and the prefix for new ids",
   helpText: `Examples:
   quorate in-doubt list --at 127.0.0.1:7101
 
@@ -181,9 +186,9 @@ ${IN_DOUBT_STATUS}`,
 
 export const resolveInDoubt: CommandRow<AskFlags> = {
   usage: "resolve <transaction> <outcome>",
-  description: "commit or abort one of them, for good",
-  helpText: `The old coordinator must have stopped. Commit if the client was told "committed", or if a store that was lost too had committed.
-Otherwise abort.
+  description: "commit or abort an in-doubt transaction; this cannot be undone",
+  helpText: `The old coordinator must have stopped. Commit if the client was told "committed", or if a store that
+was also lost had committed. Otherwise abort.
 
 Examples:
   quorate in-doubt resolve 1.7 abort --at 127.0.0.1:7101

@@ -1,4 +1,5 @@
-// The options of the commands that run protocols and ask them. Addresses stay text here: what reads them is loaded with the command.
+// The options of the commands that run nodes and send requests to them. Addresses stay strings
+// here, because their parser (`parse-flags.ts`) is loaded only when a command runs.
 import { InvalidArgumentError } from "commander";
 import {
   type CommonFlags,
@@ -78,12 +79,12 @@ const parsePort = (text: string): number => {
 const tlsOptions: OptionTable<TlsFlags> = {
   tlsCert: {
     flags: "--tls-cert <file>",
-    description: "certificate of this node or client, in PEM; with it all connections use TLS",
+    description: "PEM certificate of this node or client; enables TLS for all connections",
   },
-  tlsKey: { flags: "--tls-key <file>", description: "its key" },
+  tlsKey: { flags: "--tls-key <file>", description: "private key of the certificate" },
   tlsCa: {
     flags: "--tls-ca <file>",
-    description: "certificate of the authority that all nodes and clients of the cluster share",
+    description: "CA certificate that all nodes and clients of the cluster trust",
   },
 };
 
@@ -111,11 +112,11 @@ export const runOptions: OptionTable<RunFlags> = {
   },
   data: {
     flags: "--data <dir>",
-    description: "folder of the node's log; no other process may use it",
+    description: "folder for the node's log; no other process may use it",
   },
   initialise: {
     flags: "--initialise",
-    description: "create the folder; only for a node that has never run before",
+    description: "create the data folder; only for a node that has never run before",
   },
   metrics: {
     flags: "--metrics <port>",
@@ -146,14 +147,14 @@ export const runStoreOptions: OptionTable<RunStoreFlags> = {
   maxValue: {
     flags: "--max-value <n>",
     description:
-      "the longest value, in UTF-16 units, up to 5000000; the same for every node (default: 65536)",
+      "maximum value length in UTF-16 units, up to 5000000; the same for every node (default: 65536)",
     parse: positiveIntegerParser("a whole number of UTF-16 units, at least 1"),
   },
   ...runOptions,
   replace: {
     flags: "--replace",
     description:
-      "create the folder anew for a node that lost its disk; it catches up from all other nodes before it counts",
+      "start a node that lost its disk, on an empty folder; it catches up from the other nodes before it counts in quorums",
   },
 };
 
@@ -167,12 +168,12 @@ export const runCommitOptions: OptionTable<RunCommitFlags> = {
   replace: {
     flags: "--replace",
     description:
-      "start a node whose disk was lost, on an empty folder: a store has no accounts then; for the coordinator see quorate in-doubt",
+      "start a node that lost its disk, on an empty folder; a store starts without accounts; for the coordinator, see quorate in-doubt",
   },
 };
 
 export const askOptions: OptionTable<AskFlags> = {
-  at: { flags: "--at <host:port>", description: "address of the node to ask" },
+  at: { flags: "--at <host:port>", description: "address of the node" },
   timeout: {
     flags: "--timeout <s>",
     description: "seconds to wait for the answer (default: 10)",
@@ -192,7 +193,7 @@ export const statusOptions: OptionTable<StatusFlags> = {
 
 export const anyNodeOption = {
   flags: "--at <list>",
-  description: "comma-separated host:port of one or more nodes; the first that is up is asked",
+  description: "comma-separated host:port of one or more nodes; the first reachable one is used",
 };
 const NODE_DEFAULT = "(default: as configured at the node)";
 const requestRead = { ...read, description: `number of replicas to read from ${NODE_DEFAULT}` };
@@ -220,8 +221,8 @@ export const getOptions: OptionTable<GetFlags> = {
 };
 
 export const transferOptions: OptionTable<TransferFlags> = {
-  from: { flags: "--from <store/account>", description: "the account that pays" },
-  to: { flags: "--to <store/account>", description: "the account that is paid" },
+  from: { flags: "--from <store/account>", description: "the account to debit" },
+  to: { flags: "--to <store/account>", description: "the account to credit" },
   amount: {
     flags: "--amount <n>",
     description: "amount in the smallest unit of money",
@@ -230,10 +231,10 @@ export const transferOptions: OptionTable<TransferFlags> = {
   id: {
     flags: "--id <id>",
     description:
-      "name of the transfer; a repeated transfer with the same name is done only once (default: random, and printed)",
+      "id of the transfer; repeating a transfer with the same id has no further effect (default: random, and printed)",
   },
   ...askOptions,
-  at: { flags: "--at <host:port>", description: "the coordinator" },
+  at: { flags: "--at <host:port>", description: "address of the coordinator" },
 };
 
 export const inDoubtOptions: OptionTable<AskFlags> = { ...askOptions, at: transferOptions.at };
@@ -245,10 +246,10 @@ export const openOptions: OptionTable<OpenFlags> = {
     parse: parseNatural,
   },
   ...askOptions,
-  at: { flags: "--at <host:port>", description: "the store" },
+  at: { flags: "--at <host:port>", description: "address of the store" },
 };
 
 export const balanceOptions: OptionTable<AskFlags> = {
   ...askOptions,
-  at: { flags: "--at <host:port>", description: "the store" },
+  at: { flags: "--at <host:port>", description: "address of the store" },
 };

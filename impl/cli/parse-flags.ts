@@ -1,3 +1,5 @@
+// Parses and validates the flags that the service commands share: members, addresses and TLS files.
+// Every error is a `SpecError` that names the flag.
 import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { suggestion } from "../../specs/language/nearest.ts";
@@ -7,13 +9,16 @@ import { type Address, formatAddress, parseAddress, quoteAddress } from "../runt
 import { loadTlsCredentials, type TlsCredentials, type TlsOptions } from "../runtime/tcp/tls.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
 
-/** The value of an option that a command cannot do without; `as` shows how it is written. */
-export const requireFlag = <T>(value: T | undefined, as: string): T => {
+/** Returns the value of a required flag. `example` shows how to write it, as in `--id a`. */
+export const requireFlag = <T>(value: T | undefined, example: string): T => {
   if (value !== undefined) return value;
-  throw new SpecError(`${as.split(" ")[0]} is missing; expected ${as}`);
+  throw new SpecError(`${example.split(" ")[0]} is missing; expected ${example}`);
 };
 
-/** A configuration calls its fields as the command line calls its options, so that what is wrong with one is wrong with the other. */
+/**
+ * Runs `configure`, and reports its `RangeError` as an error in a flag. This works because such a
+ * message starts with the name of a field, and flags are named after fields.
+ */
 export const withFlagErrors = <T>(configure: () => T): T => {
   try {
     return configure();
@@ -24,38 +29,37 @@ export const withFlagErrors = <T>(configure: () => T): T => {
   }
 };
 
-// Who belongs to a cluster, and where each node listens, as an operator writes it.
-
+/** The nodes of a cluster and their addresses, from `--id`, `--peers` and `--listen`. */
 export interface Members {
   readonly self: NodeId;
-  /** In the order in which they were given. */
+  /** Node names, in the order of `--peers`. */
   readonly nodes: readonly NodeId[];
   readonly peers: Readonly<Record<NodeId, Address>>;
   readonly listen: Address;
 }
 
-/** What belongs together and was given no name. */
+/** The cluster name that is used without `--cluster`. */
 export const DEFAULT_CLUSTER = "quorate";
 
 const PEERS_EXAMPLE = "--peers a=127.0.0.1:7001,b=127.0.0.1:7002";
 
-/** @throws SpecError that says what is wrong with the flags. */
+/** Parses `--id`, `--peers` and `--listen`. A single node needs no `--peers`. */
 export const parseMembers = ({ id, peers, listen }: RunFlags): Members => {
   const self = parseNodeName("--id", requireFlag(id, "--id a"));
-  const own = listen === undefined ? undefined : parseAddressFlag("--listen", listen);
-  if (peers === undefined && own !== undefined)
-    return { self, nodes: [self], peers: { [self]: own }, listen: own };
-  const all = parsePeers(requireFlag(peers, PEERS_EXAMPLE));
-  const named = all.get(self);
-  if (named === undefined)
+  const listenAddress = listen === undefined ? undefined : parseAddressFlag("--listen", listen);
+  if (peers === undefined && listenAddress !== undefined)
+    return { self, nodes: [self], peers: { [self]: listenAddress }, listen: listenAddress };
+  const addresses = parsePeers(requireFlag(peers, PEERS_EXAMPLE));
+  const peerAddress = addresses.get(self);
+  if (peerAddress === undefined)
     throw new SpecError(
-      `--id: ${JSON.stringify(self)} is not listed in --peers; ${suggestion(self, [...all.keys()], "nodes")}`,
+      `--id: ${JSON.stringify(self)} is not listed in --peers; ${suggestion(self, [...addresses.keys()], "nodes")}`,
     );
-  return { self, nodes: [...all.keys()], peers: Object.fromEntries(all), listen: own ?? named };
+  return { self, nodes: [...addresses.keys()], peers: Object.fromEntries(addresses), listen: listenAddress ?? peerAddress };
 };
 
 const parsePeers = (text: string): Map<NodeId, Address> => {
-  const all = new Map<NodeId, Address>();
+  const addresses = new Map<NodeId, Address>();
   for (const peer of text.split(",")) {
     const [, id, at] = /^\s*([^=]*)=(.*?)\s*$/.exec(peer) ?? [];
     if (id === undefined)
@@ -68,38 +72,41 @@ const parsePeers = (text: string): Map<NodeId, Address> => {
       throw new SpecError(
         `--peers: the port of ${name} is 0, which no other node can reach; port 0 is only for --listen`,
       );
-    if (all.has(name))
+    if (addresses.has(name))
       throw new SpecError(`--peers: ${name} is listed twice; each node needs its own name`);
-    const there = [...all].find(([, other]) => formatAddress(other) === formatAddress(address));
-    if (there !== undefined)
+    const duplicate = [...addresses].find(([, other]) => formatAddress(other) === formatAddress(address));
+    if (duplicate !== undefined)
       throw new SpecError(
-        `--peers: ${there[0]} and ${name} have the same address ${formatAddress(address)}; each node needs its own`,
+        `--peers: ${duplicate[0]} and ${name} have the same address ${formatAddress(address)}; each node needs its own`,
       );
-    all.set(name, address);
+    addresses.set(name, address);
   }
-  return all;
+  return addresses;
 };
 
-/** Names stand in lists, in places such as store/account, and in logs. */
-const parseNodeName = (where: string, text: string): NodeId => {
+/** Names are restricted because they appear in lists, in `store/account` and in logs. */
+const parseNodeName = (flag: string, text: string): NodeId => {
   if (/^[A-Za-z0-9][\w.-]{0,63}$/.test(text)) return text;
   throw new SpecError(
-    `${where}: ${quoteAddress(text)} is not a node name; expected 1 to 64 letters, digits, dots, dashes and underscores, ` +
+    `${flag}: ${quoteAddress(text)} is not a node name; expected 1 to 64 letters, digits, dots, dashes and underscores, ` +
       "beginning with a letter or a digit",
   );
 };
 
-export const parseAddressFlag = (where: string, text: string): Address => {
+export const parseAddressFlag = (flag: string, text: string): Address => {
   try {
     return parseAddress(text);
   } catch (error) {
-    throw new SpecError(`${where}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new SpecError(`${flag}: ${error instanceof Error ? error.message : String(error)}`);
   }
 };
 
 const TLS_FLAG_NAMES: TlsOptions = { cert: "tls-cert", key: "tls-key", ca: "tls-ca" };
 
-/** @throws SpecError when one of the three is missing. */
+/**
+ * Returns the paths of the TLS files.
+ * @throws SpecError if only some of the three are given.
+ */
 export const parseTlsFlags = ({
   tlsCert: cert,
   tlsKey: key,
@@ -112,20 +119,23 @@ export const parseTlsFlags = ({
   );
   if (missing.length === 3) return {};
   throw new SpecError(
-    `${missing.join(" and ")}: missing; --tls-cert, --tls-key and --tls-ca are given together`,
+    `missing ${missing.join(" and ")}; TLS needs all of --tls-cert, --tls-key and --tls-ca`,
   );
 };
 
-/** @throws SpecError when one of them cannot be used, as well. */
+/**
+ * Reads the TLS files, if any.
+ * @throws SpecError if one is missing or cannot be used.
+ */
 export const loadTlsFiles = (flags: TlsFlags): TlsCredentials | undefined => {
   const { tls } = parseTlsFlags(flags);
   return tls && withFlagErrors(() => loadTlsCredentials(tls, TLS_FLAG_NAMES));
 };
 
-/** What Node puts in place of bytes that are no text, so that these cannot be told from it any more. */
+/** Node replaces invalid UTF-8 with this character, which a user may also have typed. */
 const REPLACEMENT_CHARACTER = "\ufffd";
 
-/** The process's arguments as they were given, where the system shows them. */
+/** Returns the raw bytes of the process's arguments, on systems that expose them. */
 const readRawArguments = (): Uint8Array | undefined => {
   try {
     return readFileSync("/proc/self/cmdline");
@@ -134,14 +144,14 @@ const readRawArguments = (): Uint8Array | undefined => {
   }
 };
 
-/** @throws SpecError when an argument was no text, since another value would be stored than the one that was given. */
+/** Rejects arguments that are not UTF-8, because a different value would be stored silently. */
 export const assertUtf8Arguments = (
   args: readonly string[] = process.argv,
   bytes: () => Uint8Array | undefined = readRawArguments,
 ): void => {
   if (!args.some((arg) => arg.includes(REPLACEMENT_CHARACTER))) return;
-  const found = bytes();
-  if (found !== undefined && isUtf8(found)) return;
+  const raw = bytes();
+  if (raw !== undefined && isUtf8(raw)) return;
   throw new SpecError(
     "an argument is not UTF-8 text; encode binary data as text, for example with base64",
   );

@@ -1,12 +1,13 @@
+// Declares `quorate query`. `run-query.ts` runs it.
 import type { CommandRow, LoadModule } from "./command-table.ts";
 import { type QueryFlags, queryOptions } from "./query-options.ts";
 
-/** Declares `quorate query`. */
 export const createQueryRow = (loadModule: LoadModule): CommandRow<QueryFlags> => ({
   usage: "query <sql>",
   description: "run SQL over tables whose fragments are at several sites",
-  helpText: `The file declares the tables, their rows and their fragments. The sites are simulated: each is a part of one embedded
-PostgreSQL, and sees only its own fragments. Install it first: npm install @electric-sql/pglite
+  helpText: `The --tables file declares the tables, their rows and their fragments. The sites are simulated: each
+is a schema of one embedded PostgreSQL, and sees only its own fragments. Install that first:
+npm install @electric-sql/pglite
 
 Examples:
   quorate query "select count(*) from orders" --tables shop.json
@@ -14,7 +15,7 @@ Examples:
 
 Exit status:
   0  the answer is on stdout
-  2  an error in the tables, the query or the call`,
+  2  an error in the tables, the query or the options`,
   options: queryOptions,
   load: async () => {
     const { queryCommand } = await import("./run-query.ts");

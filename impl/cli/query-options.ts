@@ -25,16 +25,16 @@ export const queryOptions: OptionTable<QueryFlags> = {
   },
   site: {
     flags: "--site <name>",
-    description: "the site that needs the answer (default: that of the first fragment)",
+    description: "the site that receives the answer (default: the site of the first fragment)",
   },
   strategy: {
     flags: "--strategy <name>",
-    description: `${STRATEGIES.join(", ")} (default: what moves the fewest bytes)`,
+    description: `${STRATEGIES.join(", ")} (default: the one that moves the fewest bytes)`,
     parse: parseStrategy,
   },
   explain: {
     flags: "--explain",
-    description: "show what runs where, and the bytes that move, instead of the answer",
+    description: "instead of the answer, show what runs at each site and how many bytes move",
   },
   json: { flags: "--json", description: "print the answer, its plan and its steps as JSON" },
 };

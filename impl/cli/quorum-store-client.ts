@@ -1,3 +1,4 @@
+// `quorate get` and `quorate put`: the clients of the quorum store.
 import { match, P } from "ts-pattern";
 import type { QuorumStore } from "../replication/quorum-store/protocol.ts";
 import { store } from "../replication/quorum-store/store.ts";
@@ -7,10 +8,10 @@ import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult, sendRequest } from
 
 export const getCommand = async ([key]: readonly string[], flags: GetFlags): Promise<number> => {
   const command: QuorumStore["command"] = {
-    ...{ type: "get", key },
+    type: "get", key,
     ...(flags.read === undefined ? {} : { r: flags.read }),
     ...(flags.write === undefined ? {} : { w: flags.write }),
-    // Commander says true where nothing was said.
+    // Commander sets `writeBack` to true if the flag is absent. Then the node's setting applies.
     ...(flags.writeBack === false ? { writeBack: false } : {}),
   };
   const answer = await sendRequest<QuorumStore>({ core: store, command, isResult }, flags);
@@ -25,7 +26,7 @@ export const getCommand = async ([key]: readonly string[], flags: GetFlags): Pro
     .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
     .otherwise(
       ({ type }) =>
-        [EXIT_UNKNOWN, `the node answered with a ${type}, which is no answer to a get`] as const,
+        [EXIT_UNKNOWN, `unexpected answer to a get: ${type}`] as const,
     );
   return printResult(status, text, { key, ...answer }, flags);
 };
@@ -35,7 +36,7 @@ export const putCommand = async (
   flags: PutFlags,
 ): Promise<number> => {
   const command: QuorumStore["command"] = {
-    ...{ type: "put", key, value },
+    type: "put", key, value,
     ...(flags.read === undefined ? {} : { r: flags.read }),
     ...(flags.write === undefined ? {} : { w: flags.write }),
   };
@@ -52,12 +53,12 @@ export const putCommand = async (
     )
     .with(
       { type: "unknown" },
-      ({ why }) => [EXIT_UNKNOWN, `not known to be written: ${why}; it may be, or be yet`] as const,
+      ({ why }) => [EXIT_UNKNOWN, `outcome unknown: ${why}; the value may be written now or later`] as const,
     )
     .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
     .otherwise(
       ({ type }) =>
-        [EXIT_UNKNOWN, `the node answered with a ${type}, which is no answer to a put`] as const,
+        [EXIT_UNKNOWN, `unexpected answer to a put: ${type}`] as const,
     );
   return printResult(status, text, { key, ...answer }, flags);
 };

@@ -1,3 +1,4 @@
+// Shared by the client commands: sends one request, prints the result and defines exit statuses.
 import type { Core, Protocol } from "../runtime/core.ts";
 import type { Address } from "../runtime/tcp/address.ts";
 import { connect } from "../runtime/tcp/client.ts";
@@ -11,23 +12,23 @@ import {
   requireFlag,
 } from "./parse-flags.ts";
 
-/** What a client asks for, and how it knows the answer. */
+/** A command to send, and what the client needs to know about its protocol. */
 export interface NodeRequest<P extends Protocol> {
   readonly core: Pick<Core<P>, "name" | "version">;
   readonly command: P["command"];
   isResult(value: unknown): value is P["result"];
-  /** Whether it must be asked again of the same node alone. */
+  /** Whether the command may be retried only at the node that first received it. */
   isBound?(command: P["command"]): boolean;
 }
 
-/** `sent` is whether it may have reached a node. */
+/** No node answered. `sent` is true if the request may have reached one. */
 export interface NoAnswer {
   readonly type: "no-answer";
   readonly why: string;
   readonly sent: boolean;
 }
 
-/** Asks one of the nodes at `--at`, and lets go of it. */
+/** Sends the command to one of the nodes in `--at`, and closes the connection. */
 export const sendRequest = async <P extends Protocol>(
   { core, command, isResult, isBound = () => false }: NodeRequest<P>,
   flags: AskFlags,
@@ -56,16 +57,16 @@ export const sendRequest = async <P extends Protocol>(
 };
 
 const parseAddressList = (text: string): Address[] =>
-  text.split(",").map((one) => parseAddressFlag("--at", one.trim()));
+  text.split(",").map((address) => parseAddressFlag("--at", address.trim()));
 
-/** What the clients' commands end with: as `--help` of each says. */
+/** The exit statuses of the client commands, as their `--help` documents them. */
 export const EXIT_DONE = 0;
 export const EXIT_NOT_DONE = 1;
 export const EXIT_UNKNOWN = 3;
 
 /**
- * Says what came of a command, and gives its status back. What was asked for goes to stdout, so that a script can take it from
- * there, and why there is nothing goes to stderr; as JSON, all goes to stdout.
+ * Prints the result of a command, and returns `status`. A success goes to stdout, where scripts can
+ * read it, and a failure goes to stderr. With `--json`, both go to stdout.
  */
 export const printResult = (
   status: number,

@@ -1,4 +1,4 @@
-// `quorate ask hash-partitioning`: through a router, so that any node will do for `--at`.
+// `quorate ask hash-partitioning`. It uses a router, so `--at` may name any node.
 import { connectRouter, routerCommands } from "../partitioning/hash-partitioning/router.ts";
 import type { Service } from "./kit-commands.ts";
 

@@ -1,3 +1,4 @@
+// Runs `quorate query`, and formats the answer or the plan as a table.
 import { dirname, resolve } from "node:path";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { openTables, type QueryAnswer, type QueryPlan } from "../services/queries/open-tables.ts";
@@ -9,10 +10,10 @@ import { readJsonFile } from "../services/queries/text-file.ts";
 import type { LoadModule } from "./command-table.ts";
 import type { QueryFlags } from "./query-options.ts";
 
-/** Lines with their cells below each other. Those of the columns in `right` end below each other. */
+/** Aligns cells in columns. `rightAligned` lists the indexes of right-aligned columns. */
 export const formatColumns = (
   lines: readonly (readonly string[])[],
-  right: readonly number[],
+  rightAligned: readonly number[],
 ): string => {
   const widths = (lines[0] ?? []).map((_, i) =>
     lines.reduce((width, cells) => Math.max(width, cells[i].length), 0),
@@ -20,7 +21,7 @@ export const formatColumns = (
   return lines
     .map((cells) =>
       cells
-        .map((cell, i) => (right.includes(i) ? cell.padStart(widths[i]) : cell.padEnd(widths[i])))
+        .map((cell, i) => (rightAligned.includes(i) ? cell.padStart(widths[i]) : cell.padEnd(widths[i])))
         .join("  ")
         .trimEnd(),
     )
@@ -46,7 +47,7 @@ const runQuery = async (
   loadModule: LoadModule,
 ): Promise<string> => {
   if (file === undefined)
-    throw new QueryError("--tables is missing: the file that declares the tables");
+    throw new QueryError("--tables is missing; pass the file that declares the tables");
   const path = resolve(file);
   const declared = await readTables(path, loadModule);
   const tables = await openTables(declared, { folder: dirname(path) });
@@ -55,6 +56,7 @@ const runQuery = async (
     ...(strategy === undefined ? {} : { strategy }),
   };
   try {
+    // A table that declares only its size has no rows, so the query can be planned but not run.
     if (explain && Object.values(declared.tables).some(({ size }) => size !== undefined)) {
       const plan = await tables.plan(sql, options);
       return json
@@ -73,8 +75,8 @@ const runQuery = async (
 
 const readTables = async (path: string, loadModule: LoadModule): Promise<TablesFile> => {
   if (!/\.json$/i.test(path)) {
-    const { default: whole, tables } = await loadModule(path, process.cwd());
-    return (whole ?? { tables }) as TablesFile;
+    const { default: defaultExport, tables } = await loadModule(path, process.cwd());
+    return (defaultExport ?? { tables }) as TablesFile;
   }
   return (await readJsonFile(path)) as TablesFile;
 };
@@ -114,8 +116,8 @@ const formatRows = ({ columns, rows }: QueryAnswer): string => {
       ? JSON.stringify(value)
       : String(value).replace(/[\p{Cc}]/gu, " ");
   };
-  const numbers = columns.flatMap((_, i) =>
+  const numericColumns = columns.flatMap((_, i) =>
     rows.length > 0 && rows.every((row) => /^-?[\d.]*$/.test(text(row[i]))) ? [i] : [],
   );
-  return `${formatColumns([columns, ...rows.map((row) => row.map(text))], numbers)}\n`;
+  return `${formatColumns([columns, ...rows.map((row) => row.map(text))], numericColumns)}\n`;
 };

@@ -1,3 +1,4 @@
+// `quorate run quorum-store`: builds the store's configuration from the flags and starts a node.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { parseFlags } from "../kit/flags.ts";
 import type { FieldTypes } from "../kit/schema.ts";
@@ -32,7 +33,7 @@ export const runQuorumStore = async (
   const replace = flags.replace ?? false;
   if (replace && nodes.length === 1)
     throw new SpecError(
-      "--replace: there is no other node to get the lost values from; start anew with --initialise",
+      "--replace: there is no other node to recover the data from; use --initialise to start empty",
     );
   const initialise = replace || (flags.initialise ?? false);
   const options = buildNodeOptions(store, {
@@ -48,28 +49,29 @@ export const runQuorumStore = async (
   return serve(options, fixedPeers(nodes), flags);
 };
 
-/** So that a value fits into a frame. */
+/** In UTF-16 units. A longer value might not fit into a network frame. */
 const MAX_VALUE_LENGTH = 5_000_000;
 
 const buildConfig = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStoreConfig => {
   const { read, write, maxValue } = flags;
-  // Commander gives booleans for --no-write-back and --no-read-repair, and the schema's parser takes text.
+  // Commander gives booleans for --no-write-back and --no-read-repair, and the schema's parser
+  // takes text.
   const texts = Object.fromEntries(
     Object.entries(flags).map(([name, value]) => [name, String(value)]),
   );
-  const given: Partial<QuorumStoreOptions> = withFlagErrors(() => parseFlags(storeFields, texts));
-  const longest = maxValue ?? given.limits?.value;
-  if (longest !== undefined && longest > MAX_VALUE_LENGTH) {
+  const options: Partial<QuorumStoreOptions> = withFlagErrors(() => parseFlags(storeFields, texts));
+  const maxLength = maxValue ?? options.limits?.value;
+  if (maxLength !== undefined && maxLength > MAX_VALUE_LENGTH) {
     const flag = maxValue === undefined ? "--limits" : "--max-value";
-    throw new SpecError(`${flag}: ${longest} is too long; at most ${MAX_VALUE_LENGTH} is allowed`);
+    throw new SpecError(`${flag}: ${maxLength} is too long; at most ${MAX_VALUE_LENGTH} is allowed`);
   }
   return withFlagErrors(() =>
     quorumStoreConfig({
-      ...given,
+      ...options,
       nodes,
       ...(read === undefined ? {} : { read }),
       ...(write === undefined ? {} : { write }),
-      ...(maxValue === undefined ? {} : { limits: { ...given.limits, value: maxValue } }),
+      ...(maxValue === undefined ? {} : { limits: { ...options.limits, value: maxValue } }),
     }),
   );
 };
@@ -77,6 +79,6 @@ const buildConfig = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStor
 const warnIfQuorumsDisjoint = ({ nodes, read, write }: QuorumStoreConfig): void => {
   if (read + write > nodes.length) return;
   process.stderr.write(
-    `quorate: --read ${read} and --write ${write} of ${nodes.length} nodes need have none in common: a get may miss the latest put\n`,
+    `quorate: with --read ${read} and --write ${write} of ${nodes.length} nodes, the quorums may not overlap, so a get may miss the latest put\n`,
   );
 };

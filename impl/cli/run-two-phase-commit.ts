@@ -1,3 +1,4 @@
+// `quorate run two-phase-commit`: starts the coordinator or a store, depending on `--id`.
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replaceableCoordinator, replaceableStore } from "../commit/two-phase-commit/commit.ts";

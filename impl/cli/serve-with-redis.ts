@@ -1,4 +1,4 @@
-// A node that also serves clients of Redis.
+// `quorate run … --redis`: runs a node together with a Redis server in front of it.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { type Calls, createCalls } from "../kit/client.ts";
@@ -24,17 +24,18 @@ export const serveWithRedis = async <P extends RuntimeProtocol>(
   const { commands } = protocol.schema;
   if (Object.entries(keyValue.commands).some(([type, fields]) => commands[type] !== fields))
     throw new SpecError(
-      "--redis: only the built-in key-value store serves clients of Redis; leave --machine out",
+      "--redis works only with the built-in key-value store; remove --machine",
     );
   const listen = parseAddressFlag("--redis", at);
-  let begin: (node: Calls<Schema>) => void = () => undefined;
+  let onStarted: (node: Calls<Schema>) => void = () => undefined;
   const started = new Promise<Calls<Schema>>((resolve) => {
-    begin = resolve;
+    onStarted = resolve;
   });
-  const asked = (name: "run" | "read") => async (command: object) =>
+  const forward = (name: "run" | "read") => async (command: object) =>
     (await started)[name](command as never);
-  // It listens first: a port that is taken is told before the node has done anything.
-  const server = await startRedis({ run: asked("run"), read: asked("read") } as KeyValueNode, {
+  // Listen first, so that a port in use is reported before the node changes anything. Redis
+  // commands wait until the node has started.
+  const server = await startRedis({ run: forward("run"), read: forward("read") } as KeyValueNode, {
     listen,
   }).catch((error) => {
     throw new SpecError(`--redis: cannot listen at ${formatAddress(listen)}: ${error.message}`);
@@ -42,7 +43,7 @@ export const serveWithRedis = async <P extends RuntimeProtocol>(
   process.stdout.write(`clients of Redis are served at ${formatAddress(server.address)}\n`);
   try {
     return await serve(options, settings, flags, (node) =>
-      begin(createCalls(protocol, (command) => node.request(command as never))),
+      onStarted(createCalls(protocol, (command) => node.request(command as never))),
     );
   } finally {
     await server.close();

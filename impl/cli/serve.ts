@@ -1,3 +1,5 @@
+// Runs a node as the current process, for every `quorate run` command. It prints the ready line,
+// serves metrics, and explains failures to start in terms of flags.
 import type { NodeId, Protocol } from "../runtime/core.ts";
 import type { NodeEvent } from "../runtime/server/node-event.ts";
 import { NODE_EXIT_STATUS, type RunOptions, runNode } from "../runtime/server/run-node.ts";
@@ -11,19 +13,20 @@ import { tuneForServing } from "./v8-flags.ts";
 
 interface ReadinessListener {
   ready(): void;
-  /** Every other node refuses this one; it goes on trying. */
+  /** Called when every peer has rejected this node. The node keeps trying to connect. */
   refused(why: string): void;
 }
 
 /**
- * A node that all others refuse is not ready, whatever it may do itself. So each is heard first, unless one is away: then nothing is
- * known against this node. `listening` is to be called once it runs.
+ * Decides when a node is ready. A node that all its peers reject is not ready, even though it runs.
+ * It becomes ready as soon as one peer accepts it or turns out to be unavailable, since then
+ * nothing suggests that it is misconfigured. Call `listening` once the node runs.
  */
-export const createReadinessTracker = (peers: readonly NodeId[], telling: ReadinessListener) => {
-  const refusing = new Set<NodeId>();
+export const createReadinessTracker = (peers: readonly NodeId[], listener: ReadinessListener) => {
+  const rejectingPeers = new Set<NodeId>();
   let isReady = false;
   const ready = (): void => {
-    if (!isReady) telling.ready();
+    if (!isReady) listener.ready();
     isReady = true;
   };
   return {
@@ -34,39 +37,39 @@ export const createReadinessTracker = (peers: readonly NodeId[], telling: Readin
       const { peer, refusal, why } = event;
       if (refusal === undefined || refusal.code === "busy" || refusal.code === "late")
         return ready();
-      if (refusing.has(peer)) return;
-      refusing.add(peer);
-      if (refusing.size === peers.length) telling.refused(why);
+      if (rejectingPeers.has(peer)) return;
+      rejectingPeers.add(peer);
+      if (rejectingPeers.size === peers.length) listener.refused(why);
     },
-    listening: (patienceMs: number): void => {
+    listening: (timeoutMs: number): void => {
       if (peers.length === 0) return ready();
       setTimeout(() => {
-        if (refusing.size < peers.length) ready();
-      }, patienceMs).unref();
+        if (rejectingPeers.size < peers.length) ready();
+      }, timeoutMs).unref();
     },
   };
 };
 
-/** Runs a node as this process, says on stdout when it is ready, and gives the status to exit with once it has ended. */
+/** Runs a node until it stops, and returns the exit status. */
 export const serve = async <P extends Protocol>(
   options: RunOptions<P>,
   settings: Settings,
   flags: Pick<RunFlags, "metrics" | keyof TlsFlags>,
-  started: (node: RunningNode<P>) => void = () => undefined,
+  onStarted: (node: RunningNode<P>) => void = () => undefined,
 ): Promise<number> => {
   const { core, self, data, peers, isJoining = false } = options;
   const { metrics } = flags;
   const security = loadTlsFiles(flags);
   requireSame(data, settings);
-  let at: string | undefined;
+  let address: string | undefined;
   let isReady = false;
-  // Peers may take a node before it has heard them all, and runs.
+  // A peer may accept the node before its start has finished, so wait for both events.
   const announce = (): void => {
-    if (isReady && at !== undefined)
-      process.stdout.write(`${core.name} ${self} is ready at ${at}\n`);
+    if (isReady && address !== undefined)
+      process.stdout.write(`${core.name} ${self} is ready at ${address}\n`);
   };
-  const state = createReadinessTracker(
-    // The others refuse whoever is no member yet.
+  const readiness = createReadinessTracker(
+    // Peers reject a joining node until it is added as a member, so do not wait for them.
     isJoining ? [] : Object.keys(peers).filter((peer) => peer !== self),
     {
       ready: () => {
@@ -75,34 +78,34 @@ export const serve = async <P extends Protocol>(
       },
       refused: (why) =>
         void process.stderr.write(
-          `quorate: ${self} is not ready: every other node refuses it: ${why}\n`,
+          `quorate: ${self} is not ready, because every other node rejects it: ${why}\n`,
         ),
     },
   );
   const onEvent: RunOptions<P>["onEvent"] = (event) => {
     options.onEvent?.(event);
-    // Such a node starts anew or fails, and says so itself.
-    if (event.kind !== "unreachable" || !event.refusal?.isOlder) state.event(event);
+    // After a rejection with `isOlder`, the node restarts or fails, and reports that itself.
+    if (event.kind !== "unreachable" || !event.refusal?.isOlder) readiness.event(event);
   };
-  const explained = (error: unknown): string =>
+  const explain = (error: unknown): string =>
     options.replace && error instanceof LogError && error.code === "already-initialised"
-      ? `--replace needs an empty folder, and ${data} holds a log. If that is an older copy, move it away. If the node has been ` +
-        "started with --replace on this folder before, leave the flag out."
+      ? `--replace needs an empty folder, but ${data} holds a log. If it is an old copy, move it away. If the node was already ` +
+        "started with --replace on this folder, omit the flag."
       : explainStartError(error, core.ifLost ?? (core.replacing && REPLACE_ADVICE));
-  const status = await runNode<P>({ ...options, security, onEvent, explain: explained }, (node) => {
+  const status = await runNode<P>({ ...options, security, onEvent, explain }, (node) => {
     tuneForServing();
     if (metrics !== undefined) void startMetrics(node, metrics);
     keep(data, settings);
-    at = formatAddress(node.address);
-    started(node);
+    address = formatAddress(node.address);
+    onStarted(node);
     announce();
-    state.listening(PEER_TIMEOUT_MS);
+    readiness.listening(PEER_TIMEOUT_MS);
   });
-  // As with every other command, what went wrong is 2.
+  // Every command of `quorate` exits with 2 on an error.
   return status === NODE_EXIT_STATUS.failed ? 2 : status;
 };
 
-/** A port that is taken is no reason for a node to stop. */
+/** Starts the metrics server. A failure, such as a port in use, does not stop the node. */
 const startMetrics = async <P extends Protocol>(
   node: RunningNode<P>,
   port: number,
@@ -119,36 +122,36 @@ const startMetrics = async <P extends Protocol>(
   }
 };
 
-/** Peers that neither answer nor refuse by then are away. */
+/** A peer that has neither accepted nor rejected the node by then counts as unavailable. */
 const PEER_TIMEOUT_MS = 1000;
 
-/** Why it could not start, and what to do, in words of the command line. */
+/** Adds advice to the error that kept a node from starting. `ifLost` applies to a lost log. */
 const explainStartError = (error: unknown, ifLost: string | undefined): string => {
-  const said = error instanceof Error ? error.message : String(error);
+  const message = error instanceof Error ? error.message : String(error);
   if (error instanceof LogError) {
     const isLost = error.code === "corrupt" || error.code === "not-initialised";
-    return [said, LOG_ADVICE[error.code], isLost ? ifLost : undefined]
+    return [message, LOG_ADVICE[error.code], isLost ? ifLost : undefined]
       .filter((part) => part !== undefined)
       .join(" ");
   }
   const { code = "" } = error as NodeJS.ErrnoException;
   const advice = LISTEN_ADVICE[code];
-  return advice === undefined ? said : `${said}: ${advice}`;
+  return advice === undefined ? message : `${message}: ${advice}`;
 };
 
 const REPLACE_ADVICE =
-  "(If the node's disk was lost, start it once on an empty folder with --replace: it gets from the others what it has lost.)";
+  "(If the node's disk was lost, start it once on an empty folder with --replace to recover its data from the other nodes.)";
 
 const LOG_ADVICE: Partial<Record<LogError["code"], string>> = {
-  "not-initialised": "(--initialise has it initialised.)",
-  "already-initialised": "(Leave --initialise out.)",
+  "not-initialised": "(For a new node, pass --initialise.)",
+  "already-initialised": "(Omit --initialise.)",
 };
 
 const LISTEN_ADVICE: Readonly<Record<string, string>> = {
   EADDRINUSE:
-    "another process listens there. Stop it, or give this node another address: in --peers, at every node; or by --listen, if " +
-    "the others reach it elsewhere. (Leave --initialise out next time: its folder has been made.)",
-  EADDRNOTAVAIL: "this machine has no such address. Give one of its own by --listen.",
-  EACCES: "this process may not listen there. Ports above 1023 need no rights.",
-  ENOTFOUND: "there is no such host. Give an address of this machine, such as 127.0.0.1:7001.",
+    "another process is listening there. Stop it, or give this node another address: in --peers on every node, or with --listen " +
+    "if the others reach it at a different address. (Omit --initialise next time: the folder has been created.)",
+  EADDRNOTAVAIL: "this machine has no such address. Pass one of its addresses with --listen.",
+  EACCES: "this process is not allowed to listen there. Ports above 1023 need no privileges.",
+  ENOTFOUND: "there is no such host. Use an address of this machine, such as 127.0.0.1:7001.",
 };

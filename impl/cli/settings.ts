@@ -1,4 +1,4 @@
-// The settings that a node keeps, and what is wrong with them in words of the command line.
+// Checks the settings that cannot change after a node's first start, and reports them as flags.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import {
@@ -12,7 +12,7 @@ export {
   saveSettings as keep,
 } from "../runtime/server/settings.ts";
 
-/** @throws SpecError when the node was started with other settings before. */
+/** @throws SpecError if the node in `data` was first started with different settings. */
 export const requireSame = (data: string, settings: FixedSettings): void => {
   try {
     require(data, settings);

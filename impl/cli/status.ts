@@ -1,4 +1,4 @@
-// How nodes are: the same for every protocol.
+// `quorate status`: fetches and prints the status of nodes. It works with every protocol.
 import type { NodeStatus } from "../runtime/status.ts";
 import { requestStatus } from "../runtime/tcp/request-status.ts";
 import type { StatusFlags } from "./node-options.ts";
@@ -10,17 +10,17 @@ export const statusCommand = async (_: readonly string[], flags: StatusFlags): P
   const security = loadTlsFiles(flags);
   const addresses = requireFlag(at, "--at 127.0.0.1:7001")
     .split(",")
-    .map((one) => parseAddressFlag("--at", one.trim()));
+    .map((address) => parseAddressFlag("--at", address.trim()));
   const answers = await Promise.allSettled(
     addresses.map((address) => requestStatus(address, timeout * 1000, security)),
   );
-  const told = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
-  if (json) for (const status of told) process.stdout.write(`${JSON.stringify(status)}\n`);
-  else if (told.length > 0) process.stdout.write(`${told.map(formatStatus).join("\n\n")}\n`);
+  const statuses = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+  if (json) for (const status of statuses) process.stdout.write(`${JSON.stringify(status)}\n`);
+  else if (statuses.length > 0) process.stdout.write(`${statuses.map(formatStatus).join("\n\n")}\n`);
   for (const answer of answers)
     if (answer.status === "rejected")
       process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);
-  return told.length === answers.length ? EXIT_DONE : EXIT_UNKNOWN;
+  return statuses.length === answers.length ? EXIT_DONE : EXIT_UNKNOWN;
 };
 
 export const formatStatus = (status: NodeStatus): string => {
@@ -37,15 +37,15 @@ export const formatStatus = (status: NodeStatus): string => {
     seconds,
     peers,
   } = status;
-  const others = Object.entries(also).map(([name, value]) => `${name} ${value}`);
+  const details = Object.entries(also).map(([name, value]) => `${name} ${value}`);
   const pending = log.last - log.durable;
   const rows = [
-    ["role", [role, ...others].join(", ")],
+    ["role", [role, ...details].join(", ")],
     ["log", `${log.last} records${pending > 0 ? `, ${pending} of them not on disk yet` : ""}`],
     ["disk", formatBytes(log.bytes)],
     [
       "requests",
-      `${requests.taken} taken, ${requests.answered} answered; ${requests.clients} clients`,
+      `${requests.taken} received, ${requests.answered} answered; ${requests.clients} clients`,
     ],
     ["running for", formatDuration(seconds)],
   ];

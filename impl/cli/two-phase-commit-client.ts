@@ -1,3 +1,4 @@
+// The clients of two-phase commit: `quorate account`, `quorate transfer` and `quorate in-doubt`.
 import { randomUUID } from "node:crypto";
 import { match, P } from "ts-pattern";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -38,7 +39,7 @@ const runAccountCommand = async (
       () =>
         [
           EXIT_NOT_DONE,
-          `locked: ${account} is in a transfer that is not decided; ask again`,
+          `locked: ${account} is in an undecided transfer; try again`,
         ] as const,
     )
     .with(
@@ -47,11 +48,11 @@ const runAccountCommand = async (
     )
     .with(
       { type: "no-answer" },
-      ({ why }) => [EXIT_UNKNOWN, `${why}; asked again, it does nothing twice`] as const,
+      ({ why }) => [EXIT_UNKNOWN, `${why}; it is safe to repeat the command`] as const,
     )
     .otherwise(
       ({ type }) =>
-        [EXIT_UNKNOWN, `the node answered with ${type}, which is no answer to this`] as const,
+        [EXIT_UNKNOWN, `unexpected answer from the node: ${type}`] as const,
     );
   return printResult(status, text, { account, ...answer }, flags);
 };
@@ -63,17 +64,19 @@ export const transferCommand = async (
   const from = parseAccount("--from", requireFlag(flags.from, "--from east/alice"));
   const to = parseAccount("--to", requireFlag(flags.to, "--to west/bob"));
   const amount = requireFlag(flags.amount, "--amount 30");
-  // A coordinator that replaces a lost one says in each refusal how ids must begin, and every release refuses `balance`. To ask
-  // afterwards would not do: the transfer may have reached the lost coordinator first.
-  const asked = (command: TwoPhaseCommit["command"]) =>
+  // A coordinator that replaces a lost one requires a prefix on new ids, and names it in every
+  // refusal. Coordinators of all releases refuse `balance`, so that command fetches the prefix.
+  // This must happen first: a transfer that is refused may already have reached the lost
+  // coordinator.
+  const send = (command: TwoPhaseCommit["command"]) =>
     sendRequest<TwoPhaseCommit>({ core: commit, command, isResult }, flags);
-  const first =
-    flags.id === undefined ? await asked({ type: "balance", account: from.account }) : undefined;
+  const probe =
+    flags.id === undefined ? await send({ type: "balance", account: from.account }) : undefined;
   const id =
-    flags.id ?? `${first !== undefined && "prefix" in first ? first.prefix : ""}${randomUUID()}`;
+    flags.id ?? `${probe !== undefined && "prefix" in probe ? probe.prefix : ""}${randomUUID()}`;
   const command: TwoPhaseCommit["command"] = { type: "transfer", id, from, to, amount };
-  const answer = first?.type === "no-answer" ? first : await asked(command);
-  const again = `ask again with --id ${id}, and it is done once`;
+  const answer = probe?.type === "no-answer" ? probe : await send(command);
+  const retryAdvice = `retry with --id ${id}, which moves the money only once`;
   const [status, text] = match(answer)
     .with(
       { type: "committed" },
@@ -86,7 +89,7 @@ export const transferCommand = async (
     .with(
       { type: "aborted" },
       (outcome) =>
-        [EXIT_NOT_DONE, `${formatAbort(outcome)}; another try takes another --id`] as const,
+        [EXIT_NOT_DONE, `${formatAbort(outcome)}; to try again, use another --id`] as const,
     )
     .with(
       { type: "refused", outcome: "unknown" },
@@ -96,18 +99,18 @@ export const transferCommand = async (
       { type: P.union("unavailable", "refused") },
       ({ type, why }) => [EXIT_NOT_DONE, `${type}: ${why}`] as const,
     )
-    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, `${why}; ${again}`] as const)
+    .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, `${why}; ${retryAdvice}`] as const)
     .otherwise(
       ({ type }) =>
         [
           EXIT_UNKNOWN,
-          `the node answered with ${type}, which is no answer to a transfer; ${again}`,
+          `unexpected answer to a transfer: ${type}; ${retryAdvice}`,
         ] as const,
     );
   return printResult(status, text, { id, ...answer }, flags);
 };
 
-/** A store's name has no slash; an account's may. */
+/** Splits at the first slash, because an account's name may contain more. */
 const parseAccount = (option: string, text: string): AccountRef => {
   const [, store, account] = /^([^/]+)\/(.+)$/.exec(text) ?? [];
   if (store !== undefined) return { store, account };
@@ -144,11 +147,11 @@ const runInDoubtCommand = async (command: Command, flags: AskFlags): Promise<num
     )
     .with(
       { type: "no-answer" },
-      ({ why }) => [EXIT_UNKNOWN, `${why}; asked again, it does nothing twice`] as const,
+      ({ why }) => [EXIT_UNKNOWN, `${why}; it is safe to repeat the command`] as const,
     )
     .otherwise(
       ({ type }) =>
-        [EXIT_UNKNOWN, `the node answered with ${type}, which is no answer to this`] as const,
+        [EXIT_UNKNOWN, `unexpected answer from the node: ${type}`] as const,
     );
   return printResult(status, text, answer, flags);
 };

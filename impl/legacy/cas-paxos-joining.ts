@@ -1,3 +1,4 @@
+// Keeps the names that CASPaxos's joining module exported. The logic is in `kit/rejoining.ts`.
 import { rejoin } from "../consensus/cas-paxos.ts";
 
 export { rejectIfFenced as isBarred } from "../consensus/cas-paxos.ts";

@@ -1,3 +1,4 @@
+// Keeps the names that CASPaxos's schema module exported in earlier releases.
 export type {
   Ballot,
   CasPaxosNode,

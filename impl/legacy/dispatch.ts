@@ -1,8 +1,9 @@
-// Handlers by name, for a core that is not declared with the kit.
+// Routes an input to its handler, for a core that is not declared with the kit. Earlier releases
+// exported this.
 import type { Effect, Input, Lsn, NodeId, Protocol, Request } from "../runtime/core.ts";
 
 export interface Inputs<N, P extends Protocol> {
-  /** Why this message is not taken from this node. */
+  /** Returns the reason to reject a message from this sender, or undefined to accept it. */
   readonly refuses: (node: N, from: NodeId, message: P["message"]) => string | undefined;
   readonly receive: {
     readonly [T in P["message"]["type"]]: (
@@ -13,7 +14,7 @@ export interface Inputs<N, P extends Protocol> {
   };
   readonly serve: (node: N, request: Request<P>) => void;
   readonly expire: (node: N, timer: P["timer"]) => void;
-  /** More of the log is on disk. */
+  /** Called when more of the log has become durable. */
   readonly synced?: (node: N) => void;
 }
 

@@ -1,5 +1,10 @@
-// The quorum store and two-phase commit export cores with a flat state. `exports` in package.json gives the modules of `impl/legacy/`
-// the paths that programs import.
+// This folder keeps the API of earlier releases working. `paths.json` maps each old import path to
+// the files that now hold its names, and the other files are adapters for names whose shape
+// changed.
+//
+// This file is the base of two adapters. The quorum store and two-phase commit export cores with a
+// flat state: one object that holds both the protocol's fields and the kit's. A "turn" is one step
+// of such a core.
 
 import { MAX_FRAGMENT_SIZE, splitRecord } from "../kit/fragments.ts";
 import { createRequestCache, type NodeMemory } from "../kit/node-memory.ts";
@@ -13,12 +18,13 @@ type Flat = Readonly<
 >;
 export type Writable<T> = { -readonly [K in keyof T]: T[K] };
 
-/** Both protocols remember requests themselves, so this stays empty. */
+/** Both protocols deduplicate requests themselves, so this cache stays empty. */
 const requests = createRequestCache();
 
 /**
- * The kit's runner on a flat state: one object, with the protocol's fields and the kit's. The state that is given stays as it is,
- * unless `tables` is null. Handlers get copies of these tables, which costs far less than a draft.
+ * Runs the kit's handlers on a flat state. The input state is not modified, unless `tables` is
+ * null. Handlers get shallow copies of the fields in `tables`, which costs far less than an immer
+ * draft.
  */
 export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runner<Writable<S>> {
   declare readonly effects: Effect<P>[];
@@ -64,7 +70,7 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
     this.memory.durable = lsn;
   }
 
-  /** A part of the state, to be changed and put back. */
+  /** Returns a writable version of a part of the state. The caller must store it back. */
   own<T extends object>(part: T): Writable<T> {
     return this.state === this.#before ? part : copyOf(part);
   }
@@ -74,7 +80,7 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
     super.take(input);
   }
 
-  /** Each call is an effect of its own. */
+  /** Emits one `append` effect for each call. */
   override log(given: Iterable<Tagged>): void {
     const records = [...given].flatMap((record) =>
       estimateSize(record) > MAX_FRAGMENT_SIZE ? splitRecord(record, MAX_FRAGMENT_SIZE) : record,
@@ -98,7 +104,7 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
     });
   }
 
-  /** What has not changed is the same object as before. */
+  /** Returns the new state and the effects. Unchanged parts keep their identity. */
   step(): { readonly state: S; readonly effects: readonly Effect<P>[] } {
     const { effects } = this;
     const before = this.#before;
@@ -119,7 +125,7 @@ const isAlike = <T>(one: T, other: T): boolean => {
   return Object.keys(one as object).length === Object.keys(other as object).length;
 };
 
-/** Makes something once for each set of rules. */
+/** Memoizes `make` for each set of rules. */
 export const byRules = <R extends object, T>(make: (rules: R) => T): ((rules: R) => T) => {
   const made = new WeakMap<R, T>();
   return (rules) => made.get(rules) ?? made.set(rules, make(rules)).get(rules)!;

@@ -1,28 +1,29 @@
 /**
- * Digests of a store's keys in a tree, by which two nodes find the keys that differ without sending all of them. They compare the
- * digests of the root's children, and go on only below those that differ.
+ * A Merkle tree over a store's keys, with which two nodes find the keys that differ without sending
+ * all of them. They compare the digests of the root's children, and descend only where those
+ * differ.
  *
- * A leaf's digest covers all keys whose hash begins with its path, and that of any other node covers its children. Digests are sums of
- * the keys' own, so that a change costs one step for each level.
+ * A leaf covers the keys whose hash begins with its path, and an inner node covers its children. A
+ * digest is the XOR of its keys' digests, so an update costs one step for each level. The hash does
+ * not resist deliberate collisions.
  *
- * Source: Merkle, "A Digital Signature Based on a Conventional Encryption Function", CRYPTO 1987, for the tree; DeCandia et al.,
- *         "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, section 4.7, for its use. The hash does not withstand somebody
- *         who looks for collisions.
+ * Source: Merkle, "A Digital Signature Based on a Conventional Encryption Function", CRYPTO 1987,
+ *         for the tree; DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP
+ *         2007, section 4.7, for its use.
  */
 import { fingerprintText } from "../runtime/fnv1a.ts";
 
-/** Levels below the root. */
+/** Number of levels below the root. */
 const DEPTH = 3;
 const DIGITS = [..."0123456789abcdef"];
 
-/** By path, in hexadecimal digits. A node without keys has none. */
+/** 64-bit digests by path, which is a string of hex digits. Empty subtrees have no entry. */
 export type DigestTree = Record<string, [number, number]>;
 
-/** The leaf of a key. */
 export const getLeafPath = (key: string): string => fingerprintText(key).slice(0, DEPTH);
 export const isLeaf = (path: string): boolean => path.length === DEPTH;
 
-/** A key had the first content, and has the second one now; undefined stands for none. */
+/** Updates the tree after a key's content has changed. Undefined means that the key is absent. */
 export const updateDigests = (
   tree: DigestTree,
   key: string,
@@ -38,24 +39,24 @@ export const updateDigests = (
   }
 };
 
-/** Exclusive or: what is added twice is gone. */
+/** XORs a digest into a tree node, so a second call removes it again. */
 const toggleDigest = (tree: DigestTree, path: string, digest: string): void => {
-  const [one, other] = tree[path] ?? [0, 0];
+  const [high, low] = tree[path] ?? [0, 0];
   const sum: [number, number] = [
-    one ^ Number.parseInt(digest.slice(0, 8), 16),
-    other ^ Number.parseInt(digest.slice(8), 16),
+    high ^ Number.parseInt(digest.slice(0, 8), 16),
+    low ^ Number.parseInt(digest.slice(8), 16),
   ];
   if (sum[0] === 0 && sum[1] === 0) delete tree[path];
   else tree[path] = sum;
 };
 
-/** The digests of a node's children, by digit. */
+/** Returns the digests of a tree node's children, by digit. */
 export const getChildDigests = (tree: DigestTree, path: string): Record<string, string> =>
   Object.fromEntries(
     DIGITS.flatMap((digit) => (tree[path + digit] ? [[digit, tree[path + digit].join()]] : [])),
   );
 
-/** The paths of the children that are not the same in another tree. */
+/** Returns the paths of the children whose digests differ from `theirs`. */
 export const findDifferingChildren = (
   tree: DigestTree,
   path: string,

@@ -1,4 +1,5 @@
-// The disks of the nodes, for one key, seen as specs/replication/multi-leader.ts. Clients write at the times 1, 2, …, in this order.
+// Maps the nodes' disks to specs/replication/multi-leader.ts, for one key. Clients must write at
+// the times 1, 2, …, in that order.
 
 import type { Instance, Mapping } from "../../specs/language/index.ts";
 import type { multiLeader as specOf } from "../../specs/replication/multi-leader.ts";
@@ -19,7 +20,7 @@ export const multiLeaderMapping = (
   return {
     view: (cluster) => {
       const states = statesOf(cluster);
-      // The record in which a node first has a version of its own says what the writer had seen.
+      // The first record that holds a node's own version shows what the writer had seen.
       const writes = nodes
         .flatMap((node, by) =>
           cluster.nodes[node].disk.records.flatMap(({ versions, seen }) =>
@@ -37,11 +38,11 @@ export const multiLeaderMapping = (
         .sort((one, other) => one.time - other.time);
       return {
         replica: (id) => {
-          const held = Object.values(states[ids.indexOf(id)].keys).flatMap((leaf) =>
+          const keyStates = Object.values(states[ids.indexOf(id)].keys).flatMap((leaf) =>
             Object.values(leaf),
           );
           return {
-            versions: (held.at(0)?.versions ?? []).map(({ time }) => {
+            versions: (keyStates.at(0)?.versions ?? []).map(({ time }) => {
               const { by, vector } = writes[time - 1];
               return {
                 write: time,

@@ -1,17 +1,20 @@
 /**
- * A key-value store whose nodes all take writes, and tell each other later. It answers as long as one node is up.
+ * A key-value store in which every node accepts writes and replicates them asynchronously. It is
+ * available as long as one node is up.
  *
- * Writes that did not know of each other are a conflict. With `siblings` all of them are kept, and whoever reads the key gets all. The
- * next write replaces those that its client has read, and no others. With `last-writer-wins` the latest by the nodes' clocks stays, and
- * the others are lost, though their clients were told that they are stored.
+ * Concurrent writes conflict. With `siblings`, all of them are kept and a read returns them all.
+ * The next write replaces only the versions that its client has read. With `last-writer-wins`, the
+ * write with the latest timestamp stays. The others are lost, although they were acknowledged.
  *
- * A write is sent to all nodes at once. What a node misses it gets later: from time to time each compares what it holds with another.
+ * A write is broadcast immediately. Anti-entropy repairs missed writes: each node periodically
+ * compares its Merkle tree with that of a peer.
  *
- * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, sections 4.4 and 4.7; Almeida et al.,
- *             "Scalable and Accurate Causality Tracking for Eventually Consistent Stores", DAIS 2014: a version is known by the node
- *             that took it and a count, apart from the vector of all that has been seen of its key.
+ * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007,
+ *             sections 4.4 and 4.7; Almeida et al., "Scalable and Accurate Causality Tracking for
+ *             Eventually Consistent Stores", DAIS 2014, for identifying a version by its node and a
+ *             count, separately from the key's version vector.
  * Spec:       specs/replication/multi-leader.ts.
- * Simplified: Keys that were deleted are remembered for ever.
+ * Simplified: Tombstones of deleted keys are never removed.
  */
 import { vectorClock } from "../clocks/vector-clock.ts";
 import { clock } from "../kit/clock.ts";
@@ -29,7 +32,7 @@ import {
 
 const key = name(1_024);
 const value = text(65_536);
-/** How many writes of each node have been seen. */
+/** A version vector: how many writes of each node have been seen. */
 const vector = z.record(nodeName, natural);
 const version = z.object({
   node: nodeName,
@@ -42,24 +45,24 @@ const path = z.string().regex(/^[0-9a-f]{0,3}$/);
 
 const seen = vector
   .optional()
-  .describe("what you have read, as `get` gave it; left out, all that the node holds is replaced");
+  .describe("the `seen` vector that get returned (default: replace all versions at the node)");
 
 const multiLeaderSchema = schema({
   config: {
     conflicts: z
       .enum(["siblings", "last-writer-wins"])
       .default("siblings")
-      .describe("what becomes of concurrent writes: siblings (all are kept) or last-writer-wins"),
+      .describe("how to resolve concurrent writes: siblings (keep all) or last-writer-wins"),
     compare: interval(1_000, 2_000).describe(
-      "milliseconds after which a node compares what it holds with another one",
+      "milliseconds between comparisons of this node's data with a peer's",
     ),
   },
   messages: {
-    /** All that the sender knows of a key. */
+    /** The sender's complete state of one key. */
     Held: keyStateFields,
-    /** Of what is below a node of the tree. */
+    /** The digests of the children of a node in the Merkle tree. */
     Digests: { path, digests: z.record(z.string(), z.string()) },
-    /** Of the keys of a leaf. */
+    /** The version vectors of all keys in a leaf. */
     Seen: { path, keys: z.record(key, vector) },
   },
   records: { Held: keyStateFields },
@@ -69,7 +72,7 @@ const multiLeaderSchema = schema({
     delete: { key, seen, now: clock },
   },
   results: {
-    /** All that is held now. */
+    /** All current values of the key, and the vector to pass to the next write. */
     values: { values: z.array(value), seen: vector },
   },
   timers: { compare: {} },
@@ -83,10 +86,10 @@ interface KeyState {
 }
 
 export interface MultiLeaderState {
-  // On disk, by leaf of the tree and by key.
+  // Durable. Keys are grouped by their leaf in the Merkle tree.
   keys: Record<string, Record<string, KeyState>>;
   digests: DigestTree;
-  /** Lost in a crash: comparisons so far. The other nodes take turns. */
+  /** Number of comparisons since the last start, for choosing peers round-robin. */
   compared: number;
 }
 type MultiLeaderNode = Node<typeof multiLeaderSchema, MultiLeaderState>;
@@ -124,9 +127,9 @@ export const multiLeader = protocol(
     receive: {
       Held: (node, { key, ...theirs }, from) => {
         const own = getKeyState(node.state, key);
-        const both = mergeKeyStates(node, own, theirs);
-        if (!isSameVector(both.seen, own.seen)) node.append({ type: "Held", key, ...both });
-        if (!isSameVector(both.seen, theirs.seen)) node.send(from, { type: "Held", key, ...both });
+        const merged = mergeKeyStates(node, own, theirs);
+        if (!isSameVector(merged.seen, own.seen)) node.append({ type: "Held", key, ...merged });
+        if (!isSameVector(merged.seen, theirs.seen)) node.send(from, { type: "Held", key, ...merged });
       },
       Digests: (node, { path, digests }, from) => {
         const { state } = node;
@@ -151,7 +154,7 @@ export const multiLeader = protocol(
           ...Object.keys(keys),
         ])) {
           const own = getKeyState(node.state, key);
-          // Whoever knows more answers.
+          // If the receiver has more than this, it answers with the merged state.
           if (!isSameVector(own.seen, Object.hasOwn(keys, key) ? keys[key] : {}))
             node.send(from, { type: "Held", key, ...copyKeyState(own) });
         }
@@ -164,7 +167,7 @@ export const multiLeader = protocol(
         const others = listPeers(node);
         if (others.length > 0)
           node.send(others[state.compared++ % others.length], {
-            ...{ type: "Digests", path: "" },
+            type: "Digests", path: "",
             digests: getChildDigests(state.digests, ""),
           });
         node.expireIn({ type: "compare" }, config.compare);
@@ -185,7 +188,7 @@ const listPeers = ({ config, self }: MultiLeaderNode): string[] =>
   config.nodes.filter((one) => one !== self);
 const isSameVector = (one: Vector, other: Vector): boolean =>
   vectorClock.compare(one, other) === "equal";
-/** Vectors that are merged name the nodes in order. */
+/** Merging sorts the node names, so equal vectors give equal strings. */
 const formatVector = (seen: Vector): string => JSON.stringify(vectorClock.merge(seen, {}));
 const hasSeen = (seen: Vector, { node, count }: Version): boolean =>
   Object.hasOwn(seen, node) && seen[node] >= count;
@@ -215,10 +218,10 @@ const write = (
 ): void => {
   const { state, self, config } = node;
   const before = getKeyState(state, key);
-  // By time alone, what the client has read does not matter.
+  // With last-writer-wins, it does not matter what the client has read.
   const known = config.conflicts === "siblings" && seen !== undefined ? seen : before.seen;
   const after = vectorClock.next(vectorClock.merge(before.seen, known), self);
-  // A clock that is behind does not undo a write that this node knows of.
+  // Order the write after all known versions, even if this node's clock is behind.
   const time = Math.max(now, ...before.versions.map((one) => one.time + 1));
   const others = before.versions.filter((one) => !hasSeen(known, one));
   const versions = sortVersions([...others, { node: self, count: after[self], time, value }]);
@@ -228,9 +231,9 @@ const write = (
 };
 
 const mergeKeyStates = ({ config }: MultiLeaderNode, one: KeyState, other: KeyState) => {
-  const isIn = ({ versions }: KeyState, { node, count }: Version) =>
+  const holds = ({ versions }: KeyState, { node, count }: Version) =>
     versions.some((each) => each.node === node && each.count === count);
-  const added = other.versions.filter((each) => !isIn(one, each));
+  const added = other.versions.filter((each) => !holds(one, each));
   const seen = { ...vectorClock.merge(one.seen, other.seen) };
   if (config.conflicts === "last-writer-wins") {
     const all = [...one.versions, ...added];
@@ -240,11 +243,11 @@ const mergeKeyStates = ({ config }: MultiLeaderNode, one: KeyState, other: KeySt
         all.length === 0 ? [] : [all.reduce((best, each) => (isLater(each, best) ? each : best))],
     };
   }
-  // What one of them has seen and does not hold any more was replaced.
-  const kept = one.versions.filter((each) => isIn(other, each) || !hasSeen(other.seen, each));
+  // A version that one side has seen but no longer holds was overwritten.
+  const surviving = one.versions.filter((each) => holds(other, each) || !hasSeen(other.seen, each));
   return {
     seen,
-    versions: sortVersions([...kept, ...added.filter((each) => !hasSeen(one.seen, each))]),
+    versions: sortVersions([...surviving, ...added.filter((each) => !hasSeen(one.seen, each))]),
   };
 };
 

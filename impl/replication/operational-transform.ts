@@ -1,88 +1,101 @@
 /**
- * A text that several sites edit at once, with a server that puts their changes into one order.
+ * Collaborative text editing by operational transformation, with a server that orders all changes.
  *
- * A site applies its own edits at once, and has one change on its way to the server; what is typed meanwhile waits and is sent as one.
- * Messages can be lost, repeated or late: `site.sent` can be sent again, and the server's changes asked for again.
+ * A site applies its own edits immediately, and has at most one change in flight to the server.
+ * Further edits are buffered and sent as one change. Messages may be lost, duplicated or delayed:
+ * it is safe to resend `site.sent`, and to fetch the server's changes again.
  *
  * States and messages are immutable and plain JSON.
  *
- * Source: Nichols, Curtis, Dixon and Lamping, "High-Latency, Low-Bandwidth Windowing in the Jupiter Collaboration System", UIST 1995; one
- *         change on its way, as in Wang, Mah and Lassen, "Google Wave Operational Transformation", 2010.
+ * Source: Nichols, Curtis, Dixon and Lamping, "High-Latency, Low-Bandwidth Windowing in the Jupiter
+ *         Collaboration System", UIST 1995; Wang, Mah and Lassen, "Google Wave Operational
+ *         Transformation", 2010, for the limit of one change in flight.
  * Spec:   specs/replication/operational-transform/operational-transform-server.ts
  */
 import { apply, type Change, compose, splice, transform } from "./text-change.ts";
 
-/** A change on its way to the server. */
+/** A change that a site sends to the server. */
 export interface Submission {
+  /** The name of the site. */
   readonly by: string;
-  /** How many the site had sent before. */
+  /** How many changes the site had sent before this one. */
   readonly number: number;
-  /** How many of the server's changes the site knew. */
+  /** How many of the server's changes the site had applied. */
   readonly revision: number;
+  /** The edit, relative to that revision. */
   readonly change: Change;
 }
 
-/** A change as the server has applied it. */
+/** A change in the form in which the server applied it. */
 export type Entry = Omit<Submission, "revision">;
 
+/** The state of the server. */
 export interface TextServer {
+  /** The current text. */
   readonly text: string;
+  /** All changes so far, in order. Their number is the server's revision. */
   readonly changes: readonly Entry[];
 }
 
-/** Changes of the server, from a revision on. */
+/** Changes that the server sends to a site. */
 export interface Update {
+  /** The revision that the first change applies to. */
   readonly revision: number;
+  /** The changes after that revision, in order. */
   readonly changes: readonly Entry[];
 }
 
+/** The state of one editor. */
 export interface TextSite {
+  /** The site's unique name. */
   readonly name: string;
+  /** The text, including the site's unconfirmed edits. */
   readonly text: string;
-  /** How many of the server's changes it knows. */
+  /** How many of the server's changes the site has applied. */
   readonly revision: number;
-  /** To be sent to the server until it comes back; null if there is nothing to send. */
+  /** Send this to the server until it comes back in an update. Null if there is nothing to send. */
   readonly sent: Submission | null;
-  /** The same change, as it would have to be applied now. */
+  /** The change in `sent`, transformed against the changes received since. */
   readonly pending: Change | null;
-  /** What was edited since. */
+  /** Later edits, which are sent once the pending change is confirmed. */
   readonly waiting: Change | null;
-  /** How many changes it has sent. */
+  /** How many changes the site has sent. */
   readonly count: number;
 }
 
 const startServer = (text = ""): TextServer => ({ text, changes: [] });
 
 /**
- * Takes a site's change, once, however often it arrives.
- * @throws RangeError where the change does not fit the revision that it names.
+ * Applies a site's change. Duplicates are ignored.
+ * @throws RangeError if the change does not fit the revision that it names.
  */
 const submit = (server: TextServer, { by, number, revision, change }: Submission): TextServer => {
   const { text, changes } = server;
   if (changes.some((entry) => entry.by === by && entry.number >= number)) return server;
   if (!(revision >= 0 && revision <= changes.length))
     throw new RangeError(
-      `the change is for revision ${revision}, and the server is at ${changes.length}.`,
+      `the change is for revision ${revision}, but the server is at revision ${changes.length}.`,
     );
-  const now = changes
+  const rebased = changes
     .slice(revision)
-    .reduce((now, entry) => transform(now, entry.change, by < entry.by), change);
-  return { text: apply(text, now), changes: [...changes, { by, number, change: now }] };
+    .reduce((rebased, entry) => transform(rebased, entry.change, by < entry.by), change);
+  return { text: apply(text, rebased), changes: [...changes, { by, number, change: rebased }] };
 };
 
-/** The server's changes for a site that knows as many as `revision` says. */
+/** Returns the changes after `revision`. */
 const since = ({ changes }: TextServer, revision: number): Update => ({
   revision,
   changes: changes.slice(revision),
 });
 
 /**
- * A site that begins with the server's text. Each needs a name of its own, and a new one if it begins again.
- * @throws RangeError where the server has changes by that name: it would take new ones for repetitions.
+ * Creates a site with the server's text. Each site needs a unique name, and a new one if it
+ * rejoins.
+ * @throws RangeError if the name has been used, because new changes would count as duplicates.
  */
 const join = ({ text, changes }: TextServer, name: string): TextSite => {
   if (typeof name !== "string" || name === "")
-    throw new TypeError("the site has no name. Give each site a text of its own.");
+    throw new TypeError("the site has no name. Give each site a unique, non-empty string.");
   if (changes.some(({ by }) => by === name))
     throw new RangeError(
       `the name ${name} has been used for this text. A site that joins again needs a new one.`,
@@ -98,7 +111,7 @@ const join = ({ text, changes }: TextServer, name: string): TextSite => {
   };
 };
 
-/** What waits is sent as soon as nothing else is on its way. */
+/** Turns the buffered edits into a submission, unless one is already in flight. */
 const sendIfIdle = (site: TextSite): TextSite => {
   const { name, revision, pending, waiting, count } = site;
   if (pending !== null || waiting === null) return site;
@@ -107,8 +120,8 @@ const sendIfIdle = (site: TextSite): TextSite => {
 };
 
 /**
- * Deletes as many characters as `count` says, and inserts a text in their place.
- * @throws RangeError where the text has no such place.
+ * Deletes `count` characters at position `at`, and inserts a string there.
+ * @throws RangeError if the range is outside the text.
  */
 const edit = (site: TextSite, at: number, count: number, inserted = ""): TextSite => {
   const change = splice(site.text, at, count, inserted);
@@ -116,7 +129,10 @@ const edit = (site: TextSite, at: number, count: number, inserted = ""): TextSit
   return sendIfIdle({ ...site, text: apply(site.text, change), waiting });
 };
 
-/** Applies changes of the server. Those that it knows are skipped; where some are missing before them, nothing changes: ask again. */
+/**
+ * Applies the server's changes, skipping known ones. An update that leaves a gap is ignored, so
+ * fetch again from `site.revision`.
+ */
 const receive = (site: TextSite, { revision, changes }: Update): TextSite =>
   revision > site.revision
     ? site
@@ -138,5 +154,7 @@ const receiveOne = (site: TextSite, { by, change }: Entry): TextSite => {
   };
 };
 
+/** The server of a shared text: `start` it, `submit` changes, and fetch updates with `since`. */
 export const textServer = { start: startServer, submit, since } as const;
+/** An editor of a shared text: `join` a server, `edit` the text, and `receive` updates. */
 export const textSite = { join, edit, receive } as const;

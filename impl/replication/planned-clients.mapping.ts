@@ -1,4 +1,5 @@
-// The clients of specs/replication/read-concerns.ts and consistency-levels.ts: one writes and reads, the other reads twice.
+// Maps the clients of specs/replication/read-concerns.ts and consistency-levels.ts, for both of
+// their mappings. One client writes and then reads, and the other reads twice.
 import { type Unobserved, unobserved } from "../../specs/language/index.ts";
 import type { RequestId } from "../kit/protocol.ts";
 import type { Cluster } from "../runtime/cluster.ts";
@@ -13,7 +14,10 @@ const isRequest =
   (other: RequestId): boolean =>
     one.session === other.session && one.seq === other.seq;
 
-/** The specs read in one step, which may come at any time between request and answer. A key without a value is "old". */
+/**
+ * The specs read in one step, which may happen at any time between request and reply, so the phase
+ * is unobserved until then. A key without a value maps to "old".
+ */
 export const viewClients = <P extends Protocol, Op>(
   cluster: Cluster<P>,
   requestOf: (op: Op) => RequestId,
@@ -25,7 +29,7 @@ export const viewClients = <P extends Protocol, Op>(
     const { value } = reply.result as { readonly value?: "new" | null };
     if (value === undefined)
       throw new Error(
-        `a read was answered with ${reply.result.type}, which the spec does not have`,
+        `a read returned ${reply.result.type}, which the spec does not model`,
       );
     return { type: "Value", value: value ?? "old" };
   };

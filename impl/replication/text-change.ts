@@ -1,25 +1,29 @@
 /**
- * Changes of a text: how they are applied, put together, and transformed when another change came first.
+ * Text changes for operational transformation: applying, composing and transforming them.
  *
- * Places and lengths count UTF-16 units, as JavaScript does.
+ * Positions and lengths count UTF-16 units, as in JavaScript.
  *
- * Source: Ressel, Nitsche-Ruhland and Gunzenhäuser, "An Integrating, Transformation-Oriented Approach to Concurrency Control and Undo in
- *         Group Editors", CSCW 1996, for what a transformation has to promise (TP1).
+ * Source: Ressel, Nitsche-Ruhland and Gunzenhäuser, "An Integrating, Transformation-Oriented
+ *         Approach to Concurrency Control and Undo in Group Editors", CSCW 1996, for the property
+ *         that a transformation must satisfy (TP1).
  * Spec:   specs/replication/operational-transform/edit.ts, for edits of one character.
  */
 
-/** From the start of the text to its end: how many characters stay (3), how many are deleted (-3), and what is inserted ("abc"). */
+/**
+ * Parts that cover the whole text in order: 3 retains three characters, -3 deletes three, and "abc"
+ * inserts that string.
+ */
 export type Change = readonly Part[];
 type Part = number | string;
 
-/** Deletes as many characters as `count` says, and inserts a text in their place. */
+/** Creates a change that deletes `count` characters at position `at` and inserts a string there. */
 export const splice = (text: string, at: number, count: number, inserted: string): Change => {
-  assertInRange("place", at, text.length);
+  assertInRange("position", at, text.length);
   assertInRange("number of characters", count, text.length - at);
   return normalize([at, inserted, -count, text.length - at - count]);
 };
 
-/** @throws RangeError where the change was made for a text of another length. */
+/** @throws RangeError if the change was made for a text of a different length. */
 export const apply = (text: string, change: Change): string => {
   let at = 0;
   let changed = "";
@@ -32,12 +36,12 @@ export const apply = (text: string, change: Change): string => {
   }
   if (at !== text.length)
     throw new RangeError(
-      `the change is for a text of ${at} characters, and this one has ${text.length}.`,
+      `the change is for a text of ${at} characters, but this one has ${text.length}.`,
     );
   return changed;
 };
 
-/** One change that does what both do, one after the other. */
+/** Returns one change that has the effect of `first` followed by `second`. */
 export const compose = (first: Change, second: Change): Change => {
   const [one, other] = [new ChangeReader(first), new ChangeReader(second)];
   const parts: Part[] = [];
@@ -54,8 +58,9 @@ export const compose = (first: Change, second: Change): Change => {
 };
 
 /**
- * The change, made for the same text as `other`, as it has to be applied after that one. Of two insertions at the same place, that of
- * the change comes first if `isFirst` says so; then it must be false where the two are exchanged.
+ * Rewrites `change` so that it applies after `other`. Both were made for the same text. If both
+ * insert at the same position, `isFirst` puts the insertion of `change` first. The call with the
+ * arguments swapped must pass the opposite value.
  */
 export const transform = (change: Change, other: Change, isFirst: boolean): Change => {
   const [ours, theirs] = [new ChangeReader(change), new ChangeReader(other)];
@@ -67,7 +72,7 @@ export const transform = (change: Change, other: Change, isFirst: boolean): Chan
     else if (ours.part === undefined && theirs.part === undefined) return normalize(parts);
     else {
       const [a, b] = takeEqualParts(ours, theirs);
-      // What the other has deleted neither stays nor can be deleted again.
+      // Characters that the other change deleted can be neither retained nor deleted again.
       if (typeof b === "number" && b > 0) parts.push(a);
     }
   }
@@ -76,7 +81,7 @@ export const transform = (change: Change, other: Change, isFirst: boolean): Chan
 const getPartLength = (part: Part): number =>
   typeof part === "string" ? part.length : Math.abs(part);
 
-/** Reads a change in pieces. */
+/** A cursor over a change, which can split a part. */
 class ChangeReader {
   part: Part | undefined;
   private next = 1;
@@ -87,7 +92,7 @@ class ChangeReader {
     this.part = this.change[0];
   }
 
-  /** The next piece, of that length at most. */
+  /** Consumes up to `length` characters of the current part. */
   take(length = Number.POSITIVE_INFINITY): Part {
     const { part } = this;
     if (part === undefined) throw new RangeError("the changes are for texts of different lengths.");
@@ -100,42 +105,45 @@ class ChangeReader {
   }
 }
 
-/** The next pieces of both, of the same length. */
+/** Consumes the same number of characters from both changes. */
 const takeEqualParts = (one: ChangeReader, other: ChangeReader): [Part, Part] => {
   const length = Math.min(getPartLength(one.part ?? ""), getPartLength(other.part ?? ""));
   return [one.take(length || undefined), other.take(length || undefined)];
 };
 
-/** Without empty parts, neighbours of a kind as one, and insertions before deletions: changes that do the same are the same. */
+/**
+ * Gives equivalent changes one form: it drops empty parts, joins neighbours of the same kind, and
+ * puts insertions before deletions.
+ */
 const normalize = (parts: readonly Part[]): Change => {
-  const tidied: Part[] = [];
+  const normalized: Part[] = [];
   let inserted = "";
   let deleted = 0;
   const flush = () => {
-    if (inserted !== "") tidied.push(inserted);
-    if (deleted !== 0) tidied.push(deleted);
+    if (inserted !== "") normalized.push(inserted);
+    if (deleted !== 0) normalized.push(deleted);
     inserted = "";
     deleted = 0;
   };
-  let kept = 0;
+  let retained = 0;
   for (const part of parts) {
     if (getPartLength(part) === 0) continue;
     if (typeof part === "number" && part > 0) {
       flush();
-      kept += part;
+      retained += part;
       continue;
     }
-    if (kept > 0) tidied.push(kept);
-    kept = 0;
+    if (retained > 0) normalized.push(retained);
+    retained = 0;
     if (typeof part === "string") inserted += part;
     else deleted += part;
   }
   flush();
-  if (kept > 0) tidied.push(kept);
-  return tidied;
+  if (retained > 0) normalized.push(retained);
+  return normalized;
 };
 
-const assertInRange = (what: string, number: number, most: number): void => {
-  if (!Number.isInteger(number) || number < 0 || number > most)
-    throw new RangeError(`the ${what} is ${number}. Give a whole number from 0 to ${most}.`);
+const assertInRange = (what: string, number: number, max: number): void => {
+  if (!Number.isInteger(number) || number < 0 || number > max)
+    throw new RangeError(`the ${what} must be an integer from 0 to ${max}, but it is ${number}.`);
 };

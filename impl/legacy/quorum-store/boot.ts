@@ -1,3 +1,4 @@
+// Builds the flat state of a quorum store node at boot, for the legacy core.
 import { replayLog } from "../../kit/create-core.ts";
 import type { QuorumStoreConfig } from "../../replication/quorum-store/config.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
@@ -6,7 +7,10 @@ import { flattenState, type StoreState } from "../../replication/quorum-store/st
 import type { Durable, NodeId } from "../../runtime/core.ts";
 import { handlersWith } from "./turn.ts";
 
-/** What a node knows from its disk. @throws RangeError when the node is none of those that it is configured with. */
+/**
+ * Replays the node's log.
+ * @throws RangeError if the node is not in the configuration.
+ */
 export const bootState = (
   rules: QuorumRules,
   config: QuorumStoreConfig,

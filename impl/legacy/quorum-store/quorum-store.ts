@@ -1,4 +1,4 @@
-// The store as a core of the runtime, with a flat state.
+// The quorum store as a runtime core with a flat state, as earlier releases exported it.
 import { coreMetadata } from "../../kit/create-core.ts";
 import type { QuorumStore } from "../../replication/quorum-store/protocol.ts";
 import { type QuorumRules, quorumRules } from "../../replication/quorum-store/rules.ts";
@@ -7,11 +7,11 @@ import type { Core } from "../../runtime/core.ts";
 import { bootState } from "./boot.ts";
 import { Turn } from "./turn.ts";
 
-/** The protocol; with other rules, another protocol, which is wrong. */
+/** Creates the core. Tests pass other `rules` to seed bugs. */
 export const quorumStore = (rules: QuorumRules = quorumRules): Core<QuorumStore> =>
   coreWith(rules, false);
 
-/** The same, but it edits its state in place. */
+/** Like `quorumStore`, but the core modifies its state in place. */
 export const liveQuorumStore = (): Core<QuorumStore> => coreWith(quorumRules, true);
 
 const coreWith = (rules: QuorumRules, isInPlace: boolean): Core<QuorumStore> => ({

@@ -1,4 +1,5 @@
-// One step of a node of the store. It is a node of the kit, so the store's handlers take it.
+// One step of a quorum store node with a flat state. `Turn` implements the kit's node interface, so
+// the store's handlers run on it unchanged.
 import { prepareHandlers } from "../../kit/create-core.ts";
 import { EARLY } from "../../kit/protocol.ts";
 import { createCheckpointPages } from "../../replication/quorum-store/checkpoint.ts";
@@ -27,7 +28,7 @@ export class Turn extends FlatTurn<QuorumStore, StoreState> {
     this.rules = rules;
     this.memory.rewriting = before.checkpoint;
     this.loopback = this.state.loopback;
-    // These are too large to copy: see `withValue`.
+    // These are too large to copy. Freezing them makes `setValueCopyOnWrite` copy on demand.
     if (!isInPlace) for (const map of [before.copies, before.writes.young]) Object.freeze(map);
   }
 
@@ -89,7 +90,7 @@ export class Turn extends FlatTurn<QuorumStore, StoreState> {
   }
 }
 
-/** The number of the last of these records. They are not applied. */
+/** Logs the records without applying them, and returns the LSN of the last one. */
 export const append = (turn: Turn, records: readonly StoreRecord[]): Lsn => {
   turn.log(records);
   return turn.lsn;

@@ -1,3 +1,4 @@
+// Builds the flat state of a two-phase commit node at boot, for the legacy core.
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { CommitConfig } from "../../commit/two-phase-commit/config.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
@@ -6,7 +7,10 @@ import type { CommitRecord } from "../../commit/two-phase-commit/schema.ts";
 import { joinRecords } from "../../kit/fragments.ts";
 import type { Durable, NodeId } from "../../runtime/core.ts";
 
-/** Before its records are replayed. @throws RangeError when the node is none of those that it is configured with. */
+/**
+ * Returns the state before replay.
+ * @throws RangeError if the node is not in the configuration.
+ */
 export const blank = (
   config: CommitConfig,
   self: NodeId,

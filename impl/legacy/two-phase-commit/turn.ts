@@ -1,4 +1,5 @@
-// One step of a site. It is a node of the kit, so the handlers of two-phase commit take it.
+// One step of a two-phase commit node with a flat state. `Turn` implements the kit's node
+// interface, so the protocol's handlers run on it unchanged.
 
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { CommitTimer, TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
@@ -38,7 +39,7 @@ export class Turn<S extends AnyState = AnyState> extends FlatTurn<TwoPhaseCommit
   constructor(before: S, rules: CommitRules, isInPlace = false) {
     super(handlersWith(rules), before, isInPlace ? null : (TABLES[before.role] as (keyof S)[]));
     this.rules = rules;
-    // These are too large to copy: see `withValue`.
+    // These are too large to copy. Freezing them makes `setValueCopyOnWrite` copy on demand.
     if (!isInPlace)
       Object.freeze(before.role === "coordinator" ? before.remembered.young : before.accounts);
   }
@@ -51,7 +52,7 @@ export class Turn<S extends AnyState = AnyState> extends FlatTurn<TwoPhaseCommit
     this.state[field] = value;
   }
 
-  /** Each record is an effect of its own. */
+  /** Emits one `append` effect for each record. */
   override log(records: Iterable<Tagged>): void {
     for (const record of records) super.log([record]);
   }
@@ -74,7 +75,7 @@ export type CoordinatorTurn = Turn<CoordinatorState>;
 export type ParticipantTurn = Turn<ParticipantState>;
 type AnyTurn = Pick<Turn, "log" | "lsn" | "send" | "reply" | "reject">;
 
-/** The number of the record. It is not applied. */
+/** Logs the record without applying it, and returns its LSN. */
 export const append = (turn: AnyTurn, record: CommitRecord): Lsn => {
   turn.log([record]);
   return turn.lsn;

@@ -1,4 +1,4 @@
-// Two-phase commit as a core of the runtime, with a flat state.
+// Two-phase commit as a runtime core with a flat state, as earlier releases exported it.
 
 import { commit } from "../../commit/two-phase-commit/commit.ts";
 import type { TwoPhaseCommit } from "../../commit/two-phase-commit/node.ts";
@@ -8,11 +8,11 @@ import type { Core } from "../../runtime/core.ts";
 import { blank, boot } from "./boot.ts";
 import { Turn } from "./turn.ts";
 
-/** The protocol; with other rules, another protocol, which is wrong. */
+/** Creates the core. Tests pass other `rules` to seed bugs. */
 export const twoPhaseCommit = (rules: CommitRules = commitRules): Core<TwoPhaseCommit> =>
   coreWith(rules, false);
 
-/** The same, but it edits its state in place. */
+/** Like `twoPhaseCommit`, but the core modifies its state in place. */
 export const liveTwoPhaseCommit = (): Core<TwoPhaseCommit> => coreWith(commitRules, true);
 
 const coreWith = (rules: CommitRules, isInPlace: boolean): Core<TwoPhaseCommit> => ({

@@ -1,10 +1,11 @@
 /**
- * A counter that only grows. Each replica counts its own increments; the value is the sum.
+ * A grow-only counter (G-Counter). Each replica counts its own increments, and the value is their
+ * sum.
  *
  * States are immutable and plain JSON.
  *
- * Source: Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data Types",
- *         INRIA RR-7506, 2011, section 3.1.
+ * Source: Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and
+ *         Commutative Replicated Data Types", INRIA RR-7506, 2011, section 3.1.
  * Spec:   specs/replication/crdts/crdt-counter.ts
  */
 import {
@@ -15,20 +16,23 @@ import {
   toSortedRecord,
 } from "./sorted-record.ts";
 
-/** How much each replica has added. */
+/** The state of a grow-only counter: the total that each replica has added. */
 export type GCounter = SortedRecord<number>;
 
 const empty: GCounter = {};
 
-/** @throws RangeError where `by` is no whole number from 0, or the count would no longer be exact. */
+/**
+ * Adds `by`.
+ * @throws RangeError if `by` is not a non-negative integer, or the count would exceed 2^53 - 1.
+ */
 const increment = (counter: GCounter, replica: string, by = 1): GCounter => {
   assertReplicaName(replica);
   if (!Number.isSafeInteger(by) || by < 0)
-    throw new RangeError(`the increment is ${by}. Give a whole number from 0.`);
+    throw new RangeError(`the increment must be a non-negative integer, but it is ${by}.`);
   const count = (getOwn(counter, replica) ?? 0) + by;
   if (!Number.isSafeInteger(count))
     throw new RangeError(
-      `the count of ${replica} would exceed ${Number.MAX_SAFE_INTEGER}, the greatest exact number.`,
+      `the count of ${replica} would exceed ${Number.MAX_SAFE_INTEGER}, the largest safe integer.`,
     );
   return toSortedRecord(Object.entries({ ...counter, [replica]: count }));
 };
@@ -39,4 +43,5 @@ const value = (counter: GCounter): number =>
 const merge = (one: GCounter, other: GCounter): GCounter =>
   mergeRecords(one, other, (a = 0, b = 0) => Math.max(a, b));
 
+/** A counter that only grows. Start from `empty`, and `merge` states in any order. */
 export const gCounter = { empty, increment, value, merge } as const;

@@ -1,42 +1,52 @@
-// The counter, the register, the set and the sequence, for replicas that send operations: see `by-operations.ts`.
+/**
+ * Operation-based CRDTs: a counter, a register, a set and a sequence whose replicas send operations
+ * instead of whole states. The other files of this folder hold the state-based CRDTs, one each.
+ *
+ * An operation must be executed exactly once, and after every operation that its origin had
+ * executed (causal delivery). The replicas ensure both, so messages may be duplicated or reordered.
+ * Every message must arrive eventually.
+ *
+ * Replicas and operations are immutable and plain JSON. A replica that has lost its state must take
+ * a new name.
+ *
+ * Source: Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and
+ *         Commutative Replicated Data Types", INRIA RR-7506, 2011, section 2.2.2.
+ * Spec:   specs/replication/crdts/crdt-operations.ts
+ */
 
 import { type LwwRegister, lwwRegister } from "./lww-register.ts";
 import { type Sequence, sequence } from "./sequence.ts";
 import { assertReplicaName, getOwn, type SortedRecord, toSortedRecord } from "./sorted-record.ts";
 
-/**
- * Replicas that send operations in place of their states. Operations must be executed once each, and after all that their replica had
- * executed. A replica sees to both, so messages can be repeated or out of order. But each must arrive at last.
- *
- * Replicas and operations are immutable and plain JSON. A replica that has lost its state must take a new name.
- *
- * Source: Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data Types",
- *         INRIA RR-7506, 2011, section 2.2.2.
- * Spec:   specs/replication/crdts/crdt-operations.ts
- */
-
+/** An update, as it is sent to the other replicas. */
 export interface Operation<C> {
+  /** The name of the replica that made the update. */
   readonly by: string;
-  /** How many operations of each replica were executed before it. */
+  /** A vector clock: how many operations of each replica were executed before this one. */
   readonly after: SortedRecord<number>;
+  /** The update itself. Its form depends on the data type. */
   readonly change: C;
 }
 
+/** One replica of an operation-based CRDT, with state `S` and changes `C`. */
 export interface Replica<S, C> {
+  /** The replica's unique name. */
   readonly name: string;
+  /** The state of the data type. Read it with the type's `value` function. */
   readonly state: S;
+  /** How many operations of each replica have been executed here. */
   readonly executed: SortedRecord<number>;
-  /** Operations that came before their causes. */
+  /** Operations that arrived before their causal predecessors, and wait for them. */
   readonly early: readonly Operation<C>[];
 }
 
-/** The replica after an update, and what to send to all others. */
+/** The result of an update: the new replica, and the operation to send to all others. */
 export type Updated<S, C> = readonly [replica: Replica<S, C>, operation: Operation<C>];
 
-/** What an operation does. Those that are concurrent must commute. */
+/** Applies an operation to a state. Concurrent operations must commute. */
 type Effect<S, C> = (state: S, operation: Operation<C>) => S;
 
-/** Its place among the operations of its replica, from 1. */
+/** Returns the operation's position among those of its replica, starting at 1. */
 export const getSequenceNumber = ({ by, after }: Operation<unknown>): number =>
   (getOwn(after, by) ?? 0) + 1;
 
@@ -72,6 +82,7 @@ const findDeliverable = <S, C>({ early, executed }: Replica<S, C>): Operation<C>
     Object.entries(after).every(([name, count]) => count <= (getOwn(executed, name) ?? 0)),
   );
 
+/** Ignores a duplicate. Otherwise buffers the operation, and executes all that are ready. */
 export const receiveRemote = <S, C>(
   replica: Replica<S, C>,
   operation: Operation<C>,
@@ -80,7 +91,7 @@ export const receiveRemote = <S, C>(
   const { by, after, change } = operation ?? {};
   if (typeof by !== "string" || typeof after !== "object" || after === null || change === undefined)
     throw new TypeError(
-      "this is no operation. Give the second of the two values that an update returns.",
+      "this is not an operation. Pass the second of the two values that an update returns.",
     );
   const number = getSequenceNumber(operation);
   if (
@@ -94,17 +105,21 @@ export const receiveRemote = <S, C>(
   return current;
 };
 
-/** The sum is in decimal digits: one that was rounded would depend on the order of the operations. */
+/**
+ * A replica of a counter. The sum is a decimal string, because a rounded sum would depend on the
+ * order of the operations.
+ */
 export type OpCounter = Replica<string, number>;
 const applyCounterChange = (sum: string, { change }: Operation<number>): string =>
   String(BigInt(sum) + BigInt(change));
 
+/** An operation-based counter that goes up and down. */
 export const opCounter = {
   create: (name: string): OpCounter => createReplica(name, "0"),
   /** The amount may be negative. */
   add: (counter: OpCounter, amount = 1) => {
     if (!Number.isSafeInteger(amount))
-      throw new RangeError(`the amount is ${amount}. Give a whole number.`);
+      throw new RangeError(`the amount must be an integer, but it is ${amount}.`);
     return applyLocal(counter, amount, applyCounterChange);
   },
   receive: (counter: OpCounter, operation: Operation<number>): OpCounter =>
@@ -112,10 +127,12 @@ export const opCounter = {
   value: ({ state }: OpCounter): number => Number(state),
 } as const;
 
+/** A replica of a last-writer-wins register. */
 export type OpRegister<V> = Replica<LwwRegister<V>, LwwRegister<V>>;
 const applyRegisterChange = <V>(state: LwwRegister<V>, { change }: Operation<LwwRegister<V>>) =>
   lwwRegister.merge(state, change);
 
+/** An operation-based register in which the last writer wins. */
 export const opRegister = {
   create: <V>(name: string, value: V): OpRegister<V> =>
     createReplica(name, lwwRegister.create(value)),
@@ -130,21 +147,22 @@ export const opRegister = {
   value: <V>({ state }: OpRegister<V>): V => state.value,
 } as const;
 
-/** For each element, the last addition of each replica that was not removed. */
+/** For each element, the sequence number of each replica's last addition that is still live. */
 type Additions = SortedRecord<SortedRecord<number>>;
 type SetChange = readonly [does: "add" | "remove", element: string];
+/** A replica of an observed-remove set of strings. */
 export type OpSet = Replica<Additions, SetChange>;
 
 const applySetChange = (state: Additions, operation: Operation<SetChange>): Additions => {
-  const [does, element] = operation.change;
+  const [kind, element] = operation.change;
   if (typeof element !== "string")
     throw new TypeError(
-      `an element is ${JSON.stringify(element)}. Give texts, such as the ids of things.`,
+      `elements must be strings, such as ids, but one is ${JSON.stringify(element)}.`,
     );
   const before = getOwn(state, element) ?? {};
-  // A removal takes away the additions that its replica had seen.
+  // A removal cancels only the additions that its replica had seen.
   const additions =
-    does === "add"
+    kind === "add"
       ? Object.entries({ ...before, [operation.by]: getSequenceNumber(operation) })
       : Object.entries(before).filter(
           ([by, number]) => number > (getOwn(operation.after, by) ?? 0),
@@ -155,6 +173,7 @@ const applySetChange = (state: Additions, operation: Operation<SetChange>): Addi
   );
 };
 
+/** An operation-based set of strings. An addition wins over a concurrent removal. */
 export const opSet = {
   create: (name: string): OpSet => createReplica(name, {}),
   add: (set: OpSet, element: string) =>
@@ -167,7 +186,7 @@ export const opSet = {
   value: ({ state }: OpSet): string[] => Object.keys(state),
 } as const;
 
-/** An operation holds the items that were inserted or removed. */
+/** A replica of a sequence. Its operations hold the items that were inserted or removed. */
 export type OpSequence<V> = Replica<Sequence<V>, Sequence<V>>;
 const applySequenceChange = <V>(state: Sequence<V>, { change }: Operation<Sequence<V>>) =>
   sequence.merge(state, change);
@@ -181,6 +200,7 @@ const recordEdit = <V>(list: OpSequence<V>, edited: Sequence<V>) => {
   );
 };
 
+/** An operation-based sequence, such as a text or a list. */
 export const opSequence = {
   create: <V = string>(name: string): OpSequence<V> => createReplica(name, []),
   insert: <V>(list: OpSequence<V>, index: number, values: Iterable<V>) =>

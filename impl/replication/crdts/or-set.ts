@@ -1,14 +1,17 @@
 /**
- * An observed-remove set of texts: a removal takes away only the additions that its replica has seen. An element that is added and
- * removed at the same time stays, and what was removed can be added again.
+ * An observed-remove set (OR-Set) of strings. A removal cancels only the additions that its replica
+ * has seen. So an addition wins over a concurrent removal, and a removed element can be added
+ * again.
  *
- * Each addition has a number of its replica. A state says up to which number it has seen the additions of each replica, so an
- * addition that was seen and is not there was removed. Removed elements take no space.
+ * Each replica numbers its additions. A state records the highest number that it has seen from each
+ * replica, so an addition that was seen but is absent must have been removed. Removed elements
+ * therefore take no space.
  *
- * States are immutable and plain JSON. A replica that has lost its state must take a new name: it would number its additions as before.
+ * States are immutable and plain JSON. A replica that has lost its state must take a new name, or
+ * it would reuse its numbers.
  *
  * Source: Bieniusa et al., "An Optimized Conflict-free Replicated Set", INRIA RR-8083, 2012.
- * Spec:   specs/replication/crdts/crdt-set.ts, which keeps what was removed.
+ * Spec:   specs/replication/crdts/crdt-set.ts, which keeps tombstones.
  */
 import {
   assertReplicaName,
@@ -18,20 +21,21 @@ import {
   toSortedRecord,
 } from "./sorted-record.ts";
 
+/** The state of an observed-remove set of strings. */
 export interface OrSet {
-  /** The number of the last addition that was seen of each replica. */
+  /** For each replica, the number of its last addition that this state has seen. */
   readonly seen: SortedRecord<number>;
-  /** For each element, the last addition of each replica that was not removed. */
+  /** For each element, the number of each replica's last addition that is still live. */
   readonly elements: SortedRecord<SortedRecord<number>>;
 }
 
 const empty: OrSet = { seen: {}, elements: {} };
 
 const assertStrings = (elements: readonly string[]): void => {
-  const wrong = elements.find((element) => typeof element !== "string");
-  if (wrong !== undefined)
+  const invalid = elements.find((element) => typeof element !== "string");
+  if (invalid !== undefined)
     throw new TypeError(
-      `an element is ${JSON.stringify(wrong)}. Give texts, such as the ids of things.`,
+      `elements must be strings, such as ids, but one is ${JSON.stringify(invalid)}.`,
     );
 };
 
@@ -52,7 +56,7 @@ const add = ({ seen, elements }: OrSet, replica: string, ...added: readonly stri
   };
 };
 
-/** Removes elements, as far as they are there. */
+/** Removes elements. Those that are not in the set are ignored. */
 const remove = ({ seen, elements }: OrSet, ...removed: readonly string[]): OrSet => {
   assertStrings(removed);
   const gone = new Set(removed);
@@ -64,12 +68,12 @@ const remove = ({ seen, elements }: OrSet, ...removed: readonly string[]): OrSet
 
 const has = ({ elements }: OrSet, element: string): boolean => Object.hasOwn(elements, element);
 
-/** The elements, in an order that is the same at all replicas. */
+/** Returns the elements, in the same order at all replicas. */
 const value = ({ elements }: OrSet): string[] => Object.keys(elements);
 
 const merge = (one: OrSet, other: OrSet): OrSet => {
-  /** An addition that one side lacks is new to it, or was removed there. */
-  const kept = (
+  /** An addition that only one side has survives if the other side has not seen it yet. */
+  const mergeAddition = (
     a: number | undefined,
     b: number | undefined,
     replica: string,
@@ -81,10 +85,11 @@ const merge = (one: OrSet, other: OrSet): OrSet => {
   return {
     seen: mergeRecords(one.seen, other.seen, (a = 0, b = 0) => Math.max(a, b)),
     elements: mergeRecords(one.elements, other.elements, (a = {}, b = {}) => {
-      const additions = mergeRecords(a, b, kept);
+      const additions = mergeRecords(a, b, mergeAddition);
       return Object.keys(additions).length === 0 ? undefined : additions;
     }),
   };
 };
 
+/** A set of strings in which an addition wins over a concurrent removal. Start from `empty`. */
 export const orSet = { empty, add, remove, has, value, merge } as const;

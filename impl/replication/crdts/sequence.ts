@@ -1,28 +1,34 @@
 /**
- * A sequence that several replicas edit at once, such as a text or a list: a replicated growable array (RGA).
+ * A sequence that several replicas edit at once, such as a text or a list: a replicated growable
+ * array (RGA).
  *
- * Each item knows which one it was inserted after. Of the items that were inserted at the same place the latest comes first. A removed
- * item loses its value, and stays as a place that others may have inserted after.
+ * Each item records the item that it was inserted after. Among items inserted after the same one,
+ * the latest comes first. A removed item loses its value but stays as a tombstone, because other
+ * replicas may have inserted after it.
  *
- * States are immutable, and plain JSON if the values are. A replica that has lost its state must take a new name.
+ * States are immutable, and plain JSON if the values are. A replica that has lost its state must
+ * take a new name.
  *
- * Source: Roh, Jeon, Kim and Lee, "Replicated abstract data types: Building blocks for collaborative applications", JPDC 71(3), 2011.
+ * Source: Roh, Jeon, Kim and Lee, "Replicated abstract data types: Building blocks for
+ *         collaborative applications", JPDC 71(3), 2011.
  * Spec:   specs/replication/crdts/crdt-sequence.ts
  */
 import { assertReplicaName } from "./sorted-record.ts";
 
-/** The time and the replica of an insertion. */
+/** Identifies an item by the logical time and the replica of its insertion. */
 export type ItemId = readonly [time: number, by: string];
 
+/** One element of a sequence, or the tombstone of a removed one. */
 export interface Item<V> {
+  /** The item's unique id. */
   readonly id: ItemId;
-  /** The item that it was inserted after; null at the beginning. */
+  /** The item that this one was inserted after, or null if it was inserted at the start. */
   readonly after: ItemId | null;
-  /** A removed item has none. */
+  /** The value. It is absent once the item has been removed. */
   readonly value?: V;
 }
 
-/** The items in their order. */
+/** The state of a sequence: its items in order, including tombstones. */
 export type Sequence<V> = readonly Item<V>[];
 
 const empty: Sequence<never> = [];
@@ -33,18 +39,19 @@ const isVisible = <V>(item: Item<V>): item is Item<V> & { readonly value: V } =>
 const value = <V>(sequence: Sequence<V>): V[] =>
   sequence.filter(isVisible).map((item) => item.value);
 
-/** The places of the items that are there. */
+/** Returns the positions of the items that are not tombstones. */
 const findVisiblePositions = <V>(sequence: Sequence<V>): number[] =>
-  sequence.flatMap((item, place) => (isVisible(item) ? [place] : []));
+  sequence.flatMap((item, position) => (isVisible(item) ? [position] : []));
 
-const assertInRange = (what: string, number: number, most: number): void => {
-  if (!Number.isInteger(number) || number < 0 || number > most)
-    throw new RangeError(`the ${what} is ${number}. Give a whole number from 0 to ${most}.`);
+const assertInRange = (what: string, number: number, max: number): void => {
+  if (!Number.isInteger(number) || number < 0 || number > max)
+    throw new RangeError(`the ${what} must be an integer from 0 to ${max}, but it is ${number}.`);
 };
 
 /**
- * Inserts values so that the first one has the given index. A text is inserted character by character.
- * @throws RangeError where the index is beyond the end.
+ * Inserts values so that the first one has the given index. A string is inserted character by
+ * character.
+ * @throws RangeError if the index is beyond the end.
  */
 const insert = <V>(
   sequence: Sequence<V>,
@@ -53,40 +60,40 @@ const insert = <V>(
   values: Iterable<V>,
 ): Sequence<V> => {
   assertReplicaName(replica);
-  const there = findVisiblePositions(sequence);
-  assertInRange("index", index, there.length);
-  const place = index === 0 ? 0 : there[index - 1] + 1;
+  const visible = findVisiblePositions(sequence);
+  assertInRange("index", index, visible.length);
+  const position = index === 0 ? 0 : visible[index - 1] + 1;
   let time = sequence.reduce((latest, { id }) => Math.max(latest, id[0]), 0);
-  let after = index === 0 ? null : sequence[place - 1].id;
+  let after = index === 0 ? null : sequence[position - 1].id;
   const items: Item<V>[] = [];
   for (const value of values) {
     if (value === undefined)
-      throw new TypeError("a value is undefined, which JSON cannot hold. Give null for no value.");
+      throw new TypeError("a value is undefined, which JSON cannot hold. Use null instead.");
     const id: ItemId = [++time, replica];
     items.push({ id, after, value });
     after = id;
   }
-  // Later than all others, they come first among what was inserted there.
-  return [...sequence.slice(0, place), ...items, ...sequence.slice(place)];
+  // The new items have the latest timestamps, so they precede earlier insertions at this position.
+  return [...sequence.slice(0, position), ...items, ...sequence.slice(position)];
 };
 
 /**
- * Removes as many values as `count` says, from the index on.
- * @throws RangeError where there are fewer.
+ * Removes `count` values, starting at `index`.
+ * @throws RangeError if the sequence is too short.
  */
 const remove = <V>(sequence: Sequence<V>, index: number, count = 1): Sequence<V> => {
-  const there = findVisiblePositions(sequence);
-  assertInRange("index", index, there.length);
-  assertInRange("count", count, there.length - index);
-  const removed = new Set(there.slice(index, index + count));
-  return sequence.map((item, place) =>
-    removed.has(place) ? { id: item.id, after: item.after } : item,
+  const visible = findVisiblePositions(sequence);
+  assertInRange("index", index, visible.length);
+  assertInRange("count", count, visible.length - index);
+  const removed = new Set(visible.slice(index, index + count));
+  return sequence.map((item, position) =>
+    removed.has(position) ? { id: item.id, after: item.after } : item,
   );
 };
 
 const formatId = (id: ItemId | null): string => (id === null ? "" : `${id[0]} ${id[1]}`);
 
-/** @throws RangeError where a state is not whole: it has an item after one that it lacks. */
+/** @throws RangeError if a state is incomplete: an item refers to a predecessor that is missing. */
 const merge = <V>(one: Sequence<V>, other: Sequence<V>): Sequence<V> => {
   const items = new Map(one.map((item) => [formatId(item.id), item]));
   for (const item of other) {
@@ -96,29 +103,33 @@ const merge = <V>(one: Sequence<V>, other: Sequence<V>): Sequence<V> => {
   return orderItems(items);
 };
 
-/** After each item come those that were inserted there, the latest first. A long text is a deep tree: no recursion. */
+/**
+ * Orders the items depth first: each is followed by those inserted after it, latest first. It uses
+ * a stack, because a long text is a deep tree.
+ */
 const orderItems = <V>(items: ReadonlyMap<string, Item<V>>): Sequence<V> => {
-  const following = new Map<string, Item<V>[]>();
+  const children = new Map<string, Item<V>[]>();
   for (const item of items.values()) {
     const after = formatId(item.after);
-    const same = following.get(after);
-    if (same === undefined) following.set(after, [item]);
-    else same.push(item);
+    const siblings = children.get(after);
+    if (siblings === undefined) children.set(after, [item]);
+    else siblings.push(item);
   }
-  // The last one is taken first.
-  for (const same of following.values())
-    same.sort((a, b) => a.id[0] - b.id[0] || (a.id[1] < b.id[1] ? -1 : 1));
+  // Sort in ascending order, because the stack pops the last one first.
+  for (const siblings of children.values())
+    siblings.sort((a, b) => a.id[0] - b.id[0] || (a.id[1] < b.id[1] ? -1 : 1));
   const ordered: Item<V>[] = [];
-  const left = [...(following.get("") ?? [])];
-  for (let item = left.pop(); item !== undefined; item = left.pop()) {
+  const stack = [...(children.get("") ?? [])];
+  for (let item = stack.pop(); item !== undefined; item = stack.pop()) {
     ordered.push(item);
-    for (const next of following.get(formatId(item.id)) ?? []) left.push(next);
+    for (const next of children.get(formatId(item.id)) ?? []) stack.push(next);
   }
   if (ordered.length < items.size)
     throw new RangeError(
-      "a sequence has an item after one that it lacks. Merge whole states only.",
+      "an item of the sequence follows an item that is missing. Merge only complete states.",
     );
   return ordered;
 };
 
+/** A sequence, such as a text or a list, that replicas edit concurrently. Start from `empty`. */
 export const sequence = { empty, insert, remove, value, merge } as const;

@@ -1,15 +1,16 @@
-// Dictionaries by the names of replicas or elements. Their keys are in order, so that equal states are equal JSON texts.
+// Records keyed by the names of replicas or elements, which the CRDTs use for their states.
 
+/** A record with sorted keys, so that equal states have equal JSON. */
 export type SortedRecord<V> = Readonly<Record<string, V>>;
 
-/** The value of a name. Names such as "constructor" are names like any other. */
+/** Looks up an own property, so that names such as "constructor" are safe. */
 export const getOwn = <V>(values: SortedRecord<V>, name: string): V | undefined =>
   Object.hasOwn(values, name) ? values[name] : undefined;
 
 export const toSortedRecord = <V>(entries: Iterable<readonly [string, V]>): SortedRecord<V> =>
   Object.fromEntries([...entries].sort(([one], [other]) => (one < other ? -1 : 1)));
 
-/** The names of both dictionaries with what `join` makes of their values; it leaves out a name by `undefined`. */
+/** Combines two records key by key. A key is left out if `join` returns undefined. */
 export const mergeRecords = <V>(
   one: SortedRecord<V>,
   other: SortedRecord<V>,
@@ -23,10 +24,10 @@ export const mergeRecords = <V>(
   return toSortedRecord(entries);
 };
 
-/** @throws TypeError where a replica has no name: two of them would take each other's updates for their own. */
+/** Rejects an empty name, because two unnamed replicas would confuse each other's updates. */
 export const assertReplicaName = (replica: string): void => {
   if (typeof replica !== "string" || replica === "")
     throw new TypeError(
-      `the name of the replica is ${JSON.stringify(replica)}. Give each replica a text of its own.`,
+      `the replica name is ${JSON.stringify(replica)}. Give each replica a unique, non-empty string.`,
     );
 };

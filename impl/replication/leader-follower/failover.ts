@@ -1,5 +1,6 @@
-// Who leads. A node claims a new epoch, hears how far the others are, and appoints the most advanced one. Whoever has answered follows
-// no earlier leader any more.
+// Failover. A node claims a new epoch, collects the last log position of each node, and appoints
+// the most up-to-date one as leader. A node that has answered a claim no longer follows earlier
+// leaders.
 
 import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
@@ -7,7 +8,7 @@ import type { RequestId } from "../../kit/protocol.ts";
 import { resendRequests } from "./requests.ts";
 import { countRequiredCopies, type LeaderFollowerNode } from "./schema.ts";
 
-/** Epochs are numbers of which each node has its own, so that no two nodes claim the same. */
+/** Each node owns the epochs that equal its rank modulo N, so no two nodes claim the same one. */
 const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {
   const nodes = [...config.nodes].sort();
   return (Math.floor(state.epoch / nodes.length) + 1) * nodes.length + nodes.indexOf(self);
@@ -16,10 +17,11 @@ const nextEpoch = ({ state, config, self }: LeaderFollowerNode): number => {
 const enterEpoch = (node: LeaderFollowerNode, epoch: number): void => {
   const { state, config } = node;
   node.append({ type: "Epoch", epoch, leads: state.leads });
-  // If nobody is appointed after all, it leads again.
+  // If the claim appoints nobody, the previous leader tries to lead again.
   if (state.leads) node.expireIn({ type: "claim" }, config.patience);
 };
 
+/** Starts a failover. `waiting` holds the `promote` requests to answer when it ends. */
 export const startClaim = (node: LeaderFollowerNode, waiting: RequestId[]): void => {
   const { state, config } = node;
   const epoch = nextEpoch(node);
@@ -49,7 +51,10 @@ export const onClaimed = (
   if (Object.keys(claim.positions).length === node.config.nodes.length) appointLeader(node);
 };
 
-/** Nodes among which there is one that has stored every acknowledged write. An asynchronous leader promises no such thing. */
+/**
+ * Returns how many nodes must answer so that one of them has every acknowledged write. The `async`
+ * mode gives no such guarantee, so one node is enough.
+ */
 const countRequiredAnswers = ({ config: { mode, nodes } }: LeaderFollowerNode): number =>
   mode === "async" ? 1 : nodes.length - countRequiredCopies(mode, nodes.length) + 1;
 
@@ -57,7 +62,8 @@ const appointLeader = (node: LeaderFollowerNode): void => {
   const { state, config, self } = node;
   const { claim } = state;
   if (claim === null) return;
-  // Its own disk may be the slowest. Of an asynchronous leader it is the one that counts.
+  // Wait for our own answer, even if our disk is the slowest. For an asynchronous leader, it is the
+  // one that matters.
   if (claim.positions[self] === undefined) return node.expireIn({ type: "claim" }, config.patience);
   const answered = Object.keys(claim.positions);
   if (answered.length < countRequiredAnswers(node)) {
@@ -70,18 +76,18 @@ const appointLeader = (node: LeaderFollowerNode): void => {
     state.claim = null;
   } else {
     const position = (id: string) => claim.positions[id];
-    const isAhead = (one: string, other: string) =>
+    const comparePositions = (one: string, other: string) =>
       position(one).epoch - position(other).epoch || position(one).index - position(other).index;
     claim.appointed = answered.reduce((best, one) => {
-      const ahead = isAhead(one, best);
-      return ahead > 0 || (ahead === 0 && one === self) ? one : best;
+      const order = comparePositions(one, best);
+      return order > 0 || (order === 0 && one === self) ? one : best;
     });
     node.send(claim.appointed, { type: "Lead", epoch: claim.epoch });
   }
   node.expireIn({ type: "claim" }, config.patience);
 };
 
-/** Some have not answered, or the one that was appointed is not heard. */
+/** Handles a claim's timeout: some nodes have not answered, or the appointed leader is silent. */
 export const onClaimTimer = (node: LeaderFollowerNode): void => {
   const { claim: own, leads, role, epoch } = node.state;
   if (role === "leader") return;
@@ -89,12 +95,12 @@ export const onClaimTimer = (node: LeaderFollowerNode): void => {
   else if (own !== null || leads) startClaim(node, own?.waiting ?? []);
 };
 
-/** Later epochs are followed, earlier leaders are told of them. */
+/** Handles the news that another node has seen a later epoch. */
 export const onLater = (node: LeaderFollowerNode, epoch: number): void => {
   if (epoch > node.state.epoch) enterEpoch(node, epoch);
 };
 
-/** Whether a message comes from the leader of this node's epoch. */
+/** Follows the sender and returns true, unless its epoch is stale. Then it tells the sender so. */
 export const acceptLeader = (node: LeaderFollowerNode, epoch: number, from: string): boolean => {
   const { state, config } = node;
   if (epoch < state.epoch) {
@@ -107,7 +113,7 @@ export const acceptLeader = (node: LeaderFollowerNode, epoch: number, from: stri
   return true;
 };
 
-/** Those who have asked for a leader, or something of it, need not wait any more. */
+/** Records the leader, answers waiting `promote` requests, and resends pending commands. */
 export const setLeader = (node: LeaderFollowerNode, leader: string): void => {
   const { state } = node;
   state.leader = leader;

@@ -1,5 +1,5 @@
-// The disks of the nodes and what clients were told, seen as specs/replication/high-water-mark.ts while the first leader stays. The
-// writes are numbered as in its log.
+// Maps the nodes' disks and the clients' replies to specs/replication/high-water-mark.ts, for runs
+// in which the first leader stays. Writes are numbered by their order in its log.
 
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
 import type { leaderFollower as specOf } from "../../../specs/replication/high-water-mark.ts";
@@ -24,7 +24,7 @@ export const leaderFollowerMapping = (
   const statesOf = durableStates(store, nodes);
   return {
     view: (cluster) => {
-      // A request that was passed on twice can have two entries. The second does nothing.
+      // A request that was forwarded twice can have two entries. The second has no effect.
       const logs = statesOf(cluster).map(({ log }) => [
         ...new Set(log.entries.flatMap(({ request }) => request ?? []).map(requestKey)),
       ]);

@@ -1,19 +1,27 @@
 /**
- * Leader-follower replication of any state machine: one node, the leader, takes all commands and writes them to its log, which the
- * others copy. The mode says who has stored a write before its client is told: all nodes (`sync`), the leader and one follower
- * (`semi-sync`), or the leader alone (`async`). So it survives the loss of all nodes but one, of any one node, or it is safe only as
- * long as the leader's disk is there and nobody else is promoted. With `majority` it survives the loss of any minority.
+ * Leader-follower replication of any state machine. The leader appends all commands to its log, and
+ * the followers copy it. The mode decides who must store a write before it is acknowledged:
  *
- * Nobody takes over by itself when the leader is down. An operator, or whatever watches the nodes, sends `promote` to any node. That
- * one asks how far the others are, and appoints the most advanced of those that answer. Each leader has an epoch of its own. Whoever
- * has answered follows no earlier epoch any more, and a node that comes back drops what the new leader does not have. A leader that
- * restarts before anybody else was promoted leads again.
+ * - `sync`: all nodes. A write survives the loss of all nodes but one.
+ * - `majority`: a majority. A write survives the loss of any minority.
+ * - `semi-sync`: the leader and one follower. A write survives the loss of any one node.
+ * - `async`: only the leader. A write is safe only while its disk lasts and nobody else is
+ *   promoted.
  *
- * Source:     Kleppmann, "Designing Data-Intensive Applications", 2017, chapter 5, for the modes; Apache Kafka, KIP-101, 2017, for
- *             truncation by epoch.
- * Spec:       specs/replication/leader-follower.ts. There a service that does not fail appoints the leader.
- * Simplified: Reads go through the log like writes, unless their concern is weaker. A follower that is far behind gets the state in one
- *             message, so that it must stay below 16 MB.
+ * Failover is not automatic. An operator or a monitor sends `promote` to any node, which appoints
+ * the most up-to-date node that answers, in a new epoch. A node that comes back drops the entries
+ * that the new leader lacks. A leader that restarts before anyone else was promoted leads again.
+ *
+ * This file wires up the handlers. `schema.ts` declares messages and state, `replication.ts` copies
+ * the log, `failover.ts` changes the leader, and `requests.ts` serves clients.
+ *
+ * Source:     Kleppmann, "Designing Data-Intensive Applications", 2017, chapter 5, for the modes;
+ *             Apache Kafka, KIP-101, 2017, for truncation by epoch.
+ * Spec:       specs/replication/leader-follower.ts, in which a fault-free service appoints the
+ *             leader.
+ * Simplified: Reads go through the log like writes, unless their read concern is weaker. A follower
+ *             that is far behind gets a snapshot in one message, so the state must stay below 16
+ *             MB.
  */
 
 import { dictionary } from "../../kit/fields.ts";
@@ -58,17 +66,17 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
     {
       initial: ({ mode, nodes }, self): LeaderFollowerState => ({
         copies: countRequiredCopies(mode, nodes.length),
-        // The first by name leads at first.
-        ...{ epoch: 0, leads: [...nodes].sort()[0] === self },
+        // The node whose name sorts first is the initial leader.
+        epoch: 0, leads: [...nodes].sort()[0] === self,
         log: { base: { index: 0, term: 0 }, entries: [], configurations: [] },
-        ...{ committed: 0, machine: machine.initial(), answered: dictionary() },
-        ...{ ...createEpochState(), claim: null, waiting: dictionary() },
+        committed: 0, machine: machine.initial(), answered: dictionary(),
+        ...createEpochState(), claim: null, waiting: dictionary(),
         asksAgain: false,
       }),
       start: (node) => {
         if (node.state.leads) startClaim(node, []);
       },
-      // A node that hears no leader serves nevertheless: it can be asked to promote one.
+      // A node serves requests even without a leader, so that it can be sent `promote`.
 
       apply: {
         Epoch: (state, { epoch, leads }) => {
@@ -76,13 +84,14 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
         },
         Entries: ({ log }, { after, entries }) => replaceAfter(log, after, entries),
         Installed: (state, { at, ...json }) => {
-          const [held, answered] = parseLong(json) as [unknown, LeaderFollowerState["answered"]];
-          // Entries after it stay, if they follow from it: after a crash a checkpoint may end here.
+          const [machineState, answered] = parseLong(json) as [unknown, LeaderFollowerState["answered"]];
+          // Keep later entries that continue the snapshot: after a crash, a checkpoint may end
+          // here.
           const follows = termAt(state.log, at.index) === at.epoch;
           const entries = follows ? entriesFrom(state.log, at.index + 1) : [];
           state.log = { base: { index: at.index, term: at.epoch }, entries, configurations: [] };
           state.committed = at.index;
-          state.machine = restorePrototypes(machine.initial(), held);
+          state.machine = restorePrototypes(machine.initial(), machineState);
           state.answered = restorePrototypes(
             dictionary(),
             answered,
@@ -170,14 +179,14 @@ type LeaderFollowerSchema<Q extends Variants, A extends Variants> = Omit<
   "config" | "commands" | "results"
 > & {
   readonly config: ReturnType<typeof createLeaderFollowerSchema>["config"];
-  /** Only reads take a concern; which commands they are is not in the types. */
+  /** Only reads accept a read concern, but the types cannot tell which commands are reads. */
   readonly commands: {
     readonly [T in keyof Q]: Q[T] & Omit<typeof readConcernField, keyof Q[T]>;
   } & typeof ownCommands;
   readonly results: A & typeof ownResults;
 };
 
-/** Leader-follower replication of this state machine. */
+/** Creates a protocol that replicates `machine` from a leader to its followers. */
 export const leaderFollower = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<LeaderFollowerSchema<Q, A>, LeaderFollowerState> =>

@@ -1,5 +1,6 @@
-// Which disks have the one write, and what clients were told, seen as specs/replication/read-concerns.ts. An election takes
-// many steps here and one there, so who leads and what is committed are inferred from these.
+// Maps a run with one write to specs/replication/read-concerns.ts. It observes which disks hold the
+// write, and the clients' replies. An election takes many steps here but one in the spec, so the
+// leader and the commit point are inferred.
 import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { readConcerns } from "../../../specs/replication/read-concerns.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
@@ -35,11 +36,11 @@ export const readConcernsMapping = (
       return {
         member: (id) => {
           const { log, answered } = states[ids.indexOf(id)];
-          const has =
+          const hasWrite =
             requests[0].session in answered ||
             log.entries.some(({ command }) => command?.type === "put");
           return {
-            value: has ? "new" : "old",
+            value: hasWrite ? "new" : "old",
             epoch: isFirstEpoch ? 1 : unobserved,
             leads: unobserved,
             committed: unobserved,
@@ -50,7 +51,7 @@ export const readConcernsMapping = (
     },
     actions: {
       ...diskSteps,
-      // A read is tried when it is asked for, since the value may change before the answer leaves.
+      // Try the read at request time, because the value may change before the reply is sent.
       request: ({ command }) => (command.type === "get" ? ["clientReads", "stutter"] : "stutter"),
       sync: () => ["clientWrites", "stutter"],
     },

@@ -1,4 +1,5 @@
-// The leader's log on all nodes: the leader sends what a follower lacks, and the follower drops what the leader does not have.
+// Log replication. The leader sends the entries that a follower lacks, and the follower drops those
+// that conflict with the leader's.
 
 import {
   dropUpTo,
@@ -22,20 +23,23 @@ interface LogPosition {
   readonly epoch: number;
 }
 
-/** Heartbeats after which a state that was not taken is sent again. */
+/** An unacknowledged snapshot is sent again after this many heartbeats. */
 const SNAPSHOT_RETRY_HEARTBEATS = 20;
 
 // The leader.
 
-/** Writes an entry. That of a new leader has no command: what earlier leaders wrote is acknowledged with it. */
+/**
+ * Appends an entry and replicates it. A new leader appends one without a command, because
+ * committing it also commits the entries of earlier leaders.
+ */
 export const appendEntry = (
   node: LeaderFollowerNode,
-  asked?: { readonly request: RequestId; readonly command: Tagged },
+  clientRequest?: { readonly request: RequestId; readonly command: Tagged },
 ): void => {
   const { state, self } = node;
   const after = lastIndex(state.log);
-  node.append({ type: "Entries", after, entries: [{ term: state.epoch, ...asked }] });
-  // To itself, once it is on disk.
+  node.append({ type: "Entries", after, entries: [{ term: state.epoch, ...clientRequest }] });
+  // The leader acknowledges its own entry. The message is delivered once the entry is durable.
   node.send(self, { type: "Stored", epoch: state.epoch, index: after + 1 });
   for (const id of Object.keys(state.peers)) if (id !== self) replicateTo(node, id);
 };
@@ -65,7 +69,7 @@ export const takeSnapshot = ({ log, committed, machine, answered }: LeaderFollow
   ...stringifyLong([machine, answered]),
 });
 
-/** A follower that lacks something answers that its log differs. */
+/** A heartbeat names the leader's last entry, so a follower that lacks it answers `Differs`. */
 export const sendHeartbeats = (node: LeaderFollowerNode): void => {
   const { state, self, config } = node;
   if (state.role !== "leader") return;
@@ -79,6 +83,7 @@ export const sendHeartbeats = (node: LeaderFollowerNode): void => {
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
 };
 
+/** Records a node's progress, and commits the entries that enough nodes have stored. */
 export const onStored = (
   node: LeaderFollowerNode,
   machine: AnyStateMachine,
@@ -90,11 +95,12 @@ export const onStored = (
   peer.stored = Math.max(peer.stored, index);
   peer.busy = 0;
   if (from !== self && peer.sent < lastIndex(state.log)) replicateTo(node, from);
-  const all = Object.values(state.peers).map((one) => one.stored);
-  const enough = all.sort((one, other) => other - one)[state.copies - 1];
-  // Copies of an earlier leader's entry do not count: a log without it can be the more advanced one.
-  if (enough <= state.committed || termAt(state.log, enough) !== state.epoch) return;
-  applyCommitted(node, machine, enough);
+  const storedIndexes = Object.values(state.peers).map((one) => one.stored);
+  const quorumIndex = storedIndexes.sort((one, other) => other - one)[state.copies - 1];
+  // Do not commit an earlier leader's entry by counting copies: a log without it could still win a
+  // failover.
+  if (quorumIndex <= state.committed || termAt(state.log, quorumIndex) !== state.epoch) return;
+  applyCommitted(node, machine, quorumIndex);
   for (const id of Object.keys(state.peers)) if (id !== self) replicateTo(node, id);
 };
 
@@ -131,7 +137,10 @@ export const onAppend = (
   node.send(from, { type: "Stored", epoch, index: state.agreed });
 };
 
-/** Takes the entries, and drops only what differs: the rest may be acknowledged. Otherwise says where the logs may agree. */
+/**
+ * Appends the entries. It truncates only at a conflict, because matching entries may already be
+ * acknowledged. On a mismatch it returns the index to retry from, or -1 to ask for a snapshot.
+ */
 const mergeEntries = (
   node: LeaderFollowerNode,
   previous: LogPosition,
@@ -141,11 +150,11 @@ const mergeEntries = (
   const { index } = previous;
   if (termAt(log, index) !== previous.epoch)
     return index <= committed ? -1 : Math.max(committed, indexBeforeConflict(log, index));
-  const same = entries.findIndex(({ term }, i) => termAt(log, index + 1 + i) !== term);
-  if (same === -1) return undefined;
-  // What is applied cannot be taken back. Only an asynchronous leader can have lost it.
-  if (index + same < committed) return -1;
-  node.append({ type: "Entries", after: index + same, entries: entries.slice(same) as never });
+  const firstNew = entries.findIndex(({ term }, i) => termAt(log, index + 1 + i) !== term);
+  if (firstNew === -1) return undefined;
+  // Applied entries cannot be undone. Only in `async` mode can a leader have lost them.
+  if (index + firstNew < committed) return -1;
+  node.append({ type: "Entries", after: index + firstNew, entries: entries.slice(firstNew) as never });
   return undefined;
 };
 
@@ -158,7 +167,7 @@ export const onInstall = (
   if (!acceptLeader(node, epoch, from)) return;
   const { state } = node;
   const { base } = state.log;
-  // It may come late, when the log is further already.
+  // The snapshot may arrive late, after the log has moved past it.
   const isNew =
     at.index <= base.index ? at.epoch > base.term : at.epoch !== termAt(state.log, at.index);
   if (!isNew) return node.send(from, { type: "Differs", epoch, index: state.committed });
@@ -167,9 +176,9 @@ export const onInstall = (
   node.send(from, { type: "Stored", epoch, index: at.index });
 };
 
-// All.
+// All nodes.
 
-/** Does what is acknowledged, and answers the clients that have asked this node. */
+/** Applies committed entries, answers this node's clients, and trims the log. */
 const applyCommitted = (node: LeaderFollowerNode, machine: AnyStateMachine, upTo: number): void => {
   const { state, config } = node;
   while (state.committed < upTo) {

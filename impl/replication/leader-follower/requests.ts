@@ -1,4 +1,5 @@
-// Forwards client requests to the leader. A node answers its own clients once it has applied their requests.
+// Serves clients. Commands are forwarded to the leader, and a node answers its own clients once it
+// has applied their commands. Reads with a weak read concern are answered locally.
 
 import { createDraft } from "immer";
 import { createForwarder, type PendingRequest, waitingByName } from "../../kit/log/forwarding.ts";
@@ -23,8 +24,8 @@ export const submitRequest = (
   command: Tagged,
 ): void => {
   const { state } = node;
-  const before = state.answered[request.session]?.[request.seq];
-  if (before !== undefined) return node.reply(request, before as never);
+  const cachedResult = state.answered[request.session]?.[request.seq];
+  if (cachedResult !== undefined) return node.reply(request, cachedResult as never);
   // Restart the timer when nothing else waits, so that this request gets a whole interval.
   state.asksAgain = Object.keys(state.waiting).length > 0;
   forwarder.submit(node, { request, command });
@@ -37,19 +38,20 @@ export const resendRequests: (node: LeaderFollowerNode) => void = forwarder.rese
 export const retryRequests: (node: LeaderFollowerNode) => void = forwarder.retry;
 
 /**
- * How certain a read must be. `local` and `majority` are answered by the node that is asked, also while there is no leader.
+ * Serves a read according to its read concern. This node answers `local` and `majority` reads
+ * itself, even while there is no leader.
  *
  * Source: MongoDB manual, "Read Concern".
- * Spec:   specs/replication/read-concerns.ts. Its write concerns "1" and "majority" are the modes `async` and `majority`.
+ * Spec:   specs/replication/read-concerns.ts. Its write concerns "1" and "majority" are the modes
+ *         `async` and `majority`.
  */
-
 export const serveRead = (
   node: LeaderFollowerNode,
   machine: AnyStateMachine,
-  asked: Tagged & { readonly readConcern?: string },
+  read: Tagged & { readonly readConcern?: string },
   request: RequestId,
 ): void => {
-  const { readConcern, ...command } = asked;
+  const { readConcern, ...command } = read;
   const { state, config } = node;
   if (readConcern === undefined) return submitRequest(node, request, command);
   if (readConcern !== "local" && state.copies <= config.nodes.length / 2) {
@@ -57,11 +59,14 @@ export const serveRead = (
     return node.reply(request, { type: "refused", why } as never);
   }
   if (readConcern === "linearizable") return submitRequest(node, request, command);
-  const seen = readConcern === "local" ? previewUncommitted(state, machine) : state.machine;
-  node.reply(request, deepCopy(applyCommand(machine, seen, command)) as never);
+  const visibleState = readConcern === "local" ? previewUncommitted(state, machine) : state.machine;
+  node.reply(request, deepCopy(applyCommand(machine, visibleState, command)) as never);
 };
 
-/** The state after all entries of the log. Those that are not acknowledged may be dropped yet, so they are done on a draft. */
+/**
+ * Returns the state after all log entries. Uncommitted entries may still be dropped, so they are
+ * applied to a draft.
+ */
 const previewUncommitted = (state: LeaderFollowerState, machine: AnyStateMachine): unknown => {
   const writes = entriesFrom(state.log, state.committed + 1).flatMap(({ request, command }) =>
     request === undefined || command === undefined || machine.reads.includes(command.type)

@@ -1,4 +1,4 @@
-// What the nodes of leader-follower replication say and keep, for a given state machine.
+// The settings, messages, log records and node state of leader-follower replication.
 
 import { dictionary, interval, natural, node as nodeName, z } from "../../kit/fields.ts";
 import type { Log } from "../../kit/log/log.ts";
@@ -8,16 +8,17 @@ import type { AnyStateMachine } from "../../kit/state-machine.ts";
 
 const [epoch, index] = [natural, natural];
 const request = z.object({ session: z.string(), seq: natural });
-/** An entry of a log, by its place and the epoch of the leader that wrote it. */
+/** Identifies a log entry by its index and the epoch of the leader that wrote it. */
 const position = z.object({ index, epoch });
 
+/** The commands that the protocol adds to those of the state machine. */
 export const ownCommands = {
-  /** The most advanced of the nodes that are up leads from now on; of several the one that is asked. */
+  /** Makes the most up-to-date live node the leader. On a tie, the receiving node wins. */
   promote: {},
 };
 export const ownResults = {
   leader: { id: nodeName, epoch },
-  /** So few nodes have answered that acknowledged writes could be lost. Nobody was promoted. */
+  /** Nobody was promoted, because too few nodes answered to rule out losing acknowledged writes. */
   "too-few": { answered: natural, needed: natural },
 };
 
@@ -26,11 +27,11 @@ export const readConcernField = {
     .enum(["local", "majority", "linearizable"])
     .optional()
     .describe(
-      "local (all that this node has), majority (what it knows to be on most nodes), or linearizable",
+      "local (everything this node has), majority (only what it knows a majority has), or linearizable",
     ),
 };
 
-/** A state machine that has a field of that name keeps it. */
+/** Reads accept a read concern, unless the state machine has its own field of that name. */
 export const acceptsReadConcern = ({ reads, commands }: AnyStateMachine, type: string): boolean =>
   reads.includes(type) && !("readConcern" in commands[type]);
 
@@ -38,7 +39,7 @@ export const createLeaderFollowerSchema = (machine: AnyStateMachine) => {
   for (const name of [...Object.keys(ownCommands), ...Object.keys(ownResults)])
     if (name in machine.commands || name in machine.results)
       throw new RangeError(
-        `${machine.name}: ${name} is a word of leader-follower replication itself. Choose another name`,
+        `${machine.name}: the name ${name} is reserved by leader-follower replication. Choose another name`,
       );
   const commands: Variants = { ...machine.commands, ...ownCommands };
   const results: Variants = { ...machine.results, ...ownResults };
@@ -52,42 +53,45 @@ export const createLeaderFollowerSchema = (machine: AnyStateMachine) => {
         .enum(["sync", "majority", "semi-sync", "async"])
         .default("semi-sync")
         .describe(
-          "who has stored a write before it is acknowledged: sync (all nodes), majority, semi-sync (two), async (the leader)",
+          "who must store a write before it is acknowledged: sync (all nodes), majority, semi-sync (two nodes), async (the leader)",
         ),
-      heartbeat: interval(100, 100).describe("milliseconds between a leader's messages"),
+      heartbeat: interval(100, 100).describe("milliseconds between the leader's heartbeats"),
       patience: interval(1_000, 1_500).describe(
         "milliseconds after which a node that does not answer counts as down",
       ),
-      batch: natural.min(1).default(1_000).describe("entries in a message at most"),
+      batch: natural.min(1).default(1_000).describe("maximum number of entries in a message"),
       keep: natural
         .default(10_000)
         .describe(
-          "acknowledged entries kept for followers that lag; beyond that they get the state",
+          "committed entries to retain for lagging followers; a follower further behind gets a snapshot",
         ),
     },
     messages: {
-      // The leader's log.
-      /** The entries follow the one at `previous`. Without any, it is a heartbeat. */
+      // Replication.
+      /** Carries the entries after `previous`. Without entries, it is a heartbeat. */
       Append: { epoch, previous: position, entries, committed: index },
-      /** The follower's log is the leader's up to here, on disk. */
+      /** The sender's durable log matches the leader's up to `index`. */
       Stored: { epoch, index },
-      /** It is not. At best it is up to `index`; at -1 the follower has applied what the leader does not have. */
+      /**
+       * The logs match up to `index` at most. -1 means that the follower has applied entries that
+       * the leader lacks.
+       */
       Differs: { epoch, index: z.int().min(-1) },
-      /** The state after all entries up to `at`. */
+      /** A snapshot of the state after all entries up to `at`. */
       Install: { epoch, at: position, text: z.string(), more: z.array(z.string()).optional() },
-      // Who leads.
+      // Failover: `Claim` asks for log positions, `Claimed` answers, and `Lead` appoints.
       Claim: { epoch },
       Claimed: { epoch, last: position },
       Lead: { epoch },
       /** The sender knows of a later epoch. */
       Later: { epoch },
-      /** A client's request, from the node that it asked. */
+      /** A client's request, forwarded to the leader. */
       Ask: { request, command },
     },
     records: {
-      /** `leads`: this node is the last that has led, as far as it knows. */
+      /** `leads` is true if this node was the most recent leader, as far as it knows. */
       Epoch: { epoch, leads: z.boolean() },
-      /** They follow the entry `after`. Whatever did so before is gone. */
+      /** Replaces everything after the entry `after`. */
       Entries: { after: index, entries },
       Installed: { at: position, text: z.string(), more: z.array(z.string()).optional() },
     },
@@ -102,7 +106,7 @@ export const createLeaderFollowerSchema = (machine: AnyStateMachine) => {
   });
 };
 
-/** So many nodes store a write before it is acknowledged. */
+/** Returns how many nodes must store a write before it is acknowledged. */
 export const countRequiredCopies = (
   mode: "sync" | "majority" | "semi-sync" | "async",
   nodes: number,
@@ -111,42 +115,45 @@ export const countRequiredCopies = (
     mode
   ];
 
-/** What a leader knows of a node, itself among them. */
+/** The leader's view of a node. The leader also tracks itself. */
 export interface Peer {
-  /** Its log is known to be the leader's up to here. */
+  /** The node's log is known to match the leader's up to this index. */
   stored: number;
+  /** Index of the last entry that was sent. */
   sent: number;
-  /** Heartbeats until it is sent the state again. */
+  /** Heartbeats left until a snapshot may be sent again. */
   busy: number;
 }
 
-/** This node looks for a leader of a new epoch. */
+/** A failover that this node is running. */
 export interface Claim {
   readonly epoch: number;
-  /** By node, the last entry. */
+  /** The last log entry of each node that has answered. */
   readonly positions: Record<string, { readonly index: number; readonly epoch: number }>;
   appointed: string | null;
+  /** The `promote` requests to answer when the failover ends. */
   readonly waiting: RequestId[];
 }
 
 export interface LeaderFollowerState {
-  /** So many nodes store a write before it is acknowledged. */
+  /** Number of nodes that must store a write before it is acknowledged. */
   readonly copies: number;
 
-  // On disk. Entries carry the epoch of their leader as `term`.
+  // Durable. Entries carry the epoch of their leader as `term`.
   epoch: number;
   leads: boolean;
   log: Log;
 
-  /** What is acknowledged, and so applied. */
+  /** Index of the last committed entry. All entries up to it have been applied. */
   committed: number;
   machine: unknown;
+  /** Results by session and sequence number, for answering retried requests. */
   answered: Record<string, Record<number, Tagged>>;
 
   // Lost in a crash.
   role: "follower" | "leader";
   leader: string | null;
-  /** The log is known to be the leader's up to here. */
+  /** This node's log is known to match the leader's up to this index. */
   agreed: number;
   peers: Record<string, Peer>;
   claim: Claim | null;
@@ -162,8 +169,11 @@ export type LeaderFollowerNode = Node<
   LeaderFollowerState
 >;
 
-/** A new epoch, or another leader: what was known of the last one does not matter any more. */
+/** Returns the initial values of the fields that are reset when the epoch changes. */
 export const createEpochState = () => ({
-  ...({ role: "follower", leader: null, agreed: 0, peers: {} } as const),
+  role: "follower" as const,
+  leader: null,
+  agreed: 0,
+  peers: {},
   underWay: dictionary<true>(),
 });

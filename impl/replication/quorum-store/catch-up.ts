@@ -1,5 +1,6 @@
-// Catching up: a node that starts goes through the keys of every other, chunk by chunk, and pulls what is newer than what it
-// holds. Safety does not need it; without it a replica that was down stays behind until a key is written or read again.
+// Catch-up. A node that starts pages through the keys of every peer, and pulls the copies that are
+// newer than its own. Safety does not depend on this, but without it a replica that was down stays
+// stale until a key is written or read again.
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -26,7 +27,10 @@ const requestFromAll = (node: StoreNode, after: string | null): void => {
   retryCatchUp(node);
 };
 
-/** Whoever was suspended, or cut off, has missed what the others gave up to send. */
+/**
+ * Restarts catch-up with a peer that may have dropped messages to this node, for example while this
+ * node was suspended or cut off.
+ */
 export const onMissed = (
   node: StoreNode,
   from: NodeId,
@@ -41,7 +45,7 @@ export const onMissed = (
   else requestNext(node, progress);
 };
 
-/** For as long as some node has not answered: it may be down, and hold what this one lacks. */
+/** Retries until every peer has answered, because one that is down may hold missing copies. */
 export const retryCatchUp = (node: StoreNode): void => {
   const { config } = node;
   const { catchUp } = node.state;
@@ -59,7 +63,7 @@ const requestNext = (node: StoreNode, { node: peer, after, wanted }: CatchUp): v
   );
 };
 
-// The node that is asked remembers nothing of it.
+// The serving side, which keeps no state.
 
 export const onList = (node: StoreNode, from: NodeId, list: MessageOf<"List">): void => {
   if (list.range) return answerRange(node, from, list.range, list.after ?? "");
@@ -67,36 +71,39 @@ export const onList = (node: StoreNode, from: NodeId, list: MessageOf<"List">): 
   const { after } = list;
   const { config } = node;
   const { copies } = node.state;
-  const most = config.limits.chunk.keys;
-  const keys = listKeysAfter(copies, after, most + 1);
+  const maxKeys = config.limits.chunk.keys;
+  const keys = listKeysAfter(copies, after, maxKeys + 1);
   const versions = keys
-    .slice(0, most)
+    .slice(0, maxKeys)
     .map((key) => ({ key, version: getStored(copies, key)!.copy.version }));
   const joining = isJoining(node) ? { joining: true as const } : {};
   node.send(
     from,
-    { type: "Versions", after, versions, more: keys.length > most, ...joining },
+    { type: "Versions", after, versions, more: keys.length > maxKeys, ...joining },
     EARLY,
   );
 };
 
-/** A copy that is not durable may be this node's own write, which no other may see yet. */
+/**
+ * The reply waits until the copies are durable, because one may be this node's own write, which no
+ * other node may see before then.
+ */
 export const onPull = (node: StoreNode, from: NodeId, { keys }: MessageOf<"Pull">): void => {
   const { chunk } = node.config.limits;
   const copies: KeyCopy[] = [];
   let units = 0;
   let after = 0;
   for (const key of keys.slice(0, chunk.keys)) {
-    const held = getStored(node.state.copies, key);
-    units += held?.copy.value.length ?? 0;
+    const stored = getStored(node.state.copies, key);
+    units += stored?.copy.value.length ?? 0;
     if (copies.length > 0 && units > chunk.units) break;
     copies.push({ key, copy: getCopy(node, key) });
-    if (held) after = Math.max(after, getRules(node).answerAfter(held));
+    if (stored) after = Math.max(after, getRules(node).answerAfter(stored));
   }
   node.send(from, { type: "Copies", copies }, { after });
 };
 
-// The node that asks. What it did not ask for, or has asked for before, it ignores.
+// The requesting side, which ignores unsolicited and duplicate replies.
 
 export const onVersions = (node: StoreNode, from: NodeId, message: MessageOf<"Versions">): void => {
   if (message.op) return onRange(node, from, message.op, message);
@@ -111,6 +118,7 @@ export const onVersions = (node: StoreNode, from: NodeId, message: MessageOf<"Ve
   advanceCatchUp(node, { ...progress, next, wanted, ...(joining && { joining }) });
 };
 
+/** A peer has stopped counting this node's old replies. Once all have, the second round starts. */
 const onFenced = (node: StoreNode, from: NodeId): void => {
   node.state.catchUp = node.state.catchUp.filter(({ node }) => node !== from);
   if (node.state.catchUp.length === 0) requestFromAll(node, null);
@@ -122,9 +130,9 @@ export const onCopies = (node: StoreNode, from: NodeId, { copies }: MessageOf<"C
   if (!progress || pulled.length === 0) return;
   const rules = getRules(node);
   for (const { key, copy } of pulled) {
-    const held = getStored(node.state.copies, key);
-    if (copy === null || rules.bars(held?.promised, copy.version)) continue;
-    if (rules.keepsPulled(held?.copy ?? null, copy, rules.newer)) storeCopy(node, key, copy, held);
+    const stored = getStored(node.state.copies, key);
+    if (copy === null || rules.bars(stored?.promised, copy.version)) continue;
+    if (rules.keepsPulled(stored?.copy ?? null, copy, rules.newer)) storeCopy(node, key, copy, stored);
   }
   advanceCatchUp(node, {
     ...progress,
@@ -135,9 +143,9 @@ export const onCopies = (node: StoreNode, from: NodeId, { copies }: MessageOf<"C
 const advanceCatchUp = (node: StoreNode, progress: CatchUp): void => {
   const { node: peer, wanted, next } = progress;
   if (wanted.length === 0 && next === null) return finishCatchUp(node, progress);
-  const now = wanted.length > 0 ? progress : { ...progress, after: next, next: null };
-  node.state.catchUp = node.state.catchUp.map((one) => (one.node === peer ? now : one));
-  requestNext(node, now);
+  const updated = wanted.length > 0 ? progress : { ...progress, after: next, next: null };
+  node.state.catchUp = node.state.catchUp.map((one) => (one.node === peer ? updated : one));
+  requestNext(node, updated);
 };
 
 const finishCatchUp = (node: StoreNode, { node: peer, joining }: CatchUp): void => {

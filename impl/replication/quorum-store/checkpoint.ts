@@ -1,4 +1,4 @@
-// The store's checkpoint: the writes that are known, and then the copies, chunk by chunk.
+// The store's checkpoint: the remembered writes, followed by the copies in chunks.
 import type { Pages } from "../../kit/protocol.ts";
 import { getStored, listKeysAfter } from "./copies.ts";
 import type { QuorumRules } from "./rules.ts";
@@ -6,7 +6,10 @@ import type { StoreRecord } from "./schema.ts";
 import type { Replica } from "./state.ts";
 import { listWrites, toWriteRecord } from "./writes.ts";
 
-/** Once there are enough records, and twice as many as are written again: so these are never more than what was written since. */
+/**
+ * A checkpoint is due once the log is over its limit and twice the size of the checkpoint. So a
+ * checkpoint never writes more records than were appended since the last one.
+ */
 export const needsCheckpoint = (
   { config, keys, writes: { sizes } }: Replica,
   records: number,

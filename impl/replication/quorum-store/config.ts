@@ -1,24 +1,30 @@
-// How a quorum store is set up, and what is wrong with a set-up.
+// The quorum store's configuration, with its defaults and validation.
 
 import { parseSettings, wholeNumber } from "../../kit/config.ts";
 import type { Frozen, Shape } from "../../kit/schema.ts";
 import { quorumStoreSchema } from "./schema.ts";
 
 export interface QuorumStoreConfig extends Frozen<Shape<typeof quorumStoreSchema.config>> {
-  /** R: how many must answer, unless a request says otherwise. */
+  /** R: how many replicas must answer, unless a request overrides it. */
   readonly read: number;
-  /** W: how many must have stored a copy, unless a request says otherwise. A read sees the latest write where R + W > N. */
+  /**
+   * W: how many replicas must store a copy, unless a request overrides it. A read sees the latest
+   * write if R + W > N.
+   */
   readonly write: number;
 }
 
-/** What may be left out is replaced by these: majorities, linearizable. */
+/** The settings. The defaults are majority quorums and linearizable reads. */
 export type QuorumStoreOptions = Pick<QuorumStoreConfig, "nodes"> &
   Partial<Omit<QuorumStoreConfig, "nodes" | "retry" | "limits">> & {
     readonly retry?: Partial<QuorumStoreConfig["retry"]>;
     readonly limits?: Partial<QuorumStoreConfig["limits"]>;
   };
 
-/** @throws RangeError that says what is wrong, and what was allowed. */
+/**
+ * Fills in the defaults.
+ * @throws RangeError that names the invalid setting and its allowed values.
+ */
 export const quorumStoreConfig = (options: QuorumStoreOptions): QuorumStoreConfig => {
   const config = parseSettings(quorumStoreSchema.config, options);
   const { length } = config.nodes;

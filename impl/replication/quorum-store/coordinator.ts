@@ -1,4 +1,5 @@
-// A coordinator: it asks R replicas what they hold, has W of them store a copy where one is to be stored, and answers the client.
+// The coordinator role. It asks R replicas for their copies, has W replicas store a copy if needed,
+// and answers the client. This file handles replies and timeouts; `operations.ts` sends requests.
 
 import { EARLY } from "../../kit/protocol.ts";
 import { setValueCopyOnWrite } from "../../runtime/buckets.ts";
@@ -29,11 +30,12 @@ import type { Delete, KeyRequest, Message, Put, Result } from "./schema.ts";
 import type { Answer, Operation } from "./state.ts";
 import { createWrite, findWrite, hashCommand, type Write, withWrite } from "./writes.ts";
 
+// Earlier releases exported this name from here.
 export { beginOperation as begin } from "./operations.ts";
 
 type Reply = Extract<Message, { type: "Answer" | "Stored" }>;
 
-/** A write that was begun before, and is not known to be stored: it goes on with the version that it has. */
+/** Resumes a retried write that is not known to be stored, with the version that it already has. */
 export const resumeWrite = (
   node: StoreNode,
   request: KeyRequest,
@@ -51,13 +53,14 @@ const OUTBID: Result = {
 };
 
 /**
- * The promise that keeps this node from holding the copy. Then it sends the copy to nobody: a replica that lost its disk learns from
- * the coordinators what was done with its answers.
+ * Returns the promise that keeps this node from storing the copy, if any. Such a copy must not be
+ * sent to other nodes either, because a replica that lost its disk learns from the coordinators
+ * what was decided with its earlier answers.
  */
 const findBlockingPromise = (node: StoreNode, key: string, copy: Copy): Version | undefined => {
-  const held = getStored(node.state.copies, key);
-  return held && getRules(node).bars(held.promised, copy.version) && isNewer(copy, held.copy)
-    ? held.promised
+  const stored = getStored(node.state.copies, key);
+  return stored && getRules(node).bars(stored.promised, copy.version) && isNewer(copy, stored.copy)
+    ? stored.promised
     : undefined;
 };
 
@@ -67,15 +70,18 @@ const storeUnlessBlocked = (
   copy: Copy,
   holders: readonly NodeId[],
 ): void => {
-  const bar = findBlockingPromise(node, operation.command.key, copy);
-  if (bar === undefined) startStoring(node, operation, copy, holders, 0);
-  else backOff(node, { ...operation, outbid: { by: [node.self], counter: bar.counter } });
+  const blocking = findBlockingPromise(node, operation.command.key, copy);
+  if (blocking === undefined) startStoring(node, operation, copy, holders, 0);
+  else backOff(node, { ...operation, outbid: { by: [node.self], counter: blocking.counter } });
 };
 
 const getWrittenValue = (command: Put | Delete): string | null =>
   command.type === "put" ? command.value : null;
 
-/** Replies that nobody waits for any more are ignored: of a phase that has ended, of an earlier life, or heard before. */
+/**
+ * Handles a replica's reply. It ignores duplicates, and replies to an earlier phase or to an
+ * operation from before a restart.
+ */
 export const onReply = (node: StoreNode, from: NodeId, message: Reply): void => {
   const { state } = node;
   const { operations } = node.state;
@@ -86,15 +92,15 @@ export const onReply = (node: StoreNode, from: NodeId, message: Reply): void => 
   if (!rules.awaits(operation.phase, message.type)) return;
   if (message.type === "Stored") return onStored(node, operation, from);
   const { copy, promised } = message;
-  // An earlier release, which does not know of claims.
+  // An answer without a promise comes from an earlier release, which ignores claims.
   if (operation.claim && !promised) return;
   onAnswer(node, operation, promised ? { from, copy, promised } : { from, copy });
 };
 
 const onAnswer = (node: StoreNode, before: Operation, answer: Answer): void => {
   const rules = getRules(node);
-  const heard = before.answers.map(({ from }) => from);
-  if (!rules.isNew(answer.from, heard)) return;
+  const responders = before.answers.map(({ from }) => from);
+  if (!rules.isNew(answer.from, responders)) return;
   const operation = copyOperation(before);
   operation.answers = [...before.answers, answer];
   if (!rules.readQuorum(operation.answers, operation.r)) return saveOperation(node, operation);
@@ -106,7 +112,9 @@ const onAnswer = (node: StoreNode, before: Operation, answer: Answer): void => {
   else continueRead(node, operation, newest);
 };
 
-/** The version is chosen once: whoever asks for the same write again, be it after a restart, gets the same one. */
+/**
+ * Chooses the write's version and logs it, so that a retry gets the same one, even after a restart.
+ */
 const continueWrite = (
   node: StoreNode,
   operation: Operation,
@@ -133,7 +141,10 @@ const continueWrite = (
   );
 };
 
-/** A value that stays is written too: a minority may hold it alone, and nobody may be told what could still be lost. */
+/**
+ * Stores the outcome of a claim. An unchanged value is written too, because only a minority may
+ * hold it, and the client must not see a value that could still be lost.
+ */
 const continueClaim = (
   node: StoreNode,
   operation: Operation,
@@ -200,20 +211,23 @@ const onStored = (node: StoreNode, before: Operation, from: NodeId): void => {
   finishOperation(node, operation, { type: "written", version: copy.version });
 };
 
-/** The operation's time is up: it is tried again, or given up. */
+/** Retries the current phase, or gives up when no tries are left. */
 export const onTimeout = (node: StoreNode, number: number): void => {
   const operation = node.state.operations[number];
   if (!operation) return;
   if (operation.beginsAnew) return restartOperation(node, operation);
   if (operation.tries > 0) return sendPhase(node, { ...operation, tries: operation.tries - 1 });
   const { phase, answers, stored, command, r, w } = operation;
-  const [had, needed, did] =
+  const [count, needed, verb] =
     phase === "asking" ? [answers.length, r, "answered"] : [stored.length, w, "stored the copy"];
-  const why = `${had} of the ${needed} replicas that are needed ${did} in time`;
+  const why = `${count} of the ${needed} replicas that are needed ${verb} in time`;
   finishOperation(node, operation, { type: getRules(node).givenUp(command.type, phase), why });
 };
 
-/** Replicas have promised another coordinator to take nothing older than what it is about to write. */
+/**
+ * Handles a replica that has promised a later version to another coordinator. The operation goes on
+ * while a quorum is still possible.
+ */
 const onOutbid = (
   node: StoreNode,
   before: Operation,
@@ -230,7 +244,8 @@ const onOutbid = (
   };
   if (config.nodes.length - by.length >= (isAsking ? operation.r : operation.w))
     return saveOperation(node, operation);
-  // The value may have been read where it was stored, and changed again since. To write it once more could undo that.
+  // The value may already have been read from a replica and overwritten. Writing it again could
+  // undo that later write.
   if (!isAsking && operation.command.type !== "get" && operation.changes !== false)
     return finishOperation(node, operation, OUTBID);
   backOff(node, operation);
@@ -244,32 +259,38 @@ const backOff = (node: StoreNode, operation: Operation): void => {
       why: "the key is being changed through other nodes all the time",
     });
   saveOperation(node, { ...operation, beginsAnew: true });
-  const least = 5 * 2 ** attempts;
-  node.expireIn(operationTimer(operation), [least, 4 * least]);
+  const minDelayMs = 5 * 2 ** attempts;
+  node.expireIn(operationTimer(operation), [minDelayMs, 4 * minDelayMs]);
 };
 
 /**
- * Coordinators that began again at once could keep each other from ever finishing; so each waits twice as long as the time before,
- * and gives up after some seconds.
+ * Coordinators that restart immediately could outbid each other forever. So the delay doubles with
+ * each attempt, and an operation gives up after a few seconds.
  */
 const MAX_ATTEMPTS = 9;
 
-/** A read finds the outcome of a change that is under way. One that was never finished is in its way for longer, and then it claims. */
+/**
+ * A blocked read first just retries, to see the outcome of a `cas` in progress. An abandoned `cas`
+ * blocks it for longer, so the read then makes a claim of its own.
+ */
 const READ_ATTEMPTS_BEFORE_CLAIM = 3;
 
-/** Under a number of its own, so that answers to the last attempt do not count. */
+/** Restarts under a new operation number, so that replies to the last attempt are ignored. */
 const restartOperation = (node: StoreNode, operation: Operation): void => {
   const { attempts = 0, command, outbid } = operation;
   removeOperation(node, operation);
-  const isPatient = command.type === "get" && attempts < READ_ATTEMPTS_BEFORE_CLAIM;
+  const retriesWithoutClaim = command.type === "get" && attempts < READ_ATTEMPTS_BEFORE_CLAIM;
   startPhase(
     node,
     { ...createOperation(node, operation), attempts: attempts + 1 },
-    isPatient ? 0 : outbid?.counter,
+    retriesWithoutClaim ? 0 : outbid?.counter,
   );
 };
 
-/** A replica that lost its disk has forgotten what it held and promised: its answers and acknowledgments count no more. */
+/**
+ * Discards the answers and acknowledgments of a replica that lost its disk, because it has
+ * forgotten its copies and promises.
+ */
 export const discardRepliesFrom = (node: StoreNode, from: NodeId): void => {
   for (const operation of Object.values(node.state.operations)) {
     const answers = operation.answers.filter((answer) => answer.from !== from);

@@ -1,4 +1,4 @@
-// The copies of a replica, by key.
+// Versions, copies, and a replica's table of copies by key. A copy is a value with its version.
 import type { z } from "zod";
 import type { Frozen } from "../../kit/schema.ts";
 import {
@@ -12,33 +12,31 @@ import {
 import type { Lsn } from "../../runtime/core.ts";
 import type { copy, version } from "./schema.ts";
 
-// What is kept of a key: its value, and the version as which it was written.
-
 export type Version = Frozen<z.infer<typeof version>>;
 export type Copy = Frozen<z.infer<typeof copy>>;
 
-/** Null stands for no value. */
+/** A null value creates a tombstone. */
 export const createCopy = (version: Version, value: string | null): Copy =>
   value === null ? { version, value: "", deleted: true } : { version, value };
 
 export const getCopyValue = (copy: Copy | null): string | null =>
   copy === null || copy.deleted ? null : copy.value;
 
-/** Negative when the one comes first. By the counters, and where these are equal by the writers. */
+/** Orders versions by counter, and then by writer. Negative means that `one` is older. */
 export const compareVersions = (one: Version, other: Version): number =>
   one.counter - other.counter ||
   (one.node === other.node ? 0 : one.node < other.node ? -1 : 1) ||
   one.start - other.start ||
   one.operation - other.operation;
 
-/** What a replica holds of a key that nobody wrote, once it has promised something of it. */
+/** The placeholder for a key that has a promise but was never written. */
 export const ABSENT: Copy = {
   version: { counter: 0, node: "", start: 0, operation: 0 },
   value: "",
   deleted: true,
 };
 
-/** Whether the one is a newer copy than the other; null is what there is before anything is written. */
+/** Whether `one` is newer than `other`. Null means never written, and is older than any copy. */
 export const isNewer = (one: Copy | null, other: Copy | null): boolean =>
   one !== null && (other === null || compareVersions(one.version, other.version) > 0);
 
@@ -50,9 +48,9 @@ export const maxVersion = (
 
 export interface StoredCopy {
   readonly copy: Copy;
-  /** Where the log says so: it outlives a crash once the log is durable up to here. */
+  /** The LSN of the copy's record. The copy survives a crash once the log is durable up to here. */
   readonly lsn: Lsn;
-  /** The replica takes no copy older than this, for the sake of a change that depends on what it held. */
+  /** The replica rejects copies older than this, to protect a `cas` that has read the key. */
   readonly promised?: Version;
 }
 
@@ -61,17 +59,16 @@ export type Copies = Buckets<StoredCopy>;
 export const getStored = (copies: Copies, key: string): StoredCopy | undefined =>
   getValue(copies, key);
 
-export const createCopies = (held: Iterable<readonly [key: string, held: StoredCopy]>): Copies =>
-  createBuckets(held);
+export const createCopies = (stored: Iterable<readonly [key: string, held: StoredCopy]>): Copies =>
+  createBuckets(stored);
 
-/** Those, and this one. */
-export const withStored = (copies: Copies, key: string, held: StoredCopy): Copies =>
-  copyWithValue(copies, key, held);
+/** Returns a new table with the key set. */
+export const withStored = (copies: Copies, key: string, stored: StoredCopy): Copies =>
+  copyWithValue(copies, key, stored);
 
-export const listKeysAfter = (copies: Copies, after: string | null, most: number): string[] =>
-  namesAfter(copies, after, most);
+export const listKeysAfter = (copies: Copies, after: string | null, maxKeys: number): string[] =>
+  namesAfter(copies, after, maxKeys);
 
-/** All that is held. */
 export const listCopies = (
   copies: Copies,
 ): ({ readonly key: string } & Omit<StoredCopy, "lsn">)[] =>

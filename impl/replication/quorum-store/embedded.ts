@@ -1,4 +1,4 @@
-// The store inside a program: a node of its own, or a client of nodes elsewhere. Both are asked alike.
+// The quorum store's API for programs: run a node in this process, or connect to remote nodes.
 import { type ClientOptions, connect } from "../../kit/client.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { withStateView } from "../../kit/state-view.ts";
@@ -16,29 +16,41 @@ type Answer<T extends Result["type"]> = Promise<
   Extract<Result, { type: T | "unavailable" | "refused" }>
 >;
 
-/** Each rejects with `RequestFailed` when there is no answer; its `outcome` says whether the change may have happened. */
+/**
+ * A client of a quorum store. A call rejects with `RequestFailed` if no answer arrives. The error's
+ * `outcome` says whether the change may have happened.
+ */
 export interface Store {
-  readonly get: (asked: CommandFields<"get">) => Answer<"value">;
-  readonly put: (asked: CommandFields<"put">) => Answer<"written" | "unknown">;
-  readonly delete: (asked: CommandFields<"delete">) => Answer<"written" | "unknown">;
-  /** Changes the value only if it is `expected`; null stands for no value. */
-  readonly cas: (asked: CommandFields<"cas">) => Answer<"written" | "different" | "unknown">;
-  /** Keys in order, 100 unless `most` says how many. */
-  readonly list: (asked?: CommandFields<"list">) => Answer<"keys">;
+  /** Reads a key. The value is null if the key does not exist. */
+  readonly get: (request: CommandFields<"get">) => Answer<"value">;
+  /** Writes a key. */
+  readonly put: (request: CommandFields<"put">) => Answer<"written" | "unknown">;
+  /** Deletes a key. */
+  readonly delete: (request: CommandFields<"delete">) => Answer<"written" | "unknown">;
+  /** Changes the value only if it equals `expected`. Null means no value. */
+  readonly cas: (request: CommandFields<"cas">) => Answer<"written" | "different" | "unknown">;
+  /** Lists keys in order, up to `most` (default: 100). */
+  readonly list: (request?: CommandFields<"list">) => Answer<"keys">;
+  /** Closes the connection, or stops the node if it runs in this process. */
   readonly close: () => Promise<void>;
 }
 
+/** Options of `startStore`. */
 export interface StoreOptions extends CommonStartOptions {
-  /** Quorums, limits and times. What is left out has its default: majorities, and linearizable. */
+  /** Quorums, limits and timeouts. The defaults are majority quorums and linearizable reads. */
   readonly config?: Omit<QuorumStoreOptions, "nodes">;
 }
 
+/** A store whose node runs in this process. */
 export interface StartedStore extends Store {
-  /** The node itself: its address, its state, and when it ends. */
+  /** The running node, with its address, its state and a promise for its end. */
   readonly node: RunningNode<QuorumStore>;
 }
 
-/** A node of this program, which is asked without a connection. Rejects with a `LogError`, or the system's error, when it cannot start. */
+/**
+ * Starts a node in this process. Requests to it need no connection. Rejects with a `LogError` or a
+ * system error if the node cannot start.
+ */
 export const startStore = async (options: StoreOptions): Promise<StartedStore> => {
   const { node } = await start(store, options as CommonStartOptions);
   return {
@@ -47,7 +59,7 @@ export const startStore = async (options: StoreOptions): Promise<StartedStore> =
   };
 };
 
-/** A client of a running store. */
+/** Connects to the nodes of a running store. */
 export const connectStore = (options: ClientOptions): Store => {
   const client = connect(store, options);
   return createStoreClient((command) => client[command.type](command as never), client.close);
@@ -58,6 +70,6 @@ const createStoreClient = (
   close: () => Promise<void>,
 ): Store => ({ ...wire.calls(request), close }) as Store;
 
-/** So that the longest values fit into a request: a change that depends on the value names two. */
+/** Returns limits that fit the largest request, which is a `cas` with two values. */
 export const getRequestLimits = ({ limits }: QuorumStoreConfig): Partial<Limits> =>
   limitsForText(2 * limits.value);

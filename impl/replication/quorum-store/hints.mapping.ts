@@ -1,4 +1,5 @@
-// What the spec may have done while something happened at a node of the store.
+// Computes the hints for `mapping.ts`: the sequences of spec actions that one step of a node may
+// correspond to. Each role of the node adds slots, and a hint picks one alternative from each slot.
 import { type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId, Request } from "../../runtime/core.ts";
@@ -20,16 +21,17 @@ import type { Operation } from "./state.ts";
 
 type Hints = ReturnType<Mapping<Register, Store, ClusterEvent<QuorumStore>>["actions"]["sync"]>;
 type ActionSequence = Extract<Hints, { readonly inOrder: unknown }>["inOrder"];
-/** What happens next, in one of some ways. */
+/** One slot of a hint: any one of these sequences happens next. */
 type Alternatives = readonly ActionSequence[];
 
+/** Whether the coordinator of `request` will ever receive this reply. */
 export type DeliveryOracle = (
   request: KeyRequest,
   from: NodeId,
   reply: "Answer" | "Stored",
 ) => boolean;
 
-/** A node before and after a step. */
+/** One step of a node, with the cluster before and after it. */
 interface StepContext {
   readonly isHeard: DeliveryOracle;
   readonly planned: SpecNames;
@@ -40,20 +42,21 @@ interface StepContext {
   readonly step: ClusterEvent<QuorumStore>;
 }
 
-export const buildHints = (sight: StepContext): Hints => {
-  const ways = [...hintWriter(sight), ...hintReplica(sight), ...hintCoordinator(sight)].reduce<
+export const buildHints = (context: StepContext): Hints => {
+  const sequences = [...hintWriter(context), ...hintReplica(context), ...hintCoordinator(context)].reduce<
     readonly ActionSequence[]
-  >((begun, slot) => begun.flatMap((way) => slot.map((more) => [...way, ...more])), [[]]);
-  return ways.map((inOrder) => (inOrder.length === 0 ? "stutter" : { inOrder }));
+  >((started, slot) => started.flatMap((sequence) => slot.map((suffix) => [...sequence, ...suffix])), [[]]);
+  return sequences.map((inOrder) => (inOrder.length === 0 ? "stutter" : { inOrder }));
 };
 
-const optional = (way: ActionSequence): Alternatives => [way, []];
+const optional = (sequence: ActionSequence): Alternatives => [sequence, []];
 
-// The writer: its version is chosen when the log says so durably; not again when a checkpoint says the same.
+// The writer. Its version is chosen when its record first becomes durable. A checkpoint that
+// repeats the record does not count.
 
-const hintWriter = (sight: StepContext): readonly Alternatives[] => {
-  const { before, node, planned } = sight;
-  const chosen = listNewlyDurable(sight).flatMap((record) =>
+const hintWriter = (context: StepContext): readonly Alternatives[] => {
+  const { before, node, planned } = context;
+  const chosen = listNewlyDurable(context).flatMap((record) =>
     record.type === "Write" && !isVersionChosen(before, node, record)
       ? [planned.operation(record)]
       : [],
@@ -63,22 +66,22 @@ const hintWriter = (sight: StepContext): readonly Alternatives[] => {
   );
 };
 
-// The replica: copies become durable one by one, and each reply that leaves tells of the newest by then.
+// The replica. Copies become durable one by one, and each reply reports the newest at that point.
 
-const hintReplica = (sight: StepContext): readonly Alternatives[] => {
-  const { before, node, key, planned } = sight;
+const hintReplica = (context: StepContext): readonly Alternatives[] => {
+  const { before, node, key, planned } = context;
   const r = planned.replica(node);
-  const replies = listSentReplies(sight);
-  const answersWith = (isTold: (copy: Copy | null) => boolean) =>
+  const replies = listSentReplies(context);
+  const answersWith = (matches: (copy: Copy | null) => boolean) =>
     replies
-      .filter(({ copy, isAnswer }) => isAnswer && isTold(copy))
+      .filter(({ copy, isAnswer }) => isAnswer && matches(copy))
       .map(({ op }) => optional([{ action: "replicaAnswers", args: { op, r } }]));
   const acknowledged = replies.filter(({ isAnswer }) => !isAnswer);
 
   const durable = findDurableCopy(before, node, key);
   const slots: Alternatives[] = answersWith((copy) => !isNewer(copy, durable));
   let newest = durable;
-  const copies = listNewlyDurable(sight).flatMap((record) =>
+  const copies = listNewlyDurable(context).flatMap((record) =>
     record.type === "Copy" && record.key === key ? [record.copy] : [],
   );
   for (const copy of copies) {
@@ -93,7 +96,7 @@ const hintReplica = (sight: StepContext): readonly Alternatives[] => {
       [late],
       ...stores.map(({ op }): ActionSequence => [{ action: "replicaStores", args: { op, r } }]),
     ]);
-    slots.push(...answersWith((told) => told?.value === copy.value));
+    slots.push(...answersWith((reported) => reported?.value === copy.value));
   }
   return [
     ...slots,
@@ -101,7 +104,7 @@ const hintReplica = (sight: StepContext): readonly Alternatives[] => {
   ];
 };
 
-/** The records that a sync, or a crash that keeps them, makes durable. */
+/** Returns the records that become durable in a sync, or in a crash that keeps them. */
 const listNewlyDurable = ({ before, after, node }: StepContext): readonly StoreRecord[] => {
   const { lsn, pending } = before.nodes[node].disk;
   return pending.slice(0, after.nodes[node].disk.lsn - lsn);
@@ -110,22 +113,25 @@ const listNewlyDurable = ({ before, after, node }: StepContext): readonly StoreR
 interface SentReply {
   readonly isAnswer: boolean;
   readonly op: ReturnType<SpecNames["writer"]>;
-  /** What it tells, or acknowledges. */
+  /** The copy that the reply reports or acknowledges. */
   readonly copy: Copy | null;
 }
 
-/** Replies to operations of the plan that still wait, those to its own among them. */
-const listSentReplies = (sight: StepContext): readonly SentReply[] => {
-  const { before, after, node, step } = sight;
+/**
+ * Returns the replies that this step releases to pending operations of the plan, including replies
+ * to the node itself.
+ */
+const listSentReplies = (context: StepContext): readonly SentReply[] => {
+  const { before, after, node, step } = context;
   const { core, disk, held } = before.nodes[node];
   if (step.action === "crash") return [];
-  const isFree = ({ after: lsn }: { readonly after: number }) => lsn <= after.nodes[node].disk.lsn;
+  const isReleased = ({ after: lsn }: { readonly after: number }) => lsn <= after.nodes[node].disk.lsn;
   const sends = [...held, ...step.effects].flatMap((effect) =>
-    effect.kind === "send" && isFree(effect) ? [effect] : [],
+    effect.kind === "send" && isReleased(effect) ? [effect] : [],
   );
-  const own = (core?.loopback ?? []).filter((one) => isFree(one) && one.after > disk.lsn);
+  const own = (core?.loopback ?? []).filter((one) => isReleased(one) && one.after > disk.lsn);
   return [...sends, ...own.map(({ message }) => ({ to: node, message }))].flatMap(
-    ({ to, message }) => toSentReply(sight, to, message),
+    ({ to, message }) => toSentReply(context, to, message),
   );
 };
 
@@ -143,18 +149,19 @@ const toSentReply = (
   return [{ isAnswer, op, copy: isAnswer ? message.copy : operation.copy }];
 };
 
-// The coordinator: what it has done is seen by how its operations have changed. What it heard from itself at once is not seen.
+// The coordinator. Its actions are inferred from how its operations changed. Replies that it sent
+// to itself within the step cannot be observed, so they are optional.
 
-const hintCoordinator = (sight: StepContext): readonly Alternatives[] => {
-  const { before, after, node, step } = sight;
+const hintCoordinator = (context: StepContext): readonly Alternatives[] => {
+  const { before, after, node, step } = context;
   if (step.action === "crash") return [];
   const known = [...listCoordinated(before, node), ...listCoordinated(after, node)];
-  const begun = step.action === "request" ? toKeyRequests(step.args) : [];
-  const requests = new Map([...known, ...begun].map((one) => [`${one.seq} ${one.session}`, one]));
-  return [...requests.values()].flatMap((one) => hintOperation(sight, one));
+  const started = step.action === "request" ? toKeyRequests(step.args) : [];
+  const requests = new Map([...known, ...started].map((one) => [`${one.seq} ${one.session}`, one]));
+  return [...requests.values()].flatMap((one) => hintOperation(context, one));
 };
 
-/** Lists of keys are none of the spec's operations. */
+/** Drops `list` requests, which the spec does not model. */
 export const toKeyRequests = ({
   session,
   seq,
@@ -162,27 +169,27 @@ export const toKeyRequests = ({
 }: Request<QuorumStore>): readonly KeyRequest[] =>
   command.type === "list" ? [] : [{ session, seq, command }];
 
-const hintOperation = (sight: StepContext, asked: KeyRequest): readonly Alternatives[] => {
-  const { planned, before, after, node } = sight;
-  const op = planned.operation(asked);
-  const was = listCoordinated(before, node).find((one) => isSameRequest(one, asked));
-  const is = listCoordinated(after, node).find((one) => isSameRequest(one, asked));
+const hintOperation = (context: StepContext, request: KeyRequest): readonly Alternatives[] => {
+  const { planned, before, after, node } = context;
+  const op = planned.operation(request);
+  const previous = listCoordinated(before, node).find((one) => isSameRequest(one, request));
+  const current = listCoordinated(after, node).find((one) => isSameRequest(one, request));
   const isDone =
-    is === undefined &&
-    findSuccess(before, asked) === undefined &&
-    findSuccess(after, asked) !== undefined;
-  if (op === undefined || (was === is && !isDone)) return [];
+    current === undefined &&
+    findSuccess(before, request) === undefined &&
+    findSuccess(after, request) !== undefined;
+  if (op === undefined || (previous === current && !isDone)) return [];
 
   const r = planned.replica(node);
   const slots: Alternatives[] = [];
-  const isChosenBefore = isVersionChosen(before, node, asked);
-  if (was === undefined && !isChosenBefore)
-    slots.push([[{ action: chooseAskAction(sight, asked), args: { op } }]]);
-  if (was?.phase !== "storing" && !isChosenBefore) {
+  const isChosenBefore = isVersionChosen(before, node, request);
+  if (previous === undefined && !isChosenBefore)
+    slots.push([[{ action: chooseAskAction(context, request), args: { op } }]]);
+  if (previous?.phase !== "storing" && !isChosenBefore) {
     slots.push(optional([{ action: "replicaAnswers", args: { op, r } }]));
-    if (isDone) slots.push([hintImmediateReturn(planned, op, asked)]);
-    else if (is?.phase === "storing" && asked.command.type === "get")
-      slots.push([hintWriteBack(planned, op, is)]);
+    if (isDone) slots.push([hintImmediateReturn(planned, op, request)]);
+    else if (current?.phase === "storing" && request.command.type === "get")
+      slots.push([hintWriteBack(planned, op, current)]);
   } else {
     slots.push(optional([{ action: "replicaStores", args: { op, r } }]));
     if (isDone) slots.push([[{ action: "clientIsAcknowledged", args: { op } }]]);
@@ -192,13 +199,13 @@ const hintOperation = (sight: StepContext, asked: KeyRequest): readonly Alternat
 
 type Op = NonNullable<ReturnType<SpecNames["operation"]>>;
 
-/** A client that has asked before has lost what it was answered. */
-const chooseAskAction = ({ before }: StepContext, asked: KeyRequest) =>
-  before.requests.some((one) => isSameRequest(one, asked))
+/** A retried request starts over, without the answers of its earlier attempt. */
+const chooseAskAction = ({ before }: StepContext, request: KeyRequest) =>
+  before.requests.some((one) => isSameRequest(one, request))
     ? ("clientAsksAgain" as const)
     : ("clientAsks" as const);
 
-/** Of a reader that stores, those that answered with the copy hold it, and have nothing to do. */
+/** In a write-back, the replicas that answered with the copy count as having stored it. */
 const hintWriteBack = (planned: SpecNames, op: Op, { stored }: Operation): ActionSequence => [
   { action: "clientWritesBack", args: { op } },
   ...stored.map(
@@ -206,7 +213,10 @@ const hintWriteBack = (planned: SpecNames, op: Op, { stored }: Operation): Actio
   ),
 ];
 
-/** Done without a message to be stored: W replicas hold what a reader returns, as some of their answers say. */
+/**
+ * Hints for an operation that finishes without a store phase, because the answers show that W
+ * replicas already hold the copy.
+ */
 const hintImmediateReturn = (
   planned: SpecNames,
   op: Op,

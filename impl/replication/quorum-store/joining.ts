@@ -1,6 +1,10 @@
-// A replica that lost its disk has forgotten copies that it said it had stored, and is one of no quorum until it has them again. First
-// all others stop counting what it said. Each copy that was acknowledged by then W replicas had, so that of any N - W + 1 others one
-// still has it, if these have not lost theirs. Only then does it go through their keys. Spec: specs/replication/quorum-replacement.ts.
+// Rejoining after a lost disk. The replica has forgotten copies that it acknowledged, so it takes
+// part in no quorum until it has them again. It works in two rounds:
+// 1. Fencing: every other node stops counting its earlier replies.
+// 2. Catch-up: it pulls the peers' copies. Every write acknowledged before the fence reached W
+// replicas, so any N - W + 1 intact peers include one that has it.
+//
+// Spec: specs/replication/quorum-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
 import type { StoreNode } from "./protocol.ts";
 import type { CatchUp, Replica } from "./state.ts";
@@ -14,26 +18,32 @@ export const createProgress = (node: NodeId): CatchUp => ({
   wanted: [],
 });
 
-/** The first round asks for the keys after this, which is no key. Answers repeat it, so none passes for one of the second round. */
+/**
+ * The fencing round lists keys after this value, which is not a valid key. Replies echo it, so they
+ * cannot be mistaken for replies of the second round.
+ */
 export const FENCE = "";
 
 export const isFencing = ({ catchUp }: Pick<Replica, "catchUp">): boolean =>
   catchUp.some(({ after }) => after === FENCE);
 
-/** All that the peer holds is here. `isWhole` is whether it is not joining itself. */
-export const onCaughtUpWith = (node: StoreNode, peer: NodeId, isWhole: boolean): void => {
+/**
+ * Notes that all of a peer's copies were pulled, and joins once enough peers are done. A peer
+ * counts only if it is intact, which means that it is not rejoining itself.
+ */
+export const onCaughtUpWith = (node: StoreNode, peer: NodeId, isIntact: boolean): void => {
   const before = node.state.joining;
   if (before === null) return;
-  const heard = [...before.filter((one) => one !== peer), ...(isWhole ? [peer] : [])];
-  node.state.joining = heard;
+  const completed = [...before.filter((one) => one !== peer), ...(isIntact ? [peer] : [])];
+  node.state.joining = completed;
   if (node.state.catchUp.length > 0) return;
   const { nodes, write } = node.config;
-  if (heard.length >= Math.min(nodes.length - 1, nodes.length - write + 1)) {
+  if (completed.length >= Math.min(nodes.length - 1, nodes.length - write + 1)) {
     node.append({ type: "Joined" });
   } else {
-    // When it is time to ask again, the others may have joined.
+    // Try the remaining peers again at the next retry. They may have joined by then.
     node.state.catchUp = nodes
-      .filter((one) => one !== node.self && !heard.includes(one))
+      .filter((one) => one !== node.self && !completed.includes(one))
       .map(createProgress);
   }
 };

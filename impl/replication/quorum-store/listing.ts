@@ -1,4 +1,5 @@
-// Keys, listed for a client: replicas that every write meets say which they hold, and the newest copy of each decides whether it is there.
+// The `list` command. The coordinator collects key ranges from enough replicas to overlap every
+// write quorum. The newest version of each key decides whether it exists.
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId, Request } from "../../runtime/core.ts";
@@ -11,19 +12,18 @@ import type { Listing, RangeAnswer } from "./state.ts";
 
 type ListRequest = Pick<Request<QuorumStore>, "session" | "seq"> & { readonly command: List };
 
-/** Keys that a client is told at a time, unless it says how many. */
 const DEFAULT_LIST_KEYS = 100;
 
 export const isListing = ({ state }: StoreNode, number: number): boolean =>
   state.listings[number] !== undefined;
 
-/** One that is asked for again while it is under way is not begun again. */
+/** Starts a listing, unless the same request is already in progress. */
 export const beginListing = (node: StoreNode, { session, seq, command }: ListRequest): void => {
   const { config, state } = node;
-  const underWay = Object.values(state.listings);
-  if (underWay.some((one) => one.session === session && one.seq === seq)) return;
-  if (underWay.length >= config.limits.operations) {
-    const why = `this node has ${underWay.length} lists under way, and takes no more`;
+  const inProgress = Object.values(state.listings);
+  if (inProgress.some((one) => one.session === session && one.seq === seq)) return;
+  if (inProgress.length >= config.limits.operations) {
+    const why = `this node has ${inProgress.length} lists under way, and takes no more`;
     return node.reply({ session, seq }, { type: "unavailable", why }, EARLY);
   }
   const { prefix = "", after = "", most = DEFAULT_LIST_KEYS } = command;
@@ -41,7 +41,7 @@ export const beginListing = (node: StoreNode, { session, seq, command }: ListReq
   });
 };
 
-/** Of those that have not answered. */
+/** Requests the current page from the replicas that have not answered yet. */
 const requestRange = (node: StoreNode, listing: Listing): void => {
   const { config, state } = node;
   const { number, prefix, after, answers } = listing;
@@ -62,18 +62,18 @@ export const answerRange = (
 ): void => {
   if (node.state.joining !== null) return;
   const most = node.config.limits.chunk.keys;
-  const held = listCopies(node.state.copies).filter(
+  const matching = listCopies(node.state.copies).filter(
     ({ key, copy }) => key > after && key.startsWith(prefix) && copy.version.counter > 0,
   );
-  const first = held.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, most);
-  const versions = first.map(
+  const page = matching.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, most);
+  const versions = page.map(
     ({ key, copy }): KeyVersion => ({
       key,
       version: copy.version,
       ...(copy.deleted && { deleted: true }),
     }),
   );
-  node.send(to, { type: "Versions", after, versions, more: held.length > most, op }, EARLY);
+  node.send(to, { type: "Versions", after, versions, more: matching.length > most, op }, EARLY);
 };
 
 export const onRange = (
@@ -98,11 +98,11 @@ export const onRange = (
     requestRange(node, { ...listing, found, after: upTo, answers: [], tries: config.retry.times });
 };
 
-/** Meets the replicas of every write. */
+/** The quorum must overlap every write quorum. */
 const getListQuorum = ({ nodes, read, write }: QuorumStoreConfig): number =>
   Math.max(read, nodes.length - write + 1);
 
-/** Up to where all of them have said what they hold; undefined where that is all. */
+/** Returns the last key that all answers cover, or undefined if they are all complete. */
 const findHorizon = (answers: readonly RangeAnswer[]): string | undefined =>
   answers
     .flatMap(({ versions, more }) => (more ? versions.slice(-1).map(({ key }) => key) : []))
@@ -112,8 +112,8 @@ const collectLiveKeys = (answers: readonly RangeAnswer[], upTo: string | undefin
   const newest = new Map<string, KeyVersion>();
   for (const one of answers.flatMap(({ versions }) => versions)) {
     const known = newest.get(one.key);
-    const isWanted = upTo === undefined || one.key <= upTo;
-    if (isWanted && (known === undefined || compareVersions(one.version, known.version) > 0))
+    const isCovered = upTo === undefined || one.key <= upTo;
+    if (isCovered && (known === undefined || compareVersions(one.version, known.version) > 0))
       newest.set(one.key, one);
   }
   return [...newest.values()].flatMap(({ key, deleted }) => (deleted ? [] : [key])).sort();

@@ -1,14 +1,16 @@
 /**
- * The store, as far as it keeps one key, seen as the quorum register of specs/replication/quorum-register.ts.
+ * Maps one key of the store to the quorum register of specs/replication/quorum-register.ts.
  *
- * A replica of the spec holds what is durable at the node: what is not can still be lost, and nobody was told of it. A node that
- * crashes keeps its copies, so that in the spec nothing happens, and the replica is never down: it only takes its time.
+ * A replica of the spec holds the node's durable copy. Anything else can still be lost, and has not
+ * been revealed. A crash keeps the durable copies, so it is no step of the spec: the replica is
+ * never down, only slow.
  *
- * In the spec a replica's answer counts when it is given; in the store it counts when the coordinator hears it, if ever. So for
- * each reply that leaves a replica the spec may have counted it or not, and it must have counted those that are heard.
+ * In the spec, an answer counts when the replica gives it. In the store, it counts when the
+ * coordinator receives it, if ever. So the spec may have counted any reply that was sent, and must
+ * have counted those that were received.
  *
- * In the spec a writer has chosen its version once and for all; in the store it has when its coordinator's log says so durably,
- * and before that it may be asked again, and choose another one.
+ * In the spec, a writer chooses its version once. In the store, the choice is final only when the
+ * coordinator has logged it durably. Before that, a retry may choose another version.
  */
 import {
   type Instance,
@@ -38,24 +40,24 @@ import type { Result } from "./schema.ts";
 export { type Plan, type Register, registerConstants, type Store } from "./plan.mapping.ts";
 
 /**
- * @param nodes in the order of the spec's replicas
- * @param isHeard whether a coordinator will hear a reply to a request from this node, where that is known, as of a run that is
- *   over; then less must be kept in mind of operations that never end
+ * @param nodes The nodes, in the order of the spec's replicas.
+ * @param isHeard Whether a coordinator will receive a reply, if that is known, as it is for a
+ *   finished run. It reduces the possibilities to track for operations that never finish.
  */
 export const quorumStoreMapping =
   (nodes: readonly NodeId[], plan: Plan, isHeard: DeliveryOracle = () => true) =>
   (instance: Instance<Register>): Mapping<Register, Store, ClusterEvent<QuorumStore>> => {
     const names = createSpecNames(instance, nodes, plan);
     const { key } = plan[0].command;
-    const at = (node: NodeId, before: Store, after: Store, step: ClusterEvent<QuorumStore>) =>
+    const hintsAt = (node: NodeId, before: Store, after: Store, step: ClusterEvent<QuorumStore>) =>
       buildHints({ planned: names, key, isHeard, node, before, after, step });
     return {
       view: (store) => viewStore(names, key, store),
-      actions: actionsByNode(at),
+      actions: actionsByNode(hintsAt),
     };
   };
 
-/** What coordinators have heard from `lost` they may forget, so the spec need not have counted it. */
+/** Coordinators may discard replies from `lost`, so the spec need not have counted those. */
 export const viewStore = (
   names: SpecNames,
   key: string,
@@ -79,14 +81,14 @@ export const viewStore = (
   },
 });
 
-/** What is seen of one operation of the spec. */
+/** The observed part of one operation of the spec. */
 export type OperationView = ReturnType<
   Extract<View<Register["state"]>["operation"], (op: never) => unknown>
 >;
 
 /**
- * What a coordinator has forgotten, because it stopped or gave up, is where it was when last seen, and goes nowhere. A write that
- * is said to have written nothing must not have begun to store.
+ * An operation that its coordinator dropped, by crashing or giving up, stays in its last phase. A
+ * write that was reported as not written must not have reached its store phase.
  */
 const viewOperation = (
   names: SpecNames,
@@ -94,8 +96,8 @@ const viewOperation = (
   request: Plan[number],
   lost?: NodeId,
 ): OperationView => {
-  const settled = { answered: [], copy: { ...names.copy(null), writer: null } };
-  if (findSuccess(store, request)) return { phase: "done" as const, ...settled };
+  const idle = { answered: [], copy: { ...names.copy(null), writer: null } };
+  if (findSuccess(store, request)) return { phase: "done" as const, ...idle };
   const coordinator = Object.keys(store.nodes).find((node) =>
     listCoordinated(store, node).some((one) => isSameRequest(one, request)),
   );
@@ -104,21 +106,21 @@ const viewOperation = (
   if (operation) {
     const { answers, stored, copy } = operation;
     const phase = getSpecPhase(store, coordinator, operation);
-    const heard = phase === "asking" ? answers.map(({ from }) => from) : stored;
+    const responders = phase === "asking" ? answers.map(({ from }) => from) : stored;
     return {
       phase,
       answered: {
-        has: new Set(heard.filter((node) => node !== lost).map((node) => names.replica(node))),
+        has: new Set(responders.filter((node) => node !== lost).map((node) => names.replica(node))),
       },
       copy: phase === "asking" ? unobserved : { ...names.copy(copy), writer: unobserved },
     };
   }
-  const told = store.replies.find((one) => isSameRequest(one, request))?.result;
-  if (told?.type === "unavailable" && request.command.type === "put") {
+  const reply = store.replies.find((one) => isSameRequest(one, request))?.result;
+  if (reply?.type === "unavailable" && request.command.type === "put") {
     return { phase: "asking" as const, answered: unobserved, copy: unobserved };
   }
-  const isKnown = told !== undefined || store.requests.some((one) => isSameRequest(one, request));
-  return isKnown ? unobserved : { phase: "waiting" as const, ...settled };
+  const isKnown = reply !== undefined || store.requests.some((one) => isSameRequest(one, request));
+  return isKnown ? unobserved : { phase: "waiting" as const, ...idle };
 };
 
 const viewResult = (names: SpecNames, result: Result | undefined) => {

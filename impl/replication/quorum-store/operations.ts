@@ -1,4 +1,5 @@
-// What all operations of a coordinator have in common: their replicas are asked until enough have answered, or their time is up.
+// The life cycle of a coordinator's operations: starting one, sending each phase to the replicas,
+// and finishing it. `coordinator.ts` handles the replies.
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
@@ -9,46 +10,46 @@ import { onRepair } from "./replica.ts";
 import type { KeyRequest, Message, Result } from "./schema.ts";
 import type { Operation, Replica } from "./state.ts";
 
-// Operations by request and by key, so that no step of a server looks at all of them.
-
 type RequestKey = Pick<Operation, "session" | "seq">;
 type Operations = Replica["operations"];
 
-/** Edits the table, and keeps indices of it. */
+/** Modifies the table of operations and indexes it by request and by key, to avoid scans. */
 export class OperationIndex {
-  readonly #all: Operations;
+  readonly #operations: Operations;
   readonly #bySession = new Map<string, Map<number, number>>();
-  /** Made when it is first needed: only `cas` does. */
+  /** Built on first use, because only `cas` needs it. */
   #byKey: Map<string, Set<number>> | undefined;
   size = 0;
 
   constructor(all: Operations = {}) {
-    this.#all = all;
+    this.#operations = all;
     for (const operation of Object.values(all)) this.#add(operation);
   }
 
+  /** Returns the operation of a request. */
   of({ session, seq }: RequestKey): Operation | undefined {
     const number = this.#bySession.get(session)?.get(seq);
-    return number === undefined ? undefined : this.#all[number];
+    return number === undefined ? undefined : this.#operations[number];
   }
 
-  /** The oldest first. */
+  /** Returns the operations on a key, oldest first. */
   on(key: string): Operation[] {
     if (this.#byKey === undefined) {
       this.#byKey = new Map();
-      for (const operation of Object.values(this.#all)) this.#addKey(operation);
+      for (const operation of Object.values(this.#operations)) this.#addKey(operation);
     }
-    return Array.from(this.#byKey.get(key) ?? [], (number) => this.#all[number]);
+    return Array.from(this.#byKey.get(key) ?? [], (number) => this.#operations[number]);
   }
 
+  /** Adds or replaces an operation. */
   keep(operation: Operation): void {
-    if (this.#all[operation.number] === undefined) this.#add(operation);
-    this.#all[operation.number] = operation;
+    if (this.#operations[operation.number] === undefined) this.#add(operation);
+    this.#operations[operation.number] = operation;
   }
 
   forget({ number, session, seq, command: { key } }: Operation): void {
-    if (this.#all[number] === undefined) return;
-    delete this.#all[number];
+    if (this.#operations[number] === undefined) return;
+    delete this.#operations[number];
     this.size--;
     removeFromIndex(this.#bySession, session, seq);
     if (this.#byKey) removeFromIndex(this.#byKey, key, number);
@@ -77,13 +78,16 @@ const removeFromIndex = (
 
 const indices = new WeakMap<Operations, OperationIndex>();
 
-/** A state is plain data, so the indices stand beside it. In a search each step has a table of its own, and makes them anew. */
+/**
+ * The state must stay plain data, so the index lives in a WeakMap. During a search, each step has
+ * its own table and rebuilds the index.
+ */
 export const getOperationIndex = ({ operations }: Replica): OperationIndex => {
   const known = indices.get(operations);
   if (known) return known;
-  const made = new OperationIndex(operations);
-  indices.set(operations, made);
-  return made;
+  const index = new OperationIndex(operations);
+  indices.set(operations, index);
+  return index;
 };
 
 export const operationTimer = ({ number }: Pick<Operation, "number">): StoreTimer => ({
@@ -91,7 +95,7 @@ export const operationTimer = ({ number }: Pick<Operation, "number">): StoreTime
   number,
 });
 
-/** A request that makes sense and is not known. */
+/** Starts an operation for a new, valid request. */
 export const beginOperation = (node: StoreNode, request: KeyRequest): void => {
   const operation = createOperation(node, request);
   if (request.command.type === "cas") node.state.changing += 1;
@@ -100,9 +104,11 @@ export const beginOperation = (node: StoreNode, request: KeyRequest): void => {
 };
 
 /**
- * Whoever changes a value that was read must know that no other change comes between. So the version is chosen first, and the replicas
- * that tell what they hold promise to take no older one after that. A read does likewise where such a promise, of a change that was
- * never made, keeps what it found from being stored by enough replicas: others are known to have reached `counter`.
+ * Starts the first phase. A `cas` must rule out other writes between its read and its write. So it
+ * claims a version first, and each replica that answers promises to reject older copies.
+ *
+ * A read also makes a claim if the promise to an abandoned `cas` blocks its write-back. `counter`
+ * is then the highest counter that the replicas reported.
  */
 export const startPhase = (node: StoreNode, operation: Operation, counter = 0): void => {
   if (operation.command.type !== "cas" && counter === 0) return sendPhase(node, operation);
@@ -115,7 +121,7 @@ export const startPhase = (node: StoreNode, operation: Operation, counter = 0): 
   });
 };
 
-/** What one change has seen no other may miss, nor a later read. */
+/** A claim's quorum must overlap those of other claims, and all read and write quorums. */
 const getClaimQuorum = ({ nodes, read, write }: QuorumStoreConfig, { r, w }: Operation): number => {
   const all = nodes.length;
   return Math.max(Math.floor(all / 2) + 1, all - read + 1, all - write + 1, r, w);
@@ -126,12 +132,15 @@ const createClaim = (
   { command, number }: Operation,
   counter: number,
 ): Version => {
-  const held = getStored(state.copies, command.key);
-  const known = Math.max(counter, held?.copy.version.counter ?? 0, held?.promised?.counter ?? 0);
+  const local = getStored(state.copies, command.key);
+  const known = Math.max(counter, local?.copy.version.counter ?? 0, local?.promised?.counter ?? 0);
   return { counter: known + 1, node: self, start: state.start, operation: number };
 };
 
-/** Whether another operation of this node is in the way: a change that depends on the value, and any other change of it. */
+/**
+ * Whether the operation must wait for another on its key at this node. A `cas` does not run
+ * concurrently with any other write.
+ */
 const mustWait = (node: StoreNode, { number, command }: Operation): boolean =>
   command.type !== "get" &&
   (node.state.changing > 0 || command.type === "cas") &&
@@ -167,7 +176,10 @@ export const createOperation = (
   };
 };
 
-/** A copy, to be changed and kept. Spreads of spreads have ever new hidden classes, so a plain operation is copied field by field. */
+/**
+ * Returns a mutable copy. Repeated spreads make V8 create new hidden classes, so the common shape
+ * is copied field by field.
+ */
 export const copyOperation = (
   operation: Operation,
 ): { -readonly [K in keyof Operation]: Operation[K] } => {
@@ -184,7 +196,10 @@ export const takeOperationNumber = (node: StoreNode): number => {
   return node.state.begun;
 };
 
-/** Nothing leaves under the name of this start before the log has it, so that no later start can take the same name. */
+/**
+ * Logs a new start number before the first operation. Messages wait for this record, so no later
+ * start can reuse the number.
+ */
 const logStart = (node: StoreNode): void => {
   const { state } = node;
   state.startedAt ??= node.append({
@@ -196,29 +211,32 @@ const logStart = (node: StoreNode): void => {
 export const saveOperation = ({ state }: StoreNode, operation: Operation): void =>
   getOperationIndex(state).keep(operation);
 
-/** Asks those that have not answered, or has those store that have not said that they did. Each may be asked any number of times. */
+/** Sends the current phase's request to the replicas that have not answered. Resending is safe. */
 export const sendPhase = (node: StoreNode, operation: Operation): void => {
   saveOperation(node, operation);
   const { state, config, self } = node;
   const { start, startedAt } = state;
   const { number, command, copy, answers, stored, claim } = operation;
   const [op, key] = [{ start, number }, command.key];
-  const heard = copy === null ? answers.map(({ from }) => from) : stored;
-  // In its own log the copy may follow at once; the node says that it has stored it when the others may hear of it.
-  const held = copy === null || heard.includes(self) ? undefined : onRepair(node, { key, copy });
-  // A replica that has lost its disk asks this one too, and must not miss what was decided by what it told before.
+  const responders = copy === null ? answers.map(({ from }) => from) : stored;
+  // Append the copy to the local log right away. This node's own acknowledgment still waits as long
+  // as the messages to the others.
+  const local = copy === null || responders.includes(self) ? undefined : onRepair(node, { key, copy });
+  // A replica that lost its disk catches up from this node too, and must find what was decided with
+  // its earlier answers. So a claimed copy is durable here before it is sent.
   const after = Math.max(
     startedAt ?? 0,
     operation.after,
-    claim === undefined ? 0 : (held?.lsn ?? 0),
+    claim === undefined ? 0 : (local?.lsn ?? 0),
   );
-  const question: Message = claim ? { type: "Ask", op, key, claim } : { type: "Ask", op, key };
-  for (const peer of config.nodes.filter((name) => !heard.includes(name))) {
-    node.send(peer, copy === null ? question : { type: "Store", op, key, copy }, { after });
+  const askMessage: Message = claim ? { type: "Ask", op, key, claim } : { type: "Ask", op, key };
+  for (const peer of config.nodes.filter((name) => !responders.includes(name))) {
+    node.send(peer, copy === null ? askMessage : { type: "Store", op, key, copy }, { after });
   }
   node.expireIn(operationTimer(operation), config.retry.milliseconds);
 };
 
+/** Starts the second phase. `holders` already have the copy, and messages wait for LSN `after`. */
 export const startStoring = (
   node: StoreNode,
   operation: Operation,
@@ -236,6 +254,7 @@ export const startStoring = (
   sendPhase(node, storing);
 };
 
+/** Answers the client, and starts the operations that were waiting for this one. */
 export const finishOperation = (node: StoreNode, operation: Operation, result: Result): void => {
   const { session, seq, command } = operation;
   node.cancel(operationTimer(operation));

@@ -1,4 +1,5 @@
-// What clients ask of one key, as the plan of the spec's clients; and the spec's names for what the store calls otherwise.
+// Helpers for the store's mappings. They turn the requests for one key into the spec's clients,
+// translate the store's names to the spec's, and query the simulated cluster.
 import type { Instance } from "../../../specs/language/index.ts";
 import type { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 import type { Cluster } from "../../runtime/cluster.ts";
@@ -14,15 +15,19 @@ export type Store = Cluster<QuorumStore>;
 type Constants = Parameters<typeof quorumRegister>[0];
 type RequestKey = Pick<Request<QuorumStore>, "session" | "seq">;
 
-/** All that is asked of one key, in the order of the spec's operations; each `put` has a value of its own. */
+/**
+ * All requests for one key, in the order of the spec's operations. Each `put` has a unique value.
+ */
 export type Plan = readonly KeyRequest[];
 
 /**
- * The spec that a cluster with this plan must conform to. Each request is a client of its own: one that is never answered stops
- * no other, and one that is asked again, after its coordinator has restarted, asks again. The spec's clients are ordered, as
- * writers of copies with equal counters are, so the writes of the plan must come in the order of their coordinators' names, and of
- * one coordinator in the order in which it begins them; for the last time, where it does so again.
- * @throws RangeError when a request has options of its own, which the spec's operations do not.
+ * Returns the constants of the spec that a cluster with this plan must conform to.
+ *
+ * Each request is a separate client, so one that is never answered blocks no other, and one that is
+ * retried after its coordinator restarts asks again. The spec breaks ties between equal counters by
+ * the order of its clients. So the plan must order writes by their coordinator's name, and then by
+ * when that coordinator last started them.
+ * @throws RangeError if a request overrides the quorum settings, which the spec does not model.
  */
 export const registerConstants = (config: QuorumStoreConfig, plan: Plan): Constants => {
   const { read, write, writeBack } = config;
@@ -31,7 +36,7 @@ export const registerConstants = (config: QuorumStoreConfig, plan: Plan): Consta
     const back = command.type === "get" ? (command.writeBack ?? writeBack) : writeBack;
     if (r === read && w === write && back === writeBack) continue;
     throw new RangeError(
-      `r, w and writeBack must be as configured, ${read}, ${write} and ${writeBack}: ${JSON.stringify(command)}`,
+      `r, w and writeBack must match the configuration (${read}, ${write} and ${writeBack}): ${JSON.stringify(command)}`,
     );
   }
   const clients = plan.map(({ command }) => [
@@ -51,7 +56,7 @@ export const registerConstants = (config: QuorumStoreConfig, plan: Plan): Consta
 
 export type SpecNames = ReturnType<typeof createSpecNames>;
 
-/** The spec's names. */
+/** Creates translations between the store's nodes, requests and copies and those of the spec. */
 export const createSpecNames = (
   { spec, constants }: Instance<Register>,
   nodes: readonly NodeId[],
@@ -60,7 +65,7 @@ export const createSpecNames = (
   const operations = spec.state.operation.keys.values;
   const replicas = spec.state.replica.keys.values;
   const { write, writeBack = false } = constants as Constants;
-  /** The writer of a value. */
+  /** Returns the operation that wrote a value. */
   const writer = (value: string) =>
     operations[plan.findIndex(({ command }) => command.type === "put" && command.value === value)];
   return {
@@ -70,9 +75,9 @@ export const createSpecNames = (
     replica: (node: NodeId) => replicas[nodes.indexOf(node)],
     node: (replica: (typeof replicas)[number]) => nodes[replicas.indexOf(replica)],
     requestOf: (op: (typeof operations)[number]) => plan[operations.indexOf(op)],
-    /** None for what is asked of another key. */
-    operation: (asked: RequestKey): (typeof operations)[number] | undefined =>
-      operations[plan.findIndex((one) => isSameRequest(one, asked))],
+    /** Returns undefined for a request that is not in the plan, such as one for another key. */
+    operation: (request: RequestKey): (typeof operations)[number] | undefined =>
+      operations[plan.findIndex((one) => isSameRequest(one, request))],
     copy: (copy: Copy | null) => ({
       type: "Copy" as const,
       counter: copy?.version.counter ?? 0,
@@ -84,13 +89,13 @@ export const createSpecNames = (
 export const isSameRequest = (one: RequestKey, other: RequestKey): boolean =>
   one.session === other.session && one.seq === other.seq;
 
-/** The operations that a node coordinates; none when it is down. */
+/** Returns the operations that a node coordinates, or none if it is down. */
 export const listCoordinated = ({ nodes }: Store, node: NodeId): readonly Operation[] => {
   const { core } = nodes[node];
   return core === undefined ? [] : Object.values(core.operations);
 };
 
-/** The operation that a reply is to, if its coordinator still waits for replies to it. */
+/** Returns the operation that a reply belongs to, if its coordinator still waits for it. */
 export const findAwaitingOperation = (
   { nodes }: Store,
   node: NodeId,
@@ -100,31 +105,31 @@ export const findAwaitingOperation = (
   return core?.start === start ? core.operations[number] : undefined;
 };
 
-/** Whether the log of a node says, durably, that it has chosen a version for this request. */
-export const isVersionChosen = ({ nodes }: Store, node: NodeId, asked: RequestKey): boolean =>
+/** Whether the node has durably logged a version for this request. */
+export const isVersionChosen = ({ nodes }: Store, node: NodeId, request: RequestKey): boolean =>
   nodes[node].disk.records.some(
-    (record) => record.type === "Write" && isSameRequest(record, asked),
+    (record) => record.type === "Write" && isSameRequest(record, request),
   );
 
-/** To the spec a writer goes on asking until its version is chosen for good. */
+/** In the spec, a writer stays in the asking phase until its version is durable. */
 export const getSpecPhase = (store: Store, node: NodeId, operation: Operation): Phase =>
   operation.command.type === "put" && !isVersionChosen(store, node, operation)
     ? "asking"
     : operation.phase;
 
-/** What the client was told of a request that succeeded. */
-export const findSuccess = ({ replies }: Store, asked: RequestKey): Result | undefined =>
+/** Returns the request's result if it succeeded. */
+export const findSuccess = ({ replies }: Store, request: RequestKey): Result | undefined =>
   replies.find(
     (reply) =>
-      isSameRequest(reply, asked) &&
+      isSameRequest(reply, request) &&
       (reply.result.type === "written" || reply.result.type === "value"),
   )?.result;
 
-/** The copy of the key that the node holds, if it is durable; otherwise, and of a node that is down, the newest that is. */
+/** Returns the node's current copy if it is durable, and otherwise the newest one on its disk. */
 export const findDurableCopy = ({ nodes }: Store, node: NodeId, key: string): Copy | null => {
   const { core, disk } = nodes[node];
-  const held = core && getStored(core.copies, key);
-  if (core && (held?.lsn ?? 0) <= disk.lsn) return held?.copy ?? null;
+  const stored = core && getStored(core.copies, key);
+  if (core && (stored?.lsn ?? 0) <= disk.lsn) return stored?.copy ?? null;
   let newest: Copy | null = null;
   for (const record of disk.records) {
     if (record.type === "Copy" && record.key === key && isNewer(record.copy, newest))

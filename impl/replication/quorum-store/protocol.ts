@@ -1,4 +1,4 @@
-// The quorum store's types by role, as every protocol's core has them.
+// The quorum store's types in the form that the runtime and the kit expect.
 
 import type { NodeOf } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
@@ -20,13 +20,12 @@ export interface QuorumStore extends Protocol {
   readonly timer: Timer;
 }
 
-// The kit's node, with the store's read-only types.
-
 export type StoreTimer = Union<typeof quorumStoreSchema.timers>;
 
+/** The kit's node, as the store's handlers see it. */
 export interface StoreNode
   extends NodeOf<Omit<QuorumStore, "timer"> & { readonly timer: StoreTimer }, Replica> {
-  /** Only `quorumStore(rules)` gives them. */
+  /** Set only by the legacy `quorumStore(rules)`. */
   readonly rules?: QuorumRules;
 }
 

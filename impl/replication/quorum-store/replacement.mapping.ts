@@ -1,4 +1,5 @@
-// The store with a node that loses its disk, seen as specs/replication/quorum-replacement.ts: `mapping.ts`, and the two rounds.
+// Maps a store in which one node loses its disk to specs/replication/quorum-replacement.ts. It
+// extends `mapping.ts` with the two rounds of `joining.ts`.
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { quorumReplacement } from "../../../specs/replication/quorum-replacement.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
@@ -12,7 +13,7 @@ import type { QuorumStore } from "./protocol.ts";
 
 type Replacement = Mapping<ReturnType<typeof quorumReplacement>, Store, ClusterEvent<QuorumStore>>;
 
-/** `register` has the constants of the spec. */
+/** `register` supplies the constants of the spec. */
 export const replacementMapping = (
   register: Instance<Register>,
   nodes: readonly NodeId[],
@@ -21,23 +22,25 @@ export const replacementMapping = (
 ): Replacement => {
   const names = createSpecNames(register, nodes, plan);
   const { key } = plan[0].command;
-  const has = (store: Store, type: "Joining" | "Joined") =>
+  const hasRecord = (store: Store, type: "Joining" | "Joined") =>
     store.nodes[lost].disk.records.some((one) => one.type === type);
-  const fences = ({ nodes: { [lost]: host } }: Store) => host.up && isFencing(host.core);
+  const isLostNodeFencing = ({ nodes: { [lost]: host } }: Store) => host.up && isFencing(host.core);
   return {
     view: (store) => ({
       ...viewStore(names, key, store, lost),
       lost: {
-        replica: has(store, "Joining") ? names.replica(lost) : null,
-        phase: has(store, "Joined") ? "joined" : unobserved,
-        ...({ held: unobserved, copy: unobserved, told: unobserved } as const),
+        replica: hasRecord(store, "Joining") ? names.replica(lost) : null,
+        phase: hasRecord(store, "Joined") ? "joined" : unobserved,
+        held: unobserved,
+        copy: unobserved,
+        told: unobserved,
       },
     }),
     actions: actionsByNode<QuorumStore, ReturnType<Replacement["actions"]["sync"]>>(
       (node, before, after, step) => {
-        if (has(after, "Joining") && !has(before, "Joining")) return "replicaLosesDisk";
-        // A node that restarts goes through both rounds again, which is nothing new to the spec.
-        if (step.action === "deliver" && fences(before) && !fences(after))
+        if (hasRecord(after, "Joining") && !hasRecord(before, "Joining")) return "replicaLosesDisk";
+        // A node that restarts repeats both rounds, which is a stuttering step in the spec.
+        if (step.action === "deliver" && isLostNodeFencing(before) && !isLostNodeFencing(after))
           return ["clientsForget", "stutter"];
         if (
           step.action === "deliver" &&
@@ -48,7 +51,7 @@ export const replacementMapping = (
         return buildHints({ planned: names, key, isHeard: () => true, node, before, after, step });
       },
     ),
-    // The node answers once its copies are on disk, which may be before the record that it has joined.
+    // The node answers once its copies are durable, which may be before its `Joined` record is.
     hidden: ["replicaJoins"],
     maxHidden: 1,
   };

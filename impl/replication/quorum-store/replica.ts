@@ -1,4 +1,5 @@
-// A replica: it keeps the newest copy of each key that it was ever sent, and tells of it once it is on disk.
+// The replica role. It keeps the newest copy of each key, and reveals a copy only once it is
+// durable.
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -16,21 +17,22 @@ import type { Message } from "./schema.ts";
 
 type MessageOf<T extends Message["type"]> = Extract<Message, { type: T }>;
 
-/** Null too where the key has nothing but a promise. */
+/** Returns null if the key was never written, even if it has a promise. */
 export const getCopy = ({ state: { copies } }: StoreNode, key: string): Copy | null =>
   toWrittenCopy(getStored(copies, key)?.copy);
 
 const toWrittenCopy = (copy: Copy | undefined): Copy | null =>
   copy === undefined || copy.version.counter === 0 ? null : copy;
 
-/** What is held now, in place of what was before. */
+/** Logs a copy in place of `before`, and returns the new entry. */
 export const storeCopy = (
   node: StoreNode,
   key: string,
   copy: Copy,
   before: StoredCopy | undefined,
 ): StoredCopy => {
-  // It may have promised this version before its disk was lost, and must not acknowledge an older one.
+  // A rejoining replica may have promised this version before it lost its disk, so it must not
+  // acknowledge an older one.
   if (isJoining(node))
     return {
       copy,
@@ -41,7 +43,7 @@ export const storeCopy = (
   return before?.promised ? { copy, lsn, promised: before.promised } : { copy, lsn };
 };
 
-/** Everything held of the key is on disk where the promise is. */
+/** Logs a promise. Once its record is durable, so is everything else stored for the key. */
 export const storePromise = (node: StoreNode, key: string, version: Version): StoredCopy => {
   if (getStored(node.state.copies, key) === undefined) storeCopy(node, key, ABSENT, undefined);
   node.append({ type: "Promised", key, version });
@@ -54,72 +56,72 @@ export const onAsk = (
   { op, key, claim }: MessageOf<"Ask">,
 ): void => {
   if (isJoining(node)) return;
-  const held = getStored(node.state.copies, key);
-  const later = claim && findLaterVersion(node, held, claim);
+  const stored = getStored(node.state.copies, key);
+  const later = claim && findLaterVersion(node, stored, claim);
   if (later)
     return node.send(
       from,
       { type: "Answer", op, copy: null, promised: later, outbid: "claim" },
       EARLY,
     );
-  const isNews =
-    claim && (held?.promised === undefined || compareVersions(held.promised, claim) !== 0);
-  sendAnswer(node, from, op, isNews ? storePromise(node, key, claim) : held);
+  const isNewClaim =
+    claim && (stored?.promised === undefined || compareVersions(stored.promised, claim) !== 0);
+  sendAnswer(node, from, op, isNewClaim ? storePromise(node, key, claim) : stored);
 };
 
-/** What keeps the replica from promising to take nothing older than this version. */
+/** Returns the stored or promised version that rules out a promise for `version`, if any. */
 const findLaterVersion = (
   node: StoreNode,
-  held: StoredCopy | undefined,
+  stored: StoredCopy | undefined,
   version: Version,
 ): Version | undefined => {
-  if (held !== undefined && compareVersions(held.copy.version, version) >= 0)
-    return held.copy.version;
-  return getRules(node).bars(held?.promised, version) ? held?.promised : undefined;
+  if (stored !== undefined && compareVersions(stored.copy.version, version) >= 0)
+    return stored.copy.version;
+  return getRules(node).bars(stored?.promised, version) ? stored?.promised : undefined;
 };
 
 const sendAnswer = (
   node: StoreNode,
   to: NodeId,
   op: MessageOf<"Answer">["op"],
-  held: StoredCopy | undefined,
+  stored: StoredCopy | undefined,
 ): void => {
-  const copy = toWrittenCopy(held?.copy);
-  const message: Message = held?.promised
-    ? { type: "Answer", op, copy, promised: held.promised }
+  const copy = toWrittenCopy(stored?.copy);
+  const message: Message = stored?.promised
+    ? { type: "Answer", op, copy, promised: stored.promised }
     : { type: "Answer", op, copy };
-  node.send(to, message, { after: held ? getRules(node).answerAfter(held) : 0 });
+  node.send(to, message, { after: stored ? getRules(node).answerAfter(stored) : 0 });
 };
 
-/** Acknowledged is what the replica holds now, whether it is this copy, was before, or is newer. */
+/** Acknowledges once the replica durably holds this copy or a newer one. */
 export const onStore = (
   node: StoreNode,
   from: NodeId,
   { op, key, copy }: MessageOf<"Store">,
 ): void => {
-  const held = onRepair(node, { key, copy });
+  const stored = onRepair(node, { key, copy });
   if (isJoining(node)) return;
-  if (held?.promised !== undefined && getRules(node).bars(held.promised, copy.version))
+  if (stored?.promised !== undefined && getRules(node).bars(stored.promised, copy.version))
     return node.send(
       from,
-      { type: "Answer", op, copy: null, promised: held.promised, outbid: "store" },
+      { type: "Answer", op, copy: null, promised: stored.promised, outbid: "store" },
       EARLY,
     );
   node.send(
     from,
     { type: "Stored", op },
-    { after: held ? getRules(node).acknowledgeAfter(held) : 0 },
+    { after: stored ? getRules(node).acknowledgeAfter(stored) : 0 },
   );
 };
 
-/** What is held then. */
+/** Stores the copy if it is newer and no promise forbids it. Returns the key's entry afterwards. */
 export const onRepair = (
   node: StoreNode,
   { key, copy }: { readonly key: string; readonly copy: Copy },
 ): StoredCopy | undefined => {
   const rules = getRules(node);
-  const held = getStored(node.state.copies, key);
-  const isTaken =
-    !rules.bars(held?.promised, copy.version) && rules.keeps(held?.copy ?? null, copy, rules.newer);
-  return isTaken ? storeCopy(node, key, copy, held) : held;
+  const stored = getStored(node.state.copies, key);
+  const isAccepted =
+    !rules.bars(stored?.promised, copy.version) && rules.keeps(stored?.copy ?? null, copy, rules.newer);
+  return isAccepted ? storeCopy(node, key, copy, stored) : stored;
 };

@@ -1,4 +1,4 @@
-// What clients ask: whether it makes sense, and whether it was asked before.
+// Admits client requests: validates them, recognises retries, and starts operations.
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { Request } from "../../runtime/core.ts";
@@ -12,47 +12,49 @@ import { validateCommand } from "./validation.ts";
 import { findWrite, hashCommand, type Write } from "./writes.ts";
 
 /**
- * A write that is asked for again, of the same node, is the same write, though the node has restarted since: it has one version
- * at most, and its client is told of that. This holds as long as the node has not begun `limits.writes` others; and of another
- * node it would be another write. For two nodes to agree on the version would be consensus, which quorums of registers cannot
- * give: so a client that has asked one node for a write asks that one again, or takes the outcome for unknown.
+ * Handles a client's request.
  *
- * A read that is asked for again while it is under way is not begun again; later it is another read, which does no harm. A change that
- * depends on the value is not remembered either: its client asks once.
+ * A write that is retried at the same node gets the same version, even after a restart, as long as
+ * the node has not started `limits.writes` other writes since. At another node it would be a new
+ * write, because agreeing on the version needs consensus, which quorum registers cannot provide. So
+ * a client must retry a write at the same node, or treat its outcome as unknown.
+ *
+ * A read that is retried while in progress is not started again. A later retry is a new read, which
+ * is harmless. A finished `cas` is not remembered either, so clients send it only once.
  */
 export const onRequest = (node: StoreNode, request: Request<QuorumStore>): void => {
   const { config } = node;
   const { session, seq, command } = request;
-  const answer = (result: Result) => node.reply({ session, seq }, result, EARLY);
-  const complaint = validateCommand(command, config);
-  if (complaint !== null) return answer({ type: "refused", why: complaint });
+  const reply = (result: Result) => node.reply({ session, seq }, result, EARLY);
+  const error = validateCommand(command, config);
+  if (error !== null) return reply({ type: "refused", why: error });
   if (command.type === "list") return beginListing(node, { session, seq, command });
-  onKeyRequest(node, { session, seq, command }, answer);
+  onKeyRequest(node, { session, seq, command }, reply);
 };
 
 const onKeyRequest = (
   node: StoreNode,
   request: KeyRequest,
-  answer: (result: Result) => void,
+  reply: (result: Result) => void,
 ): void => {
   const { config } = node;
   const rules = getRules(node);
   const { session, seq, command } = request;
-  const all = getOperationIndex(node.state);
-  const known = all.of(request);
-  const underWay = known && rules.isSameRequest(known, request) ? known : undefined;
+  const index = getOperationIndex(node.state);
+  const known = index.of(request);
+  const inProgress = known && rules.isSameRequest(known, request) ? known : undefined;
   const write = findKnownWrite(node, request);
-  if (isDifferentCommand(request, underWay?.command ?? command, write)) {
+  if (isDifferentCommand(request, inProgress?.command ?? command, write)) {
     const why = `request ${seq} of session ${JSON.stringify(session)} was another command; number a new request anew`;
-    return answer({ type: "refused", why });
+    return reply({ type: "refused", why });
   }
-  if (underWay) return;
-  if (write && rules.isDone(write)) return answer({ type: "written", version: write.version });
+  if (inProgress) return;
+  if (write && rules.isDone(write)) return reply({ type: "written", version: write.version });
 
   const { operations } = config.limits;
-  if (all.size >= operations) {
+  if (index.size >= operations) {
     const why = `this node has ${operations} operations under way, and takes no more`;
-    return answer({ type: write ? "unknown" : "unavailable", why });
+    return reply({ type: write ? "unknown" : "unavailable", why });
   }
   if (write && (command.type === "put" || command.type === "delete"))
     resumeWrite(node, request, command, write);
@@ -64,11 +66,11 @@ const findKnownWrite = (node: StoreNode, request: KeyRequest): Write | undefined
   return write && getRules(node).isSameRequest(write, request) ? write : undefined;
 };
 
-/** Whether what was asked for under this number was another command. */
+/** Whether the request's sequence number was already used for a different command. */
 const isDifferentCommand = (
   { command }: KeyRequest,
-  underWay: KeyRequest["command"],
+  inProgress: KeyRequest["command"],
   write?: Write,
 ): boolean =>
-  (underWay !== command && hashCommand(underWay) !== hashCommand(command)) ||
+  (inProgress !== command && hashCommand(inProgress) !== hashCommand(command)) ||
   (write !== undefined && write.digest !== hashCommand(command));

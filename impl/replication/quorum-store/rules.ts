@@ -1,4 +1,4 @@
-// What the protocol decides, each decision by its name, so that a test can put a wrong one in its place.
+// The protocol's decisions as named functions, so that tests can replace one to seed a bug.
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { StoredCopy } from "./copies.ts";
 import { type Copy, compareVersions, isNewer, type Version } from "./copies.ts";
@@ -14,84 +14,92 @@ interface RequestId {
 }
 
 export interface QuorumRules {
-  /** The order of copies. */
+  /** Whether the first copy is newer than the second. */
   readonly newer: Newer;
 
   // The coordinator.
-  /** Whether a request is one that it knows. */
-  isSameRequest(known: RequestId, asked: RequestId): boolean;
-  /** What the coordinator calls itself since it booted, given what the log says of its last start. */
+  /** Whether a request is a retry of a known one. */
+  isSameRequest(known: RequestId, request: RequestId): boolean;
+  /** Returns the start number for this boot, given the last one in the log. */
   nextStart(last: number): number;
-  /** Whether a reply is to an operation since this node booted. */
+  /** Whether a reply belongs to an operation that began after this node booted. */
   isToThisStart(op: OperationId, start: number): boolean;
-  /** Whether an operation waits for replies of this kind. */
+  /** Whether an operation in this phase waits for this kind of reply. */
   awaits(phase: Phase, reply: "Answer" | "Stored"): boolean;
-  /** Whether a replica that was heard in this phase is new. */
-  isNew(from: NodeId, heard: readonly NodeId[]): boolean;
+  /** Whether this is the replica's first reply in the phase. */
+  isNew(from: NodeId, responders: readonly NodeId[]): boolean;
   readQuorum(answers: readonly Answer[], r: number): boolean;
-  /** What the answers say that there is. */
+  /** Returns the newest copy among the answers. */
   newest(answers: readonly Answer[], newer: Newer): Copy | null;
   nextVersion(read: Copy | null, writer: Omit<Version, "counter">): Version;
-  /** Whether a read that is to write back must do so still, when these hold what it returns. */
+  /** Whether a read must still write back, given the replicas that already hold its result. */
   writeBackNeeded(holders: readonly NodeId[], w: number): boolean;
   writeQuorum(stored: readonly NodeId[], w: number): boolean;
-  /** Where the log must be durable before anybody is sent a copy, when it says of the write here. */
+  /**
+   * Returns the LSN that must be durable before a copy is sent, given that of its `Write` record.
+   */
   storeAfter(write: Lsn): Lsn;
-  /** Whether a client that asks again for a write that is known can be told at once that it is done. */
+  /** Whether a retry of a known write can be answered as done right away. */
   isDone(write: Write): boolean;
-  /** What a client is told of an operation that was given up. */
+  /** Returns the result type for an operation that timed out. */
   givenUp(
     command: Command["type"],
     phase: Phase,
   ): (Result & { type: "unknown" | "unavailable" })["type"];
 
   // The replica.
-  /** Whether what it has promised keeps it from taking a copy of this version. */
+  /** Whether a promise forbids storing a copy of this version. */
   bars(promised: Version | undefined, version: Version): boolean;
-  /** Whether a replica keeps what it is sent. */
-  keeps(held: Copy | null, sent: Copy, newer: Newer): boolean;
-  /** Whether it keeps what it has asked for when catching up. */
-  keepsPulled(held: Copy | null, pulled: Copy | null, newer: Newer): boolean;
-  /** Where the log must be durable before a reader is told of a copy. */
-  answerAfter(held: StoredCopy): Lsn;
-  /** Where it must be before a copy is acknowledged, when this is held. */
-  acknowledgeAfter(held: StoredCopy): Lsn;
-  /** What a node that boots takes from its disk. */
+  /** Whether a replica stores a copy that it is sent. */
+  keeps(current: Copy | null, sent: Copy, newer: Newer): boolean;
+  /** Whether a replica stores a copy that it pulled during catch-up. */
+  keepsPulled(current: Copy | null, pulled: Copy | null, newer: Newer): boolean;
+  /** Returns the LSN that must be durable before a copy is revealed to a reader. */
+  answerAfter(current: StoredCopy): Lsn;
+  /** Returns the LSN that must be durable before a copy is acknowledged. */
+  acknowledgeAfter(current: StoredCopy): Lsn;
+  /** Selects the records that a booting node replays. */
   recalled(records: readonly StoreRecord[]): readonly StoreRecord[];
-  /** What a checkpoint says again of the writes that are known. */
+  /** Selects the remembered writes that a checkpoint includes. */
   rewritten(writes: readonly Write[]): readonly Write[];
-  /** Where the log must be durable before what is older than a checkpoint may go. */
+  /** Returns the LSN that must be durable before the records before a checkpoint are discarded. */
   discardAfter(checkpoint: { readonly first: Lsn; readonly last: Lsn }): Lsn;
 }
 
 export const quorumRules: QuorumRules = {
   newer: isNewer,
 
-  isSameRequest: (known, asked) => known.session === asked.session && known.seq === asked.seq,
+  isSameRequest: (known, request) => known.session === request.session && known.seq === request.seq,
   nextStart: (last) => last + 1,
   isToThisStart: (op, start) => op.start === start,
   awaits: (phase, reply) => (phase === "asking" ? reply === "Answer" : reply === "Stored"),
-  isNew: (from, heard) => !heard.includes(from),
+  isNew: (from, responders) => !responders.includes(from),
   readQuorum: (answers, r) => answers.length >= r,
   newest: (answers, newer) =>
     answers.reduce<Copy | null>((newest, { copy }) => (newer(copy, newest) ? copy : newest), null),
   nextVersion: (read, writer) => ({ counter: (read?.version.counter ?? 0) + 1, ...writer }),
-  /** Answers are durable: a copy that W replicas have answered with is stored by W, as far as a write-back would make it so. */
+  /** Answers are durable, so W answers with the copy are as good as a write-back. */
   writeBackNeeded: (holders, w) => holders.length < w,
   writeQuorum: (stored, w) => stored.length >= w,
-  /** A write that others had seen, and this node forgets in a crash, would be another write when it is asked for again. */
+  /**
+   * If other nodes saw a write that this node forgot in a crash, a retry would be a second write.
+   */
   storeAfter: (write) => write,
   isDone: ({ isStored }) => isStored,
-  /** A writer that only asked has shown its value to nobody. A reader's copy is another's write, which it may help on at most. */
+  /**
+   * A write in its first phase has revealed its value to nobody. A read can only spread a value
+   * that someone else wrote.
+   */
   givenUp: (command, phase) =>
     command !== "get" && phase === "storing" ? "unknown" : "unavailable",
 
   bars: (promised, version) => promised !== undefined && compareVersions(promised, version) > 0,
-  keeps: (held, sent, newer) => newer(sent, held),
-  keepsPulled: (held, pulled, newer) => newer(pulled, held),
+  keeps: (current, sent, newer) => newer(sent, current),
+  keepsPulled: (current, pulled, newer) => newer(pulled, current),
   /**
-   * A copy that a crash can still take away is not shown. A reader would take it for stored: with write-back it counts the answer
-   * as one of the W, and without, a later read of the same replica would return what was before.
+   * A copy that a crash could still lose is not revealed, because a reader would assume that it is
+   * stored. With write-back, the answer would count towards W. Without it, a later read of the same
+   * replica could return an older value.
    */
   answerAfter: ({ lsn }) => lsn,
   acknowledgeAfter: ({ lsn }) => lsn,

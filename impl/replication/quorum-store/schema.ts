@@ -1,31 +1,29 @@
-// Names for the types that follow from the declaration.
+// The quorum store's settings, messages, log records, commands and results, and their types.
 import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
 import type { Frozen, Schema, Union } from "../../kit/schema.ts";
 import type { NodeId } from "../../runtime/core.ts";
 
-// What the store's nodes say, keep, are asked and answer, and how they are set up.
-
 const text = z.string();
 const key = text.describe("the key");
 const flag = z.literal(true).optional();
 
-/** An operation of a coordinator. `start` tells it from those with the same number before the coordinator restarted. */
+/** Identifies a coordinator's operation. `start` distinguishes equal numbers across restarts. */
 const op = z.object({ start: natural, number: natural });
-/** The counter orders writes that follow each other. The rest names the write, so that no two have the same version. */
+/** The counter orders successive writes. The other fields make each write's version unique. */
 export const version = z.object({
   counter: natural,
   node: text,
   start: natural,
   operation: natural,
 });
-/** The value of a deleted key is empty. Earlier releases take it for an empty text. */
+/** A deleted key has an empty value, which earlier releases read as an empty string. */
 export const copy = z.object({ version, value: text, deleted: flag });
-/** The replica takes no copy older than this. */
+/** The replica rejects copies older than this version. */
 const promised = version.optional();
-/** The key before the first one that is meant. */
+/** A listing starts after this key, or at the beginning if it is null. */
 const after = text.nullable();
-/** The sender lost its disk, with what it had promised, and has not caught up yet. */
+/** The sender lost its disk, including its promises, and has not caught up yet. */
 const joining = flag;
 
 const quorum = natural.min(1).optional();
@@ -36,38 +34,38 @@ const w = quorum.describe(
 const writeBack = z
   .boolean()
   .optional()
-  .describe("whether w replicas store the value before it is returned");
+  .describe("whether w replicas must store the value before it is returned");
 const readRepair = z
   .boolean()
   .optional()
-  .describe("whether replicas that lack the value are sent it");
+  .describe("whether to send the value to replicas that lack it");
 
 const retry = z.object({
-  /** How long an answer is waited for. */
+  /** How long to wait for replies before a retry. */
   milliseconds: intervalSetting(150, 300),
-  /** How often each of an operation's two phases is tried again before its client is told. */
+  /** How often each of an operation's two phases is retried before the operation fails. */
   times: wholeNumber(0).default(4),
 });
 const limits = z.object({
-  /** In UTF-16 units, as is `value`. */
+  /** Maximum length in UTF-16 units, as for `value`. */
   key: wholeNumber(1).default(256),
   value: wholeNumber(1).default(65_536),
-  /** How many operations a node coordinates at a time. */
+  /** Maximum number of operations that a node coordinates at a time. */
   operations: wholeNumber(1).default(1_000),
-  /** How many writes it remembers at least, twice as many at most: one that is asked for again is not done again. */
+  /** A node remembers between this many writes and twice as many, to recognise retries. */
   writes: wholeNumber(1).default(10_000),
-  /** How many keys, and how many units of values, a message carries that catches up; one value at least. */
+  /** Maximum keys and UTF-16 units of values in a catch-up message. It always holds one value. */
   chunk: z
     .object({ keys: wholeNumber(1), units: wholeNumber(1) })
     .default({ keys: 256, units: 262_144 }),
-  /** After so many records the log starts over with what is held, or after twice as many as that takes, if they are more. */
+  /** A checkpoint starts after this many records, or after twice its own size if that is more. */
   log: wholeNumber(1).default(10_000),
 });
 
 export const quorumStoreSchema = {
   config: {
-    /** All replicas, this one among them. Every one coordinates, too. */
-    nodes: distinctNodes("a quorum store needs one replica at least"),
+    /** All replicas, including this node. Each one is also a coordinator. */
+    nodes: distinctNodes("a quorum store needs at least one replica"),
     writeBack: writeBack
       .default(true)
       .describe(
@@ -86,16 +84,21 @@ export const quorumStoreSchema = {
     limits: limits.prefault({}).describe("limits on sizes and counts, as JSON"),
   },
   messages: {
-    /** What do you hold? With `claim`: take no older copy from now on. Earlier releases ignore that, and promise nothing. */
+    /**
+     * Requests the replica's copy. With `claim`, it also requests a promise to reject older copies.
+     * Earlier releases ignore the claim and promise nothing.
+     */
     Ask: { op, key, claim: version.optional() },
-    /** `outbid`: the claim, or what was to be stored, is older than what was promised. */
+    /** `outbid` means that the claim or the copy to store is older than an existing promise. */
     Answer: { op, copy: copy.nullable(), promised, outbid: z.enum(["claim", "store"]).optional() },
-    /** Keep this, unless you hold something newer, and tell me. */
+    /** Asks the replica to store the copy, unless it has a newer one, and to acknowledge. */
     Store: { op, key, copy },
     Stored: { op },
-    /** As Store, but nobody waits. */
+    /** Like `Store`, but without an acknowledgment. */
     Repair: { key, copy },
-    /** Which versions do you hold? To catch up, or with `range` for a client's `list`. */
+    /**
+     * Requests a page of keys and versions, for catch-up or, with `range`, for a client's `list`.
+     */
     List: { after, range: z.object({ op, prefix: text }).optional(), joining },
     Versions: {
       after,
@@ -105,19 +108,22 @@ export const quorumStoreSchema = {
       op: op.optional(),
     },
     Pull: { keys: key.array() },
-    /** Of some of the keys at least, as many as a message may carry. */
+    /** Answers `Pull` with as many of the requested copies as fit into a message. */
     Copies: { copies: z.object({ key, copy: copy.nullable() }).array() },
   },
   records: {
-    /** The node has begun to coordinate again: no version or operation of an earlier start comes again. */
+    /** A new start number, which keeps versions and operation ids unique across restarts. */
     Started: { start: natural },
     Copy: { key, copy, promised },
     Promised: { key, version },
-    /** The node takes the place of one that lost its disk, and coordinated fewer times than `start`. */
+    /** The node replaces one that lost its disk, whose start numbers were all below `start`. */
     Joining: { start: natural },
-    /** It has all again that it may have stored. */
+    /** The node has recovered every copy that it may have acknowledged. */
     Joined: {},
-    /** No other node sees the version before this is durable, so the request is the same write whenever it is asked again. */
+    /**
+     * The version chosen for a request. No other node sees the version before this record is
+     * durable, so a retry is always the same write.
+     */
     Write: { session: text, seq: natural, version, digest: text },
   },
   commands: {
@@ -126,35 +132,35 @@ export const quorumStoreSchema = {
     delete: { key, r, w },
     cas: {
       key,
-      expected: text.nullable().describe("the value that it must have; without it, none"),
-      value: text.nullable().describe("the new value; without it, the key is deleted"),
-      ...{ r, w },
+      expected: text.nullable().describe("the value that the key must have (default: no value)"),
+      value: text.nullable().describe("the new value (default: delete the key)"),
+      r, w,
     },
-    /** Keys that have a value, in order. One that is changed meanwhile may be among them or not. */
+    /** Lists the keys that have a value, in order. Concurrent changes may or may not be seen. */
     list: {
-      prefix: text.optional().describe("what the keys begin with"),
-      after: text.optional().describe("the key before the first one"),
-      most: natural.min(1).max(10_000).optional().describe("keys at most (default: 100)"),
+      prefix: text.optional().describe("only keys with this prefix"),
+      after: text.optional().describe("only keys after this one"),
+      most: natural.min(1).max(10_000).optional().describe("maximum number of keys (default: 100)"),
     },
   },
   results: {
     written: { version },
-    /** Null where nothing was written, or the key was deleted. */
+    /** Both fields are null if the key was never written or was deleted. */
     value: { value: text.nullable(), version: version.nullable() },
-    /** Nothing was changed, since this is the value. */
+    /** A `cas` changed nothing, because the key has this value. */
     different: { value: text.nullable() },
     keys: { keys: key.array() },
     /** The value may have been written, or may still be. */
     unknown: { why: text },
     /** Nothing was written. */
     unavailable: { why: text },
-    /** The command makes no sense, and will not later. */
+    /** The command is invalid, so retrying will not help. */
     refused: { why: text },
   },
   timers: { operation: { number: natural }, catchUp: {} },
 } satisfies Schema;
 
-/** A node tells itself that messages of another may have been `Missed`. That never comes from outside. */
+/** A node sends `Missed` only to itself, when messages from a peer may have been dropped. */
 export type Message = Frozen<
   Union<typeof quorumStoreSchema.messages> | { type: "Missed"; node: NodeId }
 >;
@@ -172,5 +178,5 @@ export type Get = Extract<Command, { type: "get" }>;
 export type Cas = Extract<Command, { type: "cas" }>;
 export type List = Extract<Command, { type: "list" }>;
 export type KeyCommand = Exclude<Command, List>;
-/** What asks for one key. */
+/** A request that concerns a single key. */
 export type KeyRequest = Readonly<{ session: string; seq: number; command: KeyCommand }>;

@@ -1,4 +1,4 @@
-// What a node of the quorum store knows, as a replica and as a coordinator.
+// The in-memory state of a quorum store node, in its roles as replica and coordinator.
 import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { QuorumStoreConfig } from "./config.ts";
@@ -12,10 +12,13 @@ export interface Answer {
   readonly promised?: Version;
 }
 
-/** Replicas are asked first, by writers too; then a copy is stored: by a writer its own, by a reader what it returns. */
+/**
+ * Every operation first asks replicas for their copies. Then a write stores its new copy, and a
+ * read may store the copy that it returns.
+ */
 export type Phase = "asking" | "storing";
 
-/** An operation of a client that this node coordinates. */
+/** A client's operation that this node coordinates. */
 export interface Operation {
   readonly number: number;
   readonly session: string;
@@ -25,26 +28,28 @@ export interface Operation {
   readonly w: number;
   readonly phase: Phase;
   readonly answers: readonly Answer[];
-  /** What is being stored. */
+  /** The copy being stored, or null in the asking phase. */
   readonly copy: Copy | null;
-  /** Where the log must be durable before anybody is sent it. */
+  /** The log must be durable up to this LSN before the copy is sent. */
   readonly after: Lsn;
-  /** The replicas that have said that they hold it, or something newer. */
+  /** The replicas that have confirmed this copy or a newer one. */
   readonly stored: readonly NodeId[];
-  /** How often the phase may still be tried again. */
+  /** Retries left for the current phase. */
   readonly tries: number;
 
-  /** It waits for another operation on its key: of two of this node, one would outbid the other. */
+  /**
+   * Set while it waits for another local operation on its key, so they do not outbid each other.
+   */
   readonly waits?: true;
-  /** The version of a change that depends on the value. It is chosen before the value is read. */
+  /** The version that a `cas` or a blocked read claims before it reads the value. */
   readonly claim?: Version;
-  /** The value was as expected. */
+  /** Whether a `cas` found the expected value. */
   readonly changes?: boolean;
-  /** Those that have promised to take only later versions, and the latest counter that they told. */
+  /** The replicas that have promised later versions, and the highest counter that they reported. */
   readonly outbid?: { readonly by: readonly NodeId[]; readonly counter: number };
-  /** Too many have: it begins anew when its timer fires. */
+  /** Set after too many replicas outbid it. It restarts when its timer fires. */
   readonly beginsAnew?: true;
-  /** How often it has begun anew. */
+  /** Number of restarts so far. */
   readonly attempts?: number;
 }
 
@@ -54,7 +59,7 @@ export interface RangeAnswer {
   readonly more: boolean;
 }
 
-/** Keys that are being listed for a client. */
+/** A `list` command in progress. */
 export interface Listing {
   readonly number: number;
   readonly session: string;
@@ -62,30 +67,30 @@ export interface Listing {
   readonly prefix: string;
   readonly after: string;
   readonly most: number;
-  /** Those up to `after`. */
+  /** The keys found so far, up to `after`. */
   readonly found: readonly string[];
-  /** What the replicas hold after it, as far as they have said. */
+  /** The replicas' answers for the page that follows `after`. */
   readonly answers: readonly RangeAnswer[];
   readonly tries: number;
 }
 
-/** How far this node has caught up with another. */
+/** The progress of catch-up with one peer. */
 export interface CatchUp {
   readonly node: NodeId;
-  /** The key after which it asked for versions. */
+  /** The current page starts after this key. */
   readonly after: string | null;
-  /** The last key of which it was told one; null when there are no more. */
+  /** The next page starts after this key. Null if there is no further page. */
   readonly next: string | null;
-  /** The keys of which the other holds something newer. */
+  /** The keys for which the peer has a newer copy. */
   readonly wanted: readonly string[];
-  /** The other has lost its disk, and has not joined yet. */
+  /** The peer has lost its disk, and has not rejoined yet. */
   readonly joining?: true;
 }
 
 export interface Checkpoint {
-  /** Records up to here may go at the end. */
+  /** Records up to this LSN can be discarded when the checkpoint is complete. */
   readonly upTo: Lsn;
-  /** The last key that was written again. */
+  /** The last key that the checkpoint has written. */
   readonly after: string | null;
 }
 
@@ -94,43 +99,45 @@ export interface Replica {
 
   // The replica.
   copies: Copies;
-  /** How many keys there are. */
+  /** Number of keys in `copies`. */
   keys: number;
-  /** With which others it has not caught up yet. */
+  /** The peers with which catch-up is still in progress. */
   catchUp: readonly CatchUp[];
-  /** While it is one of no quorum, since its disk was lost: those that have told it all that they hold. Null once it has joined. */
+  /**
+   * While the node rejoins after a lost disk: the peers that it has caught up with. Otherwise null.
+   */
   joining: readonly NodeId[] | null;
 
   // The coordinator.
-  /** How often this node has started to coordinate, on its disk. */
+  /** The durable start number. It grows with the first operation after each boot. */
   start: number;
-  /** Where the log says so of this start; null when it has coordinated nothing since it booted. */
+  /** The LSN of this boot's `Started` record, or null before the first operation. */
   startedAt: Lsn | null;
-  /** How many operations it has begun since. */
+  /** Number of operations begun since the boot. */
   begun: number;
   operations: Record<number, Operation>;
-  /** How many of them change a value that they have to read first. */
+  /** Number of `cas` operations in progress. */
   changing: number;
-  /** Numbered as operations are. */
+  /** Listings by number. They share their numbering with operations. */
   listings: Record<number, Listing>;
-  /** The writes of which it has chosen the versions, for clients that ask again. */
+  /** Recent writes and their versions, for recognising retries. */
   writes: Writes;
 }
 
-/** The same with what the kit keeps, as mappings and programs see it. */
+/** The node's state together with the kit's fields, as mappings and programs see it. */
 export interface StoreState extends Readonly<Replica> {
   readonly self: NodeId;
 
   // The log.
-  /** The last record's number. */
+  /** The LSN of the last record. */
   readonly lsn: Lsn;
   readonly durable: Lsn;
-  /** Records up to here were discarded, or may be once the checkpoint after them is durable. */
+  /** Records up to here are discarded, or will be once the checkpoint after them is durable. */
   readonly discarded: Lsn;
-  /** The log is starting over, and this is how far it has come. */
+  /** The progress of the checkpoint that is being written, if any. */
   readonly checkpoint: Checkpoint | null;
 
-  /** Messages to itself that wait for the log, as those to others do outside. */
+  /** Messages to this node itself that wait for the log. The runtime holds those to other nodes. */
   readonly loopback: readonly { readonly message: Message; readonly after: Lsn }[];
 }
 

@@ -1,13 +1,21 @@
 /**
- * A replicated key-value store of quorums. Every node holds a copy of every key and coordinates operations for clients: a write
- * asks R replicas for the version, goes one beyond, and waits until W have the new copy on disk; a read asks R, returns the
- * newest copy, and with write-back first waits until W have it. Where R + W > N a read sees the latest acknowledged write, and
- * with write-back the store is linearizable, key by key.
+ * A key-value store replicated with read and write quorums. Every node holds a copy of every key,
+ * and coordinates operations for clients.
  *
- * Spec:   specs/replication/quorum-register.ts, for one key; the sources are named there.
- * Beyond: Coordinators that crash, and whose names for operations and versions must not come again (`Started` in the log);
- *         messages that are lost and doubled, hence tries by timer and replies told apart by operation; catching up; a log
- *         that starts over; clients that ask twice.
+ * A write asks R replicas for the current version, increments it, and waits until W replicas have
+ * the new copy on disk. A read asks R replicas and returns the newest copy. With write-back, it
+ * first waits until W replicas have that copy. If R + W > N, a read sees the latest acknowledged
+ * write, and with write-back each key is linearizable.
+ *
+ * This file wires up the handlers. `schema.ts` and `state.ts` declare the data. `requests.ts`
+ * admits requests, `operations.ts`, `coordinator.ts` and `listing.ts` coordinate them, and
+ * `replica.ts` answers coordinators. `catch-up.ts` and `joining.ts` recover missed data.
+ * `embedded.ts` is the API for programs.
+ *
+ * Spec:   specs/replication/quorum-register.ts, for one key. It names the sources.
+ * Beyond: The spec omits coordinator crashes, after which operation ids and versions must not
+ *         repeat (see the `Started` record); lost and duplicated messages, which need retries and
+ *         operation ids; catch-up; checkpoints; and client retries.
  */
 
 import { natural, node, type z } from "../../kit/fields.ts";
@@ -37,7 +45,7 @@ import type { Replica } from "./state.ts";
 import { isBound, isCommand, isMessage, isOnce, isResult } from "./validation.ts";
 import { createWrite, replayWrites, withWrite } from "./writes.ts";
 
-/** Its default is a majority, which `quorumStoreConfig` fills in. */
+/** The default is a majority, which `quorumStoreConfig` fills in. */
 const quorum = natural.optional() as z.ZodType<number, number | undefined>;
 const { nodes: _, ...settings } = quorumStoreSchema.config;
 
@@ -48,7 +56,7 @@ export const store = protocol(
     schema: frozenSchema({
       ...quorumStoreSchema,
       config: { ...settings, read: quorum, write: quorum },
-      // Only a node itself says this, so the checks do not know it.
+      // A node sends `Missed` only to itself, so the checks for network input reject it.
       messages: { ...quorumStoreSchema.messages, Missed: { node } },
     }),
     configure: quorumStoreConfig,
@@ -61,7 +69,7 @@ export const store = protocol(
     initial: (config, self): Replica => {
       if (!config.nodes.includes(self))
         throw new RangeError(
-          `${JSON.stringify(self)} is none of the nodes ${config.nodes.join(", ")}`,
+          `${JSON.stringify(self)} is not one of the nodes ${config.nodes.join(", ")}`,
         );
       return {
         config,
@@ -84,12 +92,12 @@ export const store = protocol(
       Started: (state, { start }) => {
         state.start = Math.max(state.start, start);
       },
-      Copy: (state, { key, copy, promised }, at = 0) => applyCopy(state, key, copy, promised, at),
-      Promised: (state, { key, version }, at = 0) => applyCopy(state, key, null, version, at),
-      Write: (state, record, at = 0) => {
+      Copy: (state, { key, copy, promised }, lsn = 0) => applyCopy(state, key, copy, promised, lsn),
+      Promised: (state, { key, version }, lsn = 0) => applyCopy(state, key, null, version, lsn),
+      Write: (state, record, lsn = 0) => {
         state.writes = withWrite(
           state.writes,
-          createWrite(record, at),
+          createWrite(record, lsn),
           state.config.limits.writes,
           setValueCopyOnWrite,
         );
@@ -134,7 +142,7 @@ export const store = protocol(
     missed: (node) => ({ type: "Missed", node }),
     replacing: (start) => ({ type: "Joining", start }),
     isRedundant: ({ write }) => write > 1,
-    // A `cas` names two values.
+    // A `cas` carries two values.
     longestCommand: ({ limits }) => 2 * limits.value,
     standing: ({ joining, keys, catchUp, operations }) => ({
       role: joining === null ? "replica" : "joining",
@@ -147,18 +155,21 @@ export const store = protocol(
   },
 );
 
-/** Of the copies on disk the newest counts. One that is being appended the replica has compared already. */
+/**
+ * Applies a `Copy` or `Promised` record. During replay, `lsn` is 0 and the newest copy wins. A copy
+ * that is being appended has already been compared by the replica.
+ */
 const applyCopy = (
   state: Replica,
   key: string,
-  given: Copy | null,
+  incoming: Copy | null,
   promise: Version | undefined,
   lsn: Lsn,
 ): void => {
   const before = getStored(state.copies, key);
   if (before === undefined) state.keys++;
-  const held = before?.copy ?? ABSENT;
-  const copy = given !== null && (lsn > 0 || isNewer(given, held)) ? given : held;
+  const current = before?.copy ?? ABSENT;
+  const copy = incoming !== null && (lsn > 0 || isNewer(incoming, current)) ? incoming : current;
   const promised = maxVersion(before?.promised, promise);
   state.copies = setValueCopyOnWrite(
     state.copies,

@@ -1,9 +1,8 @@
-// What is wrong with a command, in words for whoever sent it.
+// Validates network input. The type guards check only the shape of a value, and `validateCommand`
+// checks a command against the configured limits.
 import { createLenientChecks } from "../../kit/lenient-checks.ts";
 import type { QuorumStoreConfig } from "./config.ts";
 import { type Command, type List, type Message, quorumStoreSchema, type Result } from "./schema.ts";
-
-// Whether what came over the wire is a message, a command or a result at all. What it asks for is judged by the core.
 
 export const wire = createLenientChecks(quorumStoreSchema);
 
@@ -11,13 +10,19 @@ export const isCommand = (value: unknown): value is Command => wire.malformed(va
 export const isResult = (value: unknown): value is Result => wire.isResult(value);
 export const isMessage = (value: unknown): value is Message => wire.isMessage(value);
 
-/** For clients: another node would take a write that is asked for again for another write, which could undo a later one. */
+/**
+ * Whether a client must retry at the same node. Another node would treat the retry as a new write,
+ * which could undo a later one.
+ */
 export const isBound = ({ type }: Command): boolean => type === "put" || type === "delete";
 
-/** For clients: no node remembers it once it is done, and done twice it could be refused though it was done, or undo a later change. */
+/**
+ * Whether a client must not retry at all. Nodes forget a finished `cas`, so a retry could fail
+ * although the first try succeeded, or undo a later write.
+ */
 export const isOnce = ({ type }: Command): boolean => type === "cas";
 
-/** Null where nothing is. */
+/** Returns the reason to refuse a command, or null if it is valid. */
 export const validateCommand = (command: unknown, config: QuorumStoreConfig): string | null => {
   if (!isCommand(command)) return wire.malformed(command) ?? null;
   const { limits, nodes } = config;
@@ -36,20 +41,19 @@ export const validateCommand = (command: unknown, config: QuorumStoreConfig): st
   );
 };
 
-/** Keys that a client may ask for at a time. */
 const MAX_LIST_KEYS = 10_000;
 
 const validateList = (
   { prefix = "", after = "", most = 1 }: List,
-  longest: number,
+  maxLength: number,
 ): string | null =>
-  validateText("prefix", prefix, longest) ??
-  validateText("after", after, longest) ??
+  validateText("prefix", prefix, maxLength) ??
+  validateText("after", after, maxLength) ??
   (Number.isInteger(most) && most >= 1 && most <= MAX_LIST_KEYS
     ? null
     : `most: ${most} is no number of keys; 1 to ${MAX_LIST_KEYS} is allowed`);
 
-/** A surrogate without its partner has no UTF-8: on its way it would become another text. */
+/** A lone surrogate has no UTF-8 encoding, so the string would change in transit. */
 const validateText = (name: string, text: string, most: number): string | null => {
   if (text.length > most)
     return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
@@ -60,9 +64,9 @@ const validateText = (name: string, text: string, most: number): string | null =
 
 const validateQuorum = (
   name: "r" | "w",
-  given: number | undefined,
+  quorum: number | undefined,
   most: number,
 ): string | null => {
-  if (given === undefined || (Number.isInteger(given) && given >= 1 && given <= most)) return null;
-  return `${name}: ${given} is no number of replicas; there are ${most}, so 1 to ${most} is allowed`;
+  if (quorum === undefined || (Number.isInteger(quorum) && quorum >= 1 && quorum <= most)) return null;
+  return `${name}: ${quorum} is no number of replicas; there are ${most}, so 1 to ${most} is allowed`;
 };

@@ -1,5 +1,6 @@
-// The writes that a coordinator has chosen versions for: a client that asks again asks for the same write. They are in the log,
-// and outlive a restart. The latest alone are kept, in two generations.
+// Remembers the version that a coordinator chose for each write, so that a retry is the same write.
+// The entries are logged and survive a restart. Only recent ones are kept, in two generations: when
+// the young one is full, it replaces the old one.
 import {
   type Buckets,
   bucketEntries,
@@ -16,21 +17,21 @@ export interface Write {
   readonly session: string;
   readonly seq: number;
   readonly version: Version;
-  /** Of the command, which is asked for again with its value. */
+  /** A hash of the command. The value is not stored, because a retry carries it again. */
   readonly digest: string;
-  /** Where the log says so. */
+  /** The LSN of the write's record. */
   readonly lsn: Lsn;
-  /** As many replicas as it asked for have stored it. The log does not say so. */
+  /** Whether a write quorum has stored it. This is not logged. */
   readonly isStored: boolean;
 }
 
-/** By sessions, and stretches of their numbers: what a session writes comes together, and is few. */
+/** Writes grouped by session and by runs of sequence numbers, which keeps each group small. */
 type Generation = Buckets<readonly Write[]>;
 
 export interface Writes {
   readonly young: Generation;
   readonly old: Generation;
-  /** How many each holds. */
+  /** Number of writes in each generation. */
   readonly sizes: { readonly young: number; readonly old: number };
 }
 
@@ -44,41 +45,41 @@ const getBucketName = ({ session, seq }: RequestKey): string =>
 const isSameRequest = (one: RequestKey, other: RequestKey): boolean =>
   one.seq === other.seq && one.session === other.session;
 
-export const findWrite = ({ young, old }: Writes, asked: RequestKey): Write | undefined => {
-  const name = getBucketName(asked);
-  const isIt = (write: Write) => isSameRequest(write, asked);
-  return getValue(young, name)?.find(isIt) ?? getValue(old, name)?.find(isIt);
+export const findWrite = ({ young, old }: Writes, request: RequestKey): Write | undefined => {
+  const name = getBucketName(request);
+  const matches = (write: Write) => isSameRequest(write, request);
+  return getValue(young, name)?.find(matches) ?? getValue(old, name)?.find(matches);
 };
 
-/** Those, and this one: a new one, or more of one that is known. */
+/** Adds or updates a write. `capacity` is the size of one generation. */
 export const withWrite = (
   { young, old, sizes }: Writes,
   write: Write,
-  most: number,
+  capacity: number,
   set = copyWithValue,
 ): Writes => {
   const name = getBucketName(write);
-  const stretch = getValue(young, name) ?? [];
-  const at = stretch.findIndex((one) => isSameRequest(one, write));
-  if (at >= 0) return { young: set(young, name, stretch.with(at, write)), old, sizes };
-  if (sizes.young >= most)
+  const group = getValue(young, name) ?? [];
+  const index = group.findIndex((one) => isSameRequest(one, write));
+  if (index >= 0) return { young: set(young, name, group.with(index, write)), old, sizes };
+  if (sizes.young >= capacity)
     return {
       young: copyWithValue({}, name, [write]),
       old: young,
       sizes: { young: 1, old: sizes.young },
     };
   return {
-    young: set(young, name, [...stretch, write]),
+    young: set(young, name, [...group, write]),
     old,
     sizes: { young: sizes.young + 1, old: sizes.old },
   };
 };
 
-/** What a log says of them. */
-export const replayWrites = (records: Iterable<WriteRecord>, most: number): Writes => {
+/** Rebuilds the table from log records. */
+export const replayWrites = (records: Iterable<WriteRecord>, capacity: number): Writes => {
   let writes: Writes = { young: {}, old: {}, sizes: { young: 0, old: 0 } };
   for (const record of records)
-    writes = withWrite(writes, createWrite(record, 0), most, setValueInPlace);
+    writes = withWrite(writes, createWrite(record, 0), capacity, setValueInPlace);
   return writes;
 };
 
@@ -95,9 +96,9 @@ export const createWrite = (
   isStored,
 });
 
-/** The older generation first. */
+/** Returns all writes, the old generation first. */
 export const listWrites = ({ young, old }: Writes): readonly Write[] =>
-  [...bucketEntries(old), ...bucketEntries(young)].flatMap(([, stretch]) => stretch);
+  [...bucketEntries(old), ...bucketEntries(young)].flatMap(([, group]) => group);
 
 export const toWriteRecord = ({
   session,
@@ -112,7 +113,7 @@ export const toWriteRecord = ({
   digest,
 });
 
-/** What tells commands apart: a client that has numbered two alike by mistake finds out. */
+/** Hashes a command, to detect a client that reuses a sequence number for a different one. */
 export const hashCommand = (command: KeyCommand): string => {
   const { type, key, r = "", w = "" } = command;
   return fingerprintText(`${type} ${r} ${w} ${key.length} ${key}${formatValues(command)}`);

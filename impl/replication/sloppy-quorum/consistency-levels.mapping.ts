@@ -1,4 +1,5 @@
-// The disks of six replicas of one key and what clients were told, seen as specs/replication/consistency-levels.ts with `repair`.
+// Maps the disks of six replicas of one key, and the clients' replies, to
+// specs/replication/consistency-levels.ts with `repair`.
 import type { Id, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { consistencyLevels } from "../../../specs/replication/consistency-levels.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
@@ -34,7 +35,8 @@ export const consistencyLevelsMapping = (
     },
     actions: {
       ...diskSteps,
-      // Copies only become newer: a read that finds the old value would have found it when it was asked for.
+      // Copies only get newer, so a read that finds the old value would have found it at request
+      // time.
       request: ({ command }) =>
         command.type === "put" ? "clientWrites" : ["clientReads", "stutter"],
       sync: () => ["replicaStores", "stutter"],

@@ -1,4 +1,5 @@
-// What the node does that a client has asked: it reads as many replicas as the level says, and then writes as many.
+// The coordinator role. It reads as many replicas as the request's consistency level requires, and
+// then writes to as many.
 import type { RequestId } from "../../kit/protocol.ts";
 import { getPlacement } from "./placement.ts";
 import { type Copy, isLater, NO_COPY, type Operation, type SloppyQuorumNode } from "./schema.ts";
@@ -11,11 +12,11 @@ export const beginOperation = (
   request: RequestId,
 ): void => {
   const { state, config } = node;
-  // No other write has this name, also after a restart.
+  // The request's id is unique, even across restarts.
   const id = `${request.seq} ${request.session}`;
   state.operations[id] = {
-    ...{ ...asked, request, phase: "read", copy: NO_COPY },
-    ...{ isEverywhere: true, answered: [], asked: [], isDone: false },
+    ...asked, request, phase: "read", copy: NO_COPY,
+    isEverywhere: true, answered: [], asked: [], isDone: false,
   };
   node.sendAll(getPlacement(config).replicasOf(asked.key), { type: "Read", id, key: asked.key });
   node.expireIn({ type: "patience", id }, config.patience);
@@ -37,59 +38,65 @@ const hasEnoughAnswers = (
 };
 
 export const onFound = (node: SloppyQuorumNode, id: string, copy: Copy, from: string): void => {
-  const one = node.state.operations[id];
-  if (one?.phase !== "read" || one.answered.includes(from)) return;
-  if (one.answered.length > 0 && copy.by !== one.copy.by) one.isEverywhere = false;
-  if (isLater(copy, one.copy)) one.copy = copy;
-  one.answered.push(from);
-  if (!hasEnoughAnswers(node, one)) return;
-  if (one.write !== null || !one.isEverywhere) return startWritePhase(node, id, one);
-  node.reply(one.request, { type: "value", value: one.copy.value });
+  const operation = node.state.operations[id];
+  if (operation?.phase !== "read" || operation.answered.includes(from)) return;
+  if (operation.answered.length > 0 && copy.by !== operation.copy.by) operation.isEverywhere = false;
+  if (isLater(copy, operation.copy)) operation.copy = copy;
+  operation.answered.push(from);
+  if (!hasEnoughAnswers(node, operation)) return;
+  if (operation.write !== null || !operation.isEverywhere) return startWritePhase(node, id, operation);
+  node.reply(operation.request, { type: "value", value: operation.copy.value });
   endOperation(node, id);
 };
 
-/** A read writes, too, unless all that it has asked agree: then no later read finds less. */
-const startWritePhase = (node: SloppyQuorumNode, id: string, one: Operation): void => {
+/**
+ * Starts the write phase. A read also writes if the replicas disagree (read repair), so that no
+ * later read returns an older value.
+ */
+const startWritePhase = (node: SloppyQuorumNode, id: string, operation: Operation): void => {
   const { config } = node;
-  if (one.write !== null)
-    one.copy = { value: one.write.value, time: Math.max(one.write.now, one.copy.time + 1), by: id };
-  Object.assign(one, { phase: "write", answered: [] });
-  node.sendAll(getPlacement(config).replicasOf(one.key), {
+  if (operation.write !== null)
+    operation.copy = { value: operation.write.value, time: Math.max(operation.write.now, operation.copy.time + 1), by: id };
+  Object.assign(operation, { phase: "write", answered: [] });
+  node.sendAll(getPlacement(config).replicasOf(operation.key), {
     type: "Store",
     id,
-    key: one.key,
-    copy: one.copy,
+    key: operation.key,
+    copy: operation.copy,
   });
   node.expireIn({ type: "patience", id }, config.patience);
 };
 
 export const onStored = (node: SloppyQuorumNode, id: string, replica: string): void => {
-  const one = node.state.operations[id];
-  if (one?.phase !== "write" || one.answered.includes(replica)) return;
-  one.answered.push(replica);
-  if (!one.isDone && hasEnoughAnswers(node, one)) {
-    one.isDone = true;
+  const operation = node.state.operations[id];
+  if (operation?.phase !== "write" || operation.answered.includes(replica)) return;
+  operation.answered.push(replica);
+  if (!operation.isDone && hasEnoughAnswers(node, operation)) {
+    operation.isDone = true;
     node.reply(
-      one.request,
-      one.write === null ? { type: "value", value: one.copy.value } : { type: "written" },
+      operation.request,
+      operation.write === null ? { type: "value", value: operation.copy.value } : { type: "written" },
     );
   }
-  if (one.answered.length === getPlacement(node.config).replicasOf(one.key).length)
+  if (operation.answered.length === getPlacement(node.config).replicasOf(operation.key).length)
     endOperation(node, id);
 };
 
-/** Some replicas have not answered. */
+/** Handles replicas that did not answer in time. A sloppy write goes on without them. */
 export const onTimeout = (node: SloppyQuorumNode, id: string): void => {
-  const one = node.state.operations[id];
-  if (one === undefined) return;
-  if (one.phase === "read" && one.write !== null && node.config.sloppy)
-    return startWritePhase(node, id, one);
-  if (one.phase === "write" && one.write !== null && !hasExhaustedStandIns(node, id, one)) return;
-  if (!one.isDone) node.reply(one.request, { type: "unknown" });
+  const operation = node.state.operations[id];
+  if (operation === undefined) return;
+  if (operation.phase === "read" && operation.write !== null && node.config.sloppy)
+    return startWritePhase(node, id, operation);
+  if (operation.phase === "write" && operation.write !== null && !hasExhaustedStandIns(node, id, operation)) return;
+  if (!operation.isDone) node.reply(operation.request, { type: "unknown" });
   endOperation(node, id);
 };
 
-/** Others are asked to stand in. When there are none left, this node keeps the copies itself, and they do not count. */
+/**
+ * Asks stand-ins to store the copy for missing replicas, and returns false if it found any. When
+ * none are left, this node stores the hints itself, and they do not count towards the quorum.
+ */
 const hasExhaustedStandIns = (
   node: SloppyQuorumNode,
   id: string,
@@ -115,6 +122,7 @@ const hasExhaustedStandIns = (
   return true;
 };
 
+/** Stores a copy to hand off to `replica` later. */
 export const storeHint = (
   node: SloppyQuorumNode,
   replica: string,

@@ -1,11 +1,14 @@
-// Which nodes keep a key: so many in each data centre, by a ring for each.
+// Decides which nodes store a key. Each data centre has its own hash ring, and holds `copies`
+// copies.
 import { type HashRing, hashRing } from "../../partitioning/consistent-hashing.ts";
 
 export interface Placement {
   readonly centreOf: (node: string) => string;
-  /** In all data centres. */
+  /** Returns the key's replicas in all data centres. */
   readonly replicasOf: (key: string) => readonly string[];
-  /** Who can stand in for a replica: the other nodes of its data centre, those next on the ring first. */
+  /**
+   * Returns the nodes that can stand in for a replica: the rest of its data centre, in ring order.
+   */
   readonly standInsFor: (key: string, replica: string) => readonly string[];
 }
 
@@ -16,8 +19,8 @@ interface Config {
 }
 
 const buildPlacement = ({ nodes, copies, centres }: Config): Placement => {
-  const named = new Map(centres.split(",").map((one) => one.split("=") as [string, string]));
-  const centreOf = (node: string): string => named.get(node) ?? "";
+  const centreByNode = new Map(centres.split(",").map((one) => one.split("=") as [string, string]));
+  const centreOf = (node: string): string => centreByNode.get(node) ?? "";
   const rings = new Map<string, HashRing>(
     [...new Set(nodes.map(centreOf))].map((centre) => [
       centre,
@@ -32,7 +35,7 @@ const buildPlacement = ({ nodes, copies, centres }: Config): Placement => {
   };
 };
 
-/** Rings take time to make, and a process has hardly more than one configuration. */
+/** Rings are slow to build, and a process rarely has more than one configuration. */
 let cached: { readonly of: string; readonly placement: Placement } | undefined;
 
 export const getPlacement = ({ nodes, copies, centres }: Config): Placement => {

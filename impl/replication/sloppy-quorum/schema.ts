@@ -1,4 +1,4 @@
-// What the nodes of a store with sloppy quorums say and keep.
+// The settings, messages, log records and node state of the sloppy quorum store.
 import { clock } from "../../kit/clock.ts";
 import { interval, name, natural, node as nodeName, text, z } from "../../kit/fields.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
@@ -6,7 +6,7 @@ import { schema } from "../../kit/schema.ts";
 
 const key = name(1_024);
 const value = text(65_536);
-/** Of two copies the later one counts; `by` is the request that has written it. */
+/** The copy with the later `time` wins. `by` is the id of the write, and breaks ties. */
 const copy = z.object({ value: value.nullable(), time: natural, by: z.string() });
 const id = z.string();
 const level = z
@@ -18,28 +18,28 @@ const level = z
 
 export const sloppyQuorumSchema = schema({
   config: {
-    copies: natural.min(1).default(3).describe("nodes that keep a key, in each data centre"),
+    copies: natural.min(1).default(3).describe("number of replicas of a key in each data centre"),
     centres: z
       .string()
       .regex(/^([^=,]+=[^=,]+(,[^=,]+=[^=,]+)*)?$/, "expected node=centre,node=centre")
       .default("")
-      .describe("the data centre of each node, as a=east,b=east,c=west; left out, there is one"),
+      .describe("the data centre of each node, as in a=east,b=east,c=west; if empty, all share one"),
     sloppy: z
       .boolean()
       .default(true)
       .describe("whether other nodes stand in for replicas that do not answer"),
-    patience: interval(500, 500).describe("milliseconds in which a replica can answer"),
+    patience: interval(500, 500).describe("milliseconds to wait for a replica's answer"),
     handoff: interval(1_000, 2_000).describe(
-      "milliseconds after which a node tries again to hand off what it keeps for others",
+      "milliseconds between attempts to hand hinted copies off to their replicas",
     ),
   },
   messages: {
     Read: { id, key },
     Found: { id, copy },
     Store: { id, key, copy },
-    /** Keep it for this replica. */
+    /** Asks the receiver to store the copy as a hint for `replica`. */
     StandIn: { id, key, copy, replica: nodeName },
-    /** The replica has it, or somebody stands in. */
+    /** The copy is stored by `replica` or by its stand-in. */
     Stored: { id, replica: nodeName },
     HandOff: { key, copy },
     HandedOff: { key, by: z.string() },
@@ -57,7 +57,7 @@ export const sloppyQuorumSchema = schema({
   results: {
     value: { value: value.nullable() },
     written: {},
-    /** Too few have answered. A write may have happened, or happen yet. */
+    /** Too few replicas answered. A write may have happened, or may still happen. */
     unknown: {},
   },
   timers: { patience: { id }, handoff: {} },
@@ -65,7 +65,7 @@ export const sloppyQuorumSchema = schema({
 
 export type Copy = z.infer<typeof copy>;
 
-/** A client's request at the node that it asked: first replicas are read, then written. */
+/** A client's request at its coordinator, which first reads replicas and then writes to them. */
 export interface Operation {
   readonly request: RequestId;
   readonly key: string;
@@ -73,21 +73,22 @@ export interface Operation {
   /** Null for a read. */
   readonly write: { readonly value: string | null; readonly now: number } | null;
   phase: "read" | "write";
-  /** The latest copy that was found; then the one that is written. */
+  /** In the read phase, the latest copy found. In the write phase, the copy being written. */
   copy: Copy;
-  /** All that have answered hold it. */
+  /** Whether all replicas that answered hold the same copy. */
   isEverywhere: boolean;
-  /** The replicas that have answered, or for which others stand in. */
+  /** The replicas that have answered, directly or through a stand-in. */
   answered: string[];
-  /** Who was asked to stand in. */
+  /** The nodes that were asked to stand in. */
   asked: string[];
+  /** Whether the client has been answered. */
   isDone: boolean;
 }
 
 export interface SloppyQuorumState {
-  // On disk.
+  // Durable.
   copies: Record<string, Copy>;
-  /** What this node keeps for others, by replica and by key. */
+  /** The copies that this node holds for other replicas, by replica and key. */
   hints: Record<string, Record<string, Copy>>;
   /** Lost in a crash. */
   operations: Record<string, Operation>;

@@ -1,5 +1,6 @@
-// The disks of the nodes and what the client was told, for one write, seen as specs/replication/sloppy-quorum.ts. The replicas of the
-// key are the first nodes. One that is slow counts as down, and a hint is handed off once its replica has the copy.
+// Maps the nodes' disks and the client's reply to specs/replication/sloppy-quorum.ts, for one
+// write. The key's replicas must be the first nodes. A slow replica counts as down, and a hint
+// counts as handed off once its replica has the copy.
 
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { sloppyQuorum as specOf } from "../../../specs/replication/sloppy-quorum.ts";

@@ -1,16 +1,22 @@
 /**
- * A key-value store that takes writes though replicas are down, since other nodes stand in for them.
+ * A key-value store with sloppy quorums and hinted handoff. It accepts writes while replicas are
+ * down, because other nodes stand in for them.
  *
- * A ring says which nodes keep a key, in each data centre. Each command says how many of them must answer: `one`, `quorum`, `all` or
- * `local-quorum`. For a replica that does not answer, the next node on the ring takes the copy, with a hint that says for whom it is,
- * and hands it off when the replica is back. It counts for writes, and is not asked by reads. So a read can miss a write until then.
- * With `sloppy` off nobody counts but the replicas, and with the level `quorum` each key is linearizable.
+ * In each data centre, a hash ring assigns keys to replicas (`placement.ts`). Each command names
+ * how many must answer: `one`, `quorum`, `all` or `local-quorum` (`coordinator.ts`). If a replica
+ * does not answer, the next node on the ring stores the copy as a hint, and hands it off when the
+ * replica is back. A stand-in counts for writes but is not read, so a read can miss a write until
+ * the handoff. With `sloppy` off, only replicas count, and at level `quorum` each key is
+ * linearizable.
  *
- * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, sections 4.3 to 4.6; the levels are those
- *             of Apache Cassandra, documentation, "Dynamo", section "Tunable Consistency".
- * Spec:       specs/replication/sloppy-quorum.ts, and specs/replication/consistency-levels.ts for what pairs of levels promise.
- * Simplified: Of concurrent writes the last one wins; `multi-leader.ts` keeps both. A write whose node crashes amid it may stay on some
- *             replicas only, until a read finds it. Keys that were deleted are remembered for ever. The nodes are fixed.
+ * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007,
+ *             sections 4.3 to 4.6. The levels are from Apache Cassandra's documentation, "Dynamo",
+ *             section "Tunable Consistency".
+ * Spec:       specs/replication/sloppy-quorum.ts, and specs/replication/consistency-levels.ts for
+ *             the guarantees of each pair of levels.
+ * Simplified: The last of two concurrent writes wins; `multi-leader.ts` keeps both. If a
+ *             coordinator crashes during a write, only some replicas may have it until a read finds
+ *             it. Tombstones are never removed. The membership is fixed.
  */
 import { dictionary } from "../../kit/fields.ts";
 import { protocol } from "../../kit/protocol.ts";
@@ -24,7 +30,7 @@ import {
   sloppyQuorumSchema,
 } from "./schema.ts";
 
-/** Copies that are handed off to a node at a time. */
+/** Maximum number of hints to send to one replica in each round. */
 const MAX_HANDOFF_BATCH = 100;
 
 export const sloppyQuorum = protocol(
@@ -51,8 +57,8 @@ export const sloppyQuorum = protocol(
     },
     *checkpoint({ copies, hints }) {
       for (const [key, copy] of Object.entries(copies)) yield { type: "Stored", key, copy };
-      for (const [replica, some] of Object.entries(hints))
-        for (const [key, copy] of Object.entries(some))
+      for (const [replica, byKey] of Object.entries(hints))
+        for (const [key, copy] of Object.entries(byKey))
           yield { type: "Hinted", replica, key, copy };
     },
 
@@ -88,7 +94,7 @@ export const sloppyQuorum = protocol(
           node.append({ type: "HandedOff", replica: from, key });
       },
 
-      // The node that the client has asked.
+      // The coordinator.
       Found: (node, { id, copy }, from) => onFound(node, id, copy, from),
       Stored: (node, { id, replica }) => onStored(node, id, replica),
     },
@@ -96,17 +102,17 @@ export const sloppyQuorum = protocol(
     expire: {
       patience: (node, { id }) => onTimeout(node, id),
       handoff: (node) => {
-        for (const [replica, some] of Object.entries(node.state.hints))
-          for (const [key, copy] of Object.entries(some).slice(0, MAX_HANDOFF_BATCH))
+        for (const [replica, byKey] of Object.entries(node.state.hints))
+          for (const [key, copy] of Object.entries(byKey).slice(0, MAX_HANDOFF_BATCH))
             node.send(replica, { type: "HandOff", key, copy });
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },
     },
     standing: ({ copies, hints }) => {
-      const kept = Object.values(hints).reduce((sum, some) => sum + Object.keys(some).length, 0);
+      const hintCount = Object.values(hints).reduce((sum, byKey) => sum + Object.keys(byKey).length, 0);
       return {
         role: "replica",
-        also: { keys: Object.keys(copies).length, "kept for others": kept },
+        also: { keys: Object.keys(copies).length, "kept for others": hintCount },
       };
     },
   },

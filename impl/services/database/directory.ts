@@ -1,9 +1,9 @@
 /**
- * The directory of the database, replicated by Raft: what isolation it promises, which shard has which range of keys, and the time that
- * commits are numbered by.
+ * The database's directory, a state machine replicated by Raft. It holds the isolation level, the
+ * owner of each key range, and the counter that numbers commits.
  *
- * Spec: specs/partitioning/range-partitioning.ts, the directory. There it sees at once that a range was taken. Here it is told, and
- *       until then the range has a `source`, its shard before.
+ * Spec: the directory of specs/partitioning/range-partitioning.ts. That one sees immediately when a
+ *       range is taken. This one must be told, and until then the range has a `source`.
  */
 import { z } from "zod";
 import { natural } from "../../kit/fields.ts";
@@ -11,17 +11,21 @@ import { replicated } from "../../kit/state-machine.ts";
 import { type OwnedRange, rangeTable } from "../../partitioning/range-table.ts";
 import { epoch, key } from "./schema.ts";
 
+/** The isolation level of all transactions in a database. */
 export type Isolation = "serializable" | "snapshot";
 
 export interface ShardRange extends OwnedRange {
-  /** The shard that still has to hand it over, or the owner itself if nobody had it before; null once the owner has it. */
+  /**
+   * The shard that still has to hand the range over, or the owner itself for an initial range. Null
+   * once the owner has taken it.
+   */
   readonly source: number | null;
 }
 
 interface Directory {
   isolation: Isolation;
   shards: number;
-  /** Empty until the database is founded. */
+  /** Empty until the first `found` command. */
   ranges: readonly ShardRange[];
   /** The number of the last commit, with snapshot isolation. */
   time: number;
@@ -30,33 +34,35 @@ interface Directory {
 const isolationField = z.enum(["serializable", "snapshot"]);
 const range = z.object({ from: key, owner: natural, epoch, source: natural.nullable() });
 
-/** The first table: each shard has a part of the alphabet. */
+/** Divides the alphabet evenly among the shards. */
 const createInitialRanges = (shards: number): ShardRange[] =>
   Array.from({ length: shards }, (_, owner) => ({
     from: owner === 0 ? "" : String.fromCharCode(97 + Math.floor((26 * owner) / shards)),
-    ...{ owner, epoch: 1, source: owner },
+    owner, epoch: 1, source: owner,
   }));
 
 const toTableResult = ({ isolation, shards, ranges }: Directory) => ({
-  ...({ type: "table", isolation, shards } as const),
+  type: "table" as const,
+  isolation,
+  shards,
   ranges: ranges.map((one) => ({ ...one })),
 });
 
 export const directory = replicated({
   name: "directory",
   commands: {
-    /** Each node asks for it whenever it starts. The first one decides. */
+    /** Initialises the database. Every node sends this at each start, and only the first counts. */
     found: { isolation: isolationField, shards: natural },
     table: {},
-    /** The number of the last commit: a snapshot. */
+    /** Returns the number of the last commit, for use as a snapshot. */
     now: {},
-    /** A number for the next commit. */
+    /** Allocates the next commit number. */
     tick: {},
     split: { key },
     merge: { key },
-    /** Gives the range that starts at the key to a shard. */
+    /** Assigns the range that starts at `key` to a shard. */
     move: { key, to: natural },
-    /** The owner has taken the range. */
+    /** Reports that the new owner has taken the range. */
     settled: { key, epoch },
   },
   results: {
@@ -77,16 +83,16 @@ export const directory = replicated({
     now: ({ time }) => ({ type: "time", time }),
     tick: (directory) => ({ type: "time", time: ++directory.time }),
     split: (directory, { key }) => {
-      // Before the database is founded there is no range.
+      // There is no range before the database is initialised.
       if (rangeTable.rangeOf(directory.ranges, key)?.source !== null) return rejectMoving(key);
       directory.ranges = rangeTable.split(directory.ranges, key);
       return toTableResult(directory);
     },
     merge: (directory, { key }) => {
       const { ranges } = directory;
-      const place = ranges.findIndex(({ from }) => from === key);
-      if (place < 1) return impossible(`no two ranges meet at ${JSON.stringify(key)}`);
-      const [left, right] = [ranges[place - 1], ranges[place]];
+      const index = ranges.findIndex(({ from }) => from === key);
+      if (index < 1) return impossible(`no two ranges meet at ${JSON.stringify(key)}`);
+      const [left, right] = [ranges[index - 1], ranges[index]];
       if (left.source !== null || right.source !== null) return rejectMoving(key);
       if (left.owner !== right.owner)
         return impossible(

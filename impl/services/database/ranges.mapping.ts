@@ -1,8 +1,9 @@
 /**
- * The directory and the shards of the database, seen as specs/partitioning/range-partitioning.ts.
+ * Maps the database's directory and shards to specs/partitioning/range-partitioning.ts.
  *
- * There a message brings a range with its data. Here a client copies the rows, and the new owner counts as having them once it takes the
- * range. What is left at the old one until it is dropped does not count.
+ * In the spec, one message carries a range with its data. Here a client copies the rows, and the
+ * new owner counts as having them once it takes the range. Rows that the old owner has not dropped
+ * yet are ignored.
  */
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { rangePartitioning } from "../../../specs/partitioning/range-partitioning.ts";
@@ -14,13 +15,13 @@ import type { Shard } from "./shard-state.ts";
 
 type Spec = ReturnType<typeof rangePartitioning>;
 
-/** Numbers of the spec's keys are their texts here. */
+/** The observed state. The spec's numeric keys are stored as decimal strings. */
 export interface Ranges {
   readonly directory: { readonly ranges: readonly ShardRange[] };
   readonly shards: readonly Shard[];
 }
 
-/** What clients do, at one group each time. `at` is a shard. */
+/** One command that a client sends to one group. `at` is a shard. */
 export type RangeStep =
   | { readonly action: "split" | "merge"; readonly args: { readonly key: number } }
   | { readonly action: "move"; readonly args: { readonly key: number; readonly to: number } }
@@ -68,7 +69,7 @@ export const rangesMapping = ({ spec }: Instance<Spec>): Mapping<Spec, Ranges, R
       close: ({ at, key }, before, after) =>
         isSame(before, after) ? "stutter" : { action: "handOver", args: { n: nodes[at], key } },
       take: (_, before, after) => (isSame(before, after) ? "stutter" : "take"),
-      ...{ copy: () => "stutter", settled: () => "stutter", drop: () => "stutter" },
+      copy: () => "stutter", settled: () => "stutter", drop: () => "stutter",
     },
   };
 };

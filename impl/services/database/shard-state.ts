@@ -1,19 +1,22 @@
-// What a shard holds, and how a transaction begins, is prepared and ends there.
+// A shard's state, and the steps of a transaction on it: begin, prepare, decide and finish.
 import { type OwnedRanges, ownedRanges } from "../../partitioning/owned-ranges.ts";
 import { type LockTable, lockManager, onKey, type Span } from "../../transactions/lock-manager.ts";
 import { type VersionedStore, versionedStore } from "../../transactions/versioned-store.ts";
 import type { KeyValue } from "./schema.ts";
 
 interface Commit {
-  /** The number of the commit; 0 where there are no snapshots. */
+  /** The commit number, or 0 with serializable isolation. */
   readonly at: number;
-  /** Those that still have to hear of it. */
+  /** The other shards, which still have to learn of the commit. */
   readonly shards: number[];
 }
 
-/** A transaction whose home is this shard. Whoever is not listed has aborted, or has ended everywhere. */
+/**
+ * A transaction whose home is this shard. One without an entry has aborted, or has finished at all
+ * shards.
+ */
 interface HomeTransaction {
-  /** Its client says now and then that it is alive. If this stays as it is for long, anybody may abort the transaction. */
+  /** Counts the client's heartbeats. If it stops changing, any client may abort the transaction. */
   beat: number;
   committed: Commit | null;
 }
@@ -22,14 +25,14 @@ export interface Shard {
   ranges: OwnedRanges;
   rows: VersionedStore;
   locks: LockTable;
-  /** What they will write if they commit. */
+  /** The writes of each prepared transaction. */
   prepared: Record<string, readonly KeyValue[]>;
   begun: Record<string, HomeTransaction>;
-  /** Older snapshots may lack versions. */
+  /** The oldest readable snapshot. Versions for older ones may have been discarded. */
   oldest: number;
 }
 
-/** Commits back to which snapshots can be read. */
+/** Snapshots stay readable for this many commits. */
 const RETAINED_COMMITS = 10_000;
 
 export const elsewhere = { type: "elsewhere" } as const;
@@ -44,37 +47,40 @@ export const toWaitsResult = (
   for: lockManager.waits(locks).flatMap(({ from, to }) => (from === name ? [to] : [])),
 });
 
-/** Whether the transaction can lock this here: where a range is about to leave, only those who have a lock there go on. */
+/**
+ * Returns the answer to give if the transaction may not lock the span here. In a range that is
+ * about to move, only transactions that already hold a lock in it may continue.
+ */
 export const checkOwnership = (
   { ranges, locks }: Shard,
   name: string,
-  wanted: Span,
+  span: Span,
 ): typeof elsewhere | typeof moving | undefined => {
-  const state = ownedRanges.stateOf(ranges, wanted);
+  const state = ownedRanges.stateOf(ranges, span);
   if (state === "served") return undefined;
   if (state === "away") return elsewhere;
   const own = locks.filter((lock) => lock.transaction === name && lock.isGranted);
   return own.some((lock) => ownedRanges.stateOf(ranges, lock) === "closing") ? undefined : moving;
 };
 
-/** What rows the span has, as far as the answer may be long. */
+/** Reads the rows of a span up to the limits. `until` in the result is where it stopped. */
 export const readRows = (
   { rows }: Shard,
-  wanted: Span,
-  most: { readonly rows: number; readonly length: number },
+  span: Span,
+  limits: { readonly rows: number; readonly length: number },
   snapshot?: number,
 ): { type: "found"; rows: KeyValue[]; until: string | null } => {
   const found: KeyValue[] = [];
   let length = 0;
-  for (const { key } of versionedStore.rowsIn(rows, wanted)) {
+  for (const { key } of versionedStore.rowsIn(rows, span)) {
     const value = versionedStore.read(rows, key, snapshot);
     if (value === null) continue;
     length += key.length + value.length;
-    if (found.length === most.rows || length > most.length)
+    if (found.length === limits.rows || length > limits.length)
       return { type: "found", rows: found, until: key };
     found.push({ key, value });
   }
-  return { type: "found", rows: found, until: wanted.until };
+  return { type: "found", rows: found, until: span.until };
 };
 
 export const begin = ({ begun }: Shard, name: string): void => {
@@ -94,20 +100,20 @@ export const prepare = (
 ) => {
   const { locks, rows } = shard;
   for (const { key } of writes) {
-    const refused = checkOwnership(shard, name, onKey(key));
-    if (refused !== undefined) return refused;
+    const rejection = checkOwnership(shard, name, onKey(key));
+    if (rejection !== undefined) return rejection;
   }
   if (snapshot !== null && snapshot < shard.oldest) return { type: "old" } as const;
   const granted = writes.filter(({ key }) => lockManager.acquire(locks, name, onKey(key), true));
-  const isLate =
+  const hasConflict =
     snapshot !== null && writes.some(({ key }) => versionedStore.isChanged(rows, key, snapshot));
   const answer = granted.length < writes.length ? toWaitsResult(locks, name) : undefined;
-  // Nobody stands in line with a snapshot: it could be out of date by then.
-  if (isLate || (snapshot !== null && answer !== undefined)) lockManager.release(locks, name);
-  if (isLate) return { type: "conflict" } as const;
+  // A snapshot transaction does not queue for locks, because its snapshot could be stale by then.
+  if (hasConflict || (snapshot !== null && answer !== undefined)) lockManager.release(locks, name);
+  if (hasConflict) return { type: "conflict" } as const;
   if (begins && (snapshot === null || answer === undefined)) begin(shard, name);
   if (answer !== undefined) return answer;
-  // A long list comes in parts, and a part can come again.
+  // A long list of writes arrives in parts, and a part may be repeated.
   const keys = new Set(writes.map(({ key }) => key));
   shard.prepared[name] = [
     ...(shard.prepared[name] ?? []).filter(({ key }) => !keys.has(key)),
@@ -116,33 +122,38 @@ export const prepare = (
   return { type: "prepared" } as const;
 };
 
-/** The end of a transaction here: it has committed as number `at`, or aborted. */
+/**
+ * Applies the writes as commit number `at`, or discards them if it is null, and releases the locks.
+ */
 export const finish = (shard: Shard, name: string, at: number | null): void => {
   const writes = shard.prepared[name] ?? [];
   delete shard.prepared[name];
   lockManager.release(shard.locks, name);
   if (at === null) return;
-  // Without snapshots nobody needs old versions.
+  // With serializable isolation (`at` is 0), old versions are not needed.
   if (at > 0) shard.oldest = Math.max(shard.oldest, at - RETAINED_COMMITS);
   const oldest = at > 0 ? shard.oldest : Number.POSITIVE_INFINITY;
   for (const { key, value } of writes) versionedStore.write(shard.rows, key, { at, value }, oldest);
 };
 
 export const getOutcome = ({ begun }: Shard, name: string) => {
-  const one = begun[name];
-  if (one === undefined) return aborted;
-  if (one.committed === null) return { type: "open", beat: one.beat } as const;
-  return { type: "committed" as const, at: one.committed.at, shards: [...one.committed.shards] };
+  const transaction = begun[name];
+  if (transaction === undefined) return aborted;
+  if (transaction.committed === null) return { type: "open", beat: transaction.beat } as const;
+  return { type: "committed" as const, at: transaction.committed.at, shards: [...transaction.committed.shards] };
 };
 
-/** The transaction commits, if nobody has aborted it: from here on this is so, whatever happens to its client. */
+/**
+ * Commits the transaction, unless it was aborted. This is the commit point: the outcome no longer
+ * depends on the client.
+ */
 export const decide = (shard: Shard, name: string, { at, shards }: Commit) => {
-  const one = shard.begun[name];
-  if (one !== undefined && one.committed === null) {
-    one.committed = { at, shards };
+  const transaction = shard.begun[name];
+  if (transaction !== undefined && transaction.committed === null) {
+    transaction.committed = { at, shards };
     finish(shard, name, at);
   }
-  const fate = getOutcome(shard, name);
+  const outcome = getOutcome(shard, name);
   if (shards.length === 0) delete shard.begun[name];
-  return fate;
+  return outcome;
 };

@@ -1,9 +1,11 @@
 /**
- * A shard of the database, replicated by Raft: rows, locks, prepared transactions, and the decisions of those transactions that have
- * their home here. It has no clock. That a transaction was abandoned is for clients to say: see `open`.
+ * A shard of the database, a state machine replicated by Raft. It holds rows, locks, prepared
+ * transactions, and the decisions of the transactions whose home it is. It has no clock: clients
+ * decide that a transaction was abandoned, from the heartbeat count in the `open` result.
  *
- * Spec: specs/transactions/two-phase-locking.ts for locks, which are held to the end; snapshot-isolation.ts for snapshots;
- *       specs/commit/two-phase-commit-recovery/ for the end of a transaction, where abort is presumed.
+ * Spec: specs/transactions/two-phase-locking.ts for locks, which are held to the end;
+ *       snapshot-isolation.ts for snapshots; specs/commit/two-phase-commit-recovery/ for the
+ *       commit, with presumed abort.
  */
 import { z } from "zod";
 import { dictionary, natural } from "../../kit/fields.ts";
@@ -37,40 +39,46 @@ const commit = { at: natural, shards: z.array(natural) };
 
 const done = { type: "done" } as const;
 
-/** Characters in an answer. Those to commands that are in the log are remembered there. */
+/** Maximum characters in the answer to a read. */
 const MAX_READ_LENGTH = 262_144;
+/** The limit for `lock` is lower, because the answers to logged commands are retained. */
 const MAX_LOGGED_READ_LENGTH = 1_024;
 
 export const shard = replicated({
   name: "shard",
   commands: {
-    /** Reads without a lock: a snapshot, or the latest commits. */
+    /** Reads a snapshot, or the latest committed rows, without locking. */
     read: { ...span, most: natural, snapshot: natural.nullable() },
-    /** Locks a span against writes, and reads it if that is short. `begins`: this shard becomes the transaction's home. */
+    /**
+     * Takes a shared lock on a span and returns its first rows. With `begins`, this shard becomes
+     * the transaction's home.
+     */
     lock: { transaction, begins: z.boolean(), ...span, most: natural },
     /**
-     * Makes sure that the transaction can commit here, whatever happens. With a `snapshot`, nobody else may have written the keys since.
-     * At its home it can commit at once, with `commits`, if all other shards are prepared.
+     * Locks and stores the writes, so that the transaction can commit here whatever happens. With a
+     * `snapshot`, it fails if the keys were written since. At the home shard, `commits` also
+     * commits the transaction, once all other shards are prepared.
      */
     prepare: {
-      ...{ transaction, begins: z.boolean(), writes: z.array(row), snapshot: natural.nullable() },
+      transaction, begins: z.boolean(), writes: z.array(row), snapshot: natural.nullable(),
       commits: z.object(commit).nullable(),
     },
-    /** The transaction has committed as number `at`, or aborted: null. */
+    /** Applies the outcome: `at` is the commit number, or null for an abort. */
     finish: { transaction, at: natural.nullable() },
 
-    // At the transaction's home.
+    // Commands for the transaction's home. `renew` is a heartbeat, and `fate` reads the outcome.
     decide: { transaction, ...commit },
     abort: { transaction },
     renew: { transaction },
     fate: { transaction },
-    /** These have ended everywhere. */
+    /** Drops the decisions of transactions that have finished at all shards. */
     forget: { transactions: names },
 
-    /** Who waits for whom here. */
+    /** Returns this shard's wait-for graph. */
     waits: {},
 
-    // Moving a range to another shard.
+    // Moving a range. The old owner gets `close`, `leaving` and `drop`. The new owner gets
+    // `receive` and `take`.
     close: { ...span, epoch },
     leaving: { ...span },
     receive: { ...span, epoch, rows: versions },
@@ -80,9 +88,9 @@ export const shard = replicated({
   results: {
     /** All rows before `until`. */
     found: { rows: z.array(row), until: span.until },
-    /** Ask again when these have ended. */
+    /** The request is blocked by these transactions. Retry when they have ended. */
     waits: { for: names },
-    /** The range is in another shard, or on its way there. */
+    /** The range belongs to another shard (`elsewhere`), or is about to (`moving`). */
     elsewhere: {},
     moving: {},
     /** Another transaction has committed a write of these keys since the snapshot. */
@@ -99,37 +107,37 @@ export const shard = replicated({
   },
   reads: ["read", "fate", "waits", "leaving"],
   initial: (): Shard => ({
-    ...{ ranges: ownedRanges.initial(), rows: [], locks: [] },
-    ...{ prepared: dictionary(), begun: dictionary(), oldest: 0 },
+    ranges: ownedRanges.initial(), rows: [], locks: [],
+    prepared: dictionary(), begun: dictionary(), oldest: 0,
   }),
   apply: {
-    read: (state, { most, snapshot, ...wanted }) => {
-      if (ownedRanges.stateOf(state.ranges, wanted) === "away") return elsewhere;
+    read: (state, { most, snapshot, ...request }) => {
+      if (ownedRanges.stateOf(state.ranges, request) === "away") return elsewhere;
       if (snapshot !== null && snapshot < state.oldest) return { type: "old" };
-      // What is being committed may belong to it.
+      // A transaction that is committing may belong to this snapshot, so wait for it.
       const writers = state.locks.filter(
-        (lock) => lock.isExclusive && lock.isGranted && overlap(lock, wanted),
+        (lock) => lock.isExclusive && lock.isGranted && overlap(lock, request),
       );
       if (writers.length > 0)
         return { type: "waits", for: [...new Set(writers.map((lock) => lock.transaction))] };
       return readRows(
         state,
-        wanted,
+        request,
         { rows: most, length: MAX_READ_LENGTH },
         snapshot ?? undefined,
       );
     },
-    lock: (state, { transaction: name, begins, most, ...wanted }) => {
-      const refused = checkOwnership(state, name, wanted);
-      if (refused !== undefined) return refused;
+    lock: (state, { transaction: name, begins, most, ...request }) => {
+      const rejection = checkOwnership(state, name, request);
+      if (rejection !== undefined) return rejection;
       if (begins) begin(state, name);
-      if (!lockManager.acquire(state.locks, name, wanted, false))
+      if (!lockManager.acquire(state.locks, name, request, false))
         return toWaitsResult(state.locks, name);
-      return readRows(state, wanted, { rows: most, length: MAX_LOGGED_READ_LENGTH });
+      return readRows(state, request, { rows: most, length: MAX_LOGGED_READ_LENGTH });
     },
-    prepare: (state, { transaction: name, commits, ...wanted }) => {
-      if (commits !== null && !wanted.begins && !(name in state.begun)) return aborted;
-      const answer = prepare(state, name, wanted);
+    prepare: (state, { transaction: name, commits, ...request }) => {
+      if (commits !== null && !request.begins && !(name in state.begun)) return aborted;
+      const answer = prepare(state, name, request);
       return answer.type === "prepared" && commits !== null ? decide(state, name, commits) : answer;
     },
     finish: (state, { transaction: name, at }) => {
@@ -144,8 +152,8 @@ export const shard = replicated({
       return getOutcome(state, name);
     },
     renew: (state, { transaction: name }) => {
-      const one = state.begun[name];
-      if (one !== undefined) one.beat++;
+      const entry = state.begun[name];
+      if (entry !== undefined) entry.beat++;
       return getOutcome(state, name);
     },
     fate: (state, { transaction: name }) => getOutcome(state, name),
@@ -157,45 +165,45 @@ export const shard = replicated({
 
     close: ({ ranges, locks }, { epoch, ...leaving }) => {
       ownedRanges.close(ranges, leaving, epoch);
-      const left = locks.filter((lock) => overlap(lock, leaving));
-      if (left.length > 0 && !ownedRanges.hasLeft(ranges, leaving, epoch))
-        return { type: "waits", for: [...new Set(left.map(({ transaction }) => transaction))] };
+      const remainingLocks = locks.filter((lock) => overlap(lock, leaving));
+      if (remainingLocks.length > 0 && !ownedRanges.hasLeft(ranges, leaving, epoch))
+        return { type: "waits", for: [...new Set(remainingLocks.map(({ transaction }) => transaction))] };
       ownedRanges.leave(ranges, leaving, epoch);
       return done;
     },
-    leaving: ({ rows, oldest }, wanted) => {
-      const all = versionedStore.rowsIn(rows, wanted);
+    leaving: ({ rows, oldest }, request) => {
+      const all = versionedStore.rowsIn(rows, request);
       let [count, length] = [0, 0];
-      // At least one row, however long it is.
+      // Return at least one row, however long it is.
       while (count < all.length && length < MAX_READ_LENGTH)
         length += JSON.stringify(all[count++]).length;
       return {
         type: "page",
         rows: all.slice(0, count),
-        until: all[count]?.key ?? wanted.until,
+        until: all[count]?.key ?? request.until,
         oldest,
       };
     },
-    receive: ({ ranges, rows }, { epoch, rows: given, ...wanted }) => {
-      if (!ownedRanges.isNews(ranges, wanted, epoch)) return done;
-      ownedRanges.expect(ranges, wanted);
-      // What is left here of an earlier time is out of date.
-      versionedStore.cut(rows, wanted);
-      // Copies, since the command stays in the log as it is.
+    receive: ({ ranges, rows }, { epoch, rows: incoming, ...request }) => {
+      if (!ownedRanges.isNews(ranges, request, epoch)) return done;
+      ownedRanges.expect(ranges, request);
+      // Rows left from an earlier ownership of the range are stale.
+      versionedStore.cut(rows, request);
+      // Copy the versions, because the command in the log must not be modified.
       versionedStore.paste(
         rows,
-        given.map(({ key, versions }) => ({ key, versions: [...versions] })),
+        incoming.map(({ key, versions }) => ({ key, versions: [...versions] })),
       );
       return done;
     },
-    take: (state, { epoch, oldest, ...wanted }) => {
-      if (ownedRanges.isNews(state.ranges, wanted, epoch))
+    take: (state, { epoch, oldest, ...request }) => {
+      if (ownedRanges.isNews(state.ranges, request, epoch))
         state.oldest = Math.max(state.oldest, oldest);
-      ownedRanges.take(state.ranges, wanted, epoch);
+      ownedRanges.take(state.ranges, request, epoch);
       return done;
     },
-    drop: ({ ranges, rows }, { epoch, ...wanted }) => {
-      if (ownedRanges.hasLeft(ranges, wanted, epoch)) versionedStore.cut(rows, wanted);
+    drop: ({ ranges, rows }, { epoch, ...request }) => {
+      if (ownedRanges.hasLeft(ranges, request, epoch)) versionedStore.cut(rows, request);
       return done;
     },
   },

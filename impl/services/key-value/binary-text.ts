@@ -1,20 +1,21 @@
-// Clients of Redis store bytes, and a log is plain JSON. Bytes that are UTF-8 are kept as text, and all others as base64 after a mark.
+// Encodes bytes as strings, because Redis clients store bytes but the log holds plain JSON. Valid
+// UTF-8 is stored as text, and anything else as a marker followed by base64.
 import { isUtf8 } from "node:buffer";
 
-/** U+FFFF stands for no character, so that no text begins with it. */
+/** U+FFFF is a noncharacter, so ordinary text does not begin with it. */
 const BASE64_MARK = "\uffff";
 
-/** A log cannot hold this name. */
+/** The log cannot hold this string as a key, so it is encoded like binary data. */
 const RESERVED = "__proto__";
 
 const encodeBase64 = (bytes: Buffer): string => BASE64_MARK + bytes.toString("base64");
 
-/** Of so few bytes it is soon known that they are ASCII, as most are. */
+/** Most values are short and ASCII, and up to this size that is quick to check. */
 const MAX_FAST_PATH_BYTES = 256;
-// biome-ignore lint/suspicious/noControlCharactersInRegex: these are ASCII, too.
+// biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are ASCII too.
 const ASCII = /^[\x00-\x7f]*$/;
 
-/** The text that stands for these bytes. No two values have the same. */
+/** Encodes bytes as a string. Different bytes always give different strings. */
 export const bytesToText = (bytes: Buffer, start = 0, end: number = bytes.length): string => {
   if (end - start > MAX_FAST_PATH_BYTES) return encodeAnyBytes(bytes.subarray(start, end));
   const text = bytes.toString("latin1", start, end);
@@ -27,7 +28,7 @@ const encodeAnyBytes = (bytes: Buffer): string => {
   return text.startsWith(BASE64_MARK) || text === RESERVED ? encodeBase64(bytes) : text;
 };
 
-/** Whether it stands for itself, and not for bytes that are no text. */
+/** Whether the string is plain text, and not encoded bytes. */
 export const isText = (text: string): boolean => !text.startsWith(BASE64_MARK);
 
 export const textToBytes = (text: string): Buffer =>
@@ -36,6 +37,6 @@ export const textToBytes = (text: string): Buffer =>
 export const countBytes = (text: string): number =>
   isText(text) ? Buffer.byteLength(text) : textToBytes(text).length;
 
-/** Under which name a key is kept, if it was given as text. */
+/** Returns the name under which a key that was given as text is stored. */
 export const toStoredKey = (key: string): string =>
   key === RESERVED ? encodeBase64(Buffer.from(key)) : key;

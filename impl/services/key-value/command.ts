@@ -1,9 +1,13 @@
-// A call that the store understands: one of the commands of Redis.
+// The definition of a Redis command that the store executes. The `*-commands.ts` files hold the
+// tables.
 import type { TimeParser } from "./integers.ts";
 import type { Reply } from "./reply.ts";
 import type { Store } from "./store.ts";
 
-/** `args` are those after the name. Throws a `CallError` before it changes anything. */
+/**
+ * Runs a command. `args` excludes its name. It may throw a `CallError`, but only before it changes
+ * anything.
+ */
 export type CommandHandler = (
   store: Store,
   args: readonly string[],
@@ -12,12 +16,12 @@ export type CommandHandler = (
 ) => Reply;
 
 export interface StoreCommand {
-  /** How many words it has, its name included; at least so many if negative. */
+  /** The number of arguments including the name, as in Redis. A negative number is a minimum. */
   readonly arity: number;
   readonly isRead?: true;
   /**
-   * Which of its words are keys, counted from its name: the first, the last (from the end if negative) and the step. Without them, it
-   * concerns all keys of the store.
+   * The positions of the keys, where the name is 0: the first, the last (counted from the end if
+   * negative) and the step. A command without this field concerns all keys of the store.
    */
   readonly keys?: readonly [first: number, last: number, step: number];
   readonly run: CommandHandler;
@@ -25,19 +29,19 @@ export interface StoreCommand {
 
 export type StoreCommands = Readonly<Record<string, StoreCommand>>;
 
-/** Places of keys that many calls have. */
+/** Common values of `StoreCommand.keys`. */
 export const ONE_KEY = [1, 1, 1] as const;
 export const TWO_KEYS = [1, 2, 1] as const;
 export const ALL_KEYS = [1, -1, 1] as const;
 export const KEY_VALUE_PAIRS = [1, -1, 2] as const;
 
-/** The keys that a call names, or nothing if it concerns all. */
+/** Returns the keys that a command names, or undefined if it concerns all keys. */
 export const getCommandKeys = (
   { keys }: StoreCommand,
-  words: readonly string[],
+  argv: readonly string[],
 ): string[] | undefined => {
   if (keys === undefined) return undefined;
   const [first, last, step] = keys;
-  const end = last < 0 ? words.length + last : last;
-  return words.filter((_, at) => at >= first && at <= end && (at - first) % step === 0);
+  const end = last < 0 ? argv.length + last : last;
+  return argv.filter((_, index) => index >= first && index <= end && (index - first) % step === 0);
 };

@@ -1,4 +1,4 @@
-// Does calls one after the other, with nothing in between.
+// Looks up Redis commands and executes a batch of them atomically.
 
 import { countBytes } from "./binary-text.ts";
 import { getCommandKeys, type StoreCommand, type StoreCommands } from "./command.ts";
@@ -11,81 +11,87 @@ import { MAX_VALUE_BYTES, stringCommands, VALUE_TOO_LONG } from "./string-comman
 
 const storeCommands: StoreCommands = { ...stringCommands, ...expiryCommands, ...keyCommands };
 
-/** All names of calls, in capitals. */
+/** The names of all store commands, in upper case. */
 export const storeCommandNames: readonly string[] = Object.keys(storeCommands);
 
 export const findStoreCommand = (name: string): StoreCommand | undefined => {
-  const known = name.toUpperCase();
-  return Object.hasOwn(storeCommands, known) ? storeCommands[known] : undefined;
+  const upperName = name.toUpperCase();
+  return Object.hasOwn(storeCommands, upperName) ? storeCommands[upperName] : undefined;
 };
 
-/** What is wrong with the number of words. */
-export const checkArity = (words: readonly string[], arity: number): string | undefined =>
-  (arity < 0 ? words.length >= -arity : words.length === arity)
+/** Returns Redis's error for a wrong number of arguments, or undefined if it is right. */
+export const checkArity = (argv: readonly string[], arity: number): string | undefined =>
+  (arity < 0 ? argv.length >= -arity : argv.length === arity)
     ? undefined
-    : `ERR wrong number of arguments for '${words[0].toLowerCase()}' command`;
+    : `ERR wrong number of arguments for '${argv[0].toLowerCase()}' command`;
 
-/** Characters that the replies to one request may have together, so that they fit into a message. */
+/** Maximum total characters in the replies to one request, so that they fit into a message. */
 const MAX_REPLIES_LENGTH = 4 * 2 ** 20;
 
 interface ExecuteOptions {
-  /** All are done, even if there is no room for all replies. */
+  /** Executes all commands, even if their replies do not all fit. */
   readonly isWhole: boolean;
-  /** Whatever would change the store is refused. */
+  /** Rejects commands that could change the store. */
   readonly isRead?: true;
   readonly parseTime?: TimeParser;
 }
 
-/** The first replies, as many as there is room for: the calls after these were not done. */
+/**
+ * Executes commands until the replies reach their size limit. Commands without a reply in the
+ * result were not executed.
+ */
 export const executeCommands = (
   store: Store,
-  asked: readonly (readonly string[])[],
+  commands: readonly (readonly string[])[],
   now: number,
   { isWhole, isRead, parseTime = parseWideTime }: ExecuteOptions,
 ): Reply[] => {
   const replies: Reply[] = [];
-  let room = MAX_REPLIES_LENGTH;
-  for (const words of asked) {
-    if (room <= 0 && !isWhole) break;
-    const isRefused = isRead && findStoreCommand(words[0])?.isRead === undefined;
+  let remaining = MAX_REPLIES_LENGTH;
+  for (const argv of commands) {
+    if (remaining <= 0 && !isWhole) break;
+    const isRefused = isRead && findStoreCommand(argv[0])?.isRead === undefined;
     const reply = isRefused
-      ? { error: `ERR '${words[0]}' does not only read` }
-      : executeCommand(store, words, now, parseTime);
+      ? { error: `ERR '${argv[0]}' does not only read` }
+      : executeCommand(store, argv, now, parseTime);
     const size = measureReply(reply);
-    const fits = size <= room || (!isWhole && size <= MAX_REPLIES_LENGTH);
+    const fits = size <= remaining || (!isWhole && size <= MAX_REPLIES_LENGTH);
     replies.push(
       fits
         ? reply
         : { error: `ERR the reply is too long: the limit is ${MAX_REPLIES_LENGTH} characters` },
     );
-    if (fits) room -= size;
+    if (fits) remaining -= size;
   }
   return replies;
 };
 
 const executeCommand = (
   store: Store,
-  words: readonly string[],
+  argv: readonly string[],
   now: number,
   parseTime: TimeParser,
 ): Reply => {
-  const [name, ...args] = words;
-  const call = findStoreCommand(name);
-  if (call === undefined) return { error: `ERR unknown command '${name}'` };
-  const fault = checkArity(words, call.arity);
-  if (fault !== undefined) return { error: fault };
+  const [name, ...args] = argv;
+  const command = findStoreCommand(name);
+  if (command === undefined) return { error: `ERR unknown command '${name}'` };
+  const arityError = checkArity(argv, command.arity);
+  if (arityError !== undefined) return { error: arityError };
   if (args.some(isTooLong)) return { error: VALUE_TOO_LONG };
   try {
-    return call.run(store, args, now, parseTime);
+    return command.run(store, args, now, parseTime);
   } catch (error) {
     if (error instanceof CallError) return { error: error.message };
     throw error;
   }
 };
 
-/** Whether an argument is longer than a value may be. A character has three bytes at most. */
-export const isTooLong = (word: string): boolean =>
-  3 * word.length > MAX_VALUE_BYTES && countBytes(word) > MAX_VALUE_BYTES;
+/**
+ * Whether an argument exceeds the value limit. A UTF-16 unit takes at most three bytes, so short
+ * arguments need no counting.
+ */
+export const isTooLong = (argument: string): boolean =>
+  3 * argument.length > MAX_VALUE_BYTES && countBytes(argument) > MAX_VALUE_BYTES;
 
 const measureReply = (reply: Reply): number => {
   if (typeof reply === "string") return reply.length + 8;
@@ -94,11 +100,11 @@ const measureReply = (reply: Reply): number => {
     : 8;
 };
 
-/** The keys that these calls name, or nothing if one of them concerns all. */
-export const collectKeys = (asked: readonly (readonly string[])[]): string[] | undefined => {
-  const named = asked.map((words) => {
-    const call = findStoreCommand(words[0]);
-    return call === undefined ? [] : getCommandKeys(call, words);
+/** Returns the keys that the commands name, or undefined if one of them concerns all keys. */
+export const collectKeys = (commands: readonly (readonly string[])[]): string[] | undefined => {
+  const keyLists = commands.map((argv) => {
+    const command = findStoreCommand(argv[0]);
+    return command === undefined ? [] : getCommandKeys(command, argv);
   });
-  return named.some((some) => some === undefined) ? undefined : named.flatMap((some) => some ?? []);
+  return keyLists.some((keys) => keys === undefined) ? undefined : keyLists.flatMap((keys) => keys ?? []);
 };

@@ -1,10 +1,10 @@
-// Calls about the time that keys have left.
+// The Redis commands that set and read a key's expiry time.
 import { type CommandHandler, ONE_KEY, type StoreCommands } from "./command.ts";
 import { parseWideTime, toIntegerReply } from "./integers.ts";
 import { CallError } from "./reply.ts";
 import { findKey, removeKey, setKey } from "./store.ts";
 
-/** A key that stays is as if it expired at the end of time. */
+/** A key without an expiry time compares as if it expired after every other. */
 const NEVER = 2n ** 63n;
 
 const conditions: Readonly<Record<string, (before: bigint, after: bigint) => boolean>> = {
@@ -14,40 +14,40 @@ const conditions: Readonly<Record<string, (before: bigint, after: bigint) => boo
   LT: (before, after) => after < before,
 };
 
-const validateConditions = (words: readonly string[]): void => {
-  const unknown = words.find((word) => !Object.hasOwn(conditions, word));
+const validateConditions = (flags: readonly string[]): void => {
+  const unknown = flags.find((flag) => !Object.hasOwn(conditions, flag));
   if (unknown !== undefined) throw new CallError(`ERR Unsupported option ${unknown}`);
-  if (words.includes("NX") && words.some((word) => word !== "NX"))
+  if (flags.includes("NX") && flags.some((flag) => flag !== "NX"))
     throw new CallError("ERR NX and XX, GT or LT options at the same time are not compatible");
-  if (words.includes("GT") && words.includes("LT"))
+  if (flags.includes("GT") && flags.includes("LT"))
     throw new CallError("ERR GT and LT options at the same time are not compatible");
 };
 
 const createExpireHandler =
   (command: string, unit: 1 | 1000, since: "now" | "1970"): CommandHandler =>
   (store, [key, time, ...options], now, parseTime = parseWideTime) => {
-    const words = options.map((word) => word.toUpperCase());
-    validateConditions(words);
+    const flags = options.map((flag) => flag.toUpperCase());
+    validateConditions(flags);
     const expires = parseTime(time, unit, since === "now" ? now : 0, command);
-    const held = findKey(store, key);
+    const entry = findKey(store, key);
     if (
-      held === undefined ||
-      !words.every((word) => conditions[word](BigInt(held.expires ?? NEVER), BigInt(expires)))
+      entry === undefined ||
+      !flags.every((flag) => conditions[flag](BigInt(entry.expires ?? NEVER), BigInt(expires)))
     )
       return 0;
     if (Number(expires) <= now) removeKey(store, key);
-    else setKey(store, key, held.value, expires);
+    else setKey(store, key, entry.value, expires);
     return 1;
   };
 
-/** -2 without such a key, -1 for one that stays. */
+/** As in Redis, the reply is -2 for a missing key, and -1 for a key that does not expire. */
 const createTtlHandler =
   (unit: 1 | 1000, since: "now" | "1970"): CommandHandler =>
   (store, [key], now) => {
-    const held = findKey(store, key);
-    if (held === undefined) return -2;
-    if (held.expires === undefined) return -1;
-    const timeMs = BigInt(held.expires) - BigInt(since === "now" ? now : 0);
+    const entry = findKey(store, key);
+    if (entry === undefined) return -2;
+    if (entry.expires === undefined) return -1;
+    const timeMs = BigInt(entry.expires) - BigInt(since === "now" ? now : 0);
     return toIntegerReply(unit === 1 ? timeMs : (timeMs + 500n) / 1000n);
   };
 
@@ -61,11 +61,11 @@ export const expiryCommands: StoreCommands = {
   EXPIRETIME: { arity: 2, isRead: true, keys: ONE_KEY, run: createTtlHandler(1000, "1970") },
   PEXPIRETIME: { arity: 2, isRead: true, keys: ONE_KEY, run: createTtlHandler(1, "1970") },
   PERSIST: {
-    ...{ arity: 2, keys: ONE_KEY },
+    arity: 2, keys: ONE_KEY,
     run: (store, [key]) => {
-      const held = findKey(store, key);
-      if (held?.expires === undefined) return 0;
-      setKey(store, key, held.value);
+      const entry = findKey(store, key);
+      if (entry?.expires === undefined) return 0;
+      setKey(store, key, entry.value);
       return 1;
     },
   },

@@ -1,7 +1,8 @@
-// Patterns for keys, as Redis has them: `*`, `?`, `[a-z]`, `[^a-z]`, and `\` before a character that is meant as it is.
+// Matches keys against Redis's glob patterns: `*`, `?`, `[a-z]`, `[^a-z]`, and `\` to escape a
+// character.
 import { textToBytes } from "./binary-text.ts";
 
-/** Whether one byte fits, and where the pattern goes on. */
+/** A token that matches one byte, and the position in the pattern after it. */
 interface Token {
   readonly fits: (byte: number) => boolean;
   readonly next: number;
@@ -9,11 +10,11 @@ interface Token {
 
 const ESCAPE = "\\";
 
-/** What is between brackets. One that is not closed ends with the pattern. */
+/** Parses a character class. An unclosed one extends to the end of the pattern. */
 const parseClass = (pattern: string, start: number): Token => {
-  const isNot = pattern[start + 1] === "^";
+  const isNegated = pattern[start + 1] === "^";
   const ranges: (readonly [number, number])[] = [];
-  let at = start + (isNot ? 2 : 1);
+  let at = start + (isNegated ? 2 : 1);
   for (; at < pattern.length && pattern[at] !== "]"; at++) {
     if (pattern[at] === ESCAPE && at + 1 < pattern.length) at++;
     const first = pattern.charCodeAt(at);
@@ -23,7 +24,7 @@ const parseClass = (pattern: string, start: number): Token => {
     ranges.push([Math.min(first, last), Math.max(first, last)]);
   }
   return {
-    fits: (byte) => ranges.some(([least, most]) => byte >= least && byte <= most) !== isNot,
+    fits: (byte) => ranges.some(([min, max]) => byte >= min && byte <= max) !== isNegated,
     next: at + 1,
   };
 };
@@ -55,17 +56,17 @@ const parsePattern = (pattern: string): Pattern => {
 
 const toLatin1 = (text: string): string => textToBytes(text).toString("latin1");
 
-/** Only the last star is tried again, so that no pattern takes long. */
+/** Compiles a pattern. Matching backtracks only to the last star, so it is never exponential. */
 export const compileGlob = (pattern: string): ((name: string) => boolean) => {
   const parts = parsePattern(toLatin1(pattern));
   return (name) => {
     const bytes = toLatin1(name);
-    let [at, byte, star, tried] = [0, 0, -1, 0];
+    let [at, byte, star, starByte] = [0, 0, -1, 0];
     while (byte < bytes.length) {
       const part = parts[at];
-      if (part === "*") [star, tried, at] = [at, byte, at + 1];
+      if (part === "*") [star, starByte, at] = [at, byte, at + 1];
       else if (part?.(bytes.charCodeAt(byte))) [at, byte] = [at + 1, byte + 1];
-      else if (star >= 0) [at, byte] = [star + 1, ++tried];
+      else if (star >= 0) [at, byte] = [star + 1, ++starByte];
       else return false;
     }
     return parts.slice(at).every((part) => part === "*");

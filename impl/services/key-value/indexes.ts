@@ -1,5 +1,5 @@
-// The keys of a store in order: by name, by the time at which they expire, and by hash. All of it follows from the keys, so it is no
-// part of the state. Each order is made when it is first needed, and then kept up to date.
+// Sorted indexes of a store's keys: by name, by expiry time and by hash. They are derived data, so
+// they are not part of the replicated state. Each is built on first use and then kept up to date.
 
 import { EmptyBTree } from "sorted-btree";
 import { checksum } from "../../runtime/crc32c.ts";
@@ -20,11 +20,11 @@ type KeyTable = Readonly<Record<string, Expiring>>;
 const DIGITS = 16;
 export const formatSortableTime = (time: number): string => String(time).padStart(DIGITS, "0");
 
-/** Up to 2^32. */
+/** Returns an unsigned 32-bit hash. */
 export const hashKey = (name: string): number => checksum(Buffer.from(name));
 export const formatSortableHash = (hash: number): string => String(hash).padStart(DIGITS, "0");
 
-/** What a key is sorted by. Without it, the key is not in the order. */
+/** Computes a key's sort key in each index. Undefined leaves the key out of that index. */
 const sortKeys = {
   name: (name: string): string | undefined => name,
   expires: (name: string, { expires }: Expiring): string | undefined =>
@@ -36,48 +36,49 @@ export type Order = keyof typeof sortKeys;
 
 const indexCache = new WeakMap<KeyTable, Partial<Record<Order, SortedIndex>>>();
 
-/** By what the keys are sorted, with their names, from `first` on. */
+/** Iterates over pairs of sort key and key name, starting at the sort key `first`. */
 export const iterateKeys = (
-  held: KeyTable,
+  table: KeyTable,
   order: Order,
   first?: string,
-): IterableIterator<[key: string, name: string]> => getIndex(held, order).entries(first);
+): IterableIterator<[key: string, name: string]> => getIndex(table, order).entries(first);
 
-export const countKeys = (held: KeyTable, order: Order = "name"): number =>
-  getIndex(held, order).size;
+export const countKeys = (table: KeyTable, order: Order = "name"): number =>
+  getIndex(table, order).size;
 
-const getIndex = (held: KeyTable, order: Order): SortedIndex => {
-  let orders = indexCache.get(held);
-  if (orders === undefined) indexCache.set(held, (orders = {}));
-  let sorted = orders[order];
-  if (sorted === undefined) {
-    // A copy of the empty tree is a new one: the class is a default export, which loaders hand over in different ways.
-    orders[order] = sorted = EmptyBTree.clone() as SortedIndex;
-    for (const name of Object.keys(held)) addToIndex(sorted, order, name, held[name]);
+const getIndex = (table: KeyTable, order: Order): SortedIndex => {
+  let indexes = indexCache.get(table);
+  if (indexes === undefined) indexCache.set(table, (indexes = {}));
+  let index = indexes[order];
+  if (index === undefined) {
+    // Clone the empty tree, because the class is a default export, which loaders expose in
+    // different ways.
+    indexes[order] = index = EmptyBTree.clone() as SortedIndex;
+    for (const name of Object.keys(table)) addToIndex(index, order, name, table[name]);
   }
-  return sorted;
+  return index;
 };
 
-const addToIndex = (sorted: SortedIndex, order: Order, name: string, keyed: Expiring): void => {
-  const key = sortKeys[order](name, keyed);
-  if (key !== undefined) sorted.set(key, name);
+const addToIndex = (index: SortedIndex, order: Order, name: string, entry: Expiring): void => {
+  const key = sortKeys[order](name, entry);
+  if (key !== undefined) index.set(key, name);
 };
 
-/** To be told of each change to the keys: what the key was before, and what it is now. */
+/** Must be called after every change to a key. Undefined means that the key is absent. */
 export const updateIndexes = (
-  held: KeyTable,
+  table: KeyTable,
   name: string,
   before: Expiring | undefined,
-  now: Expiring | undefined,
+  after: Expiring | undefined,
 ): void => {
-  if (before !== undefined && now !== undefined && before.expires === now.expires) return;
-  const orders = indexCache.get(held);
-  if (orders === undefined) return;
-  for (const [order, sorted] of Object.entries(orders) as [Order, SortedIndex][]) {
-    if (order !== "expires" && before !== undefined && now !== undefined) continue;
-    const [old, fresh] = [before, now].map((keyed) => keyed && sortKeys[order](name, keyed));
-    if (old === fresh) continue;
-    if (old !== undefined) sorted.delete(old);
-    if (fresh !== undefined) sorted.set(fresh, name);
+  if (before !== undefined && after !== undefined && before.expires === after.expires) return;
+  const indexes = indexCache.get(table);
+  if (indexes === undefined) return;
+  for (const [order, index] of Object.entries(indexes) as [Order, SortedIndex][]) {
+    if (order !== "expires" && before !== undefined && after !== undefined) continue;
+    const [oldKey, newKey] = [before, after].map((entry) => entry && sortKeys[order](name, entry));
+    if (oldKey === newKey) continue;
+    if (oldKey !== undefined) index.delete(oldKey);
+    if (newKey !== undefined) index.set(newKey, name);
   }
 };

@@ -1,10 +1,13 @@
-// Integers of 64 bits, as Redis reads and writes them.
+// Parses 64-bit integers and expiry times by Redis's rules. An expiry time is any 64-bit number of
+// milliseconds since 1970.
 import { CallError, type Reply } from "./reply.ts";
 
 export const MIN_INT64: bigint = -(2n ** 63n);
 const MAX_INT64 = 2n ** 63n - 1n;
 
-/** Nothing for a text that is written in any other way, for example with a leading zero. */
+/**
+ * Returns undefined unless the text is in canonical form. A leading zero is invalid, for example.
+ */
 const tryParseInteger = (text: string): bigint | undefined => {
   if (!/^(0|-?[1-9]\d{0,18})$/.test(text)) return undefined;
   const value = BigInt(text);
@@ -29,21 +32,23 @@ export const toIntegerReply = (value: bigint): Reply => {
   return Number.isSafeInteger(number) ? number : { integer: String(value) };
 };
 
-/** The unit is 1000 for seconds, and 1 for milliseconds. */
+/**
+ * Parses a time that must fit into a number. `unit` is 1000 for seconds, and 1 for milliseconds.
+ */
 export const parseSafeTime = (
   text: string,
   unit: 1 | 1000,
-  since: number,
+  sinceMs: number,
   command: string,
 ): number => {
-  const time = Number(parseInteger(text)) * unit + since;
+  const time = Number(parseInteger(text)) * unit + sinceMs;
   if (Number.isSafeInteger(time)) return time;
   throw new CallError(`ERR invalid expire time in '${command}' command`);
 };
 
-// The time at which a key expires. Redis allows any 64-bit number of milliseconds since 1970.
-
-/** A number, or its decimal digits if a number cannot hold it exactly. No clock reaches such a time. */
+/**
+ * A number, or its decimal digits if a number cannot hold it exactly. No clock reaches such a time.
+ */
 export type ExpiryTime = number | string;
 
 /** Reads a time that counts from `sinceMs`, in seconds (unit 1000) or milliseconds (unit 1). */
@@ -55,8 +60,9 @@ export type TimeParser = (
 ) => ExpiryTime;
 
 /**
- * Rejects times beyond 2^53 ms. It applies to log entries without `wideTimes`: earlier releases rejected such times, and a
- * command that a client saw fail must fail again when the log is replayed.
+ * Rejects times beyond 2^53 ms. It applies to log entries without `wideTimes`: earlier releases
+ * rejected such times, and a command that a client saw fail must fail again when the log is
+ * replayed.
  */
 export const parseNarrowTime: TimeParser = parseSafeTime;
 
@@ -72,12 +78,12 @@ export const parseWideTime: TimeParser = (text, unit, sinceMs, command) => {
 const MIN_WIDE_TIME = 9e12;
 
 /** Whether a command may have a time that only `parseWideTime` accepts. */
-export const hasWideTime = (words: readonly string[]): boolean =>
-  words.some(
-    (word, index) =>
-      word.length >= 13 &&
+export const hasWideTime = (argv: readonly string[]): boolean =>
+  argv.some(
+    (argument, index) =>
+      argument.length >= 13 &&
       index >= 2 &&
-      Math.abs(Number(word)) >= MIN_WIDE_TIME &&
-      (/^[EP]X(AT)?$/i.test(words[index - 1]) ||
-        (index === 2 && /^P?(SETEX|EXPIRE|EXPIREAT)$/i.test(words[0]))),
+      Math.abs(Number(argument)) >= MIN_WIDE_TIME &&
+      (/^[EP]X(AT)?$/i.test(argv[index - 1]) ||
+        (index === 2 && /^P?(SETEX|EXPIRE|EXPIREAT)$/i.test(argv[0]))),
   );

@@ -1,4 +1,4 @@
-// Calls about keys, whatever their values are.
+// The Redis commands that work on keys in general: deleting, renaming and listing them.
 import { ALL_KEYS, type CommandHandler, ONE_KEY, type StoreCommands, TWO_KEYS } from "./command.ts";
 import { compileGlob } from "./glob.ts";
 import { countKeys, formatSortableHash, hashKey, iterateKeys } from "./indexes.ts";
@@ -13,7 +13,7 @@ const del: CommandHandler = (store, keys) => count(keys, (key) => removeKey(stor
 const exists: CommandHandler = (store, keys) =>
   count(keys, (key) => findKey(store, key) !== undefined);
 
-/** Deletes a key only if it has this value: so that a lock is released by its holder alone. */
+/** Deletes a key only if it has this value, so that only a lock's holder can release it. */
 const deleteIf = (store: Store, key: string, expected: string): Reply =>
   findKey(store, key)?.value === expected && removeKey(store, key) ? 1 : 0;
 
@@ -24,17 +24,17 @@ const delex: CommandHandler = (store, [key, condition, expected, ...rest]) => {
   return deleteIf(store, key, expected);
 };
 
-/** The key takes its time along. */
+/** Renames a key, which keeps its expiry time. */
 const rename = (store: Store, from: string, to: string): void => {
-  const held = findKey(store, from);
-  if (held === undefined) throw new CallError("ERR no such key");
+  const entry = findKey(store, from);
+  if (entry === undefined) throw new CallError("ERR no such key");
   if (from === to) return;
   removeKey(store, from);
-  setKey(store, to, held.value, held.expires);
+  setKey(store, to, entry.value, entry.expires);
 };
 
-const flush: CommandHandler = (store, words) => {
-  if (words.length > 1 || words.some((word) => !["ASYNC", "SYNC"].includes(word.toUpperCase())))
+const flush: CommandHandler = (store, args) => {
+  if (args.length > 1 || args.some((option) => !["ASYNC", "SYNC"].includes(option.toUpperCase())))
     throw syntaxError();
   store.held = emptyStore().held;
   store.version++;
@@ -42,30 +42,30 @@ const flush: CommandHandler = (store, words) => {
 };
 
 /**
- * The keys in the order of their hashes, some at a time. The cursor is the least hash that is still to come, so that it means the same
- * on every node, and a key that stays is found whatever else changes.
+ * Returns a page of keys in the order of their hashes. The cursor is the next hash to visit. So it
+ * means the same on every node, and a key that exists throughout a scan is always returned.
  */
 const scan = (store: Store, [cursor, ...options]: readonly string[]): Reply => {
   if (!/^\d+$/.test(cursor)) throw new CallError("ERR invalid cursor");
-  let [most, matches, type] = [10, (_: string): boolean => true, "string"];
+  let [pageSize, matches, type] = [10, (_: string): boolean => true, "string"];
   for (let at = 0; at < options.length; at += 2) {
     const [option, value] = [options[at].toUpperCase(), options[at + 1]];
     if (value === undefined) throw syntaxError();
     if (option === "MATCH") matches = compileGlob(value);
     else if (option === "TYPE") type = value.toLowerCase();
-    else if (option === "COUNT") most = Number(parseInteger(value));
+    else if (option === "COUNT") pageSize = Number(parseInteger(value));
     else throw syntaxError();
   }
-  if (most < 1) throw syntaxError();
+  if (pageSize < 1) throw syntaxError();
   const found: string[] = [];
   let last: string | undefined;
-  let seen = 0;
+  let visited = 0;
   for (const [, name] of iterateKeys(store.held, "hash", formatSortableHash(Number(cursor)))) {
     // Keys with the same hash belong to the same page.
-    if (seen >= most && last !== undefined && hashKey(name) !== hashKey(last))
+    if (visited >= pageSize && last !== undefined && hashKey(name) !== hashKey(last))
       return [String(hashKey(name)), found];
     last = name;
-    seen++;
+    visited++;
     if (type === "string" && matches(name)) found.push(name);
   }
   return ["0", found];
@@ -81,18 +81,18 @@ export const keyCommands: StoreCommands = {
   },
   DELEX: { arity: -2, keys: ONE_KEY, run: delex },
   RENAME: {
-    ...{ arity: 3, keys: TWO_KEYS },
+    arity: 3, keys: TWO_KEYS,
     run: (store, [from, to]) => {
       rename(store, from, to);
       return OK;
     },
   },
   RENAMENX: {
-    ...{ arity: 3, keys: TWO_KEYS },
+    arity: 3, keys: TWO_KEYS,
     run: (store, [from, to]) => {
-      const isTaken = findKey(store, from) !== undefined && findKey(store, to) !== undefined;
-      if (!isTaken) rename(store, from, to);
-      return isTaken ? 0 : 1;
+      const targetExists = findKey(store, from) !== undefined && findKey(store, to) !== undefined;
+      if (!targetExists) rename(store, from, to);
+      return targetExists ? 0 : 1;
     },
   },
   EXISTS: { arity: -2, isRead: true, keys: ALL_KEYS, run: exists },
@@ -103,16 +103,16 @@ export const keyCommands: StoreCommands = {
     keys: ONE_KEY,
     run: (store, [key]) => ({ status: findKey(store, key) ? "string" : "none" }),
   },
-  DBSIZE: { arity: 1, isRead: true, run: ({ held }) => countKeys(held) },
+  DBSIZE: { arity: 1, isRead: true, run: ({ held: entries }) => countKeys(entries) },
   KEYS: {
     arity: 2,
     isRead: true,
-    run: ({ held }, [pattern]) => Object.keys(held).filter(compileGlob(pattern)),
+    run: ({ held: entries }, [pattern]) => Object.keys(entries).filter(compileGlob(pattern)),
   },
   SCAN: { arity: -2, isRead: true, run: scan },
   FLUSHDB: { arity: -1, run: flush },
   FLUSHALL: { arity: -1, run: flush },
-  /** The versions of keys: a transaction can ask that they are still the same. */
+  /** Returns the keys' versions. A transaction later checks that they have not changed. */
   WATCH: {
     arity: -2,
     isRead: true,

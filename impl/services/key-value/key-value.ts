@@ -1,4 +1,9 @@
-// A key-value store on one machine. `quorate run raft` makes it one on several.
+// A key-value store as a deterministic state machine. A replicated log such as Raft runs it on
+// several nodes, for example through `quorate run raft`.
+//
+// It has its own commands (`get`, `put`, …), and it executes batches of Redis commands (`run` and
+// `read`) through `execute.ts` and the `*-commands.ts` tables. `store.ts` holds the data for both.
+// `redis/` is the server that speaks the Redis protocol.
 import { clock } from "../../kit/clock.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
@@ -24,12 +29,14 @@ import { MAX_VALUE_BYTES } from "./string-commands.ts";
 const key = name(1_024);
 const value = text(MAX_VALUE_BYTES).describe(`text of up to ${MAX_VALUE_BYTES} UTF-16 units`);
 const version = natural;
-const ttl = natural.min(1).optional().describe("milliseconds after which it expires");
+const ttl = natural.min(1).optional().describe("milliseconds after which the key expires");
 const now = clock;
 
-/** Commands of Redis, each a list of its words. Bytes that are no text are written as `key-value/texts.ts` says. */
+/** Redis commands, each as its name and arguments. `binary-text.ts` encodes binary data. */
 const calls = z.array(z.array(z.string()).min(1)).min(1);
-/** They are one transaction: all are done, even if there is no room for all replies. */
+/**
+ * Marks the commands as one transaction: all are executed, even if their replies do not all fit.
+ */
 const whole = z.boolean().default(false);
 
 /** Keys that get a version first, even if they do not exist. */
@@ -37,12 +44,18 @@ const watching = z
   .array(z.string().refine((name) => name === toStoredKey(name), "this key is reserved"))
   .optional();
 
-/** Allows expiry times beyond 2^53 ms. Without it they are rejected, as they were when earlier releases wrote their logs. */
+/**
+ * Allows expiry times beyond 2^53 ms. Without it they are rejected, as they were when earlier
+ * releases wrote their logs.
+ */
 const wideTimes = z.literal(true).optional();
 
 type Answer = { type: "value"; value: string | null; version: number; expires?: number };
 
-/** Results hold times as numbers, so a later time is reported as the largest one that a number holds exactly. */
+/**
+ * Results hold times as numbers, so a later time is reported as the largest one that a number holds
+ * exactly.
+ */
 const capExpiry = (timeMs: number): number => Math.min(timeMs, Number.MAX_SAFE_INTEGER);
 
 const readKey = (store: Store, key: string, now?: number): Answer => {
@@ -67,22 +80,26 @@ const writeKey = (store: Store, key: string, value: string | null, ttl?: number)
     : { type: "value", value, version, expires };
 };
 
+/**
+ * A key-value store with versions, expiry and compare-and-set. Pass it to a replicated log, as in
+ * `raft(keyValue)`.
+ */
 export const keyValue = replicated({
   name: "key-value",
   commands: {
     get: { key, now },
     put: { key, value, ttl, now },
     delete: { key, now },
-    /** Changes the value only if it is `expected`; null stands for no value. */
+    /** Changes the value only if it equals `expected`. Null means no value. */
     cas: { key, expected: value.nullable(), value: value.nullable(), ttl, now },
-    /** Keys that begin with `prefix`, in order, after `after`. */
+    /** Lists the keys with `prefix` that come after `after`, in order. */
     list: {
       prefix: z.string().default(""),
       after: z.string().default(""),
       most: natural.max(1_000).default(100),
       now,
     },
-    /** What Redis does, with nothing in between. `watched` are keys with the versions that they must still have. */
+    /** Executes Redis commands atomically, if the `watched` keys still have the given versions. */
     run: {
       calls,
       whole,
@@ -91,19 +108,24 @@ export const keyValue = replicated({
       wideTimes,
       now,
     },
-    /** The same for calls that only read. */
+    /** Like `run`, for commands that only read. */
     read: { calls, whole, now },
   },
   results: {
     value: { value: z.string().nullable(), version, expires: natural.optional() },
-    /** Nothing was changed. */
+    /** A `cas` changed nothing, because the key has this value. */
     different: { value: z.string().nullable(), version, expires: natural.optional() },
     keys: { keys: z.array(z.string()) },
-    /** To the first calls, or to all. The others were not done, since the answer would be too long. */
+    /**
+     * Replies in order. If there are fewer than commands, the rest were not executed, because the
+     * answer would be too long.
+     */
     replies: { replies: z.array(reply) },
-    /** A watched key has another version, and nothing was done. */
+    /** A watched key has changed, so nothing was executed. */
     changed: {},
-    /** A key has just expired, which only `run` can say in the log: then all nodes agree that it is gone. */
+    /**
+     * A key has just expired. A `run` must log that first, so that all nodes agree that it is gone.
+     */
     expired: {},
   },
   reads: ["get", "list", "read"],

@@ -1,5 +1,6 @@
-// The servers' disks, the view server and what one client was told, seen as specs/consensus/primary-backup-faults.ts.
-// The spec starts in view 1, of the first two nodes. A server that is down is one that takes no steps.
+// Maps the servers' disks, the view server and one client's replies to
+// specs/consensus/primary-backup-faults.ts. The spec starts in view 1, with the first two nodes. A
+// server that is down maps to one that takes no steps.
 import type { primaryBackup as primaryBackupSpec } from "../../../specs/consensus/primary-backup-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { primaryBackup } from "../../consensus/primary-backup/primary-backup.ts";
@@ -18,11 +19,11 @@ export type Types = RuntimeTypes<typeof store.schema, ServerState>;
 
 interface Scenario {
   readonly nodes: readonly string[];
-  /** Of one key. Each `put` has a value of its own. */
+  /** Requests for a single key. Each `put` has a unique value. */
   readonly requests: readonly (RequestId & { readonly command: Types["command"] })[];
 }
 
-/** The view server, as the member of its group that has come furthest knows it. */
+/** Returns the view server's state, from the live replica with the highest commit index. */
 export const getViewServer = ({ nodes }: Cluster<Types>): ViewServerState => {
   const states = Object.values(nodes).flatMap((host) => (host.up ? [host.core.state] : []));
   return getViewServerState(
@@ -48,7 +49,7 @@ export const primaryBackupMapping = (
       : ops[requests.findIndex(({ command }) => command.type === "put" && command.value === value)];
   const resultOf = ({ command, result }: Cluster<Types>["replies"][number]) => {
     if (result.type !== "value")
-      throw new Error(`a client was told ${result.type}, which the spec does not have`);
+      throw new Error(`a client received ${result.type}, which the spec does not model`);
     return command.type === "put"
       ? ({ type: "Written" } as const)
       : ({ type: "Value", value: writeOf(result.value) } as const);
@@ -69,7 +70,7 @@ export const primaryBackupMapping = (
         },
         server: (id) => {
           const { self, view, answered } = states[ids.indexOf(id)];
-          // A spare can learn of a view that is over, and late messages still reach the servers of such a view.
+          // A spare can learn of a stale view, and late messages still reach that view's servers.
           const hasRole = view.primary === self || view.backup === self;
           const log = requests
             .filter(({ session, seq }) => answered[session]?.[seq] !== undefined)
@@ -99,7 +100,8 @@ export const primaryBackupMapping = (
       };
     },
     actions: { ...diskSteps, request: () => ["invoke", "stutter"], deliver: () => unobserved },
-    // A new primary answers at once what it has done as the backup. In the spec it forwards that again.
+    // A new primary immediately answers requests that it applied as the backup. In the spec, it
+    // forwards them again first.
     hidden: ["forward", "answer"],
   };
 };

@@ -1,4 +1,4 @@
-// What a call is answered, as plain JSON.
+// The store's reply to a Redis command, as plain JSON.
 import { z } from "../../kit/fields.ts";
 
 export type Reply =
@@ -6,10 +6,10 @@ export type Reply =
   | string
   | number
   | readonly Reply[]
-  /** A word such as OK, which is no value. */
+  /** A simple string, such as OK. */
   | { readonly status: string }
   | { readonly error: string }
-  /** One that no number can hold. */
+  /** An integer that is too large for a JavaScript number. */
   | { readonly integer: string };
 
 const isReply = (value: unknown): boolean => {
@@ -28,7 +28,7 @@ export const reply: z.ZodType<Reply> = z.custom<Reply>(isReply, "expected a repl
 
 export const OK: Reply = { status: "OK" };
 
-/** What is wrong with a call. It has changed nothing. */
+/** A command failed without changing anything. The message is sent as the Redis error. */
 export class CallError extends Error {
   override readonly name = "CallError";
 }

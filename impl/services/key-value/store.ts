@@ -1,46 +1,52 @@
-// What the nodes of a key-value store keep, and how it changes. Time is what the log says: it moves on with each command that brings a
-// later one, and never goes back.
+// The key-value store's state and its basic operations. Time comes from the log, so that all nodes
+// agree: it advances with the timestamps of commands, and never goes back.
 import { dictionary } from "../../kit/fields.ts";
 import { countKeys, formatSortableTime, iterateKeys, updateIndexes } from "./indexes.ts";
 import type { ExpiryTime } from "./integers.ts";
 
 export interface StoredValue {
   readonly value: string;
-  /** Of the last change to this key. */
+  /** The version of the last change to this key. */
   readonly version: number;
-  /** Milliseconds since 1970. A key without it stays. */
+  /** The expiry time in milliseconds since 1970. A key without one never expires. */
   readonly expires?: ExpiryTime;
 }
 
 export interface Store {
   held: Record<string, StoredValue>;
-  /** Of the last change to any key. */
+  /** The version of the last change to any key. */
   version: number;
-  /** The latest time that a command has brought. */
+  /** The latest timestamp of any logged command. */
   now?: number;
-  /** Versions of watched keys that do not exist. Without them, a key that is written and deleted again would look unchanged. */
+  /**
+   * Versions of watched keys that do not exist. Without them, a key that is written and deleted
+   * again would look unchanged.
+   */
   absent?: { newer: Record<string, number>; older: Record<string, number>; count: number };
 }
 
 export const emptyStore = (): Store => ({ held: dictionary(), version: 0 });
 
-/** The time now, for a command that was asked at this time by the clock of some node. */
-export const getTime = (store: Store, asked = 0): number => Math.max(store.now ?? 0, asked);
+/** Returns the effective time for a command with this timestamp. */
+export const getTime = (store: Store, timestamp = 0): number => Math.max(store.now ?? 0, timestamp);
 
 export const findKey = ({ held }: Store, name: string): StoredValue | undefined =>
   Object.hasOwn(held, name) ? held[name] : undefined;
 
-/** 0 for a key that neither exists nor is watched. */
+/** Returns the key's version, or 0 if it neither exists nor is watched. */
 export const getVersion = (store: Store, name: string): number => {
   const { newer = {}, older = {} } = store.absent ?? {};
   return (
     findKey(store, name)?.version ??
-    [newer, older].find((some) => Object.hasOwn(some, name))?.[name] ??
+    [newer, older].find((generation) => Object.hasOwn(generation, name))?.[name] ??
     0
   );
 };
 
-/** Nobody tells when a watch ends, so at least this many are kept. A transaction whose key is forgotten fails as if it had changed. */
+/**
+ * The store never learns that a watch has ended, so it keeps two generations of this size. A
+ * transaction whose key was forgotten fails as if the key had changed.
+ */
 const MIN_WATCHED_KEYS = 10_000;
 
 /** Gives the key a version, if it has none. */
@@ -52,7 +58,7 @@ export const watchKey = (store: Store, name: string): void => {
   store.absent.count++;
 };
 
-/** Each change has a version of its own. A key that is overwritten keeps its time only if it is given again. */
+/** Writes a key with a new version. The old expiry time is kept only if it is passed again. */
 export const setKey = (store: Store, name: string, value: string, expires?: ExpiryTime): void => {
   const before = findKey(store, name);
   const version = ++store.version;
@@ -65,7 +71,7 @@ export const setKey = (store: Store, name: string, value: string, expires?: Expi
   updateIndexes(store.held, name, before, held);
 };
 
-/** Whether there was such a key. */
+/** Deletes a key, and returns whether it existed. */
 export const removeKey = (store: Store, name: string): boolean => {
   const before = findKey(store, name);
   if (before === undefined) return false;
@@ -79,7 +85,7 @@ const dropKey = ({ held }: Store, name: string, before: StoredValue): void => {
   updateIndexes(held, name, before, undefined);
 };
 
-/** Keys whose time is up by then, the earliest first. */
+/** Yields the keys that have expired by `now`, earliest first. */
 function* listExpired({ held }: Store, now: number): Generator<string> {
   const end = formatSortableTime(now + 1);
   for (const [key, name] of iterateKeys(held, "expires")) {
@@ -88,15 +94,15 @@ function* listExpired({ held }: Store, now: number): Generator<string> {
   }
 }
 
-/** Time moves on, and what has expired is removed. */
-export const advanceTime = (store: Store, asked: number | undefined): void => {
-  if (asked === undefined || asked <= (store.now ?? 0)) return;
-  store.now = asked;
+/** Advances the store's time, and removes the keys that have expired. */
+export const advanceTime = (store: Store, timestamp: number | undefined): void => {
+  if (timestamp === undefined || timestamp <= (store.now ?? 0)) return;
+  store.now = timestamp;
   if (countKeys(store.held, "expires") === 0) return;
-  for (const name of [...listExpired(store, asked)]) dropKey(store, name, store.held[name]);
+  for (const name of [...listExpired(store, timestamp)]) dropKey(store, name, store.held[name]);
 };
 
-/** Whether one of these keys, or any at all, has expired by now and was not removed yet. */
+/** Whether one of the named keys has expired but is still stored. Without names, it checks all. */
 export const hasExpired = (store: Store, now: number, names?: readonly string[]): boolean =>
   names === undefined
     ? listExpired(store, now).next().done !== true

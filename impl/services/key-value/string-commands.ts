@@ -1,4 +1,4 @@
-// Calls that read and write values.
+// The Redis commands that read and write string values, such as GET, SET and INCR.
 
 import { bytesToText, countBytes, textToBytes } from "./binary-text.ts";
 import {
@@ -20,10 +20,9 @@ import {
 import { CallError, OK, type Reply, syntaxError } from "./reply.ts";
 import { findKey, removeKey, type Store, setKey } from "./store.ts";
 
-// What may follow the value of a SET, or the key of a GETEX.
-
+/** The options of SET and GETEX. */
 export interface SetOptions {
-  /** NX: only a new key; XX: only one that exists; IFEQ: only one that has this value. */
+  /** NX: the key must not exist. XX: it must exist. IFEQ: it must have the value `expected`. */
   readonly only?: "NX" | "XX" | "IFEQ";
   readonly expected?: string;
   readonly isGet?: true;
@@ -32,7 +31,7 @@ export interface SetOptions {
   readonly expires?: ExpiryTime;
 }
 
-/** Whether the time is given in seconds, and since when it counts. */
+/** For each expiry option: its unit in milliseconds, and the time that it counts from. */
 const TIME_OPTIONS = {
   EX: [1000, "now"],
   PX: [1, "now"],
@@ -40,61 +39,60 @@ const TIME_OPTIONS = {
   PXAT: [1, "1970"],
 } as const;
 
-const isTimeOption = (word: string): word is keyof typeof TIME_OPTIONS =>
-  Object.hasOwn(TIME_OPTIONS, word);
+const isTimeOption = (option: string): option is keyof typeof TIME_OPTIONS =>
+  Object.hasOwn(TIME_OPTIONS, option);
 
 export const parseSetOptions = (
-  words: readonly string[],
+  args: readonly string[],
   now: number,
   command: string,
   parseTime: TimeParser = parseWideTime,
 ): SetOptions => {
   let options: SetOptions = {};
-  /** Only one kind of word may say something about the time. The last one counts. */
-  let timing: string | undefined;
-  let given = "";
-  const more = (some: SetOptions): void => {
-    options = { ...options, ...some };
+  /** Only one kind of expiry option is allowed. If it is repeated, the last value counts. */
+  let expiryOption: string | undefined;
+  let timeText = "";
+  const more = (added: SetOptions): void => {
+    options = { ...options, ...added };
   };
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at].toUpperCase();
-    const isTiming =
-      word === "KEEPTTL" || (word === "PERSIST" && command === "getex") || isTimeOption(word);
-    if (isTiming && (timing ?? word) !== word) throw syntaxError();
-    if (isTiming) timing = word;
-    if (isTimeOption(word) && at + 1 < words.length) given = words[++at];
-    else if (isTiming && !isTimeOption(word))
-      more(word === "KEEPTTL" ? { keepsTime: true } : { isPersistent: true });
-    else if (word === "GET") more({ isGet: true });
-    else if (word === "IFEQ" && options.only === undefined && at + 1 < words.length)
-      more({ only: word, expected: words[++at] });
-    else if ((word === "NX" || word === "XX") && (options.only ?? word) === word)
-      more({ only: word });
+  for (let index = 0; index < args.length; index++) {
+    const option = args[index].toUpperCase();
+    const isExpiryOption =
+      option === "KEEPTTL" || (option === "PERSIST" && command === "getex") || isTimeOption(option);
+    if (isExpiryOption && (expiryOption ?? option) !== option) throw syntaxError();
+    if (isExpiryOption) expiryOption = option;
+    if (isTimeOption(option) && index + 1 < args.length) timeText = args[++index];
+    else if (isExpiryOption && !isTimeOption(option))
+      more(option === "KEEPTTL" ? { keepsTime: true } : { isPersistent: true });
+    else if (option === "GET") more({ isGet: true });
+    else if (option === "IFEQ" && options.only === undefined && index + 1 < args.length)
+      more({ only: option, expected: args[++index] });
+    else if ((option === "NX" || option === "XX") && (options.only ?? option) === option)
+      more({ only: option });
     else throw syntaxError();
   }
-  if (timing === undefined || !isTimeOption(timing)) return options;
-  const [unit, since] = TIME_OPTIONS[timing];
-  const expires = parseTime(given, unit, since === "now" ? now : 0, command);
-  if (Number(given) <= 0) throw new CallError(`ERR invalid expire time in '${command}' command`);
+  if (expiryOption === undefined || !isTimeOption(expiryOption)) return options;
+  const [unit, since] = TIME_OPTIONS[expiryOption];
+  const expires = parseTime(timeText, unit, since === "now" ? now : 0, command);
+  if (Number(timeText) <= 0) throw new CallError(`ERR invalid expire time in '${command}' command`);
   return { ...options, expires };
 };
 
-/** Bytes that a value may have. */
 export const MAX_VALUE_BYTES = 512 * 1024;
 export const VALUE_TOO_LONG = `ERR string exceeds maximum allowed size (${MAX_VALUE_BYTES} bytes)`;
 
 const getValue = (store: Store, key: string): string | null => findKey(store, key)?.value ?? null;
 
-/** The sum is written in place of the value, and keeps its time. */
+/** Adds to an integer value. The key keeps its expiry time. */
 const incrementBy = (store: Store, key: string, by: bigint): Reply => {
-  const held = findKey(store, key);
-  const sum = addIntegers(parseInteger(held?.value ?? "0"), by);
-  setKey(store, key, String(sum), held?.expires);
+  const entry = findKey(store, key);
+  const sum = addIntegers(parseInteger(entry?.value ?? "0"), by);
+  setKey(store, key, String(sum), entry?.expires);
   return toIntegerReply(sum);
 };
 
 const writeAll = (store: Store, pairs: readonly string[]): void => {
-  for (let at = 0; at < pairs.length; at += 2) setKey(store, pairs[at], pairs[at + 1]);
+  for (let index = 0; index < pairs.length; index += 2) setKey(store, pairs[index], pairs[index + 1]);
 };
 
 const assertPairs = (args: readonly string[], command: string): void => {
@@ -122,7 +120,7 @@ const getRange = (value: string, from: string, to: string): string => {
   const bytes = textToBytes(value);
   const [first, last] = [from, to].map((text) => Number(parseInteger(text)));
   if (first < 0 && last < 0 && first > last) return "";
-  const [start, end] = [first, last].map((at) => (at < 0 ? Math.max(0, bytes.length + at) : at));
+  const [start, end] = [first, last].map((index) => (index < 0 ? Math.max(0, bytes.length + index) : index));
   return bytesToText(bytes.subarray(start, end + 1));
 };
 
@@ -141,12 +139,12 @@ export const stringCommands: StoreCommands = {
     run: (store, [key]) => countBytes(getValue(store, key) ?? ""),
   },
   GETRANGE: {
-    ...{ arity: 4, isRead: true, keys: ONE_KEY },
+    arity: 4, isRead: true, keys: ONE_KEY,
     run: (store, [key, from, to]) => getRange(getValue(store, key) ?? "", from, to),
   },
 
   SET: {
-    ...{ arity: -3, keys: ONE_KEY },
+    arity: -3, keys: ONE_KEY,
     run: (store, [key, value, ...rest], now, parseTime) => {
       const { isGet, keepsTime, expires, ...condition } = parseSetOptions(
         rest,
@@ -164,7 +162,7 @@ export const stringCommands: StoreCommands = {
     },
   },
   SETNX: {
-    ...{ arity: 3, keys: ONE_KEY },
+    arity: 3, keys: ONE_KEY,
     run: (store, [key, value]) => {
       if (findKey(store, key) !== undefined) return 0;
       setKey(store, key, value);
@@ -174,7 +172,7 @@ export const stringCommands: StoreCommands = {
   SETEX: { arity: 4, keys: ONE_KEY, run: createSetExHandler(1000, "setex") },
   PSETEX: { arity: 4, keys: ONE_KEY, run: createSetExHandler(1, "psetex") },
   GETSET: {
-    ...{ arity: 3, keys: ONE_KEY },
+    arity: 3, keys: ONE_KEY,
     run: (store, [key, value]) => {
       const old = getValue(store, key);
       setKey(store, key, value);
@@ -182,7 +180,7 @@ export const stringCommands: StoreCommands = {
     },
   },
   GETDEL: {
-    ...{ arity: 2, keys: ONE_KEY },
+    arity: 2, keys: ONE_KEY,
     run: (store, [key]) => {
       const old = getValue(store, key);
       removeKey(store, key);
@@ -190,7 +188,7 @@ export const stringCommands: StoreCommands = {
     },
   },
   GETEX: {
-    ...{ arity: -2, keys: ONE_KEY },
+    arity: -2, keys: ONE_KEY,
     run: (store, [key, ...rest], now, parseTime) => {
       const { only, isGet, keepsTime, isPersistent, expires } = parseSetOptions(
         rest,
@@ -199,42 +197,42 @@ export const stringCommands: StoreCommands = {
         parseTime,
       );
       if (only !== undefined || isGet || keepsTime) throw syntaxError();
-      const held = findKey(store, key);
-      if (held === undefined) return null;
+      const entry = findKey(store, key);
+      if (entry === undefined) return null;
       if (expires !== undefined && Number(expires) <= now) removeKey(store, key);
-      else if (expires !== undefined || (isPersistent && held.expires !== undefined))
-        setKey(store, key, held.value, expires);
-      return held.value;
+      else if (expires !== undefined || (isPersistent && entry.expires !== undefined))
+        setKey(store, key, entry.value, expires);
+      return entry.value;
     },
   },
   APPEND: {
-    ...{ arity: 3, keys: ONE_KEY },
+    arity: 3, keys: ONE_KEY,
     run: (store, [key, more]) => {
-      const held = findKey(store, key);
-      const bytes = Buffer.concat([held?.value ?? "", more].map(textToBytes));
+      const entry = findKey(store, key);
+      const bytes = Buffer.concat([entry?.value ?? "", more].map(textToBytes));
       if (bytes.length > MAX_VALUE_BYTES) throw new CallError(VALUE_TOO_LONG);
-      setKey(store, key, bytesToText(bytes), held?.expires);
+      setKey(store, key, bytesToText(bytes), entry?.expires);
       return bytes.length;
     },
   },
   SETRANGE: {
-    ...{ arity: 4, keys: ONE_KEY },
+    arity: 4, keys: ONE_KEY,
     run: (store, [key, from, text]) => {
       const start = Number(parseInteger(from));
       if (start < 0) throw new CallError("ERR offset is out of range");
-      const held = findKey(store, key);
-      const [old, part] = [held?.value ?? "", text].map(textToBytes);
+      const entry = findKey(store, key);
+      const [old, part] = [entry?.value ?? "", text].map(textToBytes);
       if (part.length === 0) return old.length;
       if (start + part.length > MAX_VALUE_BYTES) throw new CallError(VALUE_TOO_LONG);
       const bytes = Buffer.alloc(Math.max(old.length, start + part.length));
       old.copy(bytes);
       part.copy(bytes, start);
-      setKey(store, key, bytesToText(bytes), held?.expires);
+      setKey(store, key, bytesToText(bytes), entry?.expires);
       return bytes.length;
     },
   },
   MSET: {
-    ...{ arity: -3, keys: KEY_VALUE_PAIRS },
+    arity: -3, keys: KEY_VALUE_PAIRS,
     run: (store, args) => {
       assertPairs(args, "mset");
       writeAll(store, args);
@@ -242,10 +240,10 @@ export const stringCommands: StoreCommands = {
     },
   },
   MSETNX: {
-    ...{ arity: -3, keys: KEY_VALUE_PAIRS },
+    arity: -3, keys: KEY_VALUE_PAIRS,
     run: (store, args) => {
       assertPairs(args, "msetnx");
-      if (args.some((key, at) => at % 2 === 0 && findKey(store, key) !== undefined)) return 0;
+      if (args.some((key, index) => index % 2 === 0 && findKey(store, key) !== undefined)) return 0;
       writeAll(store, args);
       return 1;
     },
@@ -259,7 +257,7 @@ export const stringCommands: StoreCommands = {
     run: (store, [key, by]) => incrementBy(store, key, parseInteger(by)),
   },
   DECRBY: {
-    ...{ arity: 3, keys: ONE_KEY },
+    arity: 3, keys: ONE_KEY,
     run: (store, [key, by]) => {
       const decrement = parseInteger(by);
       if (decrement === MIN_INT64) throw new CallError("ERR decrement would overflow");

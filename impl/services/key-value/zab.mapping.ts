@@ -1,5 +1,6 @@
-// The disks of the nodes, before any snapshot, seen as specs/consensus/zab-recovery.ts. What they have delivered is not on disk.
-// An epoch of the spec is a round, so this is for runs in which each round has one leader.
+// Maps the nodes' disks to specs/consensus/zab-recovery.ts, for runs without snapshots. Deliveries
+// are not on disk, so they are left out. An epoch of the spec is a round here, so each round must
+// have only one leader.
 import type { zab as specOf } from "../../../specs/consensus/zab-recovery.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import { isSame } from "../../consensus/ballot.ts";

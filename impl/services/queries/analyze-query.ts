@@ -1,4 +1,5 @@
-// Takes a query apart: its tables, the conditions on one table alone, and the columns by which tables are joined.
+// Parses and analyses a query: which tables it uses, which conditions can be pushed down to a
+// table's sites, and which columns join the tables.
 
 import { loadModule, type Node, parseSync, type SelectStmt } from "libpg-query";
 import { QueryError } from "./query-error.ts";
@@ -16,13 +17,11 @@ import {
 } from "./syntax.ts";
 import { findFragmentsWith, type Table } from "./table.ts";
 
-// Which table a column of a query belongs to.
-
-/** A table of the query. One that is named twice is referred to twice. */
+/** One use of a table in the query. A table that appears twice has two references. */
 export interface TableReference {
-  /** Its own name within the query. */
+  /** A name that is unique within the query, such as `orders#2`. */
   readonly name: string;
-  /** What columns are qualified with. */
+  /** The name that qualifies its columns. */
   readonly alias: string;
   readonly table: Table;
 }
@@ -32,7 +31,7 @@ export interface Column {
   readonly name: string;
 }
 
-/** Finds a column, or nothing where it is not certain which one is meant. */
+/** Finds the table of a column. Returns undefined if the column is unknown or ambiguous. */
 export type ColumnResolver = (column: NodeOf<"ColumnRef">) => Column | undefined;
 
 export const createColumnResolver =
@@ -48,7 +47,7 @@ export const createColumnResolver =
     return found.length === 1 ? { reference: found[0], name } : undefined;
   };
 
-/** Names of functions that need care. The database knows them. */
+/** Names of the functions that restrict rewriting, from PostgreSQL's catalogue. */
 export interface Functions {
   readonly volatile: ReadonlySet<string>;
   readonly aggregates: ReadonlySet<string>;
@@ -62,14 +61,14 @@ export interface Selection {
 }
 
 export interface Query {
-  /** Without the selections. Each table has the name of its reference. */
+  /** The query without its selections, and with each table renamed to its reference's name. */
   readonly select: SelectStmt;
   readonly references: readonly TableReference[];
   readonly resolve: ColumnResolver;
   readonly selections: readonly Selection[];
   /** Pairs of columns that are equal in every row of the answer. */
   readonly equal: readonly (readonly [Column, Column])[];
-  /** All tables are at the top of the query, and all joins are inner ones. */
+  /** Whether the query has only inner joins of tables, and no subqueries or volatile functions. */
   readonly isFlat: boolean;
 }
 
@@ -81,24 +80,24 @@ export const parseQuery = async (sql: string): Promise<SelectStmt> => {
     throw new QueryError("expected one SELECT statement");
   const select = stripPositions(statement.SelectStmt);
   if (findNodes(select, "SelectStmt").some(({ intoClause }) => intoClause) || select.intoClause)
-    throw new QueryError("SELECT INTO is not supported: a query changes nothing");
+    throw new QueryError("SELECT INTO is not supported: queries are read-only");
   if (select.lockingClause !== undefined)
-    throw new QueryError("FOR UPDATE is not supported: a query changes nothing");
+    throw new QueryError("FOR UPDATE is not supported: queries are read-only");
   return select;
 };
 
-/** With `pushes`, the selections leave the query, to be applied at the sites. */
+/** With `pushDown`, selections are removed from the query, to be applied at the sites. */
 export const analyzeQuery = (
   parsed: SelectStmt,
   tables: ReadonlyMap<string, Table>,
   functions: Functions,
-  pushes: boolean,
+  pushDown: boolean,
 ): Query => {
-  const hidden = findNodes(parsed, "CommonTableExpr").find(({ ctename = "" }) =>
+  const shadowing = findNodes(parsed, "CommonTableExpr").find(({ ctename = "" }) =>
     tables.has(ctename),
   );
-  if (hidden !== undefined)
-    throw new QueryError(`WITH ${hidden.ctename} has the name of a table: choose another one`);
+  if (shadowing !== undefined)
+    throw new QueryError(`WITH ${shadowing.ctename} has the name of a table: choose another one`);
   const references: TableReference[] = [];
   const select = replaceNodes(parsed, (node) => {
     if (!("RangeVar" in node)) return undefined;
@@ -124,7 +123,7 @@ export const analyzeQuery = (
   const all = [...conditions, ...splitConjunction(select.whereClause)];
   const isVolatile = (tree: unknown) =>
     findNodes(tree, "FuncCall").some((call) => functions.volatile.has(getFunctionName(call)));
-  const selections = pushes
+  const selections = pushDown
     ? all.flatMap((condition) => {
         const selection = isVolatile(condition) ? undefined : toSelection(condition, resolve);
         return selection !== undefined && certain.includes(selection.reference.name)
@@ -152,14 +151,17 @@ export const analyzeQuery = (
   };
 };
 
-/** The tables in FROM, those of them that no outer join fills with nulls, and the conditions of inner joins. */
+/**
+ * Collects the tables in FROM (`top`), those that no outer join pads with nulls (`certain`), and
+ * the conditions of inner joins.
+ */
 const analyzeFrom = (from: readonly Node[]) => {
   const [top, certain, conditions]: [string[], string[], Node[]] = [[], [], []];
   let isFlat = true;
   const visit = (node: Node, isCertain: boolean): void => {
     if ("RangeVar" in node) {
       const { relname = "", alias } = node.RangeVar;
-      // Columns with other names are those of no table.
+      // An alias that renames columns hides which columns of the table they are.
       if (alias?.colnames !== undefined) isFlat = false;
       else {
         top.push(relname);
@@ -178,7 +180,9 @@ const analyzeFrom = (from: readonly Node[]) => {
   return { top, certain, conditions, isFlat };
 };
 
-/** A condition can go to the sites if each of them has all of its columns. */
+/**
+ * A condition can be pushed down if it uses one table, and its columns are in the same fragments.
+ */
 const toSelection = (condition: Node, resolve: ColumnResolver): Selection | undefined => {
   if (findNodes(condition, "SubLink").length > 0) return undefined;
   const columns = findNodes(condition, "ColumnRef").map(resolve);
@@ -187,13 +191,13 @@ const toSelection = (condition: Node, resolve: ColumnResolver): Selection | unde
     return undefined;
   const names = [...new Set(columns.map((column) => column!.name))];
   const others = names.filter((name) => !reference.table.key.includes(name));
-  const isTogether = others.every((name) =>
+  const inSameFragments = others.every((name) =>
     isSameTree(
       findFragmentsWith(reference.table, name),
       findFragmentsWith(reference.table, others[0]),
     ),
   );
-  return isTogether ? { reference, columns: names, condition } : undefined;
+  return inSameFragments ? { reference, columns: names, condition } : undefined;
 };
 
 const toEqualColumns = (
@@ -232,16 +236,16 @@ const removeConditions = (select: SelectStmt, pushed: ReadonlySet<Node>): Select
   };
 };
 
-/** The columns of a table that the query, without its selections, may look at. */
+/** Returns the columns of a table that the query may read, apart from those in its selections. */
 export const listNeededColumns = (
   { select }: Query,
   { alias, table }: TableReference,
 ): readonly string[] => {
   const names = findNodes(select, "ColumnRef").map(getNameParts);
   const joins = findNodes(select, "JoinExpr");
-  const isWhole =
+  const needsAllColumns =
     names.some((each) => each.at(-1) === "*" && (each.length === 1 || each.includes(alias))) ||
-    // The whole row as one value, and columns with names of their own.
+    // The whole row used as a value, a natural join, or an alias that renames columns.
     names.some((each) => each.length === 1 && each[0] === alias) ||
     joins.some(({ isNatural }) => isNatural) ||
     findNodes(select, "RangeVar").some((each) => each.alias?.colnames !== undefined);
@@ -249,7 +253,7 @@ export const listNeededColumns = (
     ...names.flatMap((each) => (each.length === 2 && each[0] !== alias ? [] : each)),
     ...joins.flatMap(({ usingClause = [] }) => usingClause.map(getString)),
   ]);
-  return table.columns.filter((column) => isWhole || used.has(column));
+  return table.columns.filter((column) => needsAllColumns || used.has(column));
 };
 
 const getString = (node: Node): string => ("String" in node ? (node.String.sval ?? "") : "");

@@ -1,30 +1,28 @@
-// A Bloom filter over values of a column. The database hashes them, so that all sites agree.
+// A Bloom filter over the values of a column. PostgreSQL computes the hashes, so all sites agree.
 
-/** For each value. One in two thousand other values passes. */
+/** With 11 hashes, this gives about one false positive in two thousand. */
 const BITS_PER_VALUE = 16;
 const HASHES = 11;
 
 export const countFilterBits = (values: number): number =>
   BITS_PER_VALUE * Math.max(1, Math.ceil(values));
 export const countFilterBytes = (values: number): number => countFilterBits(values) / 8;
-/** The fraction of other values that pass. */
 export const FALSE_POSITIVE_RATE: number = (1 - Math.exp(-HASHES / BITS_PER_VALUE)) ** HASHES;
 
-/** The bits of a value, as expressions in SQL. */
+/** Returns SQL expressions for the positions of a value's bits. */
 export const formatBitExpressions = (value: string, bits: number): readonly string[] =>
   Array.from(
     { length: HASHES },
     (_, seed) => `(hashtextextended(${value}::text, ${seed}) & 9223372036854775807) % ${bits}`,
   );
 
-/** With the bits that `get_bit` counts from the lowest of each byte. */
+/** Sets the bits in the order that `get_bit` uses, from the lowest bit of each byte. */
 export const createFilter = (positions: Iterable<number>, bits: number): Uint8Array => {
   const filter = new Uint8Array(bits / 8);
   for (const position of positions) filter[position >> 3] |= 1 << (position & 7);
   return filter;
 };
 
-/** What passes either filter. */
 export const unionFilters = (filters: readonly Uint8Array[], bits: number): Uint8Array => {
   const all = new Uint8Array(bits / 8);
   for (const filter of filters) for (const [i, byte] of filter.entries()) all[i] |= byte;
@@ -39,7 +37,10 @@ const TYPE_FAMILIES = [
   /^bool(ean)?$/,
 ];
 
-/** Values are hashed as text. So equal values need the same text, which 1.0 and 1.00 do not have. */
+/**
+ * Whether a filter can be used for a join. Values are hashed as text, so equal values must have
+ * equal text, which 1.0 and 1.00 do not.
+ */
 export const isHashable = (types: readonly string[], others: readonly string[]): boolean =>
   types.length === 1 &&
   TYPE_FAMILIES.some((family) =>

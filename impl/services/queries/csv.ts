@@ -13,15 +13,17 @@ export interface CsvRecord {
 const LINE_END = /\r\n|\r|\n/g;
 
 /**
- * Yields the header and then the rows, without blank ones. The separator is the first comma, semicolon, tab or bar in the header,
- * which is safe because no column has one in its name. `file` is for messages.
+ * Yields the header and then the rows, without blank ones. The separator is the first comma,
+ * semicolon, tab or bar in the header, which is safe because no column has one in its name. `file`
+ * is for messages.
  */
 export function* parseCsv(text: string, file: string): Generator<CsvRecord> {
   // Excel reads and writes a first line such as `sep=;`.
   const [preamble, declared] = /^sep=([,;\t|])(?=[\r\n])/i.exec(text) ?? [""];
   const header = /[^\s,;|][^\r\n]*/.exec(text.slice(preamble.length))?.[0] ?? "";
   const separator = declared ?? /[,;\t|]/.exec(header)?.[0] ?? ",";
-  // If the header has a space after its separators, the same space in the rows is not part of their values.
+  // If the header has a space after its separators, the same space in the rows is not part of their
+  // values.
   const padding = header.includes(`${separator} `) ? " *" : "";
   const fieldPattern = new RegExp(
     `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")${padding}([^${separator}\\r\\n]*))([${separator}]|\\r\\n|\\r|\\n|$)`,

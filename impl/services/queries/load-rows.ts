@@ -1,4 +1,6 @@
-// Loads the rows of a table from its declaration, a CSV file or a JSON file.
+// Loads the rows of a table from its declaration, a CSV file or a JSON file. It also checks the
+// values that PostgreSQL would silently misread: dates such as 04.03.2024, and numbers in a local
+// format.
 
 import { resolve } from "node:path";
 import { formatCopyRow, parseCsv } from "./csv.ts";
@@ -7,10 +9,8 @@ import { GLOBAL_SCHEMA, quoteName, quoteNames, type Sql } from "./sites.ts";
 import type { Table } from "./table.ts";
 import { readJsonFile, readTextFile } from "./text-file.ts";
 
-// Checks the values that PostgreSQL would silently misread: dates such as 04.03.2024, and numbers in a local spelling.
-
-/** Returns a value as the database should read it. `place` names its file and line, for messages. */
-export type ValueReader = <T>(value: T, column: string, place: string) => T;
+/** Returns a value as the database should read it. `location` is its file and line, for errors. */
+export type ValueReader = <T>(value: T, column: string, location: string) => T;
 
 /** The table must exist, because the database says which types its columns have. */
 export const createValueReader = async (sql: Sql, table: Table): Promise<ValueReader> => {
@@ -19,21 +19,21 @@ export const createValueReader = async (sql: Sql, table: Table): Promise<ValueRe
     [quoteName(table.name)],
   );
   const types = new Map(rows.map(({ name, type }) => [name, type]));
-  const read = (value: unknown, column: string, place: string): unknown => {
+  const read = (value: unknown, column: string, location: string): unknown => {
     const type = types.get(column) ?? "";
-    if (Array.isArray(value)) return value.map((item) => read(item, column, place));
+    if (Array.isArray(value)) return value.map((item) => read(item, column, location));
     if (
       typeof value === "number" &&
       type.startsWith("bigint") &&
       Math.abs(value) > Number.MAX_SAFE_INTEGER
     )
       throw new QueryError(
-        `${place}: ${column} is beyond 2^53, where numbers lose digits. Write it as a string.`,
+        `${location}: ${column} is beyond 2^53, where numbers lose digits. Write it as a string.`,
       );
     if (typeof value !== "string") return value;
     if (/^(date|timestamp|ts(tz)?(multi)?range)/.test(type) && table.dateOrder === undefined)
-      return readDates(value, table, place);
-    if (/^(numeric|real|double precision)$/.test(type)) return readDecimal(value, table, place);
+      return readDates(value, table, location);
+    if (/^(numeric|real|double precision)$/.test(type)) return readDecimal(value, table, location);
     return value;
   };
   return read as ValueReader;
@@ -43,31 +43,31 @@ export const createValueReader = async (sql: Sql, table: Table): Promise<ValueRe
 const NUMERIC_DATE = /(?<![\d:./-])(\d{1,2})([./-] ?| )(\d{1,2})[./ -] ?(\d{1,4})(?![\d:])/g;
 
 /** Rewrites each date that has only one reading as ISO 8601, and rejects the others. */
-const readDates = (text: string, table: Table, place: string): string =>
+const readDates = (text: string, table: Table, location: string): string =>
   text.replace(NUMERIC_DATE, (date, first: string, _, second: string, year: string) => {
     const [month, day] = [Number(first), Number(second)].sort((a, b) => a - b);
     if (year.length === 4 && (day > 12 || day === month)) return `${year}-${month}-${day}`;
     throw new QueryError(
-      `${place}: the date ${date} is ambiguous, because the order of day, month and year is not known. ` +
+      `${location}: the date ${date} is ambiguous, because the order of day, month and year is not known. ` +
         `Add "dateOrder": "DMY", "MDY" or "YMD" to the table ${table.name}, or write dates as YYYY-MM-DD.`,
     );
   });
 
-const readDecimal = (text: string, { name, decimalSeparator }: Table, place: string): string => {
+const readDecimal = (text: string, { name, decimalSeparator }: Table, location: string): string => {
   if (decimalSeparator === ",") {
     if (!text.includes(".")) return text.replace(",", ".");
     throw new QueryError(
-      `${place}: the number ${text} has a point, but ${name} has decimal commas. Remove thousands separators.`,
+      `${location}: the number ${text} has a point, but ${name} has decimal commas. Remove thousands separators.`,
     );
   }
   if (!/\d,\d/.test(text)) return text;
   throw new QueryError(
-    `${place}: the number ${text} has a comma. If it is a decimal comma, add "decimalSeparator": "," to the table ${name}. ` +
+    `${location}: the number ${text} has a comma. If it is a decimal comma, add "decimalSeparator": "," to the table ${name}. ` +
       "Remove thousands separators.",
   );
 };
 
-/** Must run inside a transaction. Files are found from `folder`. */
+/** Must run inside a transaction. File paths are relative to `folder`. */
 export const loadRows = async (sql: Sql, table: Table, folder: string): Promise<void> => {
   const { rows = [], dateOrder } = table;
   const readValue = await createValueReader(sql, table);
@@ -84,7 +84,7 @@ export const loadRows = async (sql: Sql, table: Table, folder: string): Promise<
   await setDateStyle(settings[0].style);
 };
 
-/** The column that a header or a key names, in any letter case. */
+/** Returns the column that a CSV header or a JSON key names, ignoring letter case. */
 const findColumn = ({ columns }: Table, name: string): string | undefined =>
   columns.find((column) => column === name.trim().toLowerCase());
 
@@ -116,17 +116,17 @@ const loadCsv = async (
   const lines: number[] = [];
   const rows: string[] = [];
   for (const { line, fields } of records) {
-    const place = `${file}, line ${line}`;
+    const location = `${file}, line ${line}`;
     if (
       fields.length < columns.length ||
       fields.slice(columns.length).some((field) => field?.trim())
     )
       throw new QueryError(
-        `${place} has ${fields.length} values, but the header has ${columns.length} columns`,
+        `${location} has ${fields.length} values, but the header has ${columns.length} columns`,
       );
     lines.push(line);
     rows.push(
-      formatCopyRow(columns.map((column, i) => fields[i] && readValue(fields[i], column, place))),
+      formatCopyRow(columns.map((column, i) => fields[i] && readValue(fields[i], column, location))),
     );
   }
   try {
@@ -142,8 +142,8 @@ const loadCsv = async (
   } catch (cause) {
     const { message, where = "" } = cause as Error & { readonly where?: string };
     const [, row, column = ""] = /, line (\d+)(, column \w+)?/.exec(where) ?? [];
-    const place = row === undefined ? file : `${file}, line ${lines[Number(row) - 1]}${column}`;
-    throw new QueryError(`${place}: ${message}`, { cause });
+    const location = row === undefined ? file : `${file}, line ${lines[Number(row) - 1]}${column}`;
+    throw new QueryError(`${location}: ${message}`, { cause });
   }
 };
 
@@ -156,16 +156,16 @@ const loadObjects = async (
 ): Promise<void> => {
   if (!Array.isArray(objects)) throw new QueryError(`${source} is not a JSON array of objects`);
   const rows = objects.map((object: unknown, i) => {
-    const place = `row ${i + 1} of ${source}`;
+    const location = `row ${i + 1} of ${source}`;
     if (typeof object !== "object" || object === null || Array.isArray(object))
-      throw new QueryError(`${place} is not an object`);
+      throw new QueryError(`${location} is not an object`);
     const row = new Map<string, unknown>();
     for (const [name, value] of Object.entries(object)) {
       const column = findColumn(table, name);
       if (column === undefined)
-        throw new QueryError(`${place} has a column ${name}; the table has ${table.columns}`);
-      if (row.has(column)) throw new QueryError(`${place} has the column ${column} twice`);
-      row.set(column, readValue(value, column, place));
+        throw new QueryError(`${location} has a column ${name}; the table has ${table.columns}`);
+      if (row.has(column)) throw new QueryError(`${location} has the column ${column} twice`);
+      row.set(column, readValue(value, column, location));
     }
     return Object.fromEntries(row);
   });

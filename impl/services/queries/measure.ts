@@ -1,16 +1,21 @@
-// How much of a relation each site would send. The sites count it, or it follows from the sizes that are declared.
+// Collects statistics for the planner: how many rows and bytes of a relation each site would send.
+// The sites count them, or they are estimated from declared sizes.
 import type { Node } from "libpg-query";
 import type { Selection } from "./analyze-query.ts";
 import { formatSelections, formatSiteSource, type Relation } from "./relation.ts";
 import { getSiteSchema, quoteName, type Sql, useSchema } from "./sites.ts";
 
+/** The selected rows of a relation at one site. */
 export interface Portion {
   readonly site: string;
   readonly rows: number;
   readonly bytes: number;
 }
 
-/** The different values of some columns: in all rows, and in the selected ones, with their average size. */
+/**
+ * The number of distinct values of some columns, in all rows and in the selected rows, and their
+ * average size.
+ */
 export interface DistinctValues {
   readonly all: number;
   readonly selected: number;
@@ -21,6 +26,7 @@ export interface MeasuredRelation {
   readonly relation: Relation;
   /** The selected rows, at the sites that have any. */
   readonly portions: readonly Portion[];
+  /** Keyed by the column names, joined with commas. */
   readonly distinct: ReadonlyMap<string, DistinctValues>;
 }
 
@@ -28,22 +34,22 @@ const listSites = ({ fragments }: Relation): readonly string[] => [
   ...new Set(fragments.map(({ site }) => site)),
 ];
 
-/** `asked` are the columns of which the different values matter. */
+/** `columnSets` lists the sets of columns whose distinct values are counted. */
 export const measureRelation = async (
   sql: Sql,
   relation: Relation,
-  asked: readonly (readonly string[])[],
+  columnSets: readonly (readonly string[])[],
 ): Promise<MeasuredRelation> => {
   const { reference, columns, selections } = relation;
-  if (reference.table.size !== undefined) return estimateRelation(relation, asked);
+  if (reference.table.size !== undefined) return estimateRelation(relation, columnSets);
   const column = (name: string) => `${quoteName(reference.alias)}.${quoteName(name)}`;
   const size = (name: string) => `coalesce(octet_length(${column(name)}::text), 2) + 1`;
   const portions: Portion[] = [];
-  const found = asked.map(() => ({ all: 0, selected: 0, bytes: 0 }));
+  const totals = columnSets.map(() => ({ all: 0, selected: 0, bytes: 0 }));
   for (const site of listSites(relation)) {
     await useSchema(sql, getSiteSchema(site));
     const selected = `filter (where ${formatSelections(selections)})`;
-    const counts = asked.flatMap((names, i) => {
+    const counts = columnSets.flatMap((names, i) => {
       const values = names.length === 1 ? column(names[0]) : `(${names.map(column).join(", ")})`;
       return [
         `count(distinct ${values})::int as all${i}`,
@@ -59,7 +65,7 @@ export const measureRelation = async (
       `select ${[...sums, ...counts].join(", ")} from ${formatSiteSource(relation, site)}`,
     );
     if (rows[0].rows > 0) portions.push({ site, rows: rows[0].rows, bytes: rows[0].bytes });
-    found.forEach((distinct, i) => {
+    totals.forEach((distinct, i) => {
       distinct.all += rows[0][`all${i}`];
       distinct.selected += rows[0][`selected${i}`];
       distinct.bytes = Math.max(distinct.bytes, rows[0][`bytes${i}`]);
@@ -68,7 +74,7 @@ export const measureRelation = async (
   return {
     relation,
     portions,
-    distinct: new Map(asked.map((names, i) => [names.join(), found[i]])),
+    distinct: new Map(columnSets.map((names, i) => [names.join(), totals[i]])),
   };
 };
 
@@ -76,13 +82,13 @@ const DEFAULT_VALUE_BYTES = 8;
 
 const estimateRelation = (
   relation: Relation,
-  asked: readonly (readonly string[])[],
+  columnSets: readonly (readonly string[])[],
 ): MeasuredRelation => {
   const { table } = relation.reference;
   const { rows, bytes = {}, distinct = {} } = table.size!;
   const width = (names: readonly string[]) =>
     names.reduce((sum, name) => sum + (bytes[name] ?? DEFAULT_VALUE_BYTES), 0);
-  const valuesOf = (names: readonly string[]) =>
+  const countDistinct = (names: readonly string[]) =>
     Math.min(
       rows,
       table.key.every((key) => names.includes(key))
@@ -90,7 +96,7 @@ const estimateRelation = (
         : names.reduce((product, name) => product * (distinct[name] ?? rows), 1),
     );
   const fraction = relation.selections.reduce(
-    (product, each) => product * estimateSelectivity(each, (name) => valuesOf([name])),
+    (product, each) => product * estimateSelectivity(each, (name) => countDistinct([name])),
     1,
   );
   const portions = listSites(relation).map((site) => {
@@ -105,23 +111,26 @@ const estimateRelation = (
     relation,
     portions: portions.filter((each) => each.rows > 0),
     distinct: new Map(
-      asked.map((names) => {
-        const all = valuesOf(names);
+      columnSets.map((names) => {
+        const all = countDistinct(names);
         return [names.join(), { all, selected: Math.min(all, selected), bytes: width(names) }];
       }),
     ),
   };
 };
 
-/** The textbook's guess: a value of a column selects its share of the rows, and any other condition a third. */
+/**
+ * The textbook estimate: `column = constant` selects one distinct value's share of the rows, and
+ * any other condition selects a third.
+ */
 const estimateSelectivity = (
   { condition, columns }: Selection,
-  valuesOf: (column: string) => number,
+  countDistinct: (column: string) => number,
 ): number => {
-  const isValue = (node: Node | undefined) => node !== undefined && "A_Const" in node;
+  const isConstant = (node: Node | undefined) => node !== undefined && "A_Const" in node;
   if (!("A_Expr" in condition) || condition.A_Expr.kind !== "AEXPR_OP" || columns.length !== 1)
     return 1 / 3;
   const { name = [], lexpr, rexpr } = condition.A_Expr;
   const isEqual = name.length === 1 && "String" in name[0] && name[0].String.sval === "=";
-  return isEqual && (isValue(lexpr) || isValue(rexpr)) ? 1 / valuesOf(columns[0]) : 1 / 3;
+  return isEqual && (isConstant(lexpr) || isConstant(rexpr)) ? 1 / countDistinct(columns[0]) : 1 / 3;
 };

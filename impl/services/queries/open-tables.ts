@@ -1,4 +1,10 @@
-// Tables whose fragments are at several sites, and queries over them.
+// Distributed SQL queries over tables whose fragments are stored at several sites.
+//
+// `table.ts` resolves the declarations, and `store-tables.ts` loads the fragments into the
+// simulated sites of `sites.ts`. A query is analysed (`analyze-query.ts`), divided into relations
+// (`relation.ts`) and measured (`measure.ts`). `plan.ts` estimates the bytes that each strategy
+// would move, and `split-query.ts` rewrites the query for joins at the sites. This file picks the
+// cheapest plan, and `run-plan.ts` runs it.
 import type { PGlite } from "@electric-sql/pglite";
 import type { SelectStmt } from "libpg-query";
 import type { Column } from "./analyze-query.ts";
@@ -22,48 +28,66 @@ import { STRATEGIES, type StrategyName } from "./strategies.ts";
 import { findNodes, formatSql } from "./syntax.ts";
 import { parseTablesFile, resolveTables, type Table, type TablesFile } from "./table.ts";
 
+/** Options of `query` and `plan`. */
 export interface QueryOptions {
-  /** The site that needs the answer. The default is that of the first fragment. */
+  /** The site that receives the answer. The default is the site of the first fragment. */
   readonly at?: string;
-  /** The default is the strategy that moves the fewest bytes. */
+  /** Forces a strategy. The default is the one that moves the fewest bytes. */
   readonly strategy?: StrategyName;
 }
 
-/** How a query runs. All sizes are in bytes, and known or estimated before it runs. */
+/** The plan for a query. Its sizes are counted or estimated before the query runs. */
 export interface QueryPlan {
+  /** The site that receives the answer. */
   readonly at: string;
+  /** The chosen strategy. */
   readonly strategy: StrategyName;
+  /** The expected transfers between sites. */
   readonly moves: Plan["moves"];
+  /** The total bytes of those transfers. */
   readonly bytes: number;
-  /** The best plan of each strategy that is possible. */
+  /** The cost of the best plan for each strategy that is possible. */
   readonly strategies: readonly { readonly strategy: StrategyName; readonly bytes: number }[];
 }
 
+/** The result of a query, and how it was computed. */
 export interface QueryAnswer {
+  /** The names of the result's columns. */
   readonly columns: readonly string[];
+  /** The rows, each with its values in the order of `columns`. */
   readonly rows: readonly (readonly unknown[])[];
+  /** The plan that was run. */
   readonly plan: QueryPlan;
-  /** What ran where, and what was sent. */
+  /** The statements that ran at each site, and the transfers between sites. */
   readonly steps: readonly Step[];
   /** The bytes that were sent between sites. */
   readonly bytes: number;
 }
 
+/** A set of loaded tables, ready for queries. */
 export interface OpenTables {
+  /** The names of all sites. */
   readonly sites: readonly string[];
+  /** Plans and runs one SELECT statement. Rejects with `QueryError` if it is invalid. */
   query(sql: string, options?: QueryOptions): Promise<QueryAnswer>;
-  /** Does not run the query, and needs no rows: sizes may be declared instead. */
+  /** Plans a query without running it. This also works for tables that declare only a size. */
   plan(sql: string, options?: QueryOptions): Promise<QueryPlan>;
+  /** Closes the embedded database, or drops the tables from one that was passed in. */
   close(): Promise<void>;
 }
 
+/** Options of `openTables`. */
 export interface OpenOptions {
-  /** Where files with rows are looked for. The default is the current folder. */
+  /** The folder that paths of row files are relative to. The default is the current folder. */
   readonly folder?: string;
-  /** A database to use instead of a new one. It stays open. */
+  /** A database to use instead of a new one. `close` leaves it open. */
   readonly database?: PGlite;
 }
 
+/**
+ * Loads the declared tables into simulated sites. It needs the package `@electric-sql/pglite`.
+ * Rejects with `QueryError` if a declaration or a row is invalid.
+ */
 export const openTables = async (
   declared: TablesFile,
   options: OpenOptions = {},
@@ -86,11 +110,12 @@ export const openTables = async (
   }
   const functions = await loadFunctions(database);
 
-  /** Nothing that a query creates is left. */
-  const inside = async <T>(run: (sql: Sql) => Promise<T>): Promise<T> =>
+  /** Runs in a transaction that is rolled back, so that a query leaves no tables behind. */
+  const withRollback = async <T>(run: (sql: Sql) => Promise<T>): Promise<T> =>
     database.transaction(async (sql) => {
       const result = await run(sql).catch((cause) => {
-        // Errors of PostgreSQL have a severity. Some show only when there are rows, such as a division by zero.
+        // PostgreSQL's errors have a severity. Some occur only with rows, such as a division by
+        // zero.
         throw cause?.severity === undefined
           ? cause
           : new QueryError(`the query failed: ${cause.message}`, { cause });
@@ -99,7 +124,7 @@ export const openTables = async (
       return result;
     });
 
-  const planned = async (sql: Sql, text: string, { at = sites[0], strategy }: QueryOptions) => {
+  const choosePlan = async (sql: Sql, text: string, { at = sites[0], strategy }: QueryOptions) => {
     if (!sites.includes(at))
       throw new QueryError(`there is no site ${at}; sites: ${sites.join(", ")}`);
     const parsed = await parseOrExplain(text);
@@ -126,15 +151,15 @@ export const openTables = async (
   return {
     sites,
     close,
-    plan: (text, given = {}) => inside(async (sql) => (await planned(sql, text, given)).plan),
-    query: (text, given = {}) =>
-      inside(async (sql) => {
-        const { chosen, plan, columns } = await planned(sql, text, given);
-        const empty = chosen.query.references.find(({ table }) => table.size !== undefined)?.table
+    plan: (text, queryOptions = {}) => withRollback(async (sql) => (await choosePlan(sql, text, queryOptions)).plan),
+    query: (text, queryOptions = {}) =>
+      withRollback(async (sql) => {
+        const { chosen, plan, columns } = await choosePlan(sql, text, queryOptions);
+        const sizeOnlyTable = chosen.query.references.find(({ table }) => table.size !== undefined)?.table
           .name;
-        if (empty !== undefined)
+        if (sizeOnlyTable !== undefined)
           throw new QueryError(
-            `${empty} has no rows, only a size: the query can be planned, but not run`,
+            `${sizeOnlyTable} has no rows, only a size: the query can be planned, but not run`,
           );
         const { rows, steps } = await runPlan(sql, chosen, plan.at);
         const bytes = steps.reduce((sum, step) => sum + ("bytes" in step ? step.bytes : 0), 0);
@@ -146,7 +171,7 @@ export const openTables = async (
 const listStrategies = (plans: readonly PlannedQuery[]): readonly StrategyName[] =>
   STRATEGIES.filter((name) => plans.some(({ plan }) => plan.strategy === name));
 
-/** Of equal ones, the last: it leaves the most work to the sites. */
+/** On a tie, the last plan wins, because it leaves the most work to the sites. */
 const findCheapest = (plans: readonly PlannedQuery[]): PlannedQuery | undefined =>
   plans.reduce<PlannedQuery | undefined>(
     (best, each) => (best === undefined || each.plan.bytes <= best.plan.bytes ? each : best),
@@ -159,11 +184,14 @@ const parseOrExplain = async (text: string): Promise<SelectStmt> => {
   } catch (cause) {
     throw cause instanceof QueryError
       ? cause
-      : new QueryError(`the query is not correct: ${(cause as Error).message}`, { cause });
+      : new QueryError(`invalid query: ${(cause as Error).message}`, { cause });
   }
 };
 
-/** The tables with all columns are empty, so this costs nothing and finds every mistake that the database knows. */
+/**
+ * Creates a function that checks a query against the global schema. Its tables are empty, so this
+ * is cheap, and it finds every error that does not depend on rows.
+ */
 const createDescriber =
   (sql: Sql): Describe =>
   async (select) => {
@@ -177,7 +205,7 @@ const createDescriber =
         );
       return (await sql.query(`select * from (${text}) as answer limit 0`)).fields;
     } catch (cause) {
-      throw new QueryError(`the query is not correct: ${(cause as Error).message}`, { cause });
+      throw new QueryError(`invalid query: ${(cause as Error).message}`, { cause });
     }
   };
 
@@ -193,7 +221,7 @@ const enumeratePlans = async (
   parsed: SelectStmt,
   { tables, functions, describe, at }: PlanningContext,
 ): Promise<readonly PlannedQuery[]> => {
-  const whole = analyzeQuery(parsed, tables, functions, false);
+  const unoptimised = analyzeQuery(parsed, tables, functions, false);
   const query = analyzeQuery(parsed, tables, functions, true);
   const split = await splitQuery(query, functions, describe);
   const needsKeys =
@@ -210,7 +238,7 @@ const enumeratePlans = async (
   );
   const measured: MeasuredRelation[] = [];
   for (const relation of relations) {
-    const asked = [
+    const columnSets = [
       ...edges.flatMap(({ between, columns }) => columns.filter((_, i) => between[i] === relation)),
       ...(groups ?? []).flatMap((column) =>
         column !== undefined && hasColumn(relation, column) ? [[column.name]] : [],
@@ -218,13 +246,13 @@ const enumeratePlans = async (
     ];
     measured.push(
       await measureRelation(sql, relation, [
-        ...new Map(asked.map((each) => [each.join(), each])).values(),
+        ...new Map(columnSets.map((each) => [each.join(), each])).values(),
       ]),
     );
   }
   const common = { query, split, relations: measured, needsKeys };
   const plans: PlannedQuery[] = [
-    await planShipWhole(sql, whole, at, needsKeys),
+    await planShipWhole(sql, unoptimised, at, needsKeys),
     { ...common, plan: planGather("push-down", measured, edges, at) },
   ];
   for (const [strategy, by] of [
@@ -235,23 +263,23 @@ const enumeratePlans = async (
     if (plan.reducers.length > 0) plans.push({ ...common, plan });
   }
   if (split === undefined) return plans;
-  const valuesOf = (column: Column | undefined): number => {
+  const countDistinct = (column: Column | undefined): number => {
     const found = column && measured.find(({ relation }) => hasColumn(relation, column));
     return found?.distinct.get(column!.name)?.selected ?? Number.POSITIVE_INFINITY;
   };
-  const returned = {
-    groups: groups?.reduce((product, column) => product * valuesOf(column), 1),
+  const siteOutput = {
+    groups: groups?.reduce((product, column) => product * countDistinct(column), 1),
     columns: split.atSites.targetList?.length ?? 1,
   };
   for (const driving of measured)
-    plans.push({ ...common, plan: planJoinAtSites(driving, measured, edges, at, returned) });
+    plans.push({ ...common, plan: planJoinAtSites(driving, measured, edges, at, siteOutput) });
   return plans;
 };
 
 const hasColumn = ({ reference, columns }: Relation, column: Column): boolean =>
   reference === column.reference && columns.includes(column.name);
 
-/** All columns of all rows, for comparison. */
+/** Plans the baseline, which sends all columns of all rows. */
 const planShipWhole = async (
   sql: Sql,
   query: Query,
@@ -272,11 +300,11 @@ const planShipWhole = async (
 };
 
 const loadFunctions = async (database: PGlite): Promise<Functions> => {
-  const named = async (condition: string) => {
+  const selectNames = async (condition: string) => {
     const { rows } = await database.query<{ proname: string }>(
       `select distinct proname from pg_proc where ${condition}`,
     );
     return new Set(rows.map(({ proname }) => proname));
   };
-  return { volatile: await named("provolatile = 'v'"), aggregates: await named("prokind = 'a'") };
+  return { volatile: await selectNames("provolatile = 'v'"), aggregates: await selectNames("prokind = 'a'") };
 };

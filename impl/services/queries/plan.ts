@@ -1,23 +1,31 @@
-// Chooses how a query runs: the way that moves the fewest bytes between sites.
+// Builds the plan for each strategy, and estimates how many bytes it moves between sites.
 import { countFilterBytes, FALSE_POSITIVE_RATE, isHashable } from "./bloom-filter.ts";
 import type { MeasuredRelation, Portion } from "./measure.ts";
 import type { JoinEdge, Relation } from "./relation.ts";
 import type { StrategyName } from "./strategies.ts";
 
+/** A transfer of data from one site to another. */
 export interface Move {
+  /** The sending site. */
   readonly from: string;
+  /** The receiving site. */
   readonly to: string;
+  /** A description of the data, such as the name of a table. */
   readonly what: string;
+  /** The size of the data. */
   readonly bytes: number;
 }
 
-/** The sites of a relation learn which values another one has, and keep only rows that match. */
+/**
+ * A semi-join: the sites of `to` receive the join values of `from`, as a list or as a Bloom filter,
+ * and keep only the rows that match.
+ */
 export interface Reducer {
   readonly from: Relation;
   readonly to: Relation;
   readonly columns: JoinEdge["columns"];
   readonly by: "ids" | "filter";
-  /** How many values there are. */
+  /** The number of distinct join values. */
   readonly values: number;
 }
 
@@ -26,7 +34,7 @@ export interface Plan {
   readonly reducers: readonly Reducer[];
   /** The sites that join their own rows, and the relations that are sent to all of them. */
   readonly local?: { readonly sites: readonly string[]; readonly sent: readonly Relation[] };
-  /** As far as it is known beforehand. */
+  /** The expected transfers, with estimated sizes. */
   readonly moves: readonly Move[];
   readonly bytes: number;
 }
@@ -40,15 +48,18 @@ const sumBytes = ({ portions }: MeasuredRelation): number =>
 const sumRows = ({ portions }: MeasuredRelation): number =>
   portions.reduce((sum, { rows }) => sum + rows, 0);
 
-/** What is left of relation `b`, if only rows that match the selected ones of `a` are kept. */
+/**
+ * Estimates the fraction of `b` that matches the selected rows of `a`. `retained` is the fraction
+ * of `a` that earlier semi-joins left.
+ */
 const estimateSemiJoin = (
   a: MeasuredRelation,
   b: MeasuredRelation,
   [left, right]: JoinEdge["columns"],
-  kept = 1,
+  retained = 1,
 ) => {
   const [values, others] = [a.distinct.get(left.join())!, b.distinct.get(right.join())!];
-  const selected = values.selected * kept;
+  const selected = values.selected * retained;
   return {
     values: selected,
     bytes: values.bytes,
@@ -70,7 +81,10 @@ const findJoinColumns = (
 const getColumnTypes = ({ reference }: Relation, columns: readonly string[]) =>
   columns.map((name) => reference.table.typeOf[name]);
 
-/** All rows that may matter go to the site that needs the answer. Small relations first tell larger ones what they have. */
+/**
+ * Plans to send all relevant rows to the site `at`. With `by`, smaller relations first reduce
+ * larger ones by semi-joins.
+ */
 export const planGather = (
   strategy: StrategyName,
   all: readonly MeasuredRelation[],
@@ -80,11 +94,11 @@ export const planGather = (
 ): Plan => {
   const moves: Move[] = [];
   const reducers: Reducer[] = [];
-  const kept = new Map<Relation, number>();
-  const done: MeasuredRelation[] = [];
+  const retained = new Map<Relation, number>();
+  const smaller: MeasuredRelation[] = [];
   for (const b of [...all].sort((x, y) => sumBytes(x) - sumBytes(y))) {
-    const away = b.portions.filter(({ site }) => site !== at);
-    const choices = done.flatMap((a) => {
+    const remote = b.portions.filter(({ site }) => site !== at);
+    const choices = smaller.flatMap((a) => {
       const columns = findJoinColumns(edges, a.relation, b.relation);
       if (
         columns === undefined ||
@@ -95,59 +109,62 @@ export const planGather = (
           ))
       )
         return [];
-      return [{ a, columns, ...estimateSemiJoin(a, b, columns, kept.get(a.relation)) }];
+      return [{ a, columns, ...estimateSemiJoin(a, b, columns, retained.get(a.relation)) }];
     });
     const [best] = choices.sort((x, y) => x.fraction - y.fraction);
-    if (by !== undefined && best !== undefined && away.length > 0) {
+    if (by !== undefined && best !== undefined && remote.length > 0) {
       const { a, columns, values, fraction } = best;
       reducers.push({ from: a.relation, to: b.relation, columns, by, values });
       for (const from of a.portions)
-        for (const to of away.filter(({ site }) => site !== from.site)) {
+        for (const to of remote.filter(({ site }) => site !== from.site)) {
           const ids = (values * from.rows) / sumRows(a);
           const what = `${by === "ids" ? "values" : "filter"} of ${a.relation.name}.${columns[0]}`;
           const bytes = by === "ids" ? ids * best.bytes : countFilterBytes(values);
           moves.push({ from: from.site, to: to.site, what, bytes });
         }
-      kept.set(
+      retained.set(
         b.relation,
         by === "ids" ? fraction : fraction + (1 - fraction) * FALSE_POSITIVE_RATE,
       );
     }
-    for (const { site, bytes } of away)
+    for (const { site, bytes } of remote)
       moves.push({
         from: site,
         to: at,
         what: b.relation.name,
-        bytes: bytes * (kept.get(b.relation) ?? 1),
+        bytes: bytes * (retained.get(b.relation) ?? 1),
       });
-    done.push(b);
+    smaller.push(b);
   }
   return withTotalBytes({ strategy, reducers, moves });
 };
 
-/** What the sites would return: numbers for some groups, or joined rows. */
+/** The shape of each site's result: aggregates for `groups` groups, or else joined rows. */
 export interface SiteOutput {
   readonly groups?: number | undefined;
   readonly columns: number;
 }
 
-/** The sites of one relation join their own rows. What is not stored with these is sent to all of them. */
+/**
+ * Plans a join at the sites of the driving relation. Relations that are not collocated with it are
+ * broadcast to those sites.
+ */
 export const planJoinAtSites = (
   driving: MeasuredRelation,
   all: readonly MeasuredRelation[],
   edges: readonly JoinEdge[],
   at: string,
-  returned: SiteOutput,
+  output: SiteOutput,
 ): Plan => {
   const sites = driving.portions.length === 0 ? [at] : driving.portions.map(({ site }) => site);
-  const near = new Set([driving.relation]);
-  for (let size = 0; size < near.size; ) {
-    size = near.size;
+  const collocated = new Set([driving.relation]);
+  for (let size = 0; size < collocated.size; ) {
+    size = collocated.size;
     for (const { between, columns } of edges)
-      if (between.some((each) => near.has(each)) && isCollocated(between, columns))
-        for (const each of between) near.add(each);
+      if (between.some((each) => collocated.has(each)) && isCollocated(between, columns))
+        for (const each of between) collocated.add(each);
   }
-  const sent = all.filter(({ relation }) => !near.has(relation));
+  const sent = all.filter(({ relation }) => !collocated.has(relation));
   const moves: Move[] = sent.flatMap(({ relation, portions }) =>
     portions.flatMap(({ site: from, bytes }) =>
       sites.filter((to) => to !== from).map((to) => ({ from, to, what: relation.name, bytes })),
@@ -158,15 +175,15 @@ export const planJoinAtSites = (
     return columns === undefined ? 1 : estimateSemiJoin(each, driving, columns).fraction;
   });
   const width = all.reduce((sum, each) => sum + sumBytes(each) / Math.max(1, sumRows(each)), 0);
-  const answer = ({ rows }: Portion) => {
+  const estimateOutputBytes = ({ rows }: Portion) => {
     const joined = rows * fractions.reduce((product, fraction) => product * fraction, 1);
-    return returned.groups === undefined
+    return output.groups === undefined
       ? joined * width
-      : Math.min(returned.groups, Math.max(1, joined)) * returned.columns * 8;
+      : Math.min(output.groups, Math.max(1, joined)) * output.columns * 8;
   };
   for (const portion of driving.portions)
     if (portion.site !== at)
-      moves.push({ from: portion.site, to: at, what: "answers", bytes: answer(portion) });
+      moves.push({ from: portion.site, to: at, what: "answers", bytes: estimateOutputBytes(portion) });
   return withTotalBytes({
     strategy: moves.some(({ what }) => what !== "answers") ? "broadcast" : "collocated",
     reducers: [],
@@ -175,7 +192,7 @@ export const planJoinAtSites = (
   });
 };
 
-/** Rows that match in these columns are stored at the same site. */
+/** Whether rows that match on these columns are always stored at the same site. */
 const isCollocated = (between: JoinEdge["between"], columns: JoinEdge["columns"]): boolean => {
   const [a, b] = between.map(({ reference: { table }, fragments }, i): readonly string[] => {
     const isWhole = fragments.length === table.fragments.length;

@@ -1,5 +1,6 @@
-// Turns a syntax tree back into SQL. The deparser library drops some parentheses, quotes and keywords, which changes what a query
-// means. This module adds them, and parses its own output to prove that nothing else was lost.
+// Turns a syntax tree back into SQL. The deparser library drops some parentheses, quotes and
+// keywords, which changes what a query means. This module adds them, and parses its own output to
+// prove that nothing else was lost.
 import { isDeepStrictEqual } from "node:util";
 import type * as Pg from "libpg-query";
 import { type Node, parseSync } from "libpg-query";
@@ -11,7 +12,10 @@ type Context = Parameters<Deparser["SelectStmt"]>[1];
 /** Names of the fields that hold positions in the text of a query. */
 export const POSITION_FIELD: RegExp = /(^|_)(location|list_start|list_end)$/;
 
-/** Prints a SELECT statement or an expression. Throws unless PostgreSQL's parser reads the text as the same tree. */
+/**
+ * Prints a SELECT statement or an expression. Throws unless PostgreSQL's parser reads the text as
+ * the same tree.
+ */
 export const printSql = (node: Node): string => {
   let text: string;
   try {
@@ -36,7 +40,10 @@ const parseBack = (text: string, original: Node): Node | undefined => {
     : statement.SelectStmt.whereClause;
 };
 
-/** Removes the differences that have no meaning: positions, empty lists, the spelling of a call, and `(a and b) and c`. */
+/**
+ * Removes the differences that have no meaning: positions, empty lists, the spelling of a call, and
+ * `(a and b) and c`.
+ */
 const normalize = (tree: unknown): unknown => {
   if (Array.isArray(tree)) return tree.map(normalize);
   if (typeof tree !== "object" || tree === null) return tree;
@@ -92,7 +99,10 @@ class Printer extends Deparser {
     return verbatim(`(${this.visit(node)})`);
   }
 
-  /** Every operand that has an operator of its own gets parentheses, so that precedence never matters. */
+  /**
+   * Every operand that has an operator of its own gets parentheses, so that precedence never
+   * matters.
+   */
   #operand(node: Node): Node {
     if ("List" in node)
       return { List: { items: (node.List.items ?? []).map((item) => this.#operand(item)) } };
@@ -145,7 +155,10 @@ class Printer extends Deparser {
     return `CAST(${this.visit(node.arg!)} AS ${this.TypeName(node.typeName!, context)})`;
   }
 
-  /** Special forms, such as `AT TIME ZONE` and `TRIM(… FROM …)`, are printed as the plain calls that they stand for. */
+  /**
+   * Special forms, such as `AT TIME ZONE` and `TRIM(… FROM …)`, are printed as the plain calls that
+   * they stand for.
+   */
   override FuncCall(node: Pg.FuncCall, context: Context): string {
     if (node.funcformat !== "COERCE_SQL_SYNTAX") return super.FuncCall(node, context);
     const print = (nodes: readonly Node[] = []) => nodes.map((each) => this.visit(each));

@@ -1,4 +1,4 @@
-/** A mistake in the tables or in a query. The message is for the user. */
+/** An error in the declared tables, their rows or a query. The message is meant for the user. */
 export class QueryError extends Error {
   override name = "QueryError";
 }

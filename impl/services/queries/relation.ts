@@ -1,4 +1,5 @@
-// A table of a query as its sites store it: one relation, or several if it is divided by columns, which are joined by the key.
+// Divides the tables of a query into relations, the units that the planner moves. A table is one
+// relation, or several that join on its key if it is fragmented vertically.
 
 import type { Column, TableReference } from "./analyze-query.ts";
 import { listNeededColumns, type Query, type Selection } from "./analyze-query.ts";
@@ -12,24 +13,24 @@ export interface Relation {
   /** The columns that are sent. */
   readonly columns: readonly string[];
   readonly selections: readonly Selection[];
-  /** Each selected row is in exactly one of them. */
+  /** Each selected row is in exactly one of these fragments. */
   readonly fragments: readonly Fragment[];
 }
 
 /**
- * With `keys`, the query also needs the keys: it groups by them, and selects other columns of the same rows. With `whole`, all
- * columns are sent.
+ * Returns the relations of one table reference. `needsKeys` also sends the key columns, for a query
+ * that groups by them and selects other columns. `allColumns` sends every column.
  */
 export const buildRelations = (
   query: Query,
   reference: TableReference,
-  keys: boolean,
-  whole = false,
+  needsKeys: boolean,
+  allColumns = false,
 ): readonly Relation[] => {
   const { table, name } = reference;
   const isKey = (column: string) => table.key.includes(column);
   const selections = query.selections.filter((selection) => selection.reference === reference);
-  const needed = whole ? table.columns : listNeededColumns(query, reference);
+  const needed = allColumns ? table.columns : listNeededColumns(query, reference);
   const parts = new Map<string, { fragments: readonly Fragment[]; columns: Set<string> }>();
   const idOf = (fragments: readonly Fragment[]) =>
     fragments.map((fragment) => fragment.name).join();
@@ -47,7 +48,7 @@ export const buildRelations = (
     const sent = table.columns.filter(
       (column) =>
         columns.has(column) ||
-        (isKey(column) && (parts.size > 1 || keys || needed.includes(column))),
+        (isKey(column) && (parts.size > 1 || needsKeys || needed.includes(column))),
     );
     const isHere = (column: string) =>
       isKey(column) || idOf(findFragmentsWith(table, column)) === id;
@@ -61,22 +62,22 @@ export const buildRelations = (
   });
 };
 
-/** Reads columns of the selected rows that a site has. */
+/** Returns the SQL that selects the relation's rows at one site. */
 export const formatSiteSelect = (
   { reference, fragments, selections, columns }: Relation,
   site: string,
 ): string => {
-  const what = columns
+  const selectList = columns
     .map((column) => `${quoteName(reference.alias)}.${quoteName(column)}`)
     .join(", ");
   const where = selections.length === 0 ? "" : ` where ${formatSelections(selections)}`;
-  return `select ${what} from ${formatSiteSource({ reference, fragments }, site)}${where}`;
+  return `select ${selectList} from ${formatSiteSource({ reference, fragments }, site)}${where}`;
 };
 
 export const formatSelections = (selections: readonly Selection[]): string =>
   selections.map(({ condition }) => `(${formatSql(condition)})`).join(" and ") || "true";
 
-/** All rows that a site has, under the alias of the query. */
+/** Returns a FROM item for all of the relation's rows at one site, under the query's alias. */
 export const formatSiteSource = (
   { reference, fragments }: Pick<Relation, "reference" | "fragments">,
   site: string,
@@ -94,7 +95,7 @@ export const formatSiteSource = (
   return `${from} as ${quoteName(alias)}`;
 };
 
-/** Columns by which two relations are joined. */
+/** Two relations, and the columns on which they are joined. */
 export interface JoinEdge {
   readonly between: readonly [Relation, Relation];
   readonly columns: readonly [readonly string[], readonly string[]];
@@ -104,15 +105,15 @@ export const buildJoinEdges = (
   query: Query,
   relations: readonly Relation[],
 ): readonly JoinEdge[] => {
-  const having = ({ reference, name }: Column) =>
+  const findRelation = ({ reference, name }: Column) =>
     relations.find(
       (relation) => relation.reference === reference && relation.columns.includes(name),
     );
   const joins = query.equal.flatMap(([left, right]): JoinEdge[] => {
-    const [a, b] = [having(left), having(right)];
+    const [a, b] = [findRelation(left), findRelation(right)];
     return a && b ? [{ between: [a, b], columns: [[left.name], [right.name]] }] : [];
   });
-  const halves = relations.flatMap((a, i) =>
+  const verticalJoins = relations.flatMap((a, i) =>
     relations
       .slice(i + 1)
       .filter((b) => b.reference === a.reference)
@@ -123,5 +124,5 @@ export const buildJoinEdges = (
         }),
       ),
   );
-  return [...joins, ...halves];
+  return [...joins, ...verticalJoins];
 };

@@ -22,12 +22,17 @@ import {
 import { ANSWERS, type SplitQuery } from "./split-query.ts";
 import { formatSql } from "./syntax.ts";
 
-/** A statement at a site, and how many rows it had. */
+/** A statement that ran at a site. */
 export interface Ran {
+  /** The name of the site. */
   readonly site: string;
+  /** The SQL, or a description of the step. */
   readonly sql: string;
+  /** The number of rows in its result. */
   readonly rows: number;
 }
+
+/** One step of a query's execution: a statement at a site, or a transfer between sites. */
 export type Step = Ran | Move;
 
 export interface RunResult {
@@ -40,7 +45,7 @@ export interface PlannedQuery {
   readonly query: Query;
   readonly split: SplitQuery | undefined;
   readonly relations: readonly MeasuredRelation[];
-  /** The query groups by the keys of tables and returns other columns, so the database must know the keys. */
+  /** The query may group by a table's key and return other columns, which needs a primary key. */
   readonly needsKeys: boolean;
 }
 
@@ -50,7 +55,7 @@ export const runPlan = async (
   at: string,
 ): Promise<RunResult> => {
   const steps: Step[] = [];
-  const ran = async (site: string, text: string, run: () => Promise<number>) => {
+  const recordStep = async (site: string, text: string, run: () => Promise<number>) => {
     await useSchema(sql, getSiteSchema(site));
     steps.push({ site, sql: text, rows: await run() });
   };
@@ -79,12 +84,13 @@ export const runPlan = async (
   const sitesWith = (relation: Relation) =>
     relations.find((each) => each.relation === relation)!.portions.map(({ site }) => site);
 
+  // Each site selects its rows into a table. Sites that will only receive rows get an empty one.
   const targets = [...new Set([at, ...(plan.local?.sites ?? [])])];
   for (const { relation } of relations) {
     const sources = sitesWith(relation);
     for (const site of sources) {
       const select = formatSiteSelect(relation, site);
-      await ran(site, select, async () => {
+      await recordStep(site, select, async () => {
         await sql.exec(`create table ${quoteName(relation.name)} as ${select}`);
         return count(relation.name);
       });
@@ -97,17 +103,18 @@ export const runPlan = async (
     }
   }
 
+  // Semi-joins drop the rows that cannot match, before any rows are sent.
   const reduce = async (
     { from, to, columns: [left, right], by, values }: Reducer,
     number: number,
   ) => {
-    const known = `values${number}`;
-    const away = sitesWith(to).filter((site) => site !== at);
-    const isKnown = left.map((column) => `${quoteName(column)} is not null`).join(" and ");
-    const select = `select distinct ${quoteNames(left)} from ${quoteName(from.name)} where ${isKnown}`;
+    const valuesTable = `values${number}`;
+    const remoteSites = sitesWith(to).filter((site) => site !== at);
+    const notNull = left.map((column) => `${quoteName(column)} is not null`).join(" and ");
+    const select = `select distinct ${quoteNames(left)} from ${quoteName(from.name)} where ${notNull}`;
     const what = `${by === "ids" ? "values" : "filter"} of ${from.name}.${left}`;
-    const keep = (site: string, condition: string, parameters: unknown[]) =>
-      ran(
+    const filterRows = (site: string, condition: string, parameters: unknown[]) =>
+      recordStep(
         site,
         `keep the rows of ${to.name} whose ${right} ${by === "ids" ? "is among the values" : "passes the filter"}`,
         async () => {
@@ -119,16 +126,16 @@ export const runPlan = async (
         },
       );
     if (by === "ids") {
-      for (const site of away) {
+      for (const site of remoteSites) {
         await useSchema(sql, getSiteSchema(site));
-        await sql.exec(`create table ${known} (${formatColumnTypes(from, left)})`);
-        if (sitesWith(from).includes(site)) await sql.exec(`insert into ${known} ${select}`);
+        await sql.exec(`create table ${valuesTable} (${formatColumnTypes(from, left)})`);
+        if (sitesWith(from).includes(site)) await sql.exec(`insert into ${valuesTable} ${select}`);
       }
-      await send(what, select, sitesWith(from), away, known);
-      for (const site of away)
-        await keep(
+      await send(what, select, sitesWith(from), remoteSites, valuesTable);
+      for (const site of remoteSites)
+        await filterRows(
           site,
-          `(${quoteNames(right)}) in (select ${quoteNames(left)} from ${known})`,
+          `(${quoteNames(right)}) in (select ${quoteNames(left)} from ${valuesTable})`,
           [],
         );
       return;
@@ -139,7 +146,7 @@ export const runPlan = async (
       await useSchema(sql, getSiteSchema(site));
       const positions = `unnest(array[${formatBitExpressions(quoteName(left[0]), bits).join(", ")}])`;
       const { rows } = await sql.query<{ bit: number }>(
-        `select distinct ${positions}::int as bit from ${quoteName(from.name)} where ${isKnown}`,
+        `select distinct ${positions}::int as bit from ${quoteName(from.name)} where ${notNull}`,
       );
       filters.push({
         site,
@@ -152,10 +159,10 @@ export const runPlan = async (
     const passes = formatBitExpressions(quoteName(right[0]), bits).map(
       (bit) => `get_bit($1::bytea, ${bit}) = 1`,
     );
-    for (const site of away) {
+    for (const site of remoteSites) {
       for (const { site: from, filter } of filters)
         if (from !== site) steps.push({ from, to: site, what, bytes: filter.length });
-      await keep(site, passes.join(" and "), [
+      await filterRows(site, passes.join(" and "), [
         unionFilters(
           filters.map(({ filter }) => filter),
           bits,
@@ -165,6 +172,7 @@ export const runPlan = async (
   };
   for (const [i, reducer] of plan.reducers.entries()) await reduce(reducer, i + 1);
 
+  /** Rejoins vertical fragments at a site, and declares primary keys if the query needs them. */
   const assemble = async (site: string) => {
     await useSchema(sql, getSiteSchema(site));
     for (const reference of query.references) {
@@ -181,7 +189,7 @@ export const runPlan = async (
         );
     }
   };
-  const answer = async (select: SelectStmt): Promise<RunResult> => {
+  const runFinalQuery = async (select: SelectStmt): Promise<RunResult> => {
     await useSchema(sql, getSiteSchema(at));
     const text = formatSql({ SelectStmt: select });
     const { rows } = await sql.query<unknown[]>(text, [], {
@@ -191,20 +199,22 @@ export const runPlan = async (
     return { rows, steps: [...steps, { site: at, sql: text, rows: rows.length }] };
   };
 
+  // Either gather all rows at the answering site…
   if (plan.local === undefined || split === undefined) {
     for (const { relation } of relations) {
-      const away = sitesWith(relation).filter((site) => site !== at);
+      const remoteSites = sitesWith(relation).filter((site) => site !== at);
       await send(
         relation.name,
         `select * from ${quoteName(relation.name)}`,
-        away,
+        remoteSites,
         [at],
         relation.name,
       );
     }
     await assemble(at);
-    return answer(query.select);
+    return runFinalQuery(query.select);
   }
+  // …or join at the sites, and combine their results.
   const { sites, sent } = plan.local;
   for (const relation of sent)
     await send(
@@ -219,7 +229,7 @@ export const runPlan = async (
     await assemble(site);
     if (!sites.includes(site)) await sql.exec(`create table ${ANSWERS} as ${text} with no data`);
     else
-      await ran(site, text, async () => {
+      await recordStep(site, text, async () => {
         await sql.exec(`create table ${ANSWERS} as ${text}`);
         return count(ANSWERS);
       });
@@ -231,13 +241,13 @@ export const runPlan = async (
     [at],
     ANSWERS,
   );
-  return answer(split.afterwards);
+  return runFinalQuery(split.afterwards);
 };
 
 const formatColumnTypes = ({ reference }: Relation, columns: readonly string[]): string =>
   columns.map((column) => `${quoteName(column)} ${reference.table.typeOf[column]}`).join(", ");
 
-/** The rows of a table that is divided by columns. */
+/** Returns the SQL that rejoins the parts of a vertically fragmented table. */
 const formatReassembly = ({ table }: TableReference, parts: readonly Relation[]): string => {
   const columns = table.columns.filter((column) =>
     parts.some((part) => part.columns.includes(column)),
@@ -246,8 +256,9 @@ const formatReassembly = ({ table }: TableReference, parts: readonly Relation[])
   return `select ${quoteNames(columns)} from ${[first, ...others.map((other) => `${other} using (${quoteNames(table.key)})`)].join(" join ")}`;
 };
 
-/** Dates stay text, and a number that JavaScript cannot hold as well. */
 const asText = (text: string): string => text;
+
+/** By PostgreSQL type id: dates and times stay strings, as does a bigint beyond 2^53. */
 const LOSSLESS_PARSERS = {
   20: (text: string) => (Number.isSafeInteger(Number(text)) ? Number(text) : text),
   1082: asText,

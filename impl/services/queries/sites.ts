@@ -1,12 +1,16 @@
-// Sites with a real database each. All are schemas of one embedded PostgreSQL, and each statement sees the tables of its own site alone.
+// Simulates the sites. Each is a schema of one embedded PostgreSQL (PGlite), and a statement sees
+// only the tables of its own site.
 import type { PGlite, Transaction } from "@electric-sql/pglite";
 import { QuoteUtils } from "pgsql-deparser";
 import { QueryError } from "./query-error.ts";
 
-/** What statements need of PGlite, and of a transaction in it. */
+/** The methods that PGlite and its transactions have in common. */
 export type Sql = Pick<Transaction, "query" | "exec">;
 
-/** The package is not installed with this one: it is large, and only queries need it. */
+/**
+ * Loads PGlite on demand. It is an optional dependency, because it is large and only queries need
+ * it.
+ */
 export const openDatabase = async (): Promise<PGlite> => {
   const { PGlite } = await import("@electric-sql/pglite").catch((cause) => {
     throw new QueryError(
@@ -23,16 +27,19 @@ export const openDatabase = async (): Promise<PGlite> => {
 export const quoteName = (name: string): string => QuoteUtils.quoteIdentifier(name);
 export const quoteNames = (names: readonly string[]): string => names.map(quoteName).join(", ");
 
-/** The schema with all tables, which are empty once their rows are in the fragments. Queries are checked against it. */
+/**
+ * The schema with the unfragmented tables, for checking queries. They are emptied once their rows
+ * are in the fragments.
+ */
 export const GLOBAL_SCHEMA = "quorate:tables";
 export const getSiteSchema = (site: string): string => `quorate:site:${site}`;
 
-/** Statements that follow see the tables of one schema. */
+/** Makes the following statements see only the tables of this schema. */
 export const useSchema = async (sql: Sql, schema: string): Promise<void> => {
   await sql.exec(`set search_path to "${schema}"`);
 };
 
-/** Reads a table as it would go over the network: the text format of COPY. */
+/** Exports a query's rows in COPY's text format, which stands for the bytes on the network. */
 export const copyOut = async (sql: Sql, select: string): Promise<Blob> => {
   const { blob } = await sql.query(`copy (${select}) to '/dev/blob'`);
   return blob ?? new Blob([]);

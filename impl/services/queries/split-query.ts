@@ -1,4 +1,5 @@
-// Splits a query into one for each site and one for their answers: sites join their own rows, and count and add up what they can.
+// Splits a query in two. One part runs at each site, where it joins the local rows and computes
+// partial aggregates. The other part combines the sites' results.
 import { type Node, parseSync, type SelectStmt } from "libpg-query";
 import type { Functions, Query } from "./analyze-query.ts";
 import {
@@ -13,20 +14,23 @@ import {
 } from "./syntax.ts";
 
 export interface SplitQuery {
+  /** The query that each site runs. */
   readonly atSites: SelectStmt;
+  /** The query that combines the sites' results. */
   readonly afterwards: SelectStmt;
-  /** By what the sites group, if they return numbers and not rows. */
+  /** The grouping expressions, if the sites return partial aggregates instead of joined rows. */
   readonly groups?: readonly Node[];
 }
 
-/** What the database says of a query: the names of its columns, and their types by number. */
+/** Asks the database for the names and type ids of a query's columns. */
 export type Describe = (
   select: SelectStmt,
 ) => Promise<readonly { readonly name: string; readonly dataTypeID: number }[]>;
 
-/** The table with the answers of the sites. */
+/** The name of the table that collects the sites' results. */
 export const ANSWERS = "answers";
 
+// PostgreSQL's type ids.
 const BIGINT = 20;
 const NUMERIC = 1700;
 const FLOATS: readonly number[] = [700, 701];
@@ -35,7 +39,7 @@ const RECORDS: readonly number[] = [2249, 2287];
 /** PostgreSQL truncates longer names. */
 const MAX_NAME_BYTES = 63;
 
-/** Without a result, the rows have to be brought together first. */
+/** Returns undefined if the query cannot be split, so that its rows must be gathered first. */
 export const splitQuery = async (
   query: Query,
   functions: Functions,
@@ -48,7 +52,8 @@ export const splitQuery = async (
   if (targets.length !== fields.length) return undefined;
   const names = fields.map(({ name }) => name);
   const groups = groupClause.map((node) => resolveGroupItem(node, targets, query));
-  // As an item of GROUP BY, ORDER BY or LIMIT, a constant means something else than in the list of columns.
+  // A constant in GROUP BY, ORDER BY or LIMIT means something different from one in the select
+  // list.
   if (groups.some((group) => "A_Const" in group)) return undefined;
   const isAggregate = (node: Node) =>
     "FuncCall" in node &&
@@ -67,8 +72,8 @@ export const splitQuery = async (
     "ColumnRef" in node &&
     getNameParts(node.ColumnRef).length === 1 &&
     names.includes(getNameParts(node.ColumnRef)[0]);
-  // A bare name in the query's own ORDER BY or DISTINCT ON means a column of the answer first. In the ORDER BY of a window or
-  // an aggregate, it always means a column of a table.
+  // A bare name in the query's own ORDER BY or DISTINCT ON means a result column first. In the
+  // ORDER BY of a window or an aggregate, it always means a table column.
   const sortKeys = (rest.sortClause ?? []).map((item) =>
     "SortBy" in item ? item.SortBy.node! : item,
   );
@@ -76,6 +81,7 @@ export const splitQuery = async (
   const rewrite = (replace: (node: Node) => Node | undefined): SelectStmt =>
     replaceNodes(rest, (node) => (outputNames.has(node) ? node : replace(node)));
 
+  // Collect the aggregates, and check that every other column is grouped.
   const aggregates: Node[] = [];
   let isCovered = true;
   rewrite((node) => {
@@ -90,6 +96,7 @@ export const splitQuery = async (
   const isGrouped = groups.length > 0 || aggregates.length > 0 || rest.havingClause !== undefined;
   if (isGrouped && (!isCovered || groups.length + aggregates.length === 0)) return undefined;
 
+  // If possible, the sites return partial aggregates.
   const partials =
     isGrouped && findNodes(groups, "GroupingSet").length === 0
       ? aggregates.map(toPartialAggregates)
@@ -129,17 +136,17 @@ export const splitQuery = async (
     }
   }
 
-  // The sites return joined rows.
+  // Otherwise the sites return joined rows.
   const columns: Node[] = [];
   const nameOf = (node: Node): string | undefined => {
     const column = "ColumnRef" in node ? query.resolve(node.ColumnRef) : undefined;
     return column && `${column.reference.alias}.${column.name}`;
   };
-  let isClear = true;
+  let allResolved = true;
   const rename = (node: Node): Node | undefined => {
     const name = nameOf(node);
     if (name === undefined || Buffer.byteLength(name) > MAX_NAME_BYTES) {
-      if ("ColumnRef" in node) isClear = false;
+      if ("ColumnRef" in node) allResolved = false;
       return undefined;
     }
     if (!columns.some((known) => nameOf(known) === name)) columns.push(node);
@@ -150,7 +157,7 @@ export const splitQuery = async (
     ...answers,
     ...(groups.length === 0 ? {} : { groupClause: replaceNodes(groups, rename) }),
   };
-  if (!isClear) return undefined;
+  if (!allResolved) return undefined;
   const targetList = columns.map((val) => ({ ResTarget: { name: nameOf(val)!, val } }));
   const one: Node = { ResTarget: { name: "one", val: parseExpression("1") } };
   return {
@@ -170,7 +177,7 @@ const parseExpression = (text: string): Node => {
   return stripPositions(target.ResTarget.val!);
 };
 
-/** What the query returns, with a column for each `*`. */
+/** Returns the select list, with each `*` expanded to columns. */
 const expandTargets = ({ select, references }: Query): readonly Node[] =>
   (select.targetList ?? []).flatMap((node) => {
     const value = "ResTarget" in node ? node.ResTarget.val! : node;
@@ -181,7 +188,10 @@ const expandTargets = ({ select, references }: Query): readonly Node[] =>
       .flatMap(({ alias, table }) => table.columns.map((column) => createColumnRef(alias, column)));
   });
 
-/** GROUP BY also takes the number of a column of the answer, or its name if no table has such a column. */
+/**
+ * Resolves an item of GROUP BY. It may be the position of a result column, or that column's name if
+ * no table has such a column.
+ */
 const resolveGroupItem = (
   node: Node,
   targets: readonly Node[],
@@ -197,21 +207,26 @@ const resolveGroupItem = (
   return named !== undefined && "ResTarget" in named ? named.ResTarget.val! : node;
 };
 
-/** What each site computes for an aggregate, if the results can be combined. */
+/**
+ * Returns the partial aggregates that each site computes, or undefined if they cannot be combined.
+ */
 const toPartialAggregates = (node: Node): readonly Node[] | undefined => {
   if (!("FuncCall" in node)) return undefined;
   const call: NodeOf<"FuncCall"> = node.FuncCall;
   if (call.agg_distinct || call.agg_order || call.agg_within_group) return undefined;
-  const as = (name: string): Node => ({
+  const callWithName = (name: string): Node => ({
     FuncCall: { ...call, funcname: [{ String: { sval: name } }] },
   });
-  if (getFunctionName(call) === "avg") return [as("sum"), as("count")];
+  if (getFunctionName(call) === "avg") return [callWithName("sum"), callWithName("count")];
   return /^(count|sum|min|max|bool_and|bool_or|every)$/.test(getFunctionName(call))
     ? [node]
     : undefined;
 };
 
-/** Sums of floating-point numbers depend on their order, so the sites do not add them up. */
+/**
+ * Returns the expression that combines partial aggregates. There is none for floating-point sums,
+ * which depend on the order of addition.
+ */
 const toFinalAggregate = (
   node: Node,
   first: string,

@@ -11,7 +11,7 @@ import {
 } from "./sites.ts";
 import { type Fragment, findFragmentsWith, type Table } from "./table.ts";
 
-/** Files are found from this folder. */
+/** Creates and fills the schemas of all sites. Paths of row files are relative to `folder`. */
 export const storeTables = async (
   sql: Sql,
   tables: Iterable<Table>,
@@ -65,7 +65,7 @@ const storeFragment = async (sql: Sql, table: Table, fragment: Fragment): Promis
 const formatOwnerCondition = ({ placedBy }: Table, site: string, owner: string): string =>
   `${quoteName(placedBy!.column)} in (select ${quoteName(placedBy!.ownerKey)} from "${getSiteSchema(site)}"."${owner}")`;
 
-/** Completeness and disjointness: each value is in exactly one fragment. */
+/** Checks completeness and disjointness: each value of the column is in exactly one fragment. */
 const checkFragmentation = async (sql: Sql, table: Table, column: string): Promise<void> => {
   const key = quoteNames(table.key);
   const fragments = findFragmentsWith(table, column);

@@ -1,4 +1,7 @@
-/** How the sites of a query work together, from the most bytes to the fewest, as a rule. */
+// The names of the query strategies. They have their own file so that `--help` can list them
+// without loading the query engine.
+
+/** The strategies, roughly from the most bytes moved to the fewest. */
 export const STRATEGIES = [
   "ship-whole",
   "push-down",
@@ -7,4 +10,15 @@ export const STRATEGIES = [
   "broadcast",
   "collocated",
 ] as const;
+
+/**
+ * A way to run a distributed query.
+ *
+ * - `ship-whole` sends whole tables to the answering site.
+ * - `push-down` sends only the rows and columns that the query needs.
+ * - `semi-join` first sends join values, so that only matching rows are sent.
+ * - `bloom` does the same with a Bloom filter of the values.
+ * - `broadcast` sends the other tables to the sites of one table, which join them.
+ * - `collocated` joins at the sites, which already store matching rows together.
+ */
 export type StrategyName = (typeof STRATEGIES)[number];

@@ -1,4 +1,5 @@
-// The syntax tree of PostgreSQL's own parser, where each node is wrapped in its kind: `{ ColumnRef: { … } }`.
+// Helpers for the syntax trees of PostgreSQL's parser, in which each node is wrapped in its kind:
+// `{ ColumnRef: { … } }`.
 import type { Node } from "libpg-query";
 import { POSITION_FIELD, printSql } from "./print-sql.ts";
 
@@ -8,7 +9,7 @@ export type NodeOf<K extends Kind> =
 
 const isObject = (tree: unknown): tree is object => typeof tree === "object" && tree !== null;
 
-/** All nodes of a kind, in the order of the text. */
+/** Returns all nodes of a kind, in the order of the text. */
 export const findNodes = <K extends Kind>(tree: unknown, kind: K): readonly NodeOf<K>[] => {
   if (!isObject(tree)) return [];
   return Object.entries(tree).flatMap(([name, value]) => [
@@ -17,7 +18,10 @@ export const findNodes = <K extends Kind>(tree: unknown, kind: K): readonly Node
   ]);
 };
 
-/** Replaces nodes. Where `replace` returns nothing, the node stays, and its parts are looked at. */
+/**
+ * Copies a tree with nodes replaced. If `replace` returns undefined, the node's children are
+ * visited.
+ */
 export const replaceNodes = <T>(tree: T, replace: (node: Node) => Node | undefined): T => {
   if (Array.isArray(tree)) return tree.map((each) => replaceNodes(each, replace)) as T;
   if (!isObject(tree)) return tree;
@@ -28,7 +32,7 @@ export const replaceNodes = <T>(tree: T, replace: (node: Node) => Node | undefin
   return (replace(tree as unknown as Node) ?? parts()) as T;
 };
 
-/** Without the places in the text, equal expressions are equal trees. */
+/** Removes text positions, so that equal expressions have equal trees. */
 export const stripPositions = <T>(tree: T): T =>
   JSON.parse(
     JSON.stringify(tree, (name, value) => (POSITION_FIELD.test(name) ? undefined : value)),
@@ -43,7 +47,7 @@ export const createColumnRef = (...names: readonly string[]): Node => ({
   ColumnRef: { fields: names.map((sval) => ({ String: { sval } })) },
 });
 
-/** The parts of a name, with `*` for all columns. */
+/** Returns the parts of a qualified column name, with `*` for all columns. */
 export const getNameParts = ({ fields = [] }: NodeOf<"ColumnRef">): readonly string[] =>
   fields.map((field) => ("String" in field ? (field.String.sval ?? "") : "*"));
 
@@ -52,7 +56,7 @@ export const getFunctionName = ({ funcname = [] }: NodeOf<"FuncCall">): string =
   return last !== undefined && "String" in last ? (last.String.sval ?? "") : "";
 };
 
-/** The conditions that all have to hold. */
+/** Splits a condition at its top-level ANDs. */
 export const splitConjunction = (node: Node | undefined): readonly Node[] => {
   if (node === undefined) return [];
   if ("BoolExpr" in node && node.BoolExpr.boolop === "AND_EXPR")
@@ -62,7 +66,7 @@ export const splitConjunction = (node: Node | undefined): readonly Node[] => {
 
 export const TRUE: Node = { A_Const: { boolval: { boolval: true } } };
 
-/** All conditions in one. */
+/** Joins conditions with AND. */
 export const createConjunction = (conditions: readonly Node[]): Node => {
   if (conditions.length === 0) return TRUE;
   return conditions.length === 1

@@ -1,58 +1,69 @@
-// Tables and their fragments, with all defaults filled in.
+// Table declarations: the format that users write, and its resolution into tables and fragments
+// with all defaults filled in.
 import { z } from "zod";
 import { formatIssues } from "../../kit/schema.ts";
 import { QueryError } from "./query-error.ts";
-
-// What users write: tables, and where their fragments are stored.
 
 const nameSchema = z
   .string()
   .regex(
     /^[a-z_][a-z0-9_]{0,39}$/,
-    "a name has up to 40 lower-case letters, digits and _, and starts with no digit",
+    "a name must have 1 to 40 lower-case letters, digits or _, and must not start with a digit",
   );
 const siteSchema = z
   .string()
-  .regex(/^[\w-]{1,40}$/, "the name of a site has up to 40 letters, digits, - and _");
+  .regex(/^[\w-]{1,40}$/, "a site name must have 1 to 40 letters, digits, - or _");
 const typeSchema = z
   .string()
-  .regex(/^[a-zA-Z][\w ]*(\(\d+(, *\d+)?\))?[\w ]*(\[\])?$/, "expected a type of PostgreSQL");
+  .regex(/^[a-zA-Z][\w ]*(\(\d+(, *\d+)?\))?[\w ]*(\[\])?$/, "expected a PostgreSQL type");
 
 const fragmentSchema = z.strictObject({
   site: siteSchema,
   /** The rows of a horizontal fragment, as a condition in SQL. The default is all rows. */
   where: z.string().optional(),
-  /** The columns of a vertical fragment. Each fragment has the key as well. The default is all columns. */
+  /**
+   * The columns of a vertical fragment. Each fragment has the key as well. The default is all
+   * columns.
+   */
   columns: z.array(nameSchema).min(1).optional(),
-  /** The fraction of the rows, for tables of which only the size is known. */
+  /** The fragment's fraction of the rows, for a table that declares only its size. */
   share: z.number().min(0).max(1).optional(),
 });
 
 const tableSchema = z.strictObject({
   columns: z.record(nameSchema, typeSchema),
   key: z.union([nameSchema, z.array(nameSchema).min(1)]),
-  /** Where the table is stored, if it is not divided. */
+  /** The site that stores the table, if it is not fragmented. */
   site: siteSchema.optional(),
   fragments: z
     .union([
       z.array(fragmentSchema).min(1),
-      /** Each row is stored with the row of another table that its column refers to. */
+      /**
+       * Derived fragmentation: each row is stored with the row of table `like` that its column `by`
+       * refers to.
+       */
       z.strictObject({ like: nameSchema, by: nameSchema }),
     ])
     .optional(),
   /** The rows, or a file with them: CSV with a header, or a JSON array of objects. */
   rows: z.union([z.string(), z.array(z.record(z.string(), z.unknown()))]).optional(),
-  /** The order of day, month and year in dates such as 04.03.2024. Without it, an ambiguous date is an error. */
+  /**
+   * The order of day, month and year in dates such as 04.03.2024. Without it, an ambiguous date is
+   * an error.
+   */
   dateOrder: z.enum(["DMY", "MDY", "YMD"]).optional(),
-  /** The character before the fraction of a number that is written as text. The default is the point. */
+  /**
+   * The character before the fraction of a number that is written as text. The default is the
+   * point.
+   */
   decimalSeparator: z.enum([".", ","]).optional(),
-  /** Instead of rows: how large the table is. Such tables can be planned for, and not read. */
+  /** The table's size, instead of its rows. Queries on it can be planned, but not run. */
   size: z
     .strictObject({
       rows: z.number().int().min(0),
       /** The average size of a value in bytes. */
       bytes: z.record(nameSchema, z.number().min(0)).optional(),
-      /** The number of different values. */
+      /** The number of distinct values. */
       distinct: z.record(nameSchema, z.number().int().min(1)).optional(),
     })
     .optional(),
@@ -65,18 +76,18 @@ export type TablesFile = z.input<typeof fileSchema>;
 export type DeclaredTable = TablesFile["tables"][string];
 
 export const parseTablesFile = (value: unknown): TablesFile => {
-  const read = fileSchema.safeParse(value);
-  if (read.success) return read.data;
-  throw new QueryError(`the tables are not declared correctly: ${formatIssues(read.error)}`);
+  const parsed = fileSchema.safeParse(value);
+  if (parsed.success) return parsed.data;
+  throw new QueryError(`invalid table declarations: ${formatIssues(parsed.error)}`);
 };
 
 export interface Fragment {
   readonly name: string;
   readonly site: string;
-  /** Without the key, which every fragment has. */
+  /** The columns apart from the key, which every fragment has. */
   readonly columns: readonly string[];
   readonly where?: string;
-  /** The fragment of the other table that the rows belong to. */
+  /** With derived fragmentation, the fragment of the other table that these rows follow. */
   readonly owner?: string;
   readonly share: number;
 }
@@ -99,11 +110,11 @@ export interface Table {
   readonly size: DeclaredTable["size"];
 }
 
-/** The declared tables. A table comes after the one that its rows are stored with. */
+/** Resolves all tables. A derived table comes after the table that it follows. */
 export const resolveTables = ({ tables }: TablesFile): ReadonlyMap<string, Table> => {
-  const done = new Map<string, Table>();
+  const resolved = new Map<string, Table>();
   const add = (name: string, path: readonly string[]): Table => {
-    const known = done.get(name);
+    const known = resolved.get(name);
     if (known !== undefined) return known;
     if (path.includes(name))
       throw new QueryError(
@@ -112,25 +123,25 @@ export const resolveTables = ({ tables }: TablesFile): ReadonlyMap<string, Table
     const declared = tables[name];
     const { fragments } = declared;
     if (fragments === undefined || Array.isArray(fragments)) {
-      const made = resolvePrimaryTable(name, declared);
-      done.set(name, made);
-      return made;
+      const table = resolvePrimaryTable(name, declared);
+      resolved.set(name, table);
+      return table;
     }
     if (!(fragments.like in tables))
       throw new QueryError(
         `${name} is stored like ${fragments.like}, which is not declared; tables: ${Object.keys(tables)}`,
       );
-    const made = resolveDerivedTable(
+    const table = resolveDerivedTable(
       name,
       declared,
       add(fragments.like, [...path, name]),
       fragments.by,
     );
-    done.set(name, made);
-    return made;
+    resolved.set(name, table);
+    return table;
   };
   for (const name of Object.keys(tables)) add(name, []);
-  return done;
+  return resolved;
 };
 
 const resolveCommonFields = (
@@ -160,7 +171,7 @@ const resolvePrimaryTable = (name: string, declared: DeclaredTable): Table => {
   const { site, fragments } = declared;
   if ((site === undefined) === (fragments === undefined))
     throw new QueryError(`${name} needs either a site or fragments`);
-  const others = table.columns.filter((column) => !table.key.includes(column));
+  const nonKeyColumns = table.columns.filter((column) => !table.key.includes(column));
   const list = Array.isArray(fragments) ? fragments : [{ site: site! }];
   const slices = new Set(list.map(({ where }) => where)).size;
   return {
@@ -173,7 +184,7 @@ const resolvePrimaryTable = (name: string, declared: DeclaredTable): Table => {
         name: `${name}:${i + 1}`,
         site,
         columns:
-          columns === undefined ? others : others.filter((column) => columns.includes(column)),
+          columns === undefined ? nonKeyColumns : nonKeyColumns.filter((column) => columns.includes(column)),
         ...(where === undefined ? {} : { where }),
         share: share ?? 1 / slices,
       };
@@ -208,13 +219,13 @@ const resolveDerivedTable = (
   };
 };
 
-/** The fragments that have a column. Each row is in exactly one of them. */
+/** Returns the fragments that hold a column. Each row is in exactly one of them. */
 export const findFragmentsWith = (table: Table, column: string): readonly Fragment[] =>
   table.key.includes(column)
     ? findCoveringFragments(table)
     : table.fragments.filter(({ columns }) => columns.includes(column));
 
-/** Fragments that have every row once, for queries that need no column, or only the key. */
+/** Returns fragments that hold every row once, for queries that need at most the key. */
 export const findCoveringFragments = (table: Table): readonly Fragment[] => {
   const column = table.columns.find((each) => !table.key.includes(each));
   return column === undefined ? table.fragments : findFragmentsWith(table, column);

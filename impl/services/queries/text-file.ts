@@ -1,3 +1,4 @@
+// Reads the text and JSON files that hold table declarations and rows.
 import { readFile } from "node:fs/promises";
 import { QueryError } from "./query-error.ts";
 

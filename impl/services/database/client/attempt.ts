@@ -1,4 +1,5 @@
-// What both isolation levels have in common: a transaction has a name and a home, takes part in shards, and ends in all of them.
+// One attempt of a transaction, with the logic that both isolation levels share: its name, its home
+// shard, its heartbeats, and its commit or abort at every shard that it involved.
 import { formatTransactionName, getHomeShard, type KeyValue } from "../schema.ts";
 import { HEARTBEAT_MS } from "./cleanup.ts";
 import type { ClientContext } from "./context.ts";
@@ -7,33 +8,33 @@ import type { ShardAnswer } from "./group-client.ts";
 import { resumeStalledMoves } from "./range-moves.ts";
 import { backoff } from "./timing.ts";
 
-/** One try of a transaction, as an isolation level runs it. */
+/** One attempt of a transaction. `locking.ts` and `snapshots.ts` implement this. */
 export interface IsolatedAttempt {
-  /** The rows before `until`, which is where an answer ended because it was long enough. */
+  /** Reads one page of rows. The result's `until` is where the page ends. */
   read(
     from: string,
     until: string | null,
-    most: number,
+    maxRows: number,
   ): Promise<{ readonly rows: KeyValue[]; readonly until: string | null }>;
-  /** Throws `Again` if it was aborted. */
+  /** Commits the writes. Throws `Again` if the transaction was aborted. */
   commit(writes: readonly KeyValue[]): Promise<void>;
-  /** Nothing of it stays. */
+  /** Discards the attempt and releases its locks. */
   abort(): void;
 }
 
 export class Attempt {
   readonly surroundings: ClientContext;
-  readonly #since: number;
+  readonly #startMs: number;
   #name = "";
-  /** Its home knows of it. */
+  /** Whether the home shard knows the transaction. */
   hasBegun = false;
-  /** Shards that may hold something for it. */
+  /** Shards that may hold locks or prepared writes for the transaction. */
   readonly involved = new Set<number>();
-  #stop: () => void = () => undefined;
+  #stopHeartbeats: () => void = () => undefined;
 
-  constructor(surroundings: ClientContext, since: number) {
+  constructor(surroundings: ClientContext, startMs: number) {
     this.surroundings = surroundings;
-    this.#since = since;
+    this.#startMs = startMs;
   }
 
   get name(): string {
@@ -43,56 +44,65 @@ export class Attempt {
     return getHomeShard(this.#name);
   }
 
-  /** The name with which to ask a shard: until the transaction has begun, that shard would be its home. */
+  /**
+   * Returns the name to use at a shard. Until the transaction has begun, this makes that shard its
+   * home.
+   */
   nameAt(shard: number): string {
     const { random } = this.surroundings.time;
     const digits = () => random().toString(36).slice(2);
-    if (!this.hasBegun) this.#name = formatTransactionName(this.#since, digits() + digits(), shard);
+    if (!this.hasBegun) this.#name = formatTransactionName(this.#startMs, digits() + digits(), shard);
     return this.#name;
   }
 
-  /** From now on others may wait for it, and want to know that it is alive. */
+  /** Marks the transaction as begun, and starts the heartbeats that show waiters it is alive. */
   begun(): void {
     if (this.hasBegun) return;
     this.hasBegun = true;
     const { ask, time } = this.surroundings;
-    this.#stop = time.every(HEARTBEAT_MS, () => {
+    this.#stopHeartbeats = time.every(HEARTBEAT_MS, () => {
       ask.shard(this.home, { type: "renew", transaction: this.name }).catch(() => undefined);
     });
   }
 
-  /** A shard does not have the range, or not for long. */
-  async misrouted(turn: number): Promise<void> {
+  /** Handles a shard that does not own the range, or is about to hand it over. */
+  async misrouted(retry: number): Promise<void> {
     if (this.involved.size === 0) await resumeStalledMoves(this.surroundings);
     else {
-      // Those who hold locks must not wait for a range that moves: it may wait for them.
+      // A transaction that holds locks must not wait for a move, which may be waiting for it.
       const { ranges } = await this.surroundings.routes.table(true);
       if (ranges.some(({ source }) => source !== null)) throw new Again("moved");
     }
-    await backoff(this.surroundings, turn);
+    await backoff(this.surroundings, retry);
   }
 
-  /** It has committed at its home. The others hear of it meanwhile, and whoever meets it there asks its home. */
+  /**
+   * Notifies the other shards of the commit in the background. Until then, any client that meets
+   * the transaction's locks asks its home.
+   */
   committed(at: number, shards: readonly number[]): void {
-    this.#stop();
+    this.#stopHeartbeats();
     const { endings } = this.surroundings;
     endings.later(() => endings.finish({ name: this.name, at }, shards));
   }
 
-  /** Its home says first whether it may have committed after all: nobody else may undo anything then. */
+  /**
+   * Aborts in the background. It asks the home first, because the transaction may have committed
+   * after all, and then no shard may undo it.
+   */
   abort(): void {
-    this.#stop();
+    this.#stopHeartbeats();
     const { ask, endings } = this.surroundings;
     const { name } = this;
     if (name === "") return;
     const others = [...this.involved].filter((shard) => shard !== this.home);
     endings.later(async () => {
-      const fate = await ask.shard(this.home, { type: "abort", transaction: name });
-      await endings.finish({ name, at: fate.type === "committed" ? fate.at : null }, others);
+      const outcome = await ask.shard(this.home, { type: "abort", transaction: name });
+      await endings.finish({ name, at: outcome.type === "committed" ? outcome.at : null }, others);
     });
   }
 
-  /** Asks the home for what decides the transaction. */
+  /** Sends the home the command that commits. If no answer arrives, the outcome is unknown. */
   async decided(command: Parameters<ClientContext["ask"]["shard"]>[1]): Promise<ShardAnswer> {
     try {
       return await this.surroundings.ask.shard(this.home, command);
@@ -102,21 +112,24 @@ export class Attempt {
   }
 }
 
-/** UTF-16 units in a request at most: a node takes 1 MB. */
+/** Maximum UTF-16 units of keys and values in a request. A node accepts requests of 1 MB. */
 const MAX_REQUEST_LENGTH = 300_000;
 
-/** A list of writes, in parts that fit into a request each. At least one, which may be empty. */
+/**
+ * Splits writes into parts that each fit into a request. It returns at least one part, which may be
+ * empty.
+ */
 export const splitWrites = (writes: readonly KeyValue[]): KeyValue[][] => {
   const parts: KeyValue[][] = [[]];
   let length = 0;
   for (const write of writes) {
-    const own = write.key.length + (write.value?.length ?? 0);
-    if (length + own > MAX_REQUEST_LENGTH) {
+    const writeLength = write.key.length + (write.value?.length ?? 0);
+    if (length + writeLength > MAX_REQUEST_LENGTH) {
       parts.push([]);
       length = 0;
     }
     parts[parts.length - 1].push(write);
-    length += own;
+    length += writeLength;
   }
   return parts;
 };

@@ -1,36 +1,40 @@
 /**
- * Ends the transactions of clients that are gone. Their decision is at their home, or none was made: then they abort.
+ * Finishes transactions at their shards. `BackgroundCleanup` finishes this client's own, so that
+ * the caller need not wait. `AbandonedTransactions` finishes those of clients that are gone: it
+ * applies the decision at their home shard, or aborts them if there is none.
  *
- * Spec: specs/commit/two-phase-commit-recovery/, where a participant takes over from the coordinator.
+ * Spec: specs/commit/two-phase-commit-recovery/, where a participant takes over from the
+ *       coordinator.
  */
 import { getHomeShard } from "../schema.ts";
 import type { GroupClient } from "./group-client.ts";
 import type { Timing } from "./timing.ts";
 
-// What is left to be done for a transaction whose outcome is known. Its client need not wait for that.
-
 interface DecidedTransaction {
   readonly name: string;
-  /** The number of the commit; null if it has aborted. */
+  /** The commit number, or null if the transaction aborted. */
   readonly at: number | null;
 }
 
-/** Milliseconds in which those are collected that their homes can forget. */
+/** How long finished transactions are collected before their home is told to forget them. */
 const FORGET_BATCH_MS = 200;
 
 export class BackgroundCleanup {
-  readonly #ask: GroupClient;
+  readonly #groups: GroupClient;
   readonly #time: Timing;
   readonly #running = new Set<Promise<void>>();
-  /** By home. */
-  readonly #forgotten = new Map<number, string[]>();
+  /** The current batch of transactions to forget, by home shard. */
+  readonly #batches = new Map<number, string[]>();
 
   constructor(ask: GroupClient, time: Timing) {
-    this.#ask = ask;
+    this.#groups = ask;
     this.#time = time;
   }
 
-  /** Where an answer is missing, whoever meets the transaction there goes on. */
+  /**
+   * Runs a task in the background. Failures are ignored, because the next client that meets the
+   * transaction finishes it.
+   */
   later(run: () => Promise<void>): void {
     const running = run()
       .catch(() => undefined)
@@ -38,36 +42,37 @@ export class BackgroundCleanup {
     this.#running.add(running);
   }
 
-  /** Tells the shards. If it has committed, its home then need not remember it any more. */
+  /** Tells the shards the outcome. After that, the home can forget a committed transaction. */
   async finish({ name, at }: DecidedTransaction, shards: readonly number[]): Promise<void> {
     await Promise.all(
-      shards.map((shard) => this.#ask.shard(shard, { type: "finish", transaction: name, at })),
+      shards.map((shard) => this.#groups.shard(shard, { type: "finish", transaction: name, at })),
     );
     if (at !== null && shards.length > 0) this.#forget(name);
   }
 
-  /** Done when nothing is left to do, or when that takes too long. */
-  async settled(milliseconds: number): Promise<void> {
-    const end = this.#time.now() + milliseconds;
+  /** Waits until all background tasks have ended, or until the timeout. */
+  async settled(timeoutMs: number): Promise<void> {
+    const end = this.#time.now() + timeoutMs;
     while (this.#running.size > 0 && this.#time.now() < end) await this.#time.sleep(10);
   }
 
   #forget(name: string): void {
     const home = getHomeShard(name);
-    const names = this.#forgotten.get(home);
+    const names = this.#batches.get(home);
     if (names !== undefined) return void names.push(name);
     const transactions = [name];
-    this.#forgotten.set(home, transactions);
+    this.#batches.set(home, transactions);
     this.later(async () => {
       await this.#time.sleep(FORGET_BATCH_MS);
-      this.#forgotten.delete(home);
-      await this.#ask.shard(home, { type: "forget", transactions });
+      this.#batches.delete(home);
+      await this.#groups.shard(home, { type: "forget", transactions });
     });
   }
 }
 
-/** Milliseconds between two signs of life, and without one until a client counts as gone. */
+/** The interval between a transaction's heartbeats. */
 export const HEARTBEAT_MS = 1_000;
+/** A transaction counts as abandoned after this long without a heartbeat. */
 const ABANDONED_AFTER_MS = 5_000;
 
 interface RecoveryContext {
@@ -81,38 +86,41 @@ interface HeartbeatSample {
 }
 
 export class AbandonedTransactions {
-  readonly #surroundings: RecoveryContext;
-  readonly #seen = new Map<string, HeartbeatSample>();
+  readonly #context: RecoveryContext;
+  readonly #samples = new Map<string, HeartbeatSample>();
 
-  constructor(surroundings: RecoveryContext) {
-    this.#surroundings = surroundings;
+  constructor(context: RecoveryContext) {
+    this.#context = context;
   }
 
-  /** Looks after a transaction that stands in the way at a shard, and ends it there if nobody else will. */
+  /**
+   * Checks a transaction that blocks this client at a shard, and finishes it there if it is decided
+   * or abandoned.
+   */
   async look(name: string, shard: number): Promise<void> {
-    const { ask } = this.#surroundings;
+    const { ask } = this.#context;
     const home = getHomeShard(name);
-    let fate = await ask.shard(home, { type: "fate", transaction: name });
-    if (fate.type === "open") {
-      if (!this.#isSilent(name, fate.beat)) return;
-      fate = await ask.shard(home, { type: "abort", transaction: name });
+    let outcome = await ask.shard(home, { type: "fate", transaction: name });
+    if (outcome.type === "open") {
+      if (!this.#isSilent(name, outcome.beat)) return;
+      outcome = await ask.shard(home, { type: "abort", transaction: name });
     }
-    this.#seen.delete(name);
-    const [at, shards] = fate.type === "committed" ? [fate.at, fate.shards] : [null, []];
+    this.#samples.delete(name);
+    const [at, shards] = outcome.type === "committed" ? [outcome.at, outcome.shards] : [null, []];
     await Promise.all(
       [shard, ...shards].map((one) => ask.shard(one, { type: "finish", transaction: name, at })),
     );
-    if (fate.type === "committed") await ask.shard(home, { type: "forget", transactions: [name] });
+    if (outcome.type === "committed") await ask.shard(home, { type: "forget", transactions: [name] });
   }
 
   #isSilent(name: string, beat: number): boolean {
-    const now = this.#surroundings.time.now();
-    const seen = this.#seen.get(name);
-    if (seen?.beat === beat) return now - seen.at >= ABANDONED_AFTER_MS;
-    this.#seen.set(name, { beat, at: now });
-    // Those that ended by themselves.
-    for (const [other, { at }] of this.#seen)
-      if (now - at > 10 * ABANDONED_AFTER_MS) this.#seen.delete(other);
+    const now = this.#context.time.now();
+    const sample = this.#samples.get(name);
+    if (sample?.beat === beat) return now - sample.at >= ABANDONED_AFTER_MS;
+    this.#samples.set(name, { beat, at: now });
+    // Drop the samples of transactions that ended without this client's help.
+    for (const [other, { at }] of this.#samples)
+      if (now - at > 10 * ABANDONED_AFTER_MS) this.#samples.delete(other);
     return false;
   }
 }

@@ -1,37 +1,42 @@
+// The errors of a transaction: `Again` triggers a retry, and `TransactionFailed` reaches the
+// caller.
 import { RequestFailed } from "../../../runtime/tcp/request-failed.ts";
 
-/** Why a transaction was aborted and is tried again. */
+/** The reason why a transaction was aborted and is retried. */
 export type Reason =
-  /** It waited in a circle with others, and was the youngest of them. */
+  /** It was the youngest transaction in a deadlock. */
   | "deadlock"
-  /** With snapshots: another transaction has written the same keys since this one began. */
+  /** With snapshot isolation: another transaction wrote the same keys after this one began. */
   | "conflict"
-  /** A range of keys was on its way to another shard. */
+  /** A key range was moving to another shard. */
   | "moved"
-  /** It was silent for so long that others believed its client to be gone. */
+  /** It missed heartbeats for so long that another client aborted it. */
   | "abandoned"
   /** Its snapshot was too old. */
   | "old";
 
-/** The transaction is aborted; nothing of it stays. */
+/** The attempt was aborted without any effect, and the transaction should be retried. */
 export class Again extends Error {
   override readonly name = "Again";
   readonly reason: Reason;
 
   constructor(reason: Reason) {
-    super(`the transaction is aborted (${reason}), and tried again once its function has ended`);
+    super(`the transaction was aborted (${reason}), and will be retried once its function returns`);
     this.reason = reason;
   }
 }
 
 const OUTCOME_TEXT = {
-  aborted: "nothing of the transaction was done",
-  unknown: "whether the transaction has committed is unknown",
+  aborted: "the transaction had no effect",
+  unknown: "the transaction may or may not have committed",
 } as const;
 
-/** A transaction did not commit: `aborted`. `unknown`: it may have, but no node answered in time. */
+/** A transaction did not commit, or its outcome is unknown. */
 export class TransactionFailed extends Error {
   override readonly name = "TransactionFailed";
+  /**
+   * `aborted`: it had no effect. `unknown`: it may have committed, but no node answered in time.
+   */
   readonly outcome: keyof typeof OUTCOME_TEXT;
 
   constructor(outcome: keyof typeof OUTCOME_TEXT, why: string) {
@@ -40,11 +45,15 @@ export class TransactionFailed extends Error {
   }
 }
 
-/** A request that had no answer, as a failure of its transaction. `decides`: once it is done, the transaction has committed. */
-export const toTransactionFailure = (error: unknown, decides = false): unknown => {
+/**
+ * Converts an unanswered request into a `TransactionFailed`, and returns other errors unchanged.
+ * The outcome can be unknown only if the request was the one that commits.
+ */
+export const toTransactionFailure = (error: unknown, isCommitRequest = false): unknown => {
   if (!(error instanceof RequestFailed)) return error;
   return new TransactionFailed(
-    decides && error.outcome === "unknown" ? "unknown" : "aborted",
+    isCommitRequest && error.outcome === "unknown" ? "unknown" : "aborted",
+    // Drop the request's own outcome, which follows the last colon.
     error.message.replace(/: [^:]*$/, ""),
   );
 };

@@ -1,4 +1,4 @@
-// How clients ask the groups of the database, by a connection or inside the node's own process.
+// Sends commands to the database's Raft groups, over a connection or to a node in this process.
 import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-commands.ts";
 import type { Union } from "../../../kit/schema.ts";
 import type { directory } from "../directory.ts";
@@ -7,13 +7,13 @@ import type { shard } from "../shard.ts";
 export type ShardAnswer = Union<(typeof shard)["results"]>;
 export type DirectoryAnswer = Union<(typeof directory)["results"]>;
 
-/** The groups, by kind: there is one directory. */
+/** There is one directory group, and one group for each shard. */
 type GroupKind = "directory" | "shard";
 
 export interface GroupClient {
   readonly directory: (command: Union<(typeof directory)["commands"]>) => Promise<DirectoryAnswer>;
   readonly shard: (of: number, command: Union<(typeof shard)["commands"]>) => Promise<ShardAnswer>;
-  /** What can be asked of any group of Raft. */
+  /** Sends a membership command, which every Raft group understands. */
   readonly cluster: (
     kind: GroupKind,
     of: number,
@@ -30,14 +30,14 @@ interface Answer {
 export const createGroupClient = (
   request: (command: { readonly type: string }) => Promise<unknown>,
 ): GroupClient => {
-  const ask = async (type: GroupKind, of: number, command: object): Promise<never> => {
+  const send = async (type: GroupKind, of: number, command: object): Promise<never> => {
     const { result, why } = (await request({ type, of, command } as { type: string })) as Answer;
     if (result === undefined) throw new RangeError(`refused: ${why}`);
     return result as never;
   };
   return {
-    directory: (command) => ask("directory", 0, command),
-    shard: (of, command) => ask("shard", of, command),
-    cluster: ask,
+    directory: (command) => send("directory", 0, command),
+    shard: (of, command) => send("shard", of, command),
+    cluster: send,
   };
 };

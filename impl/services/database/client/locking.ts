@@ -1,8 +1,10 @@
 /**
- * Serializable: what a transaction reads is locked against writes, what it writes is locked when it commits, and all locks are held to
- * the end.
+ * Serializable isolation by strict two-phase locking. Reads take shared locks, writes take
+ * exclusive locks at commit time, and all locks are held until the transaction ends.
  *
- * Spec: specs/transactions/two-phase-locking.ts, and specs/commit/two-phase-commit.ts for the end.
+ * Spec: specs/transactions/two-phase-locking.ts; specs/commit/two-phase-commit.ts for the commit;
+ *       specs/transactions/deadlock-detection.ts with a central detector, a role that each waiting
+ *       transaction plays here.
  */
 import { lockManager, type Wait } from "../../../transactions/lock-manager.ts";
 import type { KeyValue } from "../schema.ts";
@@ -12,14 +14,7 @@ import { Again } from "./errors.ts";
 import { earlierEnd } from "./spans.ts";
 import { awaitAll, backoff } from "./timing.ts";
 
-/**
- * A transaction stands in line for a lock. Once that takes a while it looks whether it waits for itself, in a circle, and whether those
- * in front are still there.
- *
- * Spec: specs/transactions/deadlock-detection.ts, with a centre. Here each transaction that waits is one.
- */
-
-/** Turns after which it asks why it still waits: most locks are held for less. */
+/** Most locks are released sooner, so earlier checks would be wasted. */
 const POLLS_BEFORE_DEADLOCK_CHECK = 5;
 
 const fetchWaits = async ({ ask }: ClientContext, shard: number): Promise<readonly Wait[]> => {
@@ -27,26 +22,30 @@ const fetchWaits = async ({ ask }: ClientContext, shard: number): Promise<readon
   return answer.type === "graph" ? answer.waits : [];
 };
 
-/** Done when the transaction waits for nobody at the shard. Throws `Again` if it is the victim of a deadlock. */
+/**
+ * Polls until the transaction waits for nobody at the shard. After a few polls it also checks for
+ * deadlocks and for abandoned lock holders.
+ * @throws Again if it is the victim of a deadlock.
+ */
 export const waitForLock = async (
   surroundings: ClientContext,
   { name, shard }: { readonly name: string; readonly shard: number },
 ): Promise<void> => {
-  for (let turn = 1; ; turn++) {
-    await backoff(surroundings, turn);
-    const here = await fetchWaits(surroundings, shard);
-    const inFront = here.filter(({ from }) => from === name).map(({ to }) => to);
-    if (inFront.length === 0) return;
-    if (turn < POLLS_BEFORE_DEADLOCK_CHECK) continue;
+  for (let retry = 1; ; retry++) {
+    await backoff(surroundings, retry);
+    const localWaits = await fetchWaits(surroundings, shard);
+    const blockers = localWaits.filter(({ from }) => from === name).map(({ to }) => to);
+    if (blockers.length === 0) return;
+    if (retry < POLLS_BEFORE_DEADLOCK_CHECK) continue;
     const { shards } = await surroundings.routes.table();
     const others = Array.from({ length: shards }, (_, of) => of).filter((of) => of !== shard);
     const graph = [
-      here,
+      localWaits,
       ...(await Promise.all(others.map((of) => fetchWaits(surroundings, of)))),
     ].flat();
     if (lockManager.victimOf(lockManager.deadlockOf(graph, name)) === name)
       throw new Again("deadlock");
-    await Promise.all(inFront.map((other) => surroundings.abandoned.look(other, shard)));
+    await Promise.all(blockers.map((other) => surroundings.abandoned.look(other, shard)));
   }
 };
 
@@ -55,13 +54,16 @@ type CommitDecision = { readonly at: number; readonly shards: number[] } | null;
 export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
   const { surroundings } = attempt;
   const { ask, routes } = surroundings;
-  /** Where the last answer ended before the span did: the rest is locked already. */
+  /**
+   * The unread rest of the last span, if its rows did not fit into one answer. It is already
+   * locked.
+   */
   let locked:
     | { readonly from: string; readonly shard: number; readonly until: string | null }
     | undefined;
 
-  const lock: IsolatedAttempt["read"] = async (from, until, most) => {
-    for (let turn = 1; ; turn++) {
+  const lock: IsolatedAttempt["read"] = async (from, until, maxRows) => {
+    for (let retry = 1; ; retry++) {
       const { shard, span } = await routes.firstOf({ from, until });
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
       const answer = await ask.shard(shard, {
@@ -69,10 +71,10 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
         transaction: name,
         begins,
         ...span,
-        most,
+        most: maxRows,
       });
       if (answer.type === "elsewhere" || answer.type === "moving") {
-        await attempt.misrouted(turn);
+        await attempt.misrouted(retry);
         continue;
       }
       attempt.begun();
@@ -88,42 +90,46 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
     }
   };
 
-  const readRows: IsolatedAttempt["read"] = async (from, until, most) => {
-    if (locked?.from !== from) return lock(from, until, most);
+  const readRows: IsolatedAttempt["read"] = async (from, until, maxRows) => {
+    if (locked?.from !== from) return lock(from, until, maxRows);
     // The lock may be left from an earlier call that asked for a wider span.
     const end = earlierEnd(until, locked.until);
     const answer = await ask.shard(locked.shard, {
       type: "read",
       from,
       until: end,
-      most,
+      most: maxRows,
       snapshot: null,
     });
-    // Its lock is gone.
+    // The read was blocked or misrouted, so the lock must have been lost.
     if (answer.type !== "found") throw new Again("abandoned");
     locked = answer.until === locked.until ? undefined : { ...locked, from: answer.until ?? "" };
     return answer;
   };
 
   /**
-   * Other clients abort a transaction that stalls, and release its locks. New rows may then contradict the rows that it read before.
-   * An abort is recorded at the home shard first and is final, so a transaction that is still open there after a read held all its
-   * locks during that read.
+   * Other clients abort a transaction that stalls, and release its locks. New rows may then
+   * contradict the rows that it read before. An abort is recorded at the home shard first and is
+   * final, so a transaction that is still open there after a read held all its locks during that
+   * read.
    */
   const assertLocksHeld = async (): Promise<void> => {
-    const fate = await ask.shard(attempt.home, { type: "fate", transaction: attempt.name });
-    if (fate.type !== "open") throw new Again("abandoned");
+    const outcome = await ask.shard(attempt.home, { type: "fate", transaction: attempt.name });
+    if (outcome.type !== "open") throw new Again("abandoned");
   };
 
-  const read: IsolatedAttempt["read"] = async (from, until, most) => {
+  const read: IsolatedAttempt["read"] = async (from, until, maxRows) => {
     // The first read has no earlier rows to contradict.
     const isFirst = !attempt.hasBegun;
-    const answer = await readRows(from, until, most);
+    const answer = await readRows(from, until, maxRows);
     if (!isFirst) await assertLocksHeld();
     return answer;
   };
 
-  /** At its home a transaction that is prepared everywhere else commits with this. */
+  /**
+   * Prepares writes at a shard. With `commits`, the last part also commits at the home shard, which
+   * requires that all other shards are prepared.
+   */
   const prepare = async (
     shard: number,
     writes: KeyValue[],
@@ -142,7 +148,7 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
     for (;;) {
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
       attempt.involved.add(shard);
-      const wanted = {
+      const command = {
         type: "prepare",
         transaction: name,
         begins,
@@ -150,7 +156,7 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
         snapshot: null,
         commits,
       } as const;
-      const answer = await (commits === null ? ask.shard(shard, wanted) : attempt.decided(wanted));
+      const answer = await (commits === null ? ask.shard(shard, command) : attempt.decided(command));
       if (answer.type === "prepared" || answer.type === "committed") return attempt.begun();
       if (answer.type === "aborted") throw new Again("abandoned");
       if (answer.type !== "waits") throw new Again("moved");
@@ -163,14 +169,14 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
     if (!attempt.hasBegun && writes.length === 0) return;
     const parts = await routes.byShard(writes);
     const home = attempt.hasBegun ? attempt.home : [...parts.keys()][0];
-    const own = parts.get(home) ?? [];
+    const homeWrites = parts.get(home) ?? [];
     const others = [...parts].filter(([shard]) => shard !== home);
-    // Its home has to know of it before anybody else does, or others would take it for aborted.
+    // The home must know the transaction before other shards do, or it would be presumed aborted.
     const isNew = !attempt.hasBegun && others.length > 0;
-    if (isNew) await prepare(home, own, null);
+    if (isNew) await prepare(home, homeWrites, null);
     await awaitAll(others.map(([shard, part]) => prepare(shard, part, null)));
     const shards = [...attempt.involved].filter((shard) => shard !== home);
-    await prepare(home, own, { at: 0, shards });
+    await prepare(home, homeWrites, { at: 0, shards });
     attempt.committed(0, shards);
   };
 

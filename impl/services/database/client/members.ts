@@ -1,11 +1,13 @@
-// How nodes join and leave: one group after the other. Where a group has the change already there is nothing to do, so that whoever was
-// interrupted can ask again.
+// Adds and removes nodes, one Raft group after the other. Groups that already have the change are
+// skipped, so an interrupted call can be repeated.
 import type { ClusterCommand, ClusterResult } from "../../../kit/log/cluster-commands.ts";
 import type { ClientContext } from "./context.ts";
 
+/** A node of the database. */
 export interface Member {
+  /** The node's name. */
   readonly id: string;
-  /** Where it has joined, as `host:port`; null for a node of the first start. */
+  /** The `host:port` with which it was added, or null for one of the initial nodes. */
   readonly address: string | null;
 }
 
@@ -26,22 +28,22 @@ const listGroups = async ({ ask, routes }: ClientContext): Promise<readonly Grou
 
 const fetchMembers = async (group: Group) => {
   const answer = await group({ type: "members" });
-  if (answer.type !== "members") throw new Error(`a group answered with ${answer.type}`);
+  if (answer.type !== "members") throw new Error(`unexpected answer from a Raft group: ${answer.type}`);
   return answer.members;
 };
 
-/** Those of any group. */
-export const listMembers = async (surroundings: ClientContext): Promise<Member[]> => {
-  const all = await Promise.all((await listGroups(surroundings)).map(fetchMembers));
+/** Returns the nodes that are members of at least one group. */
+export const listMembers = async (context: ClientContext): Promise<Member[]> => {
+  const all = await Promise.all((await listGroups(context)).map(fetchMembers));
   return [...new Map(all.flat().map(({ id, address }) => [id, { id, address }])).values()];
 };
 
 const changeMembership = async (
-  surroundings: ClientContext,
+  context: ClientContext,
   command: ClusterCommand,
   isDone: (member?: Member) => boolean,
 ): Promise<void> => {
-  for (const group of await listGroups(surroundings)) {
+  for (const group of await listGroups(context)) {
     const members = await fetchMembers(group);
     if (isDone(members.find((one) => one.votes && "id" in command && one.id === command.id)))
       continue;
@@ -51,15 +53,15 @@ const changeMembership = async (
 };
 
 export const addMember = (
-  surroundings: ClientContext,
+  context: ClientContext,
   id: string,
   address: string,
 ): Promise<void> =>
   changeMembership(
-    surroundings,
+    context,
     { type: "add-member", id, address },
     (member) => member?.address === address,
   );
 
-export const removeMember = (surroundings: ClientContext, id: string): Promise<void> =>
-  changeMembership(surroundings, { type: "remove-member", id }, (member) => member === undefined);
+export const removeMember = (context: ClientContext, id: string): Promise<void> =>
+  changeMembership(context, { type: "remove-member", id }, (member) => member === undefined);

@@ -1,4 +1,8 @@
-// The database as a program uses it, whichever way its nodes are asked.
+// The database's client, which runs transactions and retries them when they are aborted.
+//
+// `transaction.ts` buffers a transaction's writes. Each attempt (`attempt.ts`) reads and commits
+// through `locking.ts` or `snapshots.ts`, and finds shards through `routes.ts`. `cleanup.ts`
+// finishes transactions in the background. `range-moves.ts` and `members.ts` manage the cluster.
 import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Isolation } from "../directory.ts";
 import { Attempt } from "./attempt.ts";
@@ -14,51 +18,64 @@ import { createSnapshotAttempt } from "./snapshots.ts";
 import { backoff, realTime, type Timing } from "./timing.ts";
 import { beginTransaction, type Transaction } from "./transaction.ts";
 
+/** Options of `Database.transaction`. */
 export interface TransactionOptions {
-  /** Milliseconds after which it no longer waits for others, and is not tried again: 30,000. */
+  /** Milliseconds after which the transaction stops waiting and retrying (default: 30,000). */
   readonly patienceMs?: number;
-  /** Is told why the transaction was aborted, before it is tried again. */
+  /** Called with the reason for the abort before each retry. */
   readonly onRetry?: (reason: Reason) => void;
 }
 
+/** A range of keys, and the shard that owns it. */
 export interface Range {
   /** The first key. The range ends where the next one begins. */
   readonly from: string;
+  /** The number of the shard that owns the range. */
   readonly shard: number;
+  /** Whether the range is still being moved to that shard. */
   readonly isMoving: boolean;
 }
 
+/** A client of the database. */
 export interface Database {
   /**
-   * Runs the function as a transaction. If it is aborted because of others it runs again, so it should do nothing but read and write
-   * here. What it throws aborts the transaction, and is thrown on. Rejects with `TransactionFailed` if it did not commit, or if that is
-   * not known.
+   * Runs the function as a transaction. It runs again if it conflicts with other transactions, so
+   * it should have no other side effects. An error that it throws aborts the transaction and is
+   * rethrown. Rejects with `TransactionFailed` if it did not commit, or if the outcome is unknown.
    */
   transaction<T>(run: (tx: Transaction) => Promise<T>, options?: TransactionOptions): Promise<T>;
+  /** Returns the isolation level, which is fixed at the first start. */
   isolation(): Promise<Isolation>;
+  /** Returns all key ranges in order. */
   ranges(): Promise<Range[]>;
-  /** Cuts the range in two: the second one begins with the key. */
+  /** Splits a range in two. The second one begins with `key`. */
   split(key: string): Promise<void>;
-  /** Joins the range that begins with the key and the one before it. Both have to be in the same shard. */
+  /** Merges the range that begins with `key` into the one before it. Both must be in one shard. */
   merge(key: string): Promise<void>;
-  /** Moves the range that begins with the key to another shard. */
+  /** Moves the range that begins with `key` to another shard. */
   move(key: string, shard: number): Promise<void>;
+  /** Returns the nodes of the cluster. */
   members(): Promise<Member[]>;
-  /** Done when the node, which has been started with `join`, has caught up and votes in all groups. Can be asked again. */
+  /**
+   * Adds a node that was started with `join`. Resolves once it has caught up and votes in all
+   * groups. It is safe to repeat.
+   */
   addMember(id: string, address: string): Promise<void>;
-  /** The node can be stopped afterwards. */
+  /** Removes a node from all groups. It can be stopped afterwards. */
   removeMember(id: string): Promise<void>;
-  /** Waits for the end of what is being committed, and lets go of the nodes. */
+  /** Waits briefly for commits to finish in the background, and disconnects or stops the node. */
   close(): Promise<void>;
 }
 
-/** Milliseconds to wait for that at most: others can go on with it. */
+/** How long `close` waits for background work. Other clients can finish what is left. */
 const CLOSE_TIMEOUT_MS = 2_000;
 
 export interface OpenOptions {
-  /** How to let go of the nodes. */
+  /** Closes the connection, or stops the local node. */
   readonly close: () => Promise<void>;
-  /** What the program relies on: a database of another isolation refuses everything. */
+  /**
+   * The isolation level that the program relies on. If the database has another, every call fails.
+   */
   readonly isolation?: Isolation | undefined;
   readonly time?: Timing;
 }
@@ -69,7 +86,7 @@ export const openDatabase = (
 ): Database => {
   const routes = new Routes(ask);
   const endings = new BackgroundCleanup(ask, time);
-  const surroundings: ClientContext = {
+  const context: ClientContext = {
     ask,
     time,
     routes,
@@ -77,46 +94,49 @@ export const openDatabase = (
     abandoned: new AbandonedTransactions({ ask, time }),
   };
 
-  /** Once the database is founded, and its first ranges are taken. */
-  const founded = async (): Promise<RoutingTable> => {
-    for (let turn = 4; ; turn++) {
+  /** Waits until the database is initialised and the shards have taken their first ranges. */
+  const awaitInitialised = async (): Promise<RoutingTable> => {
+    for (let round = 4; ; round++) {
       const table = await routes.table();
       if (table.ranges.length > 0 && table.isolation !== (expected ?? table.isolation))
         throw new RangeError(
-          `isolation: the database was founded as ${table.isolation}, not as ${expected}`,
+          `isolation: the database was created with ${table.isolation}, but ${expected} was requested`,
         );
       if (table.ranges.some(({ owner, source }) => owner === source))
-        await resumeStalledMoves(surroundings);
+        await resumeStalledMoves(context);
       else if (table.ranges.length > 0) return table;
-      await backoff(surroundings, turn);
+      await backoff(context, round);
       await routes.table(true);
     }
   };
 
-  /** Every wait for a lock or a range sleeps between its questions, and none comes after the commit. */
-  const patientUntil = (deadline: number): ClientContext => {
-    const sleep: Timing["sleep"] = async (milliseconds) => {
+  /**
+   * Enforces the deadline in `sleep`. That is enough, because every wait for a lock or a range
+   * sleeps between polls, and it is safe, because no such wait follows the commit.
+   */
+  const withDeadline = (deadline: number): ClientContext => {
+    const sleep: Timing["sleep"] = async (delayMs) => {
       if (time.now() >= deadline)
         throw new TransactionFailed(
           "aborted",
-          "patienceMs ran out while it waited for a lock or a moving range",
+          "patienceMs ran out while waiting for a lock or a moving range",
         );
-      await time.sleep(milliseconds);
+      await time.sleep(delayMs);
     };
-    return { ...surroundings, time: { ...time, sleep } };
+    return { ...context, time: { ...time, sleep } };
   };
 
   const attempt = async <T>(
-    own: ClientContext,
-    since: number,
+    attemptContext: ClientContext,
+    startMs: number,
     run: (tx: Transaction) => Promise<T>,
-    before?: Reason,
+    lastReason?: Reason,
   ): Promise<T> => {
-    const { isolation } = await founded();
-    if (before === "moved") await resumeStalledMoves(own);
+    const { isolation } = await awaitInitialised();
+    if (lastReason === "moved") await resumeStalledMoves(attemptContext);
     return runAttempt(
       (isolation === "serializable" ? createLockingAttempt : createSnapshotAttempt)(
-        new Attempt(own, since),
+        new Attempt(attemptContext, startMs),
       ),
       run,
     );
@@ -126,26 +146,26 @@ export const openDatabase = (
     run,
     { patienceMs = 30_000, onRetry } = {},
   ) => {
-    const since = time.now();
+    const startMs = time.now();
     let reason: Reason | undefined;
-    for (let turn = 1; ; turn++) {
+    for (let round = 1; ; round++) {
       try {
-        return await attempt(patientUntil(since + patienceMs), since, run, reason);
+        return await attempt(withDeadline(startMs + patienceMs), startMs, run, reason);
       } catch (error) {
         if (!(error instanceof Again)) throw toTransactionFailure(error);
         reason = error.reason;
-        if (time.now() - since >= patienceMs)
-          throw new TransactionFailed("aborted", `${reason}, at the end of ${turn} tries`);
+        if (time.now() - startMs >= patienceMs)
+          throw new TransactionFailed("aborted", `gave up after ${round} attempts (${reason})`);
         onRetry?.(reason);
-        await backoff(surroundings, turn + 1, 1_000);
+        await backoff(context, round + 1, 1_000);
       }
     }
   };
 
-  const change = async (
+  const changeRanges = async (
     command: Parameters<GroupClient["directory"]>[0],
   ): Promise<RoutingTable> => {
-    await founded();
+    await awaitInitialised();
     const answer: DirectoryAnswer = await ask.directory(command);
     if (answer.type === "impossible") throw new RangeError(answer.why);
     return routes.table(true);
@@ -153,9 +173,9 @@ export const openDatabase = (
 
   return {
     transaction,
-    isolation: async () => (await founded()).isolation,
+    isolation: async () => (await awaitInitialised()).isolation,
     ranges: async () => {
-      await founded();
+      await awaitInitialised();
       const { ranges } = await routes.table(true);
       return ranges.map(({ from, owner, source }) => ({
         from,
@@ -163,17 +183,17 @@ export const openDatabase = (
         isMoving: source !== null,
       }));
     },
-    split: async (key) => void (await change({ type: "split", key })),
-    merge: async (key) => void (await change({ type: "merge", key })),
+    split: async (key) => void (await changeRanges({ type: "split", key })),
+    merge: async (key) => void (await changeRanges({ type: "merge", key })),
     move: async (key, to) => {
-      const { ranges } = await change({ type: "move", key, to });
+      const { ranges } = await changeRanges({ type: "move", key, to });
       const range = rangeTable.rangeOf(ranges, key);
-      await moveRange(surroundings, range, rangeTable.untilOf(ranges, range));
+      await moveRange(context, range, rangeTable.untilOf(ranges, range));
       await routes.table(true);
     },
-    members: async () => (await founded()) && listMembers(surroundings),
-    addMember: async (id, address) => (await founded()) && addMember(surroundings, id, address),
-    removeMember: async (id) => (await founded()) && removeMember(surroundings, id),
+    members: async () => (await awaitInitialised()) && listMembers(context),
+    addMember: async (id, address) => (await awaitInitialised()) && addMember(context, id, address),
+    removeMember: async (id) => (await awaitInitialised()) && removeMember(context, id),
     close: async () => {
       await endings.settled(CLOSE_TIMEOUT_MS);
       await close();
@@ -181,21 +201,22 @@ export const openDatabase = (
   };
 };
 
+/** Runs the user's function once, and then commits or aborts. */
 const runAttempt = async <T>(
   isolated: ReturnType<typeof createLockingAttempt>,
   run: (tx: Transaction) => Promise<T>,
 ): Promise<T> => {
   let failure: unknown;
-  // An error of the database counts even if the program catches it.
-  const kept: typeof isolated = {
+  // A database error aborts the attempt, even if the user's function catches it.
+  const monitored: typeof isolated = {
     ...isolated,
-    read: (...wanted) =>
-      isolated.read(...wanted).catch((error: unknown) => {
+    read: (...args) =>
+      isolated.read(...args).catch((error: unknown) => {
         failure ??= error;
         throw error;
       }),
   };
-  const { transaction, writes, end } = beginTransaction(kept);
+  const { transaction, writes, end } = beginTransaction(monitored);
   let result: T;
   try {
     result = await run(transaction);

@@ -1,6 +1,7 @@
 /**
- * Moves a range of keys from its shard to the one that the directory names. The old owner first stops serving it, then its rows are
- * copied, and only then the new owner takes it. Several clients may do this at the same time, and any of them can stop at any point.
+ * Moves a key range to the shard that the directory names. First the old owner stops serving it,
+ * then its rows are copied, and only then does the new owner take it. Several clients may do this
+ * at the same time, and any of them may stop at any point.
  *
  * Spec: specs/partitioning/range-partitioning.ts, `handOver` and `take`.
  */
@@ -10,58 +11,59 @@ import type { ShardRange } from "../directory.ts";
 import type { ClientContext } from "./context.ts";
 import { awaitAll, backoff } from "./timing.ts";
 
-/** Milliseconds that a range has been on its way before others believe that its client is gone. */
+/** After this long, other clients assume that the client that started a move is gone. */
 const STALLED_MOVE_MS = 3_000;
 
-/** Looks after the ranges that are being moved, and goes on where nobody does. */
-export const resumeStalledMoves = async (surroundings: ClientContext): Promise<void> => {
-  const { routes, time } = surroundings;
+/** Refreshes the routing table, and completes the moves that nobody else is driving. */
+export const resumeStalledMoves = async (context: ClientContext): Promise<void> => {
+  const { routes, time } = context;
   const { ranges } = await routes.table(true);
   const moving = ranges.filter(({ source }) => source !== null);
-  const late = moving.filter(
+  const stalled = moving.filter(
     (range) =>
       range.source === range.owner ||
       time.now() - routes.movesSince(range, time.now()) > STALLED_MOVE_MS,
   );
   await awaitAll(
-    late.map((range) => moveRange(surroundings, range, rangeTable.untilOf(ranges, range))),
+    stalled.map((range) => moveRange(context, range, rangeTable.untilOf(ranges, range))),
   );
-  if (late.length > 0) await routes.table(true);
+  if (stalled.length > 0) await routes.table(true);
 };
 
 export const moveRange = async (
-  surroundings: ClientContext,
+  context: ClientContext,
   range: ShardRange,
   until: string | null,
 ): Promise<void> => {
-  const { ask } = surroundings;
+  const { ask } = context;
   const { from, owner, source, epoch } = range;
   if (source === null) return;
   const span = { from, until };
-  // Where nobody had it before there is nothing to copy.
-  const oldest = source === owner ? 0 : await handOver(surroundings, range, span);
+  // An initial range has no previous owner, so there is nothing to copy.
+  const oldest = source === owner ? 0 : await handOver(context, range, span);
   await ask.shard(owner, { type: "take", ...span, epoch, oldest });
   await ask.directory({ type: "settled", key: from, epoch });
   if (source !== owner) await ask.shard(source, { type: "drop", ...span, epoch });
 };
 
+/** Closes the range at its old owner and copies its rows. Returns the oldest readable snapshot. */
 const handOver = async (
-  surroundings: ClientContext,
+  context: ClientContext,
   { owner, source, epoch }: ShardRange,
   span: Span,
 ): Promise<number> => {
-  const { ask, abandoned } = surroundings;
-  const old = source ?? owner;
-  for (let turn = 1; ; turn++) {
-    // Whoever has locks there may still commit, but nobody else gets any.
-    const answer = await ask.shard(old, { type: "close", ...span, epoch });
+  const { ask, abandoned } = context;
+  const oldOwner = source ?? owner;
+  for (let retry = 1; ; retry++) {
+    // Transactions that hold locks in the range may still commit, but no others get locks.
+    const answer = await ask.shard(oldOwner, { type: "close", ...span, epoch });
     if (answer.type !== "waits") break;
-    await backoff(surroundings, turn);
-    if (turn > 3) await awaitAll(answer.for.map((name) => abandoned.look(name, old)));
+    await backoff(context, retry);
+    if (retry > 3) await awaitAll(answer.for.map((name) => abandoned.look(name, oldOwner)));
   }
   for (let from = span.from; ; ) {
-    const page = await ask.shard(old, { type: "leaving", from, until: span.until });
-    if (page.type !== "page") throw new Error(`shard ${old} answered with ${page.type}`);
+    const page = await ask.shard(oldOwner, { type: "leaving", from, until: span.until });
+    if (page.type !== "page") throw new Error(`unexpected answer from shard ${oldOwner}: ${page.type}`);
     await ask.shard(owner, { type: "receive", from, until: page.until, epoch, rows: page.rows });
     if (page.until === null || page.until === span.until) return page.oldest;
     from = page.until;

@@ -1,4 +1,5 @@
-// Where each range of keys is, as far as this client knows. A shard that does not have it says so, and then the directory is asked.
+// The client's cache of which shard owns each key range. It is refreshed from the directory when a
+// shard reports that it does not own a range.
 import { rangeTable } from "../../../partitioning/range-table.ts";
 import type { Span } from "../../../transactions/lock-manager.ts";
 import type { Isolation, ShardRange } from "../directory.ts";
@@ -13,37 +14,37 @@ export interface RoutingTable {
 }
 
 export class Routes {
-  readonly #ask: GroupClient;
+  readonly #groups: GroupClient;
   #table: Promise<RoutingTable> | undefined;
-  readonly #moving = new Map<string, number>();
+  readonly #moveStartTimes = new Map<string, number>();
 
   constructor(ask: GroupClient) {
-    this.#ask = ask;
+    this.#groups = ask;
   }
 
-  /** The table as it is known; `isOutdated`: as the directory has it now. */
+  /** Returns the cached table, or fetches it from the directory if `isOutdated` is set. */
   table(isOutdated = false): Promise<RoutingTable> {
     if (this.#table !== undefined && !isOutdated) return this.#table;
-    const asked = this.#ask.directory({ type: "table" }).then((answer) => {
-      if (answer.type !== "table") throw new Error(`the directory answered with ${answer.type}`);
+    const request = this.#groups.directory({ type: "table" }).then((answer) => {
+      if (answer.type !== "table") throw new Error(`unexpected answer from the directory: ${answer.type}`);
       return answer;
     });
-    this.#table = asked;
-    asked.catch(() => {
-      if (this.#table === asked) this.#table = undefined;
+    this.#table = request;
+    request.catch(() => {
+      if (this.#table === request) this.#table = undefined;
     });
-    return asked;
+    return request;
   }
 
-  /** When this client first saw that the range is on its way to its owner. */
+  /** Returns the time at which this client first saw this move of the range. */
   movesSince({ from, epoch }: ShardRange, now: number): number {
     const name = `${epoch} ${from}`;
-    const since = this.#moving.get(name) ?? now;
-    this.#moving.set(name, since);
+    const since = this.#moveStartTimes.get(name) ?? now;
+    this.#moveStartTimes.set(name, since);
     return since;
   }
 
-  /** The beginning of a span, as far as it lies in one shard. */
+  /** Returns the first part of a span that lies within one range, and its shard. */
   async firstOf({ from, until }: Span): Promise<{ readonly shard: number; readonly span: Span }> {
     const { ranges } = await this.table();
     const range = rangeTable.rangeOf(ranges, from);
@@ -53,11 +54,11 @@ export class Routes {
 
   async byShard(writes: readonly KeyValue[]): Promise<Map<number, KeyValue[]>> {
     const { ranges } = await this.table();
-    const found = new Map<number, KeyValue[]>();
+    const groups = new Map<number, KeyValue[]>();
     for (const write of writes) {
       const { owner } = rangeTable.rangeOf(ranges, write.key);
-      found.set(owner, [...(found.get(owner) ?? []), write]);
+      groups.set(owner, [...(groups.get(owner) ?? []), write]);
     }
-    return found;
+    return groups;
   }
 }

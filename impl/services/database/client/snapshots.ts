@@ -1,7 +1,8 @@
 /**
- * Snapshot isolation: a transaction sees what was committed when it began, and commits if nobody has written the same keys since.
+ * Snapshot isolation. A transaction reads the data that was committed when it began, and commits
+ * only if no other transaction has written the same keys since.
  *
- * Spec: specs/transactions/snapshot-isolation.ts, and specs/commit/two-phase-commit.ts for the end.
+ * Spec: specs/transactions/snapshot-isolation.ts; specs/commit/two-phase-commit.ts for the commit.
  */
 import type { KeyValue } from "../schema.ts";
 import type { Attempt, IsolatedAttempt } from "./attempt.ts";
@@ -14,74 +15,74 @@ export const createSnapshotAttempt = (attempt: Attempt): IsolatedAttempt => {
   const { ask, routes, abandoned } = surroundings;
   let snapshot: number | undefined;
 
-  const timeOf = async (type: "now" | "tick"): Promise<number> => {
+  const fetchTime = async (type: "now" | "tick"): Promise<number> => {
     const answer = await ask.directory({ type });
-    if (answer.type !== "time") throw new Error(`the directory answered with ${answer.type}`);
+    if (answer.type !== "time") throw new Error(`unexpected answer from the directory: ${answer.type}`);
     return answer.time;
   };
-  const lookAfter = (names: readonly string[], shard: number) =>
+  const checkBlockers = (names: readonly string[], shard: number) =>
     awaitAll(names.map((name) => abandoned.look(name, shard)));
 
-  const read: IsolatedAttempt["read"] = async (from, until, most) => {
-    snapshot ??= await timeOf("now");
-    for (let turn = 1; ; turn++) {
+  const read: IsolatedAttempt["read"] = async (from, until, maxRows) => {
+    snapshot ??= await fetchTime("now");
+    for (let retry = 1; ; retry++) {
       const { shard, span } = await routes.firstOf({ from, until });
-      const answer = await ask.shard(shard, { type: "read", ...span, most, snapshot });
+      const answer = await ask.shard(shard, { type: "read", ...span, most: maxRows, snapshot });
       if (answer.type === "found") return answer;
       if (answer.type === "old") throw new Again("old");
-      if (answer.type !== "waits") await attempt.misrouted(turn);
+      if (answer.type !== "waits") await attempt.misrouted(retry);
       else {
-        await backoff(surroundings, turn);
-        if (turn > 3) await lookAfter(answer.for, shard);
+        await backoff(surroundings, retry);
+        if (retry > 3) await checkBlockers(answer.for, shard);
       }
     }
   };
 
-  const prepare = async (shard: number, writes: KeyValue[], began: number): Promise<void> => {
+  const prepare = async (shard: number, writes: KeyValue[], snapshotTime: number): Promise<void> => {
     const [first, ...others] = splitWrites(writes);
-    await preparePart(shard, first, began, false);
-    for (const part of others) await preparePart(shard, part, began, true);
+    await preparePart(shard, first, snapshotTime, false);
+    for (const part of others) await preparePart(shard, part, snapshotTime, true);
   };
 
-  /** `holds`: the transaction has locks there, which it loses when it has to wait. */
+  /** `holdsLocks` means that earlier parts hold locks at this shard, which a wait would release. */
   const preparePart = async (
     shard: number,
     writes: KeyValue[],
-    began: number,
-    holds: boolean,
+    snapshotTime: number,
+    holdsLocks: boolean,
   ): Promise<void> => {
-    for (let turn = 1; ; turn++) {
+    for (let retry = 1; ; retry++) {
       const [name, begins] = [attempt.nameAt(shard), !attempt.hasBegun];
       attempt.involved.add(shard);
-      const wanted = {
+      const command = {
         type: "prepare",
         transaction: name,
         begins,
         writes,
-        snapshot: began,
+        snapshot: snapshotTime,
         commits: null,
       } as const;
-      const answer = await ask.shard(shard, wanted);
+      const answer = await ask.shard(shard, command);
       if (answer.type === "prepared") return attempt.begun();
       if (answer.type === "conflict" || answer.type === "old") throw new Again(answer.type);
       if (answer.type !== "waits") throw new Again("moved");
-      // Who holds locks waits for younger ones only: so nobody waits in a circle.
-      const gives = holds || (attempt.hasBegun && answer.for.some((other) => other < name));
-      if (gives || turn > 3) await lookAfter(answer.for, shard);
-      if (gives) throw new Again("conflict");
-      await backoff(surroundings, turn);
+      // Wait-die: a transaction with locks waits only for younger ones, so there are no deadlocks.
+      const mustAbort = holdsLocks || (attempt.hasBegun && answer.for.some((other) => other < name));
+      if (mustAbort || retry > 3) await checkBlockers(answer.for, shard);
+      if (mustAbort) throw new Again("conflict");
+      await backoff(surroundings, retry);
     }
   };
 
   const commit = async (writes: readonly KeyValue[]): Promise<void> => {
     if (writes.length === 0) return;
-    const began = (snapshot ??= await timeOf("now"));
-    const [[home, own], ...others] = await routes.byShard(writes);
-    // Its home has to know of it before anybody else does, or others would take it for aborted.
-    await prepare(home, own, began);
-    await awaitAll(others.map(([shard, part]) => prepare(shard, part, began)));
-    // Only now, so that whoever reads a later snapshot finds its locks.
-    const at = await timeOf("tick");
+    const snapshotTime = (snapshot ??= await fetchTime("now"));
+    const [[home, homeWrites], ...others] = await routes.byShard(writes);
+    // The home must know the transaction before other shards do, or it would be presumed aborted.
+    await prepare(home, homeWrites, snapshotTime);
+    await awaitAll(others.map(([shard, part]) => prepare(shard, part, snapshotTime)));
+    // Take the commit number only now, so that a reader with a later snapshot finds the locks.
+    const at = await fetchTime("tick");
     const shards = others.map(([shard]) => shard);
     const answer = await attempt.decided({ type: "decide", transaction: attempt.name, at, shards });
     if (answer.type !== "committed") throw new Again("abandoned");

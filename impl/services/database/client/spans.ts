@@ -1,4 +1,6 @@
-/** The first text that comes after all those which begin with the prefix; null if there is none. Texts are compared by UTF-16 unit. */
+// Computes the ends of key spans. Keys are compared by UTF-16 unit.
+
+/** Returns the first string after all strings with this prefix, or null if there is none. */
 export const getPrefixEnd = (prefix: string): string | null => {
   const letters = [...prefix];
   for (let last = letters.pop(); last !== undefined; last = letters.pop()) {
@@ -8,7 +10,7 @@ export const getPrefixEnd = (prefix: string): string | null => {
   return null;
 };
 
-/** Letters beyond U+FFFF are written as two units, which come before U+E000. */
+/** In UTF-16 order, characters beyond U+FFFF (surrogate pairs) come between U+D7FF and U+E000. */
 const nextCharacter = (letter: string): string | null => {
   const code = letter.codePointAt(0) as number;
   if (code === 0xd7ff) return "\u{10000}";

@@ -1,11 +1,13 @@
-/** Time and chance: a client decides nothing by them but how long it waits. */
+// Helpers for waiting: a replaceable clock, backoff, and waiting for several tasks.
+
+/** The client's clock and randomness, which tests replace. They affect only how long it waits. */
 export interface Timing {
-  /** Milliseconds. */
+  /** Returns the time in milliseconds. */
   now(): number;
   sleep(milliseconds: number): Promise<void>;
-  /** Runs it again and again, until the returned function is called. */
+  /** Calls `run` periodically, until the returned function is called. */
   every(milliseconds: number, run: () => void): () => void;
-  /** From 0 to 1. */
+  /** Returns a number from 0 to 1. */
   random(): number;
 }
 
@@ -19,18 +21,18 @@ export const realTime: Timing = {
   random: Math.random,
 };
 
-/** Waits longer each time, and not as long as others do. */
+/** Sleeps with exponential backoff and jitter. */
 export const backoff = async (
   { time }: { readonly time: Timing },
-  turn: number,
-  most = 200,
+  retry: number,
+  maxMs = 200,
 ): Promise<void> => {
-  const longest = Math.min(2 ** Math.min(turn, 16), most);
-  await time.sleep(longest * (0.5 + time.random() / 2));
+  const limitMs = Math.min(2 ** Math.min(retry, 16), maxMs);
+  await time.sleep(limitMs * (0.5 + time.random() / 2));
 };
 
-/** All of them have ended before the first error is thrown: none does anything afterwards. */
+/** Like `Promise.all`, but throws only after all have settled, so that none has effects later. */
 export const awaitAll = async (promises: readonly Promise<void>[]): Promise<void> => {
-  const ended = await Promise.allSettled(promises);
-  for (const one of ended) if (one.status === "rejected") throw one.reason;
+  const results = await Promise.allSettled(promises);
+  for (const result of results) if (result.status === "rejected") throw result.reason;
 };

@@ -1,55 +1,65 @@
-// What a program sees of a transaction. Writes stay here until it commits; reads find them.
+// The `Transaction` object that a program uses. Writes are buffered until the commit, and reads see
+// them.
 import { onKey, type Span } from "../../../transactions/lock-manager.ts";
 import { type KeyValue, row } from "../schema.ts";
 import type { IsolatedAttempt } from "./attempt.ts";
 import { earlierEnd, getPrefixEnd } from "./spans.ts";
 
-/** The keys that begin with `prefix`, are at least `from`, and are less than `until`. Each condition is optional. */
+/** Selects the rows for `Transaction.list`. A key must meet every condition that is given. */
 export interface Wanted {
+  /** Only keys with this prefix. */
   readonly prefix?: string;
+  /** Only keys from this one on. */
   readonly from?: string;
+  /** Only keys before this one. */
   readonly until?: string;
-  /** So many rows at most. */
+  /** The maximum number of rows. */
   readonly most?: number;
 }
 
+/** The reads and writes of one transaction. */
 export interface Transaction {
-  /** null if there is no such key. */
+  /** Returns the value, or null if the key does not exist. */
   get(key: string): Promise<string | null>;
+  /** Writes a value. Other transactions see it after the commit. */
   put(key: string, value: string): Promise<void>;
+  /** Deletes a key, if it exists. */
   delete(key: string): Promise<void>;
-  /** In the order of their keys. */
+  /** Returns rows in the order of their keys. */
   list(wanted?: Wanted): Promise<{ key: string; value: string }[]>;
 }
 
 export interface TransactionHandle {
   readonly transaction: Transaction;
   readonly writes: () => KeyValue[];
-  /** Done when nothing is asked any more; no call has an effect afterwards. */
+  /** Waits for the pending calls, and rejects any later ones. */
   readonly end: () => Promise<void>;
 }
 
-/** Rows in an answer at most. */
+/** Maximum number of rows to fetch in one request. */
 const PAGE_SIZE = 1_000;
 
 export const beginTransaction = (isolated: IsolatedAttempt): TransactionHandle => {
-  const seen = new Map<string, string | null>();
+  const readCache = new Map<string, string | null>();
   const written = new Map<string, string | null>();
   let last: Promise<unknown> = Promise.resolve();
   let hasEnded = false;
 
-  /** One after the other, also if the program does not wait: the first one decides on the transaction's home. */
-  const inTurn = <T>(run: () => Promise<T>): Promise<T> => {
+  /**
+   * Runs calls one at a time, even if the program does not await them, because the first one
+   * chooses the transaction's home shard.
+   */
+  const enqueue = <T>(run: () => Promise<T>): Promise<T> => {
     if (hasEnded)
       return Promise.reject(
-        new Error("the transaction has ended: wait for all its calls before its function returns"),
+        new Error("the transaction has ended: await all its calls before its function returns"),
       );
     const next = last.then(run);
     last = next.catch(() => undefined);
     return next;
   };
 
-  const rowsIn = async ({ from, until }: Span, most: number): Promise<KeyValue[]> => {
+  const fetchRows = async ({ from, until }: Span, most: number): Promise<KeyValue[]> => {
     const rows: KeyValue[] = [];
     for (let at = from; ; ) {
       const found = await isolated.read(at, until, Math.min(PAGE_SIZE, most - rows.length));
@@ -60,38 +70,38 @@ export const beginTransaction = (isolated: IsolatedAttempt): TransactionHandle =
   };
 
   const put = (key: string, value: string | null): Promise<void> =>
-    inTurn(async () => {
+    enqueue(async () => {
       const { key: name } = validateRow({ key, value });
       written.set(name, value);
     });
 
   const transaction: Transaction = {
     get: (key) =>
-      inTurn(async () => {
+      enqueue(async () => {
         validateRow({ key, value: null });
-        const known = written.has(key) ? written.get(key) : seen.get(key);
+        const known = written.has(key) ? written.get(key) : readCache.get(key);
         if (known !== undefined) return known;
-        const [found] = await rowsIn(onKey(key), 1);
+        const [found] = await fetchRows(onKey(key), 1);
         const value = found?.value ?? null;
-        seen.set(key, value);
+        readCache.set(key, value);
         return value;
       }),
     put: (key, value) => put(key, value),
     delete: (key) => put(key, null),
     list: (wanted = {}) =>
-      inTurn(async () => {
-        const { most = Number.POSITIVE_INFINITY, ...given } = wanted;
+      enqueue(async () => {
+        const { most = Number.POSITIVE_INFINITY, ...input } = wanted;
         if (most !== Number.POSITIVE_INFINITY && !(Number.isInteger(most) && most >= 0))
           throw new RangeError(`most must be a whole number of at least 0, but it is ${most}`);
-        const span = toSpan(given);
+        const span = toSpan(input);
         if (span.until !== null && span.until <= span.from) return [];
-        const own = [...written].filter(
+        const buffered = [...written].filter(
           ([key]) => span.from <= key && (span.until === null || key < span.until),
         );
         const found = new Map<string, string | null>();
-        // Own deletions may take the place of as many rows.
-        for (const { key, value } of await rowsIn(span, most + own.length)) found.set(key, value);
-        for (const [key, value] of own) found.set(key, value);
+        // Fetch extra rows, because each buffered write may be a deletion that hides one.
+        for (const { key, value } of await fetchRows(span, most + buffered.length)) found.set(key, value);
+        for (const [key, value] of buffered) found.set(key, value);
         const rows = [...found].flatMap(([key, value]) => (value === null ? [] : [{ key, value }]));
         return rows.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, most);
       }),
@@ -103,8 +113,8 @@ export const beginTransaction = (isolated: IsolatedAttempt): TransactionHandle =
   return { transaction, writes: () => [...written].map(([key, value]) => ({ key, value })), end };
 };
 
-const validateRow = (given: KeyValue): KeyValue => {
-  const { data, error } = row.safeParse(given);
+const validateRow = (input: KeyValue): KeyValue => {
+  const { data, error } = row.safeParse(input);
   if (data === undefined)
     throw new RangeError(
       error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; "),

@@ -1,17 +1,15 @@
-// Finds commands in the bytes that a client sends: lists of words, or lines as a person types them.
+// Parses a client's byte stream into commands. It accepts RESP arrays, and inline commands as a
+// person types them.
 import { bytesToText, isText } from "../binary-text.ts";
 import { ARGUMENT_OVERHEAD_BYTES, PROTOCOL_LIMITS } from "./limits.ts";
 
-/** What a client sends is no command, so that nobody knows where the next one begins. */
+/** A protocol error. The start of the next command is unknown, so the connection must close. */
 export class NoCommand extends Error {
   override readonly name = "NoCommand";
-  constructor(why: string) {
-    super(`ERR Protocol error: ${why}`);
+  constructor(message: string) {
+    super(`ERR Protocol error: ${message}`);
   }
 }
-
-// Splits an inline command into words, by the rules of Redis. The line is Latin-1, with one character for each byte, so only
-// ASCII white space may separate words: JavaScript's `\s` and `trim` also match the byte A0, which is part of many UTF-8 letters.
 
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t", b: "\b", a: "\x07" };
 
@@ -20,6 +18,11 @@ const UNQUOTED = /[^ \t\n\r"']*/y;
 /** A quote may open in the middle of a word, but the word must end where it closes. */
 const QUOTED = /(?:"((?:\\.|[^"\\])*)"|'((?:\\'|\\(?!')|[^'\\])*)')(?=[ \t\n\v\f\r]|$)/sy;
 
+/**
+ * Splits an inline command into words, by the rules of Redis. The line is Latin-1, with one
+ * character for each byte, so only ASCII white space may separate words: JavaScript's `\s` and
+ * `trim` also match the byte A0, which is part of many UTF-8 letters.
+ */
 export const splitInlineCommand = (line: string): string[] => {
   const words: string[] = [];
   const matchAt = (pattern: RegExp, index: number): RegExpExecArray | null => {
@@ -49,16 +52,16 @@ const decodeEscapes = (text: string): string =>
       : String.fromCharCode(Number.parseInt(code, 16)),
   );
 
-/** The words of a command, as `texts.ts` writes bytes. */
+/** A command's name and arguments, encoded by `binary-text.ts`. */
 export type CommandArgs = readonly string[];
 
 export interface Command {
   readonly words: CommandArgs;
-  /** What it adds to the length of a request. */
+  /** The bytes that the command adds to a request to the store. */
   readonly cost: number;
 }
 
-/** One that was read past, since it is too long. */
+/** A command that was skipped because it is too long. `refused` is the error to send. */
 export interface OversizedCommand {
   readonly refused: string;
 }
@@ -66,69 +69,73 @@ export interface OversizedCommand {
 const [STAR, DOLLAR, RETURN, NEWLINE, MINUS, ZERO] = [0x2a, 0x24, 0x0d, 0x0a, 0x2d, 0x30];
 
 export class CommandReader {
-  readonly #most: number;
+  readonly #maxBytes: number;
   #bytes: Buffer = Buffer.alloc(0);
-  #at = 0;
-  /** Of the command that is being read: its words so far, how many are to come, and what they cost. */
-  #words: string[] = [];
-  #left = 0;
+  #offset = 0;
+  /** The arguments read so far of the current command. */
+  #args: string[] = [];
+  #argsLeft = 0;
   #cost = 0;
-  /** The length of the next word, once it is known. */
-  #wanted: number | undefined;
-  /** Bytes to read past. */
-  #skipped = 0;
+  /** The length of the next argument, once its header has been read. */
+  #nextLength: number | undefined;
+  /** The bytes left to skip of an oversized argument. */
+  #bytesToSkip = 0;
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(max: number) {
+    this.#maxBytes = max;
   }
 
-  /** The commands that these bytes complete. Throws `NoCommand` after those before the mistake. */
+  /**
+   * Yields the commands that these bytes complete. On a protocol error, it throws `NoCommand` after
+   * yielding the earlier commands.
+   */
   *read(bytes: Buffer): Generator<Command | OversizedCommand> {
     this.#bytes =
-      this.#at === this.#bytes.length
+      this.#offset === this.#bytes.length
         ? bytes
-        : Buffer.concat([this.#bytes.subarray(this.#at), bytes]);
-    this.#at = 0;
+        : Buffer.concat([this.#bytes.subarray(this.#offset), bytes]);
+    this.#offset = 0;
     for (;;) {
-      if (!(this.#left === 0 ? this.#begin() : this.#word())) return;
-      if (this.#left > 0 || this.#words.length + this.#cost === 0) continue;
-      const [words, cost] = [this.#words, this.#cost];
-      [this.#words, this.#cost] = [[], 0];
-      yield cost <= this.#most
+      if (!(this.#argsLeft === 0 ? this.#readHeader() : this.#readArgument())) return;
+      if (this.#argsLeft > 0 || this.#args.length + this.#cost === 0) continue;
+      const [words, cost] = [this.#args, this.#cost];
+      [this.#args, this.#cost] = [[], 0];
+      yield cost <= this.#maxBytes
         ? { words, cost }
-        : { refused: `ERR the command has ${cost} bytes; the most is ${this.#most}` };
+        : { refused: `ERR the command has ${cost} bytes; the most is ${this.#maxBytes}` };
     }
   }
 
-  /** The beginning of a command. False if there are too few bytes. */
-  #begin(): boolean {
-    const [start, end] = [this.#at, this.#line()];
+  /** Reads an array header or a whole inline command. Returns false if it needs more bytes. */
+  #readHeader(): boolean {
+    const [start, end] = [this.#offset, this.#readLine()];
     if (end === undefined) return false;
     if (this.#bytes[start] !== STAR) {
-      this.#words = splitInlineCommand(this.#bytes.toString("latin1", start, end)).map((word) =>
+      this.#args = splitInlineCommand(this.#bytes.toString("latin1", start, end)).map((word) =>
         bytesToText(Buffer.from(word, "latin1")),
       );
-      this.#cost = this.#words.reduce((sum, word) => sum + measureArgument(word), 0);
+      this.#cost = this.#args.reduce((sum, word) => sum + measureArgument(word), 0);
       return true;
     }
-    this.#left = Math.max(
+    this.#argsLeft = Math.max(
       0,
       parseLength(this.#bytes, start + 1, end, PROTOCOL_LIMITS.words, "invalid multibulk length"),
     );
     return true;
   }
 
-  #word(): boolean {
-    if (this.#skipped > 0) {
-      const there = Math.min(this.#skipped, this.#bytes.length - this.#at);
-      this.#at += there;
-      this.#skipped -= there;
-      if (this.#skipped > 0) return false;
-      this.#left--;
+  /** Reads or skips one argument. Returns false if it needs more bytes. */
+  #readArgument(): boolean {
+    if (this.#bytesToSkip > 0) {
+      const available = Math.min(this.#bytesToSkip, this.#bytes.length - this.#offset);
+      this.#offset += available;
+      this.#bytesToSkip -= available;
+      if (this.#bytesToSkip > 0) return false;
+      this.#argsLeft--;
       return true;
     }
-    if (this.#wanted === undefined) {
-      const [start, end] = [this.#at, this.#line()];
+    if (this.#nextLength === undefined) {
+      const [start, end] = [this.#offset, this.#readLine()];
       if (end === undefined) return false;
       if (this.#bytes[start] !== DOLLAR)
         throw new NoCommand(
@@ -142,54 +149,54 @@ export class CommandReader {
         "invalid bulk length",
       );
       if (length < 0) throw new NoCommand("invalid bulk length");
-      if (this.#cost + length > this.#most) {
+      if (this.#cost + length > this.#maxBytes) {
         this.#cost += length;
-        this.#skipped = length + 2;
+        this.#bytesToSkip = length + 2;
         return true;
       }
-      this.#wanted = length;
+      this.#nextLength = length;
     }
-    const end = this.#at + this.#wanted;
+    const end = this.#offset + this.#nextLength;
     if (end + 2 > this.#bytes.length) return false;
-    const word = bytesToText(this.#bytes, this.#at, end);
-    this.#cost += ARGUMENT_OVERHEAD_BYTES + (isText(word) ? this.#wanted : word.length);
-    this.#at = end + 2;
-    this.#wanted = undefined;
-    this.#words.push(word);
-    this.#left--;
+    const word = bytesToText(this.#bytes, this.#offset, end);
+    this.#cost += ARGUMENT_OVERHEAD_BYTES + (isText(word) ? this.#nextLength : word.length);
+    this.#offset = end + 2;
+    this.#nextLength = undefined;
+    this.#args.push(word);
+    this.#argsLeft--;
     return true;
   }
 
-  /** Goes on to the next line, and gives the end of this one. */
-  #line(): number | undefined {
-    const end = this.#bytes.indexOf(NEWLINE, this.#at);
-    if ((end === -1 ? this.#bytes.length : end) - this.#at > PROTOCOL_LIMITS.lineBytes)
+  /** Consumes a line and returns the offset of its end, or undefined if it is incomplete. */
+  #readLine(): number | undefined {
+    const end = this.#bytes.indexOf(NEWLINE, this.#offset);
+    if ((end === -1 ? this.#bytes.length : end) - this.#offset > PROTOCOL_LIMITS.lineBytes)
       throw new NoCommand("too big inline request");
     if (end === -1) return undefined;
-    const hasReturn = end > this.#at && this.#bytes[end - 1] === RETURN;
-    this.#at = end + 1;
+    const hasReturn = end > this.#offset && this.#bytes[end - 1] === RETURN;
+    this.#offset = end + 1;
     return hasReturn ? end - 1 : end;
   }
 }
 
 const measureArgument = (word: string): number => ARGUMENT_OVERHEAD_BYTES + Buffer.byteLength(word);
 
-/** The number that is written there. */
+/** Parses the decimal number in a header. It throws `message` if that is invalid or too large. */
 const parseLength = (
   bytes: Buffer,
   start: number,
   end: number,
-  most: number,
-  why: string,
+  max: number,
+  message: string,
 ): number => {
   const isNegative = bytes[start] === MINUS;
   let number = 0;
   let at = isNegative ? start + 1 : start;
-  if (at === end) throw new NoCommand(why);
+  if (at === end) throw new NoCommand(message);
   for (; at < end; at++) {
     const digit = bytes[at] - ZERO;
     number = number * 10 + digit;
-    if (!(digit >= 0 && digit <= 9 && number <= most)) throw new NoCommand(why);
+    if (!(digit >= 0 && digit <= 9 && number <= max)) throw new NoCommand(message);
   }
   return isNegative ? -number : number;
 };

@@ -1,4 +1,5 @@
-// A client's connection, from its first command to its last answer.
+// Serves one client connection. It routes each command to the store, the server or the open
+// transaction, and sends the answers in order.
 
 import type { Socket } from "node:net";
 import { checkArity, findStoreCommand } from "../execute.ts";
@@ -11,24 +12,22 @@ import type { ServerInfo, Session } from "./server-state.ts";
 import type { RedisStore } from "./store-client.ts";
 import { queueCommand, rejectCommand, rejectExec, transactionCommands } from "./transactions.ts";
 
-// Who answers a command: the store, the server itself, or the transaction that the client has begun.
-
 export interface ServerContext {
   readonly store: RedisStore;
   readonly server: ServerInfo;
   readonly limits: RedisLimits;
 }
 
-/** Where the answer comes from. */
+/** Says who answers a command. */
 export type Route =
-  /** The store. */
+  /** The store answers. */
   | { readonly by: "read" | "write" }
-  /** The server, at once. */
+  /** The server has answered immediately. */
   | { readonly by: "server"; readonly answer: Answer }
-  /** The server, once all commands before this one are answered. */
+  /** The server answers once all earlier commands have been answered. */
   | { readonly by: "turn"; readonly answer: () => Answer | Promise<Answer> };
 
-/** They change what the server knows of the client. */
+/** These change the session, so they must wait for earlier commands. */
 const SESSION_COMMANDS = ["HELLO", "RESET", "QUIT", "UNWATCH"];
 
 export const dispatch = (
@@ -38,39 +37,39 @@ export const dispatch = (
 ): Route => {
   const { words } = command;
   const name = words[0].toUpperCase();
-  const transacted = getOwn(transactionCommands, name);
-  const stored = transacted === undefined ? findStoreCommand(name) : undefined;
-  const served = getOwn(serverCommands, name);
-  const known = transacted ?? stored ?? served;
-  const fault =
-    known === undefined
+  const transactionCommand = getOwn(transactionCommands, name);
+  const storeCommand = transactionCommand === undefined ? findStoreCommand(name) : undefined;
+  const serverCommand = getOwn(serverCommands, name);
+  const definition = transactionCommand ?? storeCommand ?? serverCommand;
+  const error =
+    definition === undefined
       ? formatUnknownCommand(words)
-      : (checkArity(words, known.arity) ?? checkSubcommand(name, words));
-  if (fault !== undefined)
+      : (checkArity(words, definition.arity) ?? checkSubcommand(name, words));
+  if (error !== undefined)
     return {
       by: "server",
-      answer: name === "EXEC" ? rejectExec(session, fault) : rejectCommand(session, fault),
+      answer: name === "EXEC" ? rejectExec(session, error) : rejectCommand(session, error),
     };
-  const run = (asked: CommandArgs): Answer =>
+  const run = (argv: CommandArgs): Answer =>
     catchAsAnswer(() =>
-      serverCommands[asked[0].toUpperCase()].run(session, asked.slice(1), server),
+      serverCommands[argv[0].toUpperCase()].run(session, argv.slice(1), server),
     );
-  if (transacted !== undefined)
+  if (transactionCommand !== undefined)
     return {
       by: "turn",
-      answer: () => catchAsAnswer(() => transacted.run(session, command, store, run)),
+      answer: () => catchAsAnswer(() => transactionCommand.run(session, command, store, run)),
     };
   const isQueued = session.transaction !== undefined && name !== "RESET" && name !== "QUIT";
   if (isQueued)
     return { by: "server", answer: queueCommand(session, command, limits.commandBytes) };
-  if (stored !== undefined) return { by: stored.isRead ? "read" : "write" };
+  if (storeCommand !== undefined) return { by: storeCommand.isRead ? "read" : "write" };
   return SESSION_COMMANDS.includes(name)
     ? { by: "turn", answer: () => run(words) }
     : { by: "server", answer: run(words) };
 };
 
-const getOwn = <T>(calls: Readonly<Record<string, T>>, name: string): T | undefined =>
-  Object.hasOwn(calls, name) ? calls[name] : undefined;
+const getOwn = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined =>
+  Object.hasOwn(table, name) ? table[name] : undefined;
 
 const catchAsAnswer = <T extends Answer | Promise<Answer>>(run: () => T): T | Answer => {
   try {
@@ -88,100 +87,103 @@ const errorToAnswer = (error: unknown): Answer => ({
       : `ERR ${error instanceof Error ? error.message : String(error)}`,
 });
 
-/** Characters of the arguments that are repeated. */
+/** Maximum characters of an unknown command to repeat in the error. */
 const MAX_ECHOED_LENGTH = 128;
 
 const formatUnknownCommand = ([name, ...args]: CommandArgs): string => {
-  const shown = args.map((arg) => `'${arg.slice(0, MAX_ECHOED_LENGTH)}' `).join("");
-  return `ERR unknown command '${name.slice(0, MAX_ECHOED_LENGTH)}', with args beginning with: ${shown.slice(0, MAX_ECHOED_LENGTH)}`;
+  const echoed = args.map((arg) => `'${arg.slice(0, MAX_ECHOED_LENGTH)}' `).join("");
+  return `ERR unknown command '${name.slice(0, MAX_ECHOED_LENGTH)}', with args beginning with: ${echoed.slice(0, MAX_ECHOED_LENGTH)}`;
 };
 
-/** Commands of one client that are under way together. Their answers wait for each other in memory, so that long ones have to be few. */
+/**
+ * How many pipelined commands of one client run together. Their answers are held in memory, so the
+ * depth shrinks after a large output and grows otherwise.
+ */
 const PIPELINE_DEPTH = { first: 16, most: 128 } as const;
 const LARGE_OUTPUT_LENGTH = 2 ** 20;
 
-/** Done when the connection has ended, for whatever reason. */
+/** Serves the connection, and resolves when it has ended for any reason. */
 export const serveConnection = async (
   socket: Socket,
   session: Session,
-  service: ServerContext,
+  context: ServerContext,
 ): Promise<void> => {
-  const { store, server, limits } = service;
+  const { store, server, limits } = context;
   const reader = new CommandReader(limits.commandBytes);
-  /** In the order of the commands. Where there is none yet, the store is asked for it. */
+  /** Pending answers in command order. Undefined marks one that the store must supply. */
   let answers: (Answer | undefined)[] = [];
-  let asked: Command[] = [];
+  let commandsToSend: Command[] = [];
   let by: "read" | "write" = "read";
-  let together: number = PIPELINE_DEPTH.first;
+  let depth: number = PIPELINE_DEPTH.first;
 
-  const settle = async (): Promise<void> => {
-    const replies = asked.length === 0 ? [] : await store[by](asked);
+  const flush = async (): Promise<void> => {
+    const replies = commandsToSend.length === 0 ? [] : await store[by](commandsToSend);
     let at = 0;
     const all = answers.map((answer) => (answer === undefined ? replies[at++] : answer));
-    [answers, asked] = [[], []];
+    [answers, commandsToSend] = [[], []];
     if (all.length === 0) return;
-    const parts = encodeAnswers(all, session.version);
-    const length = parts.reduce((sum, part) => sum + part.length, 0);
-    together =
+    const chunks = encodeAnswers(all, session.version);
+    const length = chunks.reduce((sum, part) => sum + part.length, 0);
+    depth =
       length > LARGE_OUTPUT_LENGTH
-        ? Math.ceil(together / 4)
-        : Math.min(2 * together, PIPELINE_DEPTH.most);
-    await send(socket, parts);
+        ? Math.ceil(depth / 4)
+        : Math.min(2 * depth, PIPELINE_DEPTH.most);
+    await send(socket, chunks);
   };
 
-  /** While this is at work, nothing more is read: a client that does not wait for answers is slowed down. */
-  const take = async (bytes: Buffer): Promise<void> => {
+  /** Handles a chunk of input. Nothing more is read meanwhile, which applies backpressure. */
+  const handleInput = async (bytes: Buffer): Promise<void> => {
     for (const command of reader.read(bytes)) {
       server.count();
-      if (answers.length >= together) await settle();
-      // Nobody waits for the rest.
+      if (answers.length >= depth) await flush();
+      // The client has gone, so skip the remaining commands.
       if (socket.destroyed) return;
       if ("refused" in command) {
         answers.push(rejectCommand(session, command.refused));
         continue;
       }
-      const step = dispatch(session, command, service);
-      if (step.by === "server") answers.push(step.answer);
-      else if (step.by === "turn") {
-        await settle();
-        answers.push(await step.answer());
-        await settle();
+      const route = dispatch(session, command, context);
+      if (route.by === "server") answers.push(route.answer);
+      else if (route.by === "turn") {
+        await flush();
+        answers.push(await route.answer());
+        await flush();
         if (session.isOver) return;
       } else {
-        // Reads and writes go to the store by different ways, and would not stay in order.
-        if (asked.length > 0 && by !== step.by) await settle();
-        by = step.by;
+        // Reads and writes use separate batches, so flush between them to keep their order.
+        if (commandsToSend.length > 0 && by !== route.by) await flush();
+        by = route.by;
         answers.push(undefined);
-        asked.push(command);
+        commandsToSend.push(command);
       }
     }
   };
 
   const answer = async (bytes: Buffer): Promise<void> => {
     try {
-      await take(bytes);
+      await handleInput(bytes);
     } catch (error) {
       if (!(error instanceof NoCommand)) throw error;
       answers.push({ error: error.message });
       session.isOver = true;
     }
-    await settle();
+    await flush();
   };
 
   try {
-    // What comes after the end is read past: to leave it would cut off the last answer.
+    // Keep draining input after the session ends. Unread input would cut off the last answer.
     for await (const bytes of socket) {
       if (session.isOver) continue;
       await answer(bytes as Buffer);
       if (session.isOver) closeGracefully(socket);
     }
   } catch {
-    // The connection was lost: there is nobody to tell.
+    // The connection was lost, so there is nobody to report the error to.
   }
   socket.end();
 };
 
-/** Milliseconds that a client has to read the last answer, and to leave as well. */
+/** The time that a client has to read the last answer and close its side. */
 const LINGER_MS = 1_000;
 
 const closeGracefully = (socket: Socket): void => {
@@ -190,11 +192,11 @@ const closeGracefully = (socket: Socket): void => {
   socket.end();
 };
 
-const send = async (socket: Socket, parts: readonly (string | Buffer)[]): Promise<void> => {
+const send = async (socket: Socket, chunks: readonly (string | Buffer)[]): Promise<void> => {
   if (socket.destroyed) return;
   socket.cork();
   let isFull = false;
-  for (const part of parts) isFull = !socket.write(part) || isFull;
+  for (const part of chunks) isFull = !socket.write(part) || isFull;
   socket.uncork();
   if (isFull) await waitForDrain(socket);
 };

@@ -1,10 +1,11 @@
+// The limits of the Redis server.
 import { DEFAULT_LIMITS } from "../../../runtime/tcp/limits.ts";
 
-/** Past each of these comes a quick refusal. */
+/** Limits of the Redis server. A client that exceeds one gets an error immediately. */
 export interface RedisLimits {
-  /** Connections at a time. */
+  /** Maximum number of concurrent connections (default: 1,024). */
   readonly clients: number;
-  /** Bytes of all words of a command, or of a transaction: they travel as one request between nodes. */
+  /** Maximum bytes of a command or a transaction, which nodes pass on as one request. */
   readonly commandBytes: number;
 }
 
@@ -12,12 +13,12 @@ const MiB = 2 ** 20;
 
 export const REDIS_LIMITS: RedisLimits = {
   clients: 1_024,
-  // A request has a frame around its words.
+  // Leave space for the request's envelope.
   commandBytes: DEFAULT_LIMITS.requestBytes - 4_096,
 };
 
-/** What a client may announce at all, as with Redis: more is no command, and the connection ends. */
+/** Maximum sizes that a client may announce, as in Redis. More is a protocol error. */
 export const PROTOCOL_LIMITS = { words: MiB, wordBytes: 512 * MiB, lineBytes: 64 * 1024 } as const;
 
-/** What a word costs in a request, beside its text. */
+/** The bytes that an argument takes in a request, in addition to its text. */
 export const ARGUMENT_OVERHEAD_BYTES = 5;

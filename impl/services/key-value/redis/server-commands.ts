@@ -1,4 +1,4 @@
-// Redis checks the name and the number of arguments of a subcommand before it queues it, so a mistake aborts a transaction.
+// The Redis commands that the server answers without the store, such as PING, HELLO and CLIENT.
 
 import { getCommandKeys, type StoreCommand } from "../command.ts";
 import { checkArity, findStoreCommand, storeCommandNames } from "../execute.ts";
@@ -28,19 +28,19 @@ const clientSubcommands: Readonly<
     session.name = name;
     return OK;
   },
-  /** The client's library and its version, which nobody asks for here. */
+  /** Clients report their library and its version, which the server ignores. */
   SETINFO: () => OK,
 };
 
-/** CLIENT …: what clients ask and tell of themselves. */
+/** CLIENT …: reads and sets the properties of connections. */
 export const runClientCommand = (
   session: Session,
-  [part, ...args]: CommandArgs,
+  [subcommand, ...args]: CommandArgs,
   server: ServerInfo,
 ): Answer => {
-  const known = part.toUpperCase();
+  const known = subcommand.toUpperCase();
   if (!Object.hasOwn(clientSubcommands, known))
-    throw new CallError(`ERR unknown subcommand '${part}'. Try CLIENT HELP.`);
+    throw new CallError(`ERR unknown subcommand '${subcommand}'. Try CLIENT HELP.`);
   return clientSubcommands[known](session, args, server);
 };
 
@@ -60,7 +60,7 @@ export const runHello = (
     if (option === "SETNAME" && at + 1 < options.length) {
       name = options[at + 1];
       at += 2;
-      // There are no passwords: the default user may do everything with any.
+      // There are no passwords, so the default user may log in with any.
     } else if (option === "AUTH" && at + 2 < options.length && options[at + 1] === "default")
       at += 3;
     else if (option === "AUTH" && at + 2 < options.length)
@@ -82,26 +82,27 @@ export const runHello = (
   };
 };
 
-// Commands that the server answers by itself, without the store.
-
 interface ServerCommand {
   readonly arity: number;
   readonly run: (session: Session, args: CommandArgs, server: ServerInfo) => Answer;
 }
 
-const unknownSubcommand = (command: string, part: string): CallError =>
-  new CallError(`ERR unknown subcommand '${part}'. Try ${command} HELP.`);
+const unknownSubcommand = (command: string, subcommand: string): CallError =>
+  new CallError(`ERR unknown subcommand '${subcommand}'. Try ${command} HELP.`);
 
-/** As Redis describes commands: name, number of words, flags, where keys stand, and four lists that are empty here. */
+/**
+ * Describes a command as Redis does: name, arity, flags, key positions, and four lists that are
+ * empty here.
+ */
 const describeCommand = (name: string): Answer => {
-  const call = findStoreCommand(name);
+  const storeCommand = findStoreCommand(name);
   const known = serverCommands[name.toUpperCase()];
-  if (call === undefined && known === undefined) return null;
-  const [first, last, step] = call?.keys ?? [0, 0, 0];
-  const flags = call === undefined ? "fast" : call.isRead ? "readonly" : "write";
+  if (storeCommand === undefined && known === undefined) return null;
+  const [first, last, step] = storeCommand?.keys ?? [0, 0, 0];
+  const flags = storeCommand === undefined ? "fast" : storeCommand.isRead ? "readonly" : "write";
   return [
     name.toLowerCase(),
-    (call ?? known).arity,
+    (storeCommand ?? known).arity,
     [{ status: flags }],
     first,
     last,
@@ -115,8 +116,8 @@ const describeCommand = (name: string): Answer => {
 
 const listCommandNames = (): string[] => [...storeCommandNames, ...Object.keys(serverCommands)];
 
-const runCommandCommand: ServerCommand["run"] = (_, [part = "", ...rest]) => {
-  const parts: Readonly<Record<string, () => Answer>> = {
+const runCommandCommand: ServerCommand["run"] = (_, [subcommand = "", ...rest]) => {
+  const subcommands: Readonly<Record<string, () => Answer>> = {
     "": () => listCommandNames().map(describeCommand),
     INFO: () => (rest.length === 0 ? listCommandNames() : rest).map(describeCommand),
     COUNT: () => listCommandNames().length,
@@ -132,17 +133,17 @@ const runCommandCommand: ServerCommand["run"] = (_, [part = "", ...rest]) => {
       return keys;
     },
   };
-  const known = part.toUpperCase();
-  if (!Object.hasOwn(parts, known)) throw unknownSubcommand("COMMAND", part);
-  return parts[known]();
+  const known = subcommand.toUpperCase();
+  if (!Object.hasOwn(subcommands, known)) throw unknownSubcommand("COMMAND", subcommand);
+  return subcommands[known]();
 };
 
-const runConfig: ServerCommand["run"] = (_, [part, ...patterns], { settings }) => {
-  if (part.toUpperCase() !== "GET")
-    throw new CallError(`ERR CONFIG ${part.toUpperCase()} is not supported: only CONFIG GET is`);
-  const isWanted = patterns.map((pattern) => compileGlob(pattern.toLowerCase()));
+const runConfig: ServerCommand["run"] = (_, [subcommand, ...patterns], { settings }) => {
+  if (subcommand.toUpperCase() !== "GET")
+    throw new CallError(`ERR CONFIG ${subcommand.toUpperCase()} is not supported: only CONFIG GET is`);
+  const matchers = patterns.map((pattern) => compileGlob(pattern.toLowerCase()));
   return {
-    map: Object.entries(settings).filter(([name]) => isWanted.some((wants) => wants(name))),
+    map: Object.entries(settings).filter(([name]) => matchers.some((matches) => matches(name))),
   };
 };
 
@@ -207,19 +208,22 @@ const getPingMessage = (args: CommandArgs): string => {
   return args[0];
 };
 
-/** The number of words of each subcommand, including both names. A negative number is a minimum. */
+/** The arity of each subcommand, including both names. A negative number is a minimum. */
 const ARITIES: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   CLIENT: { ID: 2, INFO: 2, LIST: -2, GETNAME: 2, SETNAME: 3, SETINFO: 4 },
   COMMAND: { INFO: -2, COUNT: 2, LIST: -2, DOCS: -2, GETKEYS: -3 },
   CONFIG: { GET: -3 },
 };
 
-/** Returns the error for an unknown subcommand or a wrong number of arguments. `name` is the command's name in capitals. */
-export const checkSubcommand = (name: string, words: CommandArgs): string | undefined => {
-  if (!Object.hasOwn(ARITIES, name) || words.length < 2) return undefined;
-  const subcommand = words[1].toUpperCase();
+/**
+ * Returns the error for an unknown subcommand or a wrong number of arguments. `name` is in upper
+ * case. Redis checks this before it queues a command, so such an error aborts a transaction.
+ */
+export const checkSubcommand = (name: string, argv: CommandArgs): string | undefined => {
+  if (!Object.hasOwn(ARITIES, name) || argv.length < 2) return undefined;
+  const subcommand = argv[1].toUpperCase();
   if (Object.hasOwn(ARITIES[name], subcommand))
-    return checkArity([`${name}|${subcommand}`, ...words.slice(1)], ARITIES[name][subcommand]);
+    return checkArity([`${name}|${subcommand}`, ...argv.slice(1)], ARITIES[name][subcommand]);
   if (name === "CONFIG") return `ERR CONFIG ${subcommand} is not supported: only CONFIG GET is`;
-  return `ERR unknown subcommand '${words[1]}'. Try ${name} HELP.`;
+  return `ERR unknown subcommand '${argv[1]}'. Try ${name} HELP.`;
 };

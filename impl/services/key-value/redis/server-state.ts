@@ -1,47 +1,48 @@
-// What the server tells of itself.
+// The Redis server's local state: a session for each connection, and the data for INFO and CONFIG.
 import type { RespVersion } from "./answer.ts";
 import type { CommandArgs } from "./command-reader.ts";
 import { REDIS_LIMITS, type RedisLimits } from "./limits.ts";
 import type { WatchedKey } from "./store-client.ts";
 
-// What the server knows of a connection.
-
+/** The commands queued since MULTI. */
 export interface Transaction {
   readonly commands: CommandArgs[];
+  /** Their total size in bytes. */
   cost: number;
-  /** A command was refused, so that none will be done. */
+  /** Set if a command was rejected. EXEC then runs none of them. */
   isBroken: boolean;
 }
 
+/** The state of one connection. */
 export interface Session {
   readonly id: number;
   readonly address: string;
   readonly since: number;
   version: RespVersion;
   name: string;
-  /** After MULTI: commands that wait for EXEC. */
+  /** The open transaction, between MULTI and EXEC. */
   transaction: Transaction | undefined;
   watched: WatchedKey[];
-  /** The client has said goodbye. */
+  /** Set after QUIT or a protocol error. */
   isOver: boolean;
 }
 
 export const createSession = (id: number, address: string): Session => ({
-  ...{ id, address, since: Date.now(), version: 2, name: "" },
-  ...{ transaction: undefined, watched: [], isOver: false },
+  id, address, since: Date.now(), version: 2, name: "",
+  transaction: undefined, watched: [], isOver: false,
 });
 
-/** Whose answers are given: libraries decide by it what they may ask for. */
+/** The version of Redis that the server imitates. Client libraries choose features by it. */
 const REDIS_VERSION = "7.4.0";
 
 export interface ServerInfo {
   readonly versions: { readonly redis: string };
-  /** For CONFIG GET. */
+  /** The settings that CONFIG GET reports. */
   readonly settings: Readonly<Record<string, string>>;
   readonly sessions: Set<Session>;
-  /** For INFO: some sections, or all. */
+  /** Formats the given sections for INFO, or all if none is given. */
   report(sections: readonly string[]): string;
-  /** Notes that a command was done. */
+  /** Counts a processed command. */
   count(): void;
 }
 
@@ -67,7 +68,7 @@ export const createServerInfo = (
     Memory: { used_memory: process.memoryUsage().rss },
     Persistence: { loading: 0, aof_enabled: 1 },
     Stats: { total_commands_processed: commands },
-    // Any node takes all commands, and passes them on.
+    // Every node reports itself as master, because it accepts all commands and forwards them.
     Replication: { role: "master", connected_slaves: 0 },
     Cluster: { cluster_enabled: 0 },
   });
@@ -83,8 +84,8 @@ export const createServerInfo = (
       save: "",
     },
     sessions,
-    report: (asked) => {
-      const names = asked.map((name) => name.toLowerCase());
+    report: (requested) => {
+      const names = requested.map((name) => name.toLowerCase());
       const isAll = names.length === 0 || names.some((name) => ALL_SECTIONS.includes(name));
       return Object.entries(sections())
         .filter(([name]) => isAll || names.includes(name.toLowerCase()))

@@ -1,4 +1,9 @@
-// Speaks the protocol of Redis for the replicated key-value store, so that clients in any language can use it.
+// A Redis server in front of the replicated key-value store, so that clients in any language can
+// use it.
+//
+// This file accepts connections, and `connection.ts` serves each one. `command-reader.ts` parses
+// commands. They go to `server-commands.ts`, to `transactions.ts`, or through `store-client.ts` to
+// the store. `answer.ts` encodes the answers.
 import { once } from "node:events";
 import { createServer, type Socket } from "node:net";
 import { type Address, type AddressLike, toAddress } from "../../../runtime/tcp/address.ts";
@@ -7,58 +12,63 @@ import { REDIS_LIMITS, type RedisLimits } from "./limits.ts";
 import { createServerInfo, createSession } from "./server-state.ts";
 import { createRedisStore, type KeyValueNode } from "./store-client.ts";
 
+/** Options of `startRedis`. */
 export interface RedisOptions {
-  /** Where clients connect: a port of this machine alone, or `host:port`. Port 0, the default, lets the system choose. */
+  /** A port on 127.0.0.1, or `host:port`. The default, port 0, lets the system choose. */
   readonly listen?: number | AddressLike;
+  /** Overrides the default limits. */
   readonly limits?: Partial<RedisLimits>;
 }
 
+/** A running Redis server. */
 export interface RedisServer {
+  /** The address at which it listens. */
   readonly address: Address;
-  /** Takes no more clients, and disconnects those it has. */
+  /** Stops listening, and disconnects all clients. */
   close(): Promise<void>;
 }
 
 /**
- * Serves clients of Redis from a node of the key-value store: `await startRedis(node, { listen: 6379 })`. The node may be any of the
- * cluster, or a client of it. Rejects with the system's error if it cannot listen.
+ * Serves Redis clients from the key-value store: `await startRedis(node, { listen: 6379 })`. `node`
+ * may be any node of the cluster, or a client of it. Rejects with the system's error if it cannot
+ * listen.
  */
 export const startRedis = async (
   node: KeyValueNode,
   { listen = 0, ...options }: RedisOptions = {},
 ): Promise<RedisServer> => {
   const limits = { ...REDIS_LIMITS, ...options.limits };
-  const place =
+  const requested =
     typeof listen === "number" ? { host: "127.0.0.1", port: listen } : toAddress(listen);
-  let address = place;
+  let address = requested;
   const server = createServerInfo(() => address.port, limits);
-  const service = { store: createRedisStore(node), server, limits };
+  const context = { store: createRedisStore(node), server, limits };
   const sockets = new Set<Socket>();
-  let last = 0;
+  let lastId = 0;
 
-  const take = async (socket: Socket): Promise<void> => {
+  const accept = async (socket: Socket): Promise<void> => {
     socket.on("error", () => undefined);
     if (sockets.size >= limits.clients) return rejectClient(socket);
-    const session = createSession(++last, `${socket.remoteAddress}:${socket.remotePort}`);
+    const session = createSession(++lastId, `${socket.remoteAddress}:${socket.remotePort}`);
     sockets.add(socket);
     server.sessions.add(session);
     socket.on("close", () => {
       sockets.delete(socket);
       server.sessions.delete(session);
     });
-    await serveConnection(socket, session, service);
+    await serveConnection(socket, session, context);
   };
 
   const listener = createServer(
     { noDelay: true, keepAlive: true, allowHalfOpen: true },
-    (socket) => void take(socket),
+    (socket) => void accept(socket),
   );
-  listener.listen({ host: place.host, port: place.port });
+  listener.listen({ host: requested.host, port: requested.port });
   await once(listener, "listening");
-  // A connection that cannot be accepted does not concern the others.
+  // A failure to accept one connection must not affect the others.
   listener.on("error", () => undefined);
   const bound = listener.address();
-  if (typeof bound === "object" && bound !== null) address = { host: place.host, port: bound.port };
+  if (typeof bound === "object" && bound !== null) address = { host: requested.host, port: bound.port };
   return {
     address,
     close: async () => {

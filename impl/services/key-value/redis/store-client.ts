@@ -1,4 +1,6 @@
-// The replicated store, as the server asks it.
+// The Redis server's client of the replicated store. It batches the commands of all connections:
+// those that arrive while a request is in flight go into the next one. This keeps them in order,
+// and lets one log entry hold many commands.
 
 import type { Calls } from "../../../kit/client.ts";
 import type { Schema } from "../../../kit/schema.ts";
@@ -7,29 +9,26 @@ import type { keyValue } from "../key-value.ts";
 import type { Reply } from "../reply.ts";
 import type { Command, CommandArgs } from "./command-reader.ts";
 
-// Commands of all clients, carried to the store together: what comes while a request is under way leaves with the next one. So they stay
-// in order, and the log has one entry for many of them.
-
-/** Asks the store, which answers the first commands, or all. */
+/** Sends commands to the store, which may answer only the first ones. */
 export type SendBatch = (commands: readonly CommandArgs[]) => Promise<readonly Reply[]>;
 
-/** Commands of one client, and the answers that it has so far. */
+/** One connection's commands, and the replies received so far. */
 interface PendingClient {
   readonly commands: readonly Command[];
   readonly replies: Reply[];
   resolve(replies: readonly Reply[]): void;
 }
 
-/** `most` is what a request may cost. */
+/** Creates a function that sends commands in shared batches, with one batch in flight at a time. */
 export const createBatcher = (
-  carry: SendBatch,
-  most: number,
+  send: SendBatch,
+  maxBytes: number,
 ): ((commands: readonly Command[]) => Promise<readonly Reply[]>) => {
   let waiting: PendingClient[] = [];
   let isBusy = false;
 
-  /** The answer to each command that waits, for as long as there is one. */
-  const answer = (next: () => Reply | undefined): void => {
+  /** Hands replies to the waiting commands in order, until `next` has no more. */
+  const distribute = (next: () => Reply | undefined): void => {
     let done = 0;
     for (const { commands, replies, resolve } of waiting) {
       while (replies.length < commands.length) {
@@ -43,17 +42,17 @@ export const createBatcher = (
     waiting = [];
   };
 
-  const go = async (): Promise<void> => {
+  const drain = async (): Promise<void> => {
     while (waiting.length > 0) {
-      const aboard = takeBatch(waiting, most);
+      const batch = takeBatch(waiting, maxBytes);
       let at = 0;
       try {
-        const replies = await carry(aboard);
-        answer(() => replies[at++]);
+        const replies = await send(batch);
+        distribute(() => replies[at++]);
       } catch (error) {
-        // Whoever came meanwhile has waited as well, and would wait as long again.
+        // Fail the queued commands too. They have waited already, and would wait as long again.
         const failed = { error: `ERR ${error instanceof Error ? error.message : String(error)}` };
-        answer(() => (at++ < aboard.length ? failed : NOT_SENT));
+        distribute(() => (at++ < batch.length ? failed : NOT_SENT));
       }
     }
     isBusy = false;
@@ -64,8 +63,8 @@ export const createBatcher = (
       waiting.push({ commands, replies: [], resolve });
       if (isBusy) return;
       isBusy = true;
-      // Other clients may have sent something in the same moment.
-      setImmediate(() => void go());
+      // Wait one turn of the event loop, to collect the commands of other connections.
+      setImmediate(() => void drain());
     });
 };
 
@@ -73,22 +72,22 @@ const NOT_SENT: Reply = {
   error: "ERR the store does not answer: it was not asked, so it was not done",
 };
 
-/** The first that wait, as many as fit into a request, and one at least. */
-const takeBatch = (waiting: readonly PendingClient[], most: number): CommandArgs[] => {
-  const aboard: CommandArgs[] = [];
+/** Returns the first waiting commands that fit into a request, and at least one. */
+const takeBatch = (waiting: readonly PendingClient[], maxBytes: number): CommandArgs[] => {
+  const batch: CommandArgs[] = [];
   let total = 0;
   for (const { commands, replies } of waiting) {
     for (let at = replies.length; at < commands.length; at++) {
       const { words, cost } = commands[at];
       total += cost;
-      if (total > most && aboard.length > 0) return aboard;
-      aboard.push(words);
+      if (total > maxBytes && batch.length > 0) return batch;
+      batch.push(words);
     }
   }
-  return aboard;
+  return batch;
 };
 
-/** A node of the key-value store in this process, or a client of nodes elsewhere. */
+/** A node of the key-value store in this process, or a client of remote nodes. */
 export type KeyValueNode = Pick<
   Calls<
     Omit<Schema, "commands" | "results"> & {
@@ -99,15 +98,18 @@ export type KeyValueNode = Pick<
   "run" | "read"
 >;
 
-/** A key with the version that it must still have. */
+/** A watched key, and the version that it must still have. */
 export type WatchedKey = readonly [key: string, version: number];
 
 export interface RedisStore {
   read(commands: readonly Command[]): Promise<readonly Reply[]>;
   write(commands: readonly Command[]): Promise<readonly Reply[]>;
-  /** The versions of these keys. Those that do not exist get one, which takes a write. */
+  /** Returns the keys' versions. Missing keys are assigned one, which needs a write. */
   watch?(keys: CommandArgs): Promise<Reply>;
-  /** All or nothing, with nothing in between. Without an answer, a watched key has changed, and nothing was done. */
+  /**
+   * Executes the commands atomically. Returns undefined, without executing any, if a watched key
+   * has changed.
+   */
   transaction(
     commands: readonly CommandArgs[],
     watched: readonly WatchedKey[],
@@ -115,40 +117,41 @@ export interface RedisStore {
 }
 
 /**
- * Bytes of the commands that leave together. Enough for a thousand small ones: nodes keep thousands of entries in memory, however long
- * they are.
+ * Maximum size of a batch, which is enough for a thousand small commands. It is low because nodes
+ * keep thousands of log entries in memory, whatever their size.
  */
 const MAX_BATCH_BYTES = 64 * 1024;
 
-/** A request needs one call at least. */
+/** A command without effect, because a request must hold at least one. */
 const NO_OP: readonly CommandArgs[] = [["EXISTS", ""]];
 
 export const createRedisStore = (node: KeyValueNode): RedisStore => {
   const run = async (
     commands: readonly CommandArgs[],
-    more: Omit<Parameters<KeyValueNode["run"]>[0], "calls"> = {},
+    options: Omit<Parameters<KeyValueNode["run"]>[0], "calls"> = {},
   ) => {
     // Nodes of earlier releases refuse this field, so it is sent only when it is needed.
     const times = commands.some(hasWideTime) ? { wideTimes: true as const } : {};
-    const answer = await node.run({ calls: asMutable(commands), ...times, ...more });
-    if (answer.type === "replies") return answer.replies;
-    if (answer.type === "changed") return undefined;
-    throw new Error("why" in answer ? answer.why : `the store answers with ${answer.type}`);
+    const distribute = await node.run({ calls: asMutable(commands), ...times, ...options });
+    if (distribute.type === "replies") return distribute.replies;
+    if (distribute.type === "changed") return undefined;
+    throw new Error("why" in distribute ? distribute.why : `the store answers with ${distribute.type}`);
   };
   const done = async (commands: readonly CommandArgs[]): Promise<readonly Reply[]> =>
     (await run(commands)) ?? [];
 
   const read = async (commands: readonly CommandArgs[]): Promise<readonly Reply[]> => {
     const calls = asMutable(commands);
-    let answer = await node.read({ calls });
-    if (answer.type === "expired") {
-      // The log has to say that the time is up. It need not hold what is read, unless the next key expires at once.
+    let distribute = await node.read({ calls });
+    if (distribute.type === "expired") {
+      // Log the expiry with an empty write, and read again. The read itself goes through the log
+      // only if yet another key has expired by then.
       await run(NO_OP);
-      answer = await node.read({ calls });
+      distribute = await node.read({ calls });
     }
-    if (answer.type === "expired") return done(commands);
-    if (answer.type === "replies") return answer.replies;
-    throw new Error("why" in answer ? answer.why : `the store answers with ${answer.type}`);
+    if (distribute.type === "expired") return done(commands);
+    if (distribute.type === "replies") return distribute.replies;
+    throw new Error("why" in distribute ? distribute.why : `the store answers with ${distribute.type}`);
   };
 
   return {
@@ -163,5 +166,5 @@ export const createRedisStore = (node: KeyValueNode): RedisStore => {
   };
 };
 
-/** A request copies what it is given, and changes nothing. */
+/** The cast is safe, because a request copies its input and does not modify it. */
 const asMutable = (commands: readonly CommandArgs[]): string[][] => commands as string[][];

@@ -1,4 +1,4 @@
-// MULTI, EXEC, DISCARD and WATCH: commands that are done together, or not at all.
+// Redis transactions: MULTI, EXEC, DISCARD and WATCH.
 import { findStoreCommand, isTooLong } from "../execute.ts";
 import { CallError, OK } from "../reply.ts";
 import { VALUE_TOO_LONG } from "../string-commands.ts";
@@ -7,7 +7,10 @@ import type { Command } from "./command-reader.ts";
 import type { Session } from "./server-state.ts";
 import type { RedisStore } from "./store-client.ts";
 
-/** Answers a command with an error instead of running or queueing it. If a transaction is open, its EXEC will fail. */
+/**
+ * Answers a command with an error instead of running or queueing it. If a transaction is open, its
+ * EXEC will fail.
+ */
 export const rejectCommand = (session: Session, error: string): Answer => {
   if (session.transaction !== undefined) session.transaction.isBroken = true;
   return { error };
@@ -19,12 +22,12 @@ export const rejectExec = (session: Session, error: string): Answer => {
   return { error: `EXECABORT Transaction discarded because of: ${error.replace(/^ERR /, "")}` };
 };
 
-/** Keeps a command for EXEC. */
-export const queueCommand = (session: Session, { words, cost }: Command, most: number): Answer => {
+/** Queues a command until EXEC. */
+export const queueCommand = (session: Session, { words, cost }: Command, maxBytes: number): Answer => {
   const { transaction } = session;
   if (transaction === undefined) return OK;
-  if (transaction.cost + cost > most)
-    return rejectCommand(session, `ERR the transaction has more than ${most} bytes`);
+  if (transaction.cost + cost > maxBytes)
+    return rejectCommand(session, `ERR the transaction has more than ${maxBytes} bytes`);
   // The store would reject only this command, and run the others.
   if (findStoreCommand(words[0]) !== undefined && words.some(isTooLong))
     return rejectCommand(session, VALUE_TOO_LONG);
@@ -46,11 +49,14 @@ const discard = (session: Session): Answer => {
   return OK;
 };
 
-/** What the server answers by itself is no part of the transaction, and comes in its place among the answers. */
+/**
+ * Sends the store's commands as one transaction. Server commands run outside it, and their answers
+ * are inserted at their positions.
+ */
 const exec = async (
   session: Session,
   store: RedisStore,
-  own: (words: readonly string[]) => Answer,
+  runOnServer: (words: readonly string[]) => Answer,
 ): Promise<Answer> => {
   const { transaction, watched } = session;
   if (transaction === undefined) throw new CallError("ERR EXEC without MULTI");
@@ -58,17 +64,17 @@ const exec = async (
   if (transaction.isBroken)
     throw new CallError("EXECABORT Transaction discarded because of previous errors.");
   const { commands } = transaction;
-  const stored = commands.filter(([name]) => findStoreCommand(name) !== undefined);
+  const storeCommands = commands.filter(([name]) => findStoreCommand(name) !== undefined);
   const replies =
-    stored.length + watched.length === 0 ? [] : await store.transaction(stored, watched);
+    storeCommands.length + watched.length === 0 ? [] : await store.transaction(storeCommands, watched);
   if (replies === undefined) return { none: "transaction" };
   let at = 0;
   return commands.map((words) =>
-    findStoreCommand(words[0]) === undefined ? own(words) : replies[at++],
+    findStoreCommand(words[0]) === undefined ? runOnServer(words) : replies[at++],
   );
 };
 
-/** The versions that these keys have now. A key that is watched already keeps the one that it had then. */
+/** Records the keys' current versions. A key that is already watched keeps its earlier version. */
 const watch = async (
   session: Session,
   { words, cost }: Command,
@@ -93,7 +99,7 @@ type TransactionHandler = (
   session: Session,
   command: Command,
   store: RedisStore,
-  own: RunOnServer,
+  runOnServer: RunOnServer,
 ) => Answer | Promise<Answer>;
 
 export const transactionCommands: Readonly<
@@ -101,6 +107,6 @@ export const transactionCommands: Readonly<
 > = {
   MULTI: { arity: 1, run: multi },
   DISCARD: { arity: 1, run: discard },
-  EXEC: { arity: 1, run: (session, _, store, own) => exec(session, store, own) },
+  EXEC: { arity: 1, run: (session, _, store, runOnServer) => exec(session, store, runOnServer) },
   WATCH: { arity: -2, run: watch },
 };
