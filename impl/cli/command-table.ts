@@ -75,10 +75,7 @@ export const addOptions = <F>(command: Command, table: OptionTable<F>): Command 
   return command;
 };
 
-const addOption = <T>(
-  command: Command,
-  { flags, description, parse }: OptionRow<T>,
-): Command =>
+const addOption = <T>(command: Command, { flags, description, parse }: OptionRow<T>): Command =>
   parse === undefined
     ? command.option(flags, description)
     : command.option<T | undefined>(flags, description, parse);
@@ -89,7 +86,9 @@ export const addFields = (command: Command, fields: FieldTypes): Command => {
     const { success, data } = type.safeParse(undefined);
     const description = type.description ?? "";
     const help =
-      success && data !== undefined ? `${description} (default: ${formatDefault(data)})`.trim() : description;
+      success && data !== undefined
+        ? `${description} (default: ${formatDefault(data)})`.trim()
+        : description;
     command.option(`${flagName(field)} <value>`, help);
   }
   return command;

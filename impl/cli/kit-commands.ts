@@ -48,7 +48,7 @@ export interface Service {
 }
 
 /** Settings that cannot change after the first start, each with the reason to show the user. */
-export type FixedSettings = Readonly<Record<string, string>>;
+export type FixedSettingReasons = Readonly<Record<string, string>>;
 
 const machineOption: OptionTable<{ readonly machine?: string }> = {
   machine: {
@@ -90,7 +90,7 @@ export const installRun = (
   name: string,
   protocol: AnyProtocol,
   onExit: ExitCallback,
-  fixed: FixedSettings = {},
+  fixed: FixedSettingReasons = {},
 ): void => {
   const command = runCommand.command(name).description(`run a node of ${protocol.name}`);
   if (REDIS_PROTOCOLS.includes(name)) addOptions(command, redisOption);
@@ -105,7 +105,10 @@ export const installRun = (
     const data = requireFlag(flags.data, `--data data/${self}`);
     const options = withFlagErrors(() =>
       buildNodeOptions(protocol, {
-        self, peers, listen, data,
+        self,
+        peers,
+        listen,
+        data,
         cluster: flags.cluster ?? DEFAULT_CLUSTER,
         initialise: flags.initialise ?? flags.join ?? flags.replace ?? false,
         replace: flags.replace ?? false,

@@ -7,7 +7,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { findProtocols } from "../kit/protocol.ts";
 import type { AnyStateMachine } from "../kit/state-machine.ts";
 import type { LoadModule } from "./command-table.ts";
-import type { FixedSettings, Service } from "./kit-commands.ts";
+import type { FixedSettingReasons, Service } from "./kit-commands.ts";
 
 interface ProtocolRow {
   readonly description: string;
@@ -17,7 +17,7 @@ interface ProtocolRow {
   readonly load: (loadMachine: () => Promise<AnyStateMachine>) => Promise<unknown>;
   /** Loads a custom client for `quorate ask`. The default sends the protocol's own commands. */
   readonly service?: () => Promise<Service>;
-  readonly fixed?: FixedSettings;
+  readonly fixed?: FixedSettingReasons;
 }
 
 /** Loads the state machine that `--machine` names, or else the key-value store. */
@@ -80,8 +80,7 @@ export const kitProtocols: Readonly<Record<string, ProtocolRow>> = {
       ),
   },
   "sloppy-quorum": {
-    description:
-      "a key-value store across data centres, with sloppy quorums and hinted handoff",
+    description: "a key-value store across data centres, with sloppy quorums and hinted handoff",
     of: ["sloppy-quorum", "consistency-levels"],
     load: async () => (await import("../replication/sloppy-quorum/sloppy-quorum.ts")).sloppyQuorum,
   },

@@ -55,7 +55,12 @@ export const parseMembers = ({ id, peers, listen }: RunFlags): Members => {
     throw new SpecError(
       `--id: ${JSON.stringify(self)} is not listed in --peers; ${suggestion(self, [...addresses.keys()], "nodes")}`,
     );
-  return { self, nodes: [...addresses.keys()], peers: Object.fromEntries(addresses), listen: listenAddress ?? peerAddress };
+  return {
+    self,
+    nodes: [...addresses.keys()],
+    peers: Object.fromEntries(addresses),
+    listen: listenAddress ?? peerAddress,
+  };
 };
 
 const parsePeers = (text: string): Map<NodeId, Address> => {
@@ -74,7 +79,9 @@ const parsePeers = (text: string): Map<NodeId, Address> => {
       );
     if (addresses.has(name))
       throw new SpecError(`--peers: ${name} is listed twice; each node needs its own name`);
-    const duplicate = [...addresses].find(([, other]) => formatAddress(other) === formatAddress(address));
+    const duplicate = [...addresses].find(
+      ([, other]) => formatAddress(other) === formatAddress(address),
+    );
     if (duplicate !== undefined)
       throw new SpecError(
         `--peers: ${duplicate[0]} and ${name} have the same address ${formatAddress(address)}; each node needs its own`,

@@ -8,7 +8,8 @@ import { EXIT_DONE, EXIT_NOT_DONE, EXIT_UNKNOWN, printResult, sendRequest } from
 
 export const getCommand = async ([key]: readonly string[], flags: GetFlags): Promise<number> => {
   const command: QuorumStore["command"] = {
-    type: "get", key,
+    type: "get",
+    key,
     ...(flags.read === undefined ? {} : { r: flags.read }),
     ...(flags.write === undefined ? {} : { w: flags.write }),
     // Commander sets `writeBack` to true if the flag is absent. Then the node's setting applies.
@@ -24,10 +25,7 @@ export const getCommand = async ([key]: readonly string[], flags: GetFlags): Pro
       ({ why }) => [EXIT_UNKNOWN, `no answer: ${why}`] as const,
     )
     .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
-    .otherwise(
-      ({ type }) =>
-        [EXIT_UNKNOWN, `unexpected answer to a get: ${type}`] as const,
-    );
+    .otherwise(({ type }) => [EXIT_UNKNOWN, `unexpected answer to a get: ${type}`] as const);
   return printResult(status, text, { key, ...answer }, flags);
 };
 
@@ -36,7 +34,9 @@ export const putCommand = async (
   flags: PutFlags,
 ): Promise<number> => {
   const command: QuorumStore["command"] = {
-    type: "put", key, value,
+    type: "put",
+    key,
+    value,
     ...(flags.read === undefined ? {} : { r: flags.read }),
     ...(flags.write === undefined ? {} : { w: flags.write }),
   };
@@ -53,12 +53,10 @@ export const putCommand = async (
     )
     .with(
       { type: "unknown" },
-      ({ why }) => [EXIT_UNKNOWN, `outcome unknown: ${why}; the value may be written now or later`] as const,
+      ({ why }) =>
+        [EXIT_UNKNOWN, `outcome unknown: ${why}; the value may be written now or later`] as const,
     )
     .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, why] as const)
-    .otherwise(
-      ({ type }) =>
-        [EXIT_UNKNOWN, `unexpected answer to a put: ${type}`] as const,
-    );
+    .otherwise(({ type }) => [EXIT_UNKNOWN, `unexpected answer to a put: ${type}`] as const);
   return printResult(status, text, { key, ...answer }, flags);
 };

@@ -21,7 +21,9 @@ export const formatColumns = (
   return lines
     .map((cells) =>
       cells
-        .map((cell, i) => (rightAligned.includes(i) ? cell.padStart(widths[i]) : cell.padEnd(widths[i])))
+        .map((cell, i) =>
+          rightAligned.includes(i) ? cell.padStart(widths[i]) : cell.padEnd(widths[i]),
+        )
         .join("  ")
         .trimEnd(),
     )

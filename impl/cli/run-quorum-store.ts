@@ -63,7 +63,9 @@ const buildConfig = (nodes: readonly NodeId[], flags: RunStoreFlags): QuorumStor
   const maxLength = maxValue ?? options.limits?.value;
   if (maxLength !== undefined && maxLength > MAX_VALUE_LENGTH) {
     const flag = maxValue === undefined ? "--limits" : "--max-value";
-    throw new SpecError(`${flag}: ${maxLength} is too long; at most ${MAX_VALUE_LENGTH} is allowed`);
+    throw new SpecError(
+      `${flag}: ${maxLength} is too long; at most ${MAX_VALUE_LENGTH} is allowed`,
+    );
   }
   return withFlagErrors(() =>
     quorumStoreConfig({

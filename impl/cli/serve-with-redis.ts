@@ -6,26 +6,24 @@ import type { Protocol } from "../kit/protocol.ts";
 import type { Schema } from "../kit/schema.ts";
 import type { Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import type { RunOptions } from "../runtime/server/run-node.ts";
+import type { FixedSettings } from "../runtime/server/settings.ts";
 import { formatAddress } from "../runtime/tcp/address.ts";
 import { keyValue } from "../services/key-value/key-value.ts";
 import { startRedis } from "../services/key-value/redis/start-redis.ts";
 import type { KeyValueNode } from "../services/key-value/redis/store-client.ts";
 import { parseAddressFlag } from "./parse-flags.ts";
 import { serve } from "./serve.ts";
-import type { Settings } from "./settings.ts";
 
 export const serveWithRedis = async <P extends RuntimeProtocol>(
   protocol: Protocol<Schema, unknown>,
   at: string,
   options: RunOptions<P>,
-  settings: Settings,
+  settings: FixedSettings,
   flags: Parameters<typeof serve>[2],
 ): Promise<number> => {
   const { commands } = protocol.schema;
   if (Object.entries(keyValue.commands).some(([type, fields]) => commands[type] !== fields))
-    throw new SpecError(
-      "--redis works only with the built-in key-value store; remove --machine",
-    );
+    throw new SpecError("--redis works only with the built-in key-value store; remove --machine");
   const listen = parseAddressFlag("--redis", at);
   let onStarted: (node: Calls<Schema>) => void = () => undefined;
   const started = new Promise<Calls<Schema>>((resolve) => {

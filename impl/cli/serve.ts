@@ -3,12 +3,13 @@
 import type { NodeId, Protocol } from "../runtime/core.ts";
 import type { NodeEvent } from "../runtime/server/node-event.ts";
 import { NODE_EXIT_STATUS, type RunOptions, runNode } from "../runtime/server/run-node.ts";
+import { type FixedSettings, saveSettings } from "../runtime/server/settings.ts";
 import type { RunningNode } from "../runtime/server/start-node.ts";
 import { formatAddress } from "../runtime/tcp/address.ts";
 import { LogError } from "../runtime/wal/log-error.ts";
 import type { RunFlags, TlsFlags } from "./node-options.ts";
 import { loadTlsFiles } from "./parse-flags.ts";
-import { keep, requireSame, type Settings } from "./settings.ts";
+import { checkFixedSettings } from "./settings.ts";
 import { tuneForServing } from "./v8-flags.ts";
 
 interface ReadinessListener {
@@ -53,14 +54,14 @@ export const createReadinessTracker = (peers: readonly NodeId[], listener: Readi
 /** Runs a node until it stops, and returns the exit status. */
 export const serve = async <P extends Protocol>(
   options: RunOptions<P>,
-  settings: Settings,
+  settings: FixedSettings,
   flags: Pick<RunFlags, "metrics" | keyof TlsFlags>,
   onStarted: (node: RunningNode<P>) => void = () => undefined,
 ): Promise<number> => {
   const { core, self, data, peers, isJoining = false } = options;
   const { metrics } = flags;
   const security = loadTlsFiles(flags);
-  requireSame(data, settings);
+  checkFixedSettings(data, settings);
   let address: string | undefined;
   let isReady = false;
   // A peer may accept the node before its start has finished, so wait for both events.
@@ -95,7 +96,7 @@ export const serve = async <P extends Protocol>(
   const status = await runNode<P>({ ...options, security, onEvent, explain }, (node) => {
     tuneForServing();
     if (metrics !== undefined) void startMetrics(node, metrics);
-    keep(data, settings);
+    saveSettings(data, settings);
     address = formatAddress(node.address);
     onStarted(node);
     announce();

@@ -3,19 +3,14 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import {
   type FixedSettings,
-  requireSameSettings as require,
+  requireSameSettings,
   SettingsError,
 } from "../runtime/server/settings.ts";
 
-export {
-  type FixedSettings as Settings,
-  saveSettings as keep,
-} from "../runtime/server/settings.ts";
-
 /** @throws SpecError if the node in `data` was first started with different settings. */
-export const requireSame = (data: string, settings: FixedSettings): void => {
+export const checkFixedSettings = (data: string, settings: FixedSettings): void => {
   try {
-    require(data, settings);
+    requireSameSettings(data, settings);
   } catch (error) {
     if (!(error instanceof SettingsError)) throw error;
     throw new SpecError(error.option === undefined ? error.message : `--${error.message}`);

@@ -14,9 +14,12 @@ export const statusCommand = async (_: readonly string[], flags: StatusFlags): P
   const answers = await Promise.allSettled(
     addresses.map((address) => requestStatus(address, timeout * 1000, security)),
   );
-  const statuses = answers.flatMap((answer) => (answer.status === "fulfilled" ? [answer.value] : []));
+  const statuses = answers.flatMap((answer) =>
+    answer.status === "fulfilled" ? [answer.value] : [],
+  );
   if (json) for (const status of statuses) process.stdout.write(`${JSON.stringify(status)}\n`);
-  else if (statuses.length > 0) process.stdout.write(`${statuses.map(formatStatus).join("\n\n")}\n`);
+  else if (statuses.length > 0)
+    process.stdout.write(`${statuses.map(formatStatus).join("\n\n")}\n`);
   for (const answer of answers)
     if (answer.status === "rejected")
       process.stderr.write(`quorate: ${(answer.reason as Error).message}\n`);

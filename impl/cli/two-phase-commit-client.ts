@@ -36,11 +36,7 @@ const runAccountCommand = async (
     .with({ type: "balance" }, ({ amount }) => [EXIT_DONE, String(amount)] as const)
     .with(
       { type: "locked" },
-      () =>
-        [
-          EXIT_NOT_DONE,
-          `locked: ${account} is in an undecided transfer; try again`,
-        ] as const,
+      () => [EXIT_NOT_DONE, `locked: ${account} is in an undecided transfer; try again`] as const,
     )
     .with(
       { type: P.union("unavailable", "refused") },
@@ -50,10 +46,7 @@ const runAccountCommand = async (
       { type: "no-answer" },
       ({ why }) => [EXIT_UNKNOWN, `${why}; it is safe to repeat the command`] as const,
     )
-    .otherwise(
-      ({ type }) =>
-        [EXIT_UNKNOWN, `unexpected answer from the node: ${type}`] as const,
-    );
+    .otherwise(({ type }) => [EXIT_UNKNOWN, `unexpected answer from the node: ${type}`] as const);
   return printResult(status, text, { account, ...answer }, flags);
 };
 
@@ -102,10 +95,7 @@ export const transferCommand = async (
     .with({ type: "no-answer" }, ({ why }) => [EXIT_UNKNOWN, `${why}; ${retryAdvice}`] as const)
     .otherwise(
       ({ type }) =>
-        [
-          EXIT_UNKNOWN,
-          `unexpected answer to a transfer: ${type}; ${retryAdvice}`,
-        ] as const,
+        [EXIT_UNKNOWN, `unexpected answer to a transfer: ${type}; ${retryAdvice}`] as const,
     );
   return printResult(status, text, { id, ...answer }, flags);
 };
@@ -149,10 +139,7 @@ const runInDoubtCommand = async (command: Command, flags: AskFlags): Promise<num
       { type: "no-answer" },
       ({ why }) => [EXIT_UNKNOWN, `${why}; it is safe to repeat the command`] as const,
     )
-    .otherwise(
-      ({ type }) =>
-        [EXIT_UNKNOWN, `unexpected answer from the node: ${type}`] as const,
-    );
+    .otherwise(({ type }) => [EXIT_UNKNOWN, `unexpected answer from the node: ${type}`] as const);
   return printResult(status, text, answer, flags);
 };
 

@@ -129,7 +129,8 @@ export const multiLeader = protocol(
         const own = getKeyState(node.state, key);
         const merged = mergeKeyStates(node, own, theirs);
         if (!isSameVector(merged.seen, own.seen)) node.append({ type: "Held", key, ...merged });
-        if (!isSameVector(merged.seen, theirs.seen)) node.send(from, { type: "Held", key, ...merged });
+        if (!isSameVector(merged.seen, theirs.seen))
+          node.send(from, { type: "Held", key, ...merged });
       },
       Digests: (node, { path, digests }, from) => {
         const { state } = node;
@@ -167,7 +168,8 @@ export const multiLeader = protocol(
         const others = listPeers(node);
         if (others.length > 0)
           node.send(others[state.compared++ % others.length], {
-            type: "Digests", path: "",
+            type: "Digests",
+            path: "",
             digests: getChildDigests(state.digests, ""),
           });
         node.expireIn({ type: "compare" }, config.compare);

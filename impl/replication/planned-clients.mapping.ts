@@ -28,9 +28,7 @@ export const viewClients = <P extends Protocol, Op>(
     if (reply.command.type === "put") return { type: "Written" };
     const { value } = reply.result as { readonly value?: "new" | null };
     if (value === undefined)
-      throw new Error(
-        `a read returned ${reply.result.type}, which the spec does not model`,
-      );
+      throw new Error(`a read returned ${reply.result.type}, which the spec does not model`);
     return { type: "Value", value: value ?? "old" };
   };
   return {

@@ -67,10 +67,15 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
       initial: ({ mode, nodes }, self): LeaderFollowerState => ({
         copies: countRequiredCopies(mode, nodes.length),
         // The node whose name sorts first is the initial leader.
-        epoch: 0, leads: [...nodes].sort()[0] === self,
+        epoch: 0,
+        leads: [...nodes].sort()[0] === self,
         log: { base: { index: 0, term: 0 }, entries: [], configurations: [] },
-        committed: 0, machine: machine.initial(), answered: dictionary(),
-        ...createEpochState(), claim: null, waiting: dictionary(),
+        committed: 0,
+        machine: machine.initial(),
+        answered: dictionary(),
+        ...createEpochState(),
+        claim: null,
+        waiting: dictionary(),
         asksAgain: false,
       }),
       start: (node) => {
@@ -84,7 +89,10 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
         },
         Entries: ({ log }, { after, entries }) => replaceAfter(log, after, entries),
         Installed: (state, { at, ...json }) => {
-          const [machineState, answered] = parseLong(json) as [unknown, LeaderFollowerState["answered"]];
+          const [machineState, answered] = parseLong(json) as [
+            unknown,
+            LeaderFollowerState["answered"],
+          ];
           // Keep later entries that continue the snapshot: after a crash, a checkpoint may end
           // here.
           const follows = termAt(state.log, at.index) === at.epoch;

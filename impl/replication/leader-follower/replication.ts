@@ -154,7 +154,11 @@ const mergeEntries = (
   if (firstNew === -1) return undefined;
   // Applied entries cannot be undone. Only in `async` mode can a leader have lost them.
   if (index + firstNew < committed) return -1;
-  node.append({ type: "Entries", after: index + firstNew, entries: entries.slice(firstNew) as never });
+  node.append({
+    type: "Entries",
+    after: index + firstNew,
+    entries: entries.slice(firstNew) as never,
+  });
   return undefined;
 };
 

@@ -43,9 +43,15 @@ interface StepContext {
 }
 
 export const buildHints = (context: StepContext): Hints => {
-  const sequences = [...hintWriter(context), ...hintReplica(context), ...hintCoordinator(context)].reduce<
-    readonly ActionSequence[]
-  >((started, slot) => started.flatMap((sequence) => slot.map((suffix) => [...sequence, ...suffix])), [[]]);
+  const sequences = [
+    ...hintWriter(context),
+    ...hintReplica(context),
+    ...hintCoordinator(context),
+  ].reduce<readonly ActionSequence[]>(
+    (started, slot) =>
+      started.flatMap((sequence) => slot.map((suffix) => [...sequence, ...suffix])),
+    [[]],
+  );
   return sequences.map((inOrder) => (inOrder.length === 0 ? "stutter" : { inOrder }));
 };
 
@@ -125,7 +131,8 @@ const listSentReplies = (context: StepContext): readonly SentReply[] => {
   const { before, after, node, step } = context;
   const { core, disk, held } = before.nodes[node];
   if (step.action === "crash") return [];
-  const isReleased = ({ after: lsn }: { readonly after: number }) => lsn <= after.nodes[node].disk.lsn;
+  const isReleased = ({ after: lsn }: { readonly after: number }) =>
+    lsn <= after.nodes[node].disk.lsn;
   const sends = [...held, ...step.effects].flatMap((effect) =>
     effect.kind === "send" && isReleased(effect) ? [effect] : [],
   );

@@ -221,7 +221,8 @@ export const sendPhase = (node: StoreNode, operation: Operation): void => {
   const responders = copy === null ? answers.map(({ from }) => from) : stored;
   // Append the copy to the local log right away. This node's own acknowledgment still waits as long
   // as the messages to the others.
-  const local = copy === null || responders.includes(self) ? undefined : onRepair(node, { key, copy });
+  const local =
+    copy === null || responders.includes(self) ? undefined : onRepair(node, { key, copy });
   // A replica that lost its disk catches up from this node too, and must find what was decided with
   // its earlier answers. So a claimed copy is durable here before it is sent.
   const after = Math.max(

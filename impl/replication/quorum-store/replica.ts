@@ -122,6 +122,7 @@ export const onRepair = (
   const rules = getRules(node);
   const stored = getStored(node.state.copies, key);
   const isAccepted =
-    !rules.bars(stored?.promised, copy.version) && rules.keeps(stored?.copy ?? null, copy, rules.newer);
+    !rules.bars(stored?.promised, copy.version) &&
+    rules.keeps(stored?.copy ?? null, copy, rules.newer);
   return isAccepted ? storeCopy(node, key, copy, stored) : stored;
 };

@@ -134,7 +134,8 @@ export const quorumStoreSchema = {
       key,
       expected: text.nullable().describe("the value that the key must have (default: no value)"),
       value: text.nullable().describe("the new value (default: delete the key)"),
-      r, w,
+      r,
+      w,
     },
     /** Lists the keys that have a value, in order. Concurrent changes may or may not be seen. */
     list: {

@@ -67,6 +67,7 @@ const validateQuorum = (
   quorum: number | undefined,
   most: number,
 ): string | null => {
-  if (quorum === undefined || (Number.isInteger(quorum) && quorum >= 1 && quorum <= most)) return null;
+  if (quorum === undefined || (Number.isInteger(quorum) && quorum >= 1 && quorum <= most))
+    return null;
   return `${name}: ${quorum} is no number of replicas; there are ${most}, so 1 to ${most} is allowed`;
 };

@@ -15,8 +15,14 @@ export const beginOperation = (
   // The request's id is unique, even across restarts.
   const id = `${request.seq} ${request.session}`;
   state.operations[id] = {
-    ...asked, request, phase: "read", copy: NO_COPY,
-    isEverywhere: true, answered: [], asked: [], isDone: false,
+    ...asked,
+    request,
+    phase: "read",
+    copy: NO_COPY,
+    isEverywhere: true,
+    answered: [],
+    asked: [],
+    isDone: false,
   };
   node.sendAll(getPlacement(config).replicasOf(asked.key), { type: "Read", id, key: asked.key });
   node.expireIn({ type: "patience", id }, config.patience);
@@ -40,11 +46,13 @@ const hasEnoughAnswers = (
 export const onFound = (node: SloppyQuorumNode, id: string, copy: Copy, from: string): void => {
   const operation = node.state.operations[id];
   if (operation?.phase !== "read" || operation.answered.includes(from)) return;
-  if (operation.answered.length > 0 && copy.by !== operation.copy.by) operation.isEverywhere = false;
+  if (operation.answered.length > 0 && copy.by !== operation.copy.by)
+    operation.isEverywhere = false;
   if (isLater(copy, operation.copy)) operation.copy = copy;
   operation.answered.push(from);
   if (!hasEnoughAnswers(node, operation)) return;
-  if (operation.write !== null || !operation.isEverywhere) return startWritePhase(node, id, operation);
+  if (operation.write !== null || !operation.isEverywhere)
+    return startWritePhase(node, id, operation);
   node.reply(operation.request, { type: "value", value: operation.copy.value });
   endOperation(node, id);
 };
@@ -56,7 +64,11 @@ export const onFound = (node: SloppyQuorumNode, id: string, copy: Copy, from: st
 const startWritePhase = (node: SloppyQuorumNode, id: string, operation: Operation): void => {
   const { config } = node;
   if (operation.write !== null)
-    operation.copy = { value: operation.write.value, time: Math.max(operation.write.now, operation.copy.time + 1), by: id };
+    operation.copy = {
+      value: operation.write.value,
+      time: Math.max(operation.write.now, operation.copy.time + 1),
+      by: id,
+    };
   Object.assign(operation, { phase: "write", answered: [] });
   node.sendAll(getPlacement(config).replicasOf(operation.key), {
     type: "Store",
@@ -75,7 +87,9 @@ export const onStored = (node: SloppyQuorumNode, id: string, replica: string): v
     operation.isDone = true;
     node.reply(
       operation.request,
-      operation.write === null ? { type: "value", value: operation.copy.value } : { type: "written" },
+      operation.write === null
+        ? { type: "value", value: operation.copy.value }
+        : { type: "written" },
     );
   }
   if (operation.answered.length === getPlacement(node.config).replicasOf(operation.key).length)
@@ -88,7 +102,12 @@ export const onTimeout = (node: SloppyQuorumNode, id: string): void => {
   if (operation === undefined) return;
   if (operation.phase === "read" && operation.write !== null && node.config.sloppy)
     return startWritePhase(node, id, operation);
-  if (operation.phase === "write" && operation.write !== null && !hasExhaustedStandIns(node, id, operation)) return;
+  if (
+    operation.phase === "write" &&
+    operation.write !== null &&
+    !hasExhaustedStandIns(node, id, operation)
+  )
+    return;
   if (!operation.isDone) node.reply(operation.request, { type: "unknown" });
   endOperation(node, id);
 };

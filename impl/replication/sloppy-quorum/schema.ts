@@ -23,7 +23,9 @@ export const sloppyQuorumSchema = schema({
       .string()
       .regex(/^([^=,]+=[^=,]+(,[^=,]+=[^=,]+)*)?$/, "expected node=centre,node=centre")
       .default("")
-      .describe("the data centre of each node, as in a=east,b=east,c=west; if empty, all share one"),
+      .describe(
+        "the data centre of each node, as in a=east,b=east,c=west; if empty, all share one",
+      ),
     sloppy: z
       .boolean()
       .default(true)

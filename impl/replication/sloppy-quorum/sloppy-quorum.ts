@@ -109,7 +109,10 @@ export const sloppyQuorum = protocol(
       },
     },
     standing: ({ copies, hints }) => {
-      const hintCount = Object.values(hints).reduce((sum, byKey) => sum + Object.keys(byKey).length, 0);
+      const hintCount = Object.values(hints).reduce(
+        (sum, byKey) => sum + Object.keys(byKey).length,
+        0,
+      );
       return {
         role: "replica",
         also: { keys: Object.keys(copies).length, "kept for others": hintCount },

@@ -26,7 +26,8 @@
  */
 import { z } from "zod";
 import type { RaftState } from "../../consensus/raft/raft.ts";
-import { raft, wordsOf } from "../../consensus/raft/raft.ts";
+import { raft } from "../../consensus/raft/raft.ts";
+import { createRaftSchema } from "../../consensus/raft/schema.ts";
 import { interval } from "../../kit/fields.ts";
 import { combineGroups } from "../../kit/groups.ts";
 import type { AnyStateMachine } from "../../kit/state-machine.ts";
@@ -42,16 +43,14 @@ const config = {
   isolation: z
     .enum(["serializable", "snapshot"])
     .default("serializable")
-    .describe(
-      "isolation level of transactions; fixed at the first start",
-    ),
+    .describe("isolation level of transactions; fixed at the first start"),
   shards: z
     .int()
     .min(1)
     .max(26)
     .default(3)
     .describe("number of shards; the same for every node, and fixed at the first start"),
-  ...wordsOf(shard).config,
+  ...createRaftSchema(shard).config,
   // These are longer than Raft's defaults, because each node runs several groups.
   election: interval(600, 1_200).describe(
     "milliseconds without a leader after which a node starts an election",
@@ -62,7 +61,9 @@ const config = {
 /** Builds the database's protocol from its state machines. Tests pass modified ones. */
 export const createDatabaseProtocol = (machines: Machines) =>
   combineGroups<keyof Machines, typeof config, RaftState>({
-    name: "database", version: 1, config,
+    name: "database",
+    version: 1,
+    config,
     kinds: { directory: raft(machines.directory), shard: raft(machines.shard) },
     count: ({ shards }) => ({ directory: 1, shard: shards }),
     asks: ({ isolation, shards }) => [

@@ -38,7 +38,9 @@ const range = z.object({ from: key, owner: natural, epoch, source: natural.nulla
 const createInitialRanges = (shards: number): ShardRange[] =>
   Array.from({ length: shards }, (_, owner) => ({
     from: owner === 0 ? "" : String.fromCharCode(97 + Math.floor((26 * owner) / shards)),
-    owner, epoch: 1, source: owner,
+    owner,
+    epoch: 1,
+    source: owner,
   }));
 
 const toTableResult = ({ isolation, shards, ranges }: Directory) => ({

@@ -26,7 +26,10 @@ export const startDatabase = async (options: DatabaseOptions): Promise<RunningDa
   const { node, close } = await start(database, { ...options, config });
   const groups = createGroupClient((command) => node.request(command as never, options.timeoutMs));
   const { host, port } = node.address;
-  return { ...openDatabase(groups, { close, isolation: options.isolation }), at: `${host}:${port}` };
+  return {
+    ...openDatabase(groups, { close, isolation: options.isolation }),
+    at: `${host}:${port}`,
+  };
 };
 
 export interface ConnectOptions extends ClientOptions {

@@ -69,7 +69,9 @@ export const rangesMapping = ({ spec }: Instance<Spec>): Mapping<Spec, Ranges, R
       close: ({ at, key }, before, after) =>
         isSame(before, after) ? "stutter" : { action: "handOver", args: { n: nodes[at], key } },
       take: (_, before, after) => (isSame(before, after) ? "stutter" : "take"),
-      copy: () => "stutter", settled: () => "stutter", drop: () => "stutter",
+      copy: () => "stutter",
+      settled: () => "stutter",
+      drop: () => "stutter",
     },
   };
 };

@@ -140,7 +140,11 @@ export const getOutcome = ({ begun }: Shard, name: string) => {
   const transaction = begun[name];
   if (transaction === undefined) return aborted;
   if (transaction.committed === null) return { type: "open", beat: transaction.beat } as const;
-  return { type: "committed" as const, at: transaction.committed.at, shards: [...transaction.committed.shards] };
+  return {
+    type: "committed" as const,
+    at: transaction.committed.at,
+    shards: [...transaction.committed.shards],
+  };
 };
 
 /**

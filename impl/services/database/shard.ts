@@ -60,7 +60,10 @@ export const shard = replicated({
      * commits the transaction, once all other shards are prepared.
      */
     prepare: {
-      transaction, begins: z.boolean(), writes: z.array(row), snapshot: natural.nullable(),
+      transaction,
+      begins: z.boolean(),
+      writes: z.array(row),
+      snapshot: natural.nullable(),
       commits: z.object(commit).nullable(),
     },
     /** Applies the outcome: `at` is the commit number, or null for an abort. */
@@ -107,8 +110,12 @@ export const shard = replicated({
   },
   reads: ["read", "fate", "waits", "leaving"],
   initial: (): Shard => ({
-    ranges: ownedRanges.initial(), rows: [], locks: [],
-    prepared: dictionary(), begun: dictionary(), oldest: 0,
+    ranges: ownedRanges.initial(),
+    rows: [],
+    locks: [],
+    prepared: dictionary(),
+    begun: dictionary(),
+    oldest: 0,
   }),
   apply: {
     read: (state, { most, snapshot, ...request }) => {
@@ -167,7 +174,10 @@ export const shard = replicated({
       ownedRanges.close(ranges, leaving, epoch);
       const remainingLocks = locks.filter((lock) => overlap(lock, leaving));
       if (remainingLocks.length > 0 && !ownedRanges.hasLeft(ranges, leaving, epoch))
-        return { type: "waits", for: [...new Set(remainingLocks.map(({ transaction }) => transaction))] };
+        return {
+          type: "waits",
+          for: [...new Set(remainingLocks.map(({ transaction }) => transaction))],
+        };
       ownedRanges.leave(ranges, leaving, epoch);
       return done;
     },

@@ -106,5 +106,7 @@ export const collectKeys = (commands: readonly (readonly string[])[]): string[] 
     const command = findStoreCommand(argv[0]);
     return command === undefined ? [] : getCommandKeys(command, argv);
   });
-  return keyLists.some((keys) => keys === undefined) ? undefined : keyLists.flatMap((keys) => keys ?? []);
+  return keyLists.some((keys) => keys === undefined)
+    ? undefined
+    : keyLists.flatMap((keys) => keys ?? []);
 };

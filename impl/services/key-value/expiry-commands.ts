@@ -61,7 +61,8 @@ export const expiryCommands: StoreCommands = {
   EXPIRETIME: { arity: 2, isRead: true, keys: ONE_KEY, run: createTtlHandler(1000, "1970") },
   PEXPIRETIME: { arity: 2, isRead: true, keys: ONE_KEY, run: createTtlHandler(1, "1970") },
   PERSIST: {
-    arity: 2, keys: ONE_KEY,
+    arity: 2,
+    keys: ONE_KEY,
     run: (store, [key]) => {
       const entry = findKey(store, key);
       if (entry?.expires === undefined) return 0;

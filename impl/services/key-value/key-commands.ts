@@ -81,14 +81,16 @@ export const keyCommands: StoreCommands = {
   },
   DELEX: { arity: -2, keys: ONE_KEY, run: delex },
   RENAME: {
-    arity: 3, keys: TWO_KEYS,
+    arity: 3,
+    keys: TWO_KEYS,
     run: (store, [from, to]) => {
       rename(store, from, to);
       return OK;
     },
   },
   RENAMENX: {
-    arity: 3, keys: TWO_KEYS,
+    arity: 3,
+    keys: TWO_KEYS,
     run: (store, [from, to]) => {
       const targetExists = findKey(store, from) !== undefined && findKey(store, to) !== undefined;
       if (!targetExists) rename(store, from, to);

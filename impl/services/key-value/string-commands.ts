@@ -92,7 +92,8 @@ const incrementBy = (store: Store, key: string, by: bigint): Reply => {
 };
 
 const writeAll = (store: Store, pairs: readonly string[]): void => {
-  for (let index = 0; index < pairs.length; index += 2) setKey(store, pairs[index], pairs[index + 1]);
+  for (let index = 0; index < pairs.length; index += 2)
+    setKey(store, pairs[index], pairs[index + 1]);
 };
 
 const assertPairs = (args: readonly string[], command: string): void => {
@@ -120,7 +121,9 @@ const getRange = (value: string, from: string, to: string): string => {
   const bytes = textToBytes(value);
   const [first, last] = [from, to].map((text) => Number(parseInteger(text)));
   if (first < 0 && last < 0 && first > last) return "";
-  const [start, end] = [first, last].map((index) => (index < 0 ? Math.max(0, bytes.length + index) : index));
+  const [start, end] = [first, last].map((index) =>
+    index < 0 ? Math.max(0, bytes.length + index) : index,
+  );
   return bytesToText(bytes.subarray(start, end + 1));
 };
 
@@ -139,12 +142,15 @@ export const stringCommands: StoreCommands = {
     run: (store, [key]) => countBytes(getValue(store, key) ?? ""),
   },
   GETRANGE: {
-    arity: 4, isRead: true, keys: ONE_KEY,
+    arity: 4,
+    isRead: true,
+    keys: ONE_KEY,
     run: (store, [key, from, to]) => getRange(getValue(store, key) ?? "", from, to),
   },
 
   SET: {
-    arity: -3, keys: ONE_KEY,
+    arity: -3,
+    keys: ONE_KEY,
     run: (store, [key, value, ...rest], now, parseTime) => {
       const { isGet, keepsTime, expires, ...condition } = parseSetOptions(
         rest,
@@ -162,7 +168,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   SETNX: {
-    arity: 3, keys: ONE_KEY,
+    arity: 3,
+    keys: ONE_KEY,
     run: (store, [key, value]) => {
       if (findKey(store, key) !== undefined) return 0;
       setKey(store, key, value);
@@ -172,7 +179,8 @@ export const stringCommands: StoreCommands = {
   SETEX: { arity: 4, keys: ONE_KEY, run: createSetExHandler(1000, "setex") },
   PSETEX: { arity: 4, keys: ONE_KEY, run: createSetExHandler(1, "psetex") },
   GETSET: {
-    arity: 3, keys: ONE_KEY,
+    arity: 3,
+    keys: ONE_KEY,
     run: (store, [key, value]) => {
       const old = getValue(store, key);
       setKey(store, key, value);
@@ -180,7 +188,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   GETDEL: {
-    arity: 2, keys: ONE_KEY,
+    arity: 2,
+    keys: ONE_KEY,
     run: (store, [key]) => {
       const old = getValue(store, key);
       removeKey(store, key);
@@ -188,7 +197,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   GETEX: {
-    arity: -2, keys: ONE_KEY,
+    arity: -2,
+    keys: ONE_KEY,
     run: (store, [key, ...rest], now, parseTime) => {
       const { only, isGet, keepsTime, isPersistent, expires } = parseSetOptions(
         rest,
@@ -206,7 +216,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   APPEND: {
-    arity: 3, keys: ONE_KEY,
+    arity: 3,
+    keys: ONE_KEY,
     run: (store, [key, more]) => {
       const entry = findKey(store, key);
       const bytes = Buffer.concat([entry?.value ?? "", more].map(textToBytes));
@@ -216,7 +227,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   SETRANGE: {
-    arity: 4, keys: ONE_KEY,
+    arity: 4,
+    keys: ONE_KEY,
     run: (store, [key, from, text]) => {
       const start = Number(parseInteger(from));
       if (start < 0) throw new CallError("ERR offset is out of range");
@@ -232,7 +244,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   MSET: {
-    arity: -3, keys: KEY_VALUE_PAIRS,
+    arity: -3,
+    keys: KEY_VALUE_PAIRS,
     run: (store, args) => {
       assertPairs(args, "mset");
       writeAll(store, args);
@@ -240,7 +253,8 @@ export const stringCommands: StoreCommands = {
     },
   },
   MSETNX: {
-    arity: -3, keys: KEY_VALUE_PAIRS,
+    arity: -3,
+    keys: KEY_VALUE_PAIRS,
     run: (store, args) => {
       assertPairs(args, "msetnx");
       if (args.some((key, index) => index % 2 === 0 && findKey(store, key) !== undefined)) return 0;
@@ -257,7 +271,8 @@ export const stringCommands: StoreCommands = {
     run: (store, [key, by]) => incrementBy(store, key, parseInteger(by)),
   },
   DECRBY: {
-    arity: 3, keys: ONE_KEY,
+    arity: 3,
+    keys: ONE_KEY,
     run: (store, [key, by]) => {
       const decrement = parseInteger(by);
       if (decrement === MIN_INT64) throw new CallError("ERR decrement would overflow");

@@ -126,7 +126,9 @@ const loadCsv = async (
       );
     lines.push(line);
     rows.push(
-      formatCopyRow(columns.map((column, i) => fields[i] && readValue(fields[i], column, location))),
+      formatCopyRow(
+        columns.map((column, i) => fields[i] && readValue(fields[i], column, location)),
+      ),
     );
   }
   try {

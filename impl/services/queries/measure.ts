@@ -132,5 +132,7 @@ const estimateSelectivity = (
     return 1 / 3;
   const { name = [], lexpr, rexpr } = condition.A_Expr;
   const isEqual = name.length === 1 && "String" in name[0] && name[0].String.sval === "=";
-  return isEqual && (isConstant(lexpr) || isConstant(rexpr)) ? 1 / countDistinct(columns[0]) : 1 / 3;
+  return isEqual && (isConstant(lexpr) || isConstant(rexpr))
+    ? 1 / countDistinct(columns[0])
+    : 1 / 3;
 };

@@ -151,12 +151,13 @@ export const openTables = async (
   return {
     sites,
     close,
-    plan: (text, queryOptions = {}) => withRollback(async (sql) => (await choosePlan(sql, text, queryOptions)).plan),
+    plan: (text, queryOptions = {}) =>
+      withRollback(async (sql) => (await choosePlan(sql, text, queryOptions)).plan),
     query: (text, queryOptions = {}) =>
       withRollback(async (sql) => {
         const { chosen, plan, columns } = await choosePlan(sql, text, queryOptions);
-        const sizeOnlyTable = chosen.query.references.find(({ table }) => table.size !== undefined)?.table
-          .name;
+        const sizeOnlyTable = chosen.query.references.find(({ table }) => table.size !== undefined)
+          ?.table.name;
         if (sizeOnlyTable !== undefined)
           throw new QueryError(
             `${sizeOnlyTable} has no rows, only a size: the query can be planned, but not run`,
@@ -306,5 +307,8 @@ const loadFunctions = async (database: PGlite): Promise<Functions> => {
     );
     return new Set(rows.map(({ proname }) => proname));
   };
-  return { volatile: await selectNames("provolatile = 'v'"), aggregates: await selectNames("prokind = 'a'") };
+  return {
+    volatile: await selectNames("provolatile = 'v'"),
+    aggregates: await selectNames("prokind = 'a'"),
+  };
 };

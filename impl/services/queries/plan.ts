@@ -183,7 +183,12 @@ export const planJoinAtSites = (
   };
   for (const portion of driving.portions)
     if (portion.site !== at)
-      moves.push({ from: portion.site, to: at, what: "answers", bytes: estimateOutputBytes(portion) });
+      moves.push({
+        from: portion.site,
+        to: at,
+        what: "answers",
+        bytes: estimateOutputBytes(portion),
+      });
   return withTotalBytes({
     strategy: moves.some(({ what }) => what !== "answers") ? "broadcast" : "collocated",
     reducers: [],

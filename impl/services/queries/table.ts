@@ -184,7 +184,9 @@ const resolvePrimaryTable = (name: string, declared: DeclaredTable): Table => {
         name: `${name}:${i + 1}`,
         site,
         columns:
-          columns === undefined ? nonKeyColumns : nonKeyColumns.filter((column) => columns.includes(column)),
+          columns === undefined
+            ? nonKeyColumns
+            : nonKeyColumns.filter((column) => columns.includes(column)),
         ...(where === undefined ? {} : { where }),
         share: share ?? 1 / slices,
       };

@@ -11,7 +11,7 @@ const table = (more: object) =>
   JSON.stringify({ tables: { people: { columns: { id: "integer" }, key: "id", ...more } } });
 
 test.each([
-  ["no file", [], undefined, "--tables is missing: the file that declares the tables"],
+  ["no file", [], undefined, "--tables is missing; pass the file that declares the tables"],
   [
     "a file that is not there",
     ["--tables", "none.json"],
@@ -23,7 +23,7 @@ test.each([
     "an unknown field",
     ["--tables", "people.json"],
     table({ sites: "a" }),
-    /not declared correctly: tables\.people: .*"sites"/,
+    /invalid table declarations: tables\.people: .*"sites"/,
   ],
   [
     "a byte order mark is read past",

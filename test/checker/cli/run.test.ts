@@ -177,7 +177,7 @@ describe("a node's life", () => {
     };
     expect(await refusal(data)).toEqual([
       2,
-      expect.stringMatching(/holds no log\. .*\(--initialise has it initialised\.\)/),
+      expect.stringMatching(/holds no log\. .*\(For a new node, pass --initialise\.\)/),
     ]);
     const node = single(data, "--initialise");
     const address = formatAddress(await ready(node));
@@ -187,7 +187,7 @@ describe("a node's life", () => {
     ]);
     expect(await refusal(data, "--initialise")).toEqual([
       2,
-      expect.stringMatching(/\(Leave --initialise out\.\)/),
+      expect.stringMatching(/\(Omit --initialise\.\)/),
     ]);
     expect(await refusal(data, "--cluster", "other")).toEqual([
       2,
@@ -199,7 +199,7 @@ describe("a node's life", () => {
     ]);
     expect(await refusal(join(home, "b"), "--initialise", "--listen", address)).toEqual([
       2,
-      expect.stringMatching(/EADDRINUSE.*: another process listens there\./),
+      expect.stringMatching(/EADDRINUSE.*: another process is listening there\./),
     ]);
     const two = ["--peers", `a=${address},b=127.0.0.1:9`];
     await refusal(join(home, "d"), ...two, "--initialise", "--listen", address);
@@ -272,7 +272,7 @@ test("a bank: what its clients are told", async () => {
   expect(await balances()).toEqual(["70", "30"]);
   expect(await transfer("--amount", "71")).toEqual([
     1,
-    "quorate: aborted, nothing was moved: insufficient funds at east; another try takes another --id",
+    "quorate: aborted, nothing was moved: insufficient funds at east; to try again, use another --id",
   ]);
   const [status, line] = await transfer("--amount", "71", "--id", "much", "--json");
   expect([status, JSON.parse(line)]).toEqual([
@@ -302,7 +302,7 @@ test("a bank: what its clients are told", async () => {
   expect(await transfer("--amount", "1", "--id", "late", "--timeout", "0.2")).toEqual([
     3,
     expect.stringMatching(
-      /no answer within 200 ms.*; ask again with --id late, and it is done once$/,
+      /no answer within 200 ms.*; retry with --id late, which moves the money only once$/,
     ),
   ]);
 });

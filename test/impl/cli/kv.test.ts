@@ -86,7 +86,7 @@ test("what is no text is printed as base64, as JSON alone", async () => {
   await node.run({ calls: [["SET", "photo", bytesToText(Buffer.from([0xff, 0xd8]))]] });
   expect(await kv("get", "photo")).toEqual([
     1,
-    "quorate: the value is not text; --json prints it as base64\n",
+    "quorate: the value is binary; pass --json to print it as base64\n",
   ]);
   const [status, text] = await kv("get", "photo", "--json");
   expect([status, JSON.parse(text)]).toEqual([

@@ -9,7 +9,7 @@ test.each([
   [{ writeBack: "maybe" }, '--write-back: "maybe" is not allowed'],
   [
     { replace: true },
-    "--replace: there is no other node to get the lost values from; start anew with --initialise",
+    "--replace: there is no other node to recover the data from; use --initialise to start empty",
   ],
 ] as const)("%j is refused before anything is started", async (flags, message) => {
   await expect(runQuorumStore([], { ...alone, ...flags })).rejects.toThrow(message);

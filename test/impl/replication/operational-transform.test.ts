@@ -199,7 +199,7 @@ test.each([
   [
     "a place beyond the end",
     () => textSite.edit(textSite.join(textServer.start("ab"), "a"), 3, 0, "x"),
-    "the place is 3",
+    "the position must be an integer from 0 to 2, but it is 3",
   ],
   ["a site without a name", () => textSite.join(textServer.start(), ""), "the site has no name"],
   [

@@ -23,6 +23,7 @@ export interface IsolatedAttempt {
 }
 
 export class Attempt {
+  /** The client context. The field keeps its name, because earlier releases exported it. */
   readonly surroundings: ClientContext;
   readonly #startMs: number;
   #name = "";
@@ -32,8 +33,8 @@ export class Attempt {
   readonly involved = new Set<number>();
   #stopHeartbeats: () => void = () => undefined;
 
-  constructor(surroundings: ClientContext, startMs: number) {
-    this.surroundings = surroundings;
+  constructor(context: ClientContext, startMs: number) {
+    this.surroundings = context;
     this.#startMs = startMs;
   }
 
@@ -51,7 +52,8 @@ export class Attempt {
   nameAt(shard: number): string {
     const { random } = this.surroundings.time;
     const digits = () => random().toString(36).slice(2);
-    if (!this.hasBegun) this.#name = formatTransactionName(this.#startMs, digits() + digits(), shard);
+    if (!this.hasBegun)
+      this.#name = formatTransactionName(this.#startMs, digits() + digits(), shard);
     return this.#name;
   }
 

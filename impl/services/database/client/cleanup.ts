@@ -110,7 +110,8 @@ export class AbandonedTransactions {
     await Promise.all(
       [shard, ...shards].map((one) => ask.shard(one, { type: "finish", transaction: name, at })),
     );
-    if (outcome.type === "committed") await ask.shard(home, { type: "forget", transactions: [name] });
+    if (outcome.type === "committed")
+      await ask.shard(home, { type: "forget", transactions: [name] });
   }
 
   #isSilent(name: string, beat: number): boolean {

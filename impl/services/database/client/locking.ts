@@ -28,32 +28,32 @@ const fetchWaits = async ({ ask }: ClientContext, shard: number): Promise<readon
  * @throws Again if it is the victim of a deadlock.
  */
 export const waitForLock = async (
-  surroundings: ClientContext,
+  context: ClientContext,
   { name, shard }: { readonly name: string; readonly shard: number },
 ): Promise<void> => {
   for (let retry = 1; ; retry++) {
-    await backoff(surroundings, retry);
-    const localWaits = await fetchWaits(surroundings, shard);
+    await backoff(context, retry);
+    const localWaits = await fetchWaits(context, shard);
     const blockers = localWaits.filter(({ from }) => from === name).map(({ to }) => to);
     if (blockers.length === 0) return;
     if (retry < POLLS_BEFORE_DEADLOCK_CHECK) continue;
-    const { shards } = await surroundings.routes.table();
+    const { shards } = await context.routes.table();
     const others = Array.from({ length: shards }, (_, of) => of).filter((of) => of !== shard);
     const graph = [
       localWaits,
-      ...(await Promise.all(others.map((of) => fetchWaits(surroundings, of)))),
+      ...(await Promise.all(others.map((of) => fetchWaits(context, of)))),
     ].flat();
     if (lockManager.victimOf(lockManager.deadlockOf(graph, name)) === name)
       throw new Again("deadlock");
-    await Promise.all(blockers.map((other) => surroundings.abandoned.look(other, shard)));
+    await Promise.all(blockers.map((other) => context.abandoned.look(other, shard)));
   }
 };
 
 type CommitDecision = { readonly at: number; readonly shards: number[] } | null;
 
 export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
-  const { surroundings } = attempt;
-  const { ask, routes } = surroundings;
+  const context = attempt.surroundings;
+  const { ask, routes } = context;
   /**
    * The unread rest of the last span, if its rows did not fit into one answer. It is already
    * locked.
@@ -86,7 +86,7 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
             : { from: answer.until ?? "", shard, until: span.until };
         return answer;
       }
-      await waitForLock(surroundings, { name, shard });
+      await waitForLock(context, { name, shard });
     }
   };
 
@@ -156,12 +156,14 @@ export const createLockingAttempt = (attempt: Attempt): IsolatedAttempt => {
         snapshot: null,
         commits,
       } as const;
-      const answer = await (commits === null ? ask.shard(shard, command) : attempt.decided(command));
+      const answer = await (commits === null
+        ? ask.shard(shard, command)
+        : attempt.decided(command));
       if (answer.type === "prepared" || answer.type === "committed") return attempt.begun();
       if (answer.type === "aborted") throw new Again("abandoned");
       if (answer.type !== "waits") throw new Again("moved");
       attempt.begun();
-      await waitForLock(surroundings, { name, shard });
+      await waitForLock(context, { name, shard });
     }
   };
 

@@ -28,7 +28,8 @@ const listGroups = async ({ ask, routes }: ClientContext): Promise<readonly Grou
 
 const fetchMembers = async (group: Group) => {
   const answer = await group({ type: "members" });
-  if (answer.type !== "members") throw new Error(`unexpected answer from a Raft group: ${answer.type}`);
+  if (answer.type !== "members")
+    throw new Error(`unexpected answer from a Raft group: ${answer.type}`);
   return answer.members;
 };
 
@@ -52,11 +53,7 @@ const changeMembership = async (
   }
 };
 
-export const addMember = (
-  context: ClientContext,
-  id: string,
-  address: string,
-): Promise<void> =>
+export const addMember = (context: ClientContext, id: string, address: string): Promise<void> =>
   changeMembership(
     context,
     { type: "add-member", id, address },

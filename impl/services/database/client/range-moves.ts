@@ -63,7 +63,8 @@ const handOver = async (
   }
   for (let from = span.from; ; ) {
     const page = await ask.shard(oldOwner, { type: "leaving", from, until: span.until });
-    if (page.type !== "page") throw new Error(`unexpected answer from shard ${oldOwner}: ${page.type}`);
+    if (page.type !== "page")
+      throw new Error(`unexpected answer from shard ${oldOwner}: ${page.type}`);
     await ask.shard(owner, { type: "receive", from, until: page.until, epoch, rows: page.rows });
     if (page.until === null || page.until === span.until) return page.oldest;
     from = page.until;

@@ -26,7 +26,8 @@ export class Routes {
   table(isOutdated = false): Promise<RoutingTable> {
     if (this.#table !== undefined && !isOutdated) return this.#table;
     const request = this.#groups.directory({ type: "table" }).then((answer) => {
-      if (answer.type !== "table") throw new Error(`unexpected answer from the directory: ${answer.type}`);
+      if (answer.type !== "table")
+        throw new Error(`unexpected answer from the directory: ${answer.type}`);
       return answer;
     });
     this.#table = request;

@@ -11,13 +11,14 @@ import { Again } from "./errors.ts";
 import { awaitAll, backoff } from "./timing.ts";
 
 export const createSnapshotAttempt = (attempt: Attempt): IsolatedAttempt => {
-  const { surroundings } = attempt;
-  const { ask, routes, abandoned } = surroundings;
+  const context = attempt.surroundings;
+  const { ask, routes, abandoned } = context;
   let snapshot: number | undefined;
 
   const fetchTime = async (type: "now" | "tick"): Promise<number> => {
     const answer = await ask.directory({ type });
-    if (answer.type !== "time") throw new Error(`unexpected answer from the directory: ${answer.type}`);
+    if (answer.type !== "time")
+      throw new Error(`unexpected answer from the directory: ${answer.type}`);
     return answer.time;
   };
   const checkBlockers = (names: readonly string[], shard: number) =>
@@ -32,13 +33,17 @@ export const createSnapshotAttempt = (attempt: Attempt): IsolatedAttempt => {
       if (answer.type === "old") throw new Again("old");
       if (answer.type !== "waits") await attempt.misrouted(retry);
       else {
-        await backoff(surroundings, retry);
+        await backoff(context, retry);
         if (retry > 3) await checkBlockers(answer.for, shard);
       }
     }
   };
 
-  const prepare = async (shard: number, writes: KeyValue[], snapshotTime: number): Promise<void> => {
+  const prepare = async (
+    shard: number,
+    writes: KeyValue[],
+    snapshotTime: number,
+  ): Promise<void> => {
     const [first, ...others] = splitWrites(writes);
     await preparePart(shard, first, snapshotTime, false);
     for (const part of others) await preparePart(shard, part, snapshotTime, true);
@@ -67,10 +72,11 @@ export const createSnapshotAttempt = (attempt: Attempt): IsolatedAttempt => {
       if (answer.type === "conflict" || answer.type === "old") throw new Again(answer.type);
       if (answer.type !== "waits") throw new Again("moved");
       // Wait-die: a transaction with locks waits only for younger ones, so there are no deadlocks.
-      const mustAbort = holdsLocks || (attempt.hasBegun && answer.for.some((other) => other < name));
+      const mustAbort =
+        holdsLocks || (attempt.hasBegun && answer.for.some((other) => other < name));
       if (mustAbort || retry > 3) await checkBlockers(answer.for, shard);
       if (mustAbort) throw new Again("conflict");
-      await backoff(surroundings, retry);
+      await backoff(context, retry);
     }
   };
 

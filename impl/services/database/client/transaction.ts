@@ -100,7 +100,8 @@ export const beginTransaction = (isolated: IsolatedAttempt): TransactionHandle =
         );
         const found = new Map<string, string | null>();
         // Fetch extra rows, because each buffered write may be a deletion that hides one.
-        for (const { key, value } of await fetchRows(span, most + buffered.length)) found.set(key, value);
+        for (const { key, value } of await fetchRows(span, most + buffered.length))
+          found.set(key, value);
         for (const [key, value] of buffered) found.set(key, value);
         const rows = [...found].flatMap(([key, value]) => (value === null ? [] : [{ key, value }]));
         return rows.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, most);

@@ -51,9 +51,7 @@ export const dispatch = (
       answer: name === "EXEC" ? rejectExec(session, error) : rejectCommand(session, error),
     };
   const run = (argv: CommandArgs): Answer =>
-    catchAsAnswer(() =>
-      serverCommands[argv[0].toUpperCase()].run(session, argv.slice(1), server),
-    );
+    catchAsAnswer(() => serverCommands[argv[0].toUpperCase()].run(session, argv.slice(1), server));
   if (transactionCommand !== undefined)
     return {
       by: "turn",

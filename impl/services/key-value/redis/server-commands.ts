@@ -140,7 +140,9 @@ const runCommandCommand: ServerCommand["run"] = (_, [subcommand = "", ...rest]) 
 
 const runConfig: ServerCommand["run"] = (_, [subcommand, ...patterns], { settings }) => {
   if (subcommand.toUpperCase() !== "GET")
-    throw new CallError(`ERR CONFIG ${subcommand.toUpperCase()} is not supported: only CONFIG GET is`);
+    throw new CallError(
+      `ERR CONFIG ${subcommand.toUpperCase()} is not supported: only CONFIG GET is`,
+    );
   const matchers = patterns.map((pattern) => compileGlob(pattern.toLowerCase()));
   return {
     map: Object.entries(settings).filter(([name]) => matchers.some((matches) => matches(name))),

@@ -28,8 +28,14 @@ export interface Session {
 }
 
 export const createSession = (id: number, address: string): Session => ({
-  id, address, since: Date.now(), version: 2, name: "",
-  transaction: undefined, watched: [], isOver: false,
+  id,
+  address,
+  since: Date.now(),
+  version: 2,
+  name: "",
+  transaction: undefined,
+  watched: [],
+  isOver: false,
 });
 
 /** The version of Redis that the server imitates. Client libraries choose features by it. */

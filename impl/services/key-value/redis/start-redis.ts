@@ -68,7 +68,8 @@ export const startRedis = async (
   // A failure to accept one connection must not affect the others.
   listener.on("error", () => undefined);
   const bound = listener.address();
-  if (typeof bound === "object" && bound !== null) address = { host: requested.host, port: bound.port };
+  if (typeof bound === "object" && bound !== null)
+    address = { host: requested.host, port: bound.port };
   return {
     address,
     close: async () => {

@@ -23,7 +23,11 @@ export const rejectExec = (session: Session, error: string): Answer => {
 };
 
 /** Queues a command until EXEC. */
-export const queueCommand = (session: Session, { words, cost }: Command, maxBytes: number): Answer => {
+export const queueCommand = (
+  session: Session,
+  { words, cost }: Command,
+  maxBytes: number,
+): Answer => {
   const { transaction } = session;
   if (transaction === undefined) return OK;
   if (transaction.cost + cost > maxBytes)
@@ -66,7 +70,9 @@ const exec = async (
   const { commands } = transaction;
   const storeCommands = commands.filter(([name]) => findStoreCommand(name) !== undefined);
   const replies =
-    storeCommands.length + watched.length === 0 ? [] : await store.transaction(storeCommands, watched);
+    storeCommands.length + watched.length === 0
+      ? []
+      : await store.transaction(storeCommands, watched);
   if (replies === undefined) return { none: "transaction" };
   let at = 0;
   return commands.map((words) =>

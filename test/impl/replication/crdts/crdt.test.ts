@@ -65,11 +65,11 @@ test("a long text is merged", () => {
 });
 
 test.each([
-  ["no name", () => gCounter.increment({}, ""), "the name of the replica"],
+  ["no name", () => gCounter.increment({}, ""), "the replica name is"],
   [
     "a negative increment",
     () => pnCounter.increment(pnCounter.empty, "a", -1),
-    "the increment is -1",
+    "the increment must be a non-negative integer, but it is -1",
   ],
   [
     "a count that is not exact",
@@ -84,19 +84,27 @@ test.each([
   [
     "a time that is none",
     () => lwwRegister.set(lwwRegister.create(1), "a", 2, Number.NaN),
-    "the time is NaN",
+    "the time must be in milliseconds, as from Date.now(), but it is NaN",
   ],
-  ["an element that is no text", () => orSet.add(orSet.empty, "a", 1 as never), "an element is 1"],
+  [
+    "an element that is no text",
+    () => orSet.add(orSet.empty, "a", 1 as never),
+    "elements must be strings, such as ids, but one is 1",
+  ],
   [
     "an index beyond the end",
     () => sequence.insert<string>(sequence.empty, "a", 1, "x"),
-    "the index is 1",
+    "the index must be an integer from 0 to 0, but it is 1",
   ],
-  ["more than there is", () => sequence.remove(sequence.empty, 0, 1), "the count is 1"],
+  [
+    "more than there is",
+    () => sequence.remove(sequence.empty, 0, 1),
+    "the count must be an integer from 0 to 0, but it is 1",
+  ],
   [
     "half a state",
     () => sequence.merge([{ id: [2, "a"], after: [1, "a"], value: "x" }], []),
-    "Merge whole states",
+    "Merge only complete states",
   ],
 ])("refuses %s", (_, act, message) => {
   expect(act).toThrow(new RegExp(message));

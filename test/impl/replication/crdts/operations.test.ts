@@ -164,6 +164,6 @@ converges(
 
 test("what is no operation is refused", () => {
   const counter = opCounter.create("a");
-  expect(() => opCounter.receive(counter, counter as never)).toThrow("this is no operation");
-  expect(() => opCounter.add(counter, 0.5)).toThrow("the amount is 0.5");
+  expect(() => opCounter.receive(counter, counter as never)).toThrow("this is not an operation");
+  expect(() => opCounter.add(counter, 0.5)).toThrow("the amount must be an integer, but it is 0.5");
 });

@@ -61,10 +61,10 @@ test("a write of which the version is known goes on with it, whatever was writte
   expect(node.asked(1, put("x"))).toEqual(["s#1 after 0: written 1:a.1.1"]);
 });
 
-test("the first start of a node that is none of the nodes is refused", () => {
+test("the first start of a node that is not one of the nodes is refused", () => {
   const config = quorumStoreConfig({ nodes: ["b", "c"] });
   expect(() => quorumStore().boot(config, "a", { lsn: 0, records: [] })).toThrow(
-    '"a" is none of the nodes b, c',
+    '"a" is not one of the nodes b, c',
   );
 });
 

@@ -27,7 +27,7 @@ test("one limit is changed and the others stay", () => {
 });
 
 test.each([
-  [{ nodes: [] }, "nodes: a quorum store needs one replica at least"],
+  [{ nodes: [] }, "nodes: a quorum store needs at least one replica"],
   [{ nodes: ["a", "b", "a"] }, 'nodes: "a" is named twice'],
   [{ nodes, read: 0 }, "read: 0 is not a whole number, 1 to 3"],
   [{ nodes, write: 4 }, "write: 4 is not a whole number, 1 to 3"],

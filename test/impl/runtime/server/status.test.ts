@@ -99,7 +99,7 @@ test("as a table", () => {
   role         leader, term 3
   log          1204 records, 4 of them not on disk yet
   disk         3.3 MiB
-  requests     9 taken, 8 answered; 2 clients
+  requests     9 received, 8 answered; 2 clients
   running for  1 h 1 min
   peer  address        state          behind  waiting  dropped  silent
   b     10.0.0.2:7001  connected      0       0        0        -

@@ -56,7 +56,7 @@ test.each(["serializable", "snapshot"] as const)(
       ...quick,
     });
     await expect(other.ranges()).rejects.toThrow(
-      `isolation: the database was founded as ${isolation}, not as`,
+      `isolation: the database was created with ${isolation}, but`,
     );
     await other.close();
     await expect(startDatabase({ data, shards: 1 })).rejects.toThrow(

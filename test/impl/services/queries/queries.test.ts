@@ -128,10 +128,10 @@ test.each([
 });
 
 test.each([
-  ["selec 1", 'the query is not correct: syntax error at or near "selec"'],
-  ["select nme from people", 'the query is not correct: column "nme" does not exist'],
+  ["selec 1", 'invalid query: syntax error at or near "selec"'],
+  ["select nme from people", 'invalid query: column "nme" does not exist'],
   ["delete from people", "expected one SELECT statement"],
-  ["select * into copied from people", "SELECT INTO is not supported: a query changes nothing"],
+  ["select * into copied from people", "SELECT INTO is not supported: queries are read-only"],
 ])("%s is refused", (sql, message) =>
   opened({ people: { columns: { id: "integer" }, key: "id", site: "a" } }, (open) =>
     expect(open.query(sql)).rejects.toThrow(message),
