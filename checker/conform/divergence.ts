@@ -27,7 +27,7 @@ export interface MatchedStep {
 /** A part of the state whose observed value differs from the spec's. */
 export interface Difference {
   readonly path: string;
-  /** What was observed: the whole part, some of its members, members that it lacks, or its size. */
+  /** The kind of observation: the whole value, some members, some non-members, or the size. */
   readonly asked: "is" | "has" | "lacks" | "size";
   readonly observed: Json;
   /** Absent if the spec's value has no such field. */
@@ -107,7 +107,7 @@ export interface Divergence {
   readonly class: DivergenceClass;
   /** The number of earlier steps that are no longer known. */
   readonly omitted: number;
-  /** What was observed before the first step of the run. */
+  /** The observation before the first step of the run. */
   readonly start: ObservedFields;
   /** The longest prefix that the spec could follow. */
   readonly run: readonly MatchedStep[];

@@ -47,7 +47,7 @@ export interface HistoryChecker {
   readonly model: string;
   /** The levels that it can decide, strongest first. */
   readonly levels: readonly Consistency[];
-  /** What it assumes about the history. */
+  /** Its assumptions about the history. */
   readonly notes: readonly string[];
   readonly check: LevelCheck;
 }

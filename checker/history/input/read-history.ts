@@ -84,7 +84,7 @@ export interface RecordedHistory {
   readonly operations: readonly Operation[];
   /** Names a line in errors. */
   readonly locate: (line: number) => string;
-  /** What was assumed about the file. */
+  /** Assumptions that were made about the file. */
   readonly notes: readonly string[];
 }
 

@@ -35,7 +35,7 @@ interface Read {
   readonly by: Operation;
   readonly step: number;
   readonly list: readonly Json[];
-  /** What the transaction had appended to the list before this read. */
+  /** The transaction's own appends to the list before this read. */
   readonly own: readonly Append[];
 }
 

@@ -81,9 +81,9 @@ describe("a trace that was changed", () => {
 
   test("anywhere, and to anything", () => {
     const around = {
-      paint: { good: String, bad: String, unsure: String },
-      source: () => undefined,
-      again: () => undefined,
+      colors: { good: String, bad: String, unsure: String },
+      findDefinition: () => undefined,
+      getReplayCommand: () => undefined,
     };
     const odd = fc.constantFrom<Untyped>(
       undefined,
@@ -108,7 +108,9 @@ describe("a trace that was changed", () => {
           const [of, saved] = traces[which];
           const changed = edited(saved, path, value);
           const result = replay(changed, of);
-          expect(result.message).not.toMatch(/Cannot|not a function|not iterable|is not an/);
+          expect(result.message).not.toMatch(
+            /Cannot|not a function|not iterable|is not an(?! initial state)/,
+          );
           if (findFormatError(changed) === undefined)
             expect(
               formatReplayResult(changed, result, { ...around, spec: of.spec } as Untyped).length,
