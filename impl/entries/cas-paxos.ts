@@ -1,4 +1,4 @@
-// `quorate/cas-paxos`: registers that are changed by compare-and-set, without a leader.
+// `quorate/cas-paxos`: compare-and-set registers, replicated by CASPaxos without a leader.
 export { casPaxos } from "../consensus/cas-paxos.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

@@ -1,4 +1,5 @@
-// `quorate/commit-coordinator`: two-phase commit whose coordinator keeps its log on Raft, as `raft(coordinator)`.
+// `quorate/commit-coordinator`: two-phase commit with a coordinator that is replicated by Raft.
+// Run it as `raft(coordinator)`.
 export {
   type Coordinated,
   type Coordinator,

@@ -1,4 +1,5 @@
-// `quorate/crdt`: replicated data types. Their states, or their operations, can arrive in any order, any number of times.
+// `quorate/crdt`: conflict-free replicated data types, and operational transformation for text.
+// The states or operations of a CRDT may arrive in any order, any number of times.
 
 export { type GCounter, gCounter } from "../replication/crdts/g-counter.ts";
 export { type LwwRegister, lwwRegister } from "../replication/crdts/lww-register.ts";

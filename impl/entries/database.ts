@@ -1,4 +1,4 @@
-// `quorate/database`: transactions over several shards, on one node or on many.
+// `quorate/database`: a sharded database with transactions, on one node or on many.
 export type { Reason } from "../services/database/client/errors.ts";
 export { TransactionFailed } from "../services/database/client/errors.ts";
 export type { Database, Range, TransactionOptions } from "../services/database/client/open.ts";

@@ -1,4 +1,4 @@
-// `quorate/hash-partitioning`: a store whose keys are spread over the nodes by their hash, and its router.
+// `quorate/hash-partitioning`: a key-value store that is partitioned by hash, and its router.
 export { type Started, start } from "../kit/start.ts";
 export { hashPartitioning } from "../partitioning/hash-partitioning/hash-partitioning.ts";
 export {

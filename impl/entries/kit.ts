@@ -1,4 +1,4 @@
-// `quorate/kit`: to declare protocols and state machines, to run their nodes inside a program, and to ask them.
+// `quorate/kit`: declares protocols and state machines, runs their nodes, and connects to them.
 export type { Calls, Given } from "../kit/client.ts";
 export { type Client, type ClientOptions, connect } from "../kit/client.ts";
 export type { Refused } from "../kit/create-core.ts";

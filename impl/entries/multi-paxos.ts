@@ -1,4 +1,4 @@
-// `quorate/multi-paxos`: the log of a state machine, replicated by Multi-Paxos.
+// `quorate/multi-paxos`: replicates a state machine with Multi-Paxos.
 export { multiPaxos } from "../consensus/multi-paxos/multi-paxos.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

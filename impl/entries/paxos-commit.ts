@@ -1,4 +1,4 @@
-// `quorate/paxos-commit`: sites that commit a transaction together, or all abort it.
+// `quorate/paxos-commit`: atomic commit across several sites, with Paxos Commit.
 export { paxosCommit } from "../commit/paxos-commit.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

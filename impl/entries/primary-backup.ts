@@ -1,4 +1,4 @@
-// `quorate/primary-backup`: a state machine on a primary and its backup.
+// `quorate/primary-backup`: replicates a state machine on a primary and a backup.
 export { primaryBackup } from "../consensus/primary-backup/primary-backup.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

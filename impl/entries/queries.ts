@@ -1,4 +1,4 @@
-// `quorate/queries`: SQL over tables whose fragments are at several sites.
+// `quorate/queries`: SQL queries over tables that are partitioned across several sites.
 export {
   type OpenOptions,
   type OpenTables,

@@ -1,4 +1,4 @@
-// `quorate/quorum-store`: a replicated key-value store, inside a program or asked from one.
+// `quorate/quorum-store`: a key-value store with quorum replication, and its client.
 export type { ClientOptions } from "../kit/client.ts";
 export {
   connectStore,

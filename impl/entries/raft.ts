@@ -1,4 +1,4 @@
-// `quorate/raft`: the log of a state machine, replicated by Raft.
+// `quorate/raft`: replicates a state machine with Raft.
 export { raft } from "../consensus/raft/raft.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

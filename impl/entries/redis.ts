@@ -1,4 +1,4 @@
-// `quorate/redis`: serves clients of Redis from a node of the replicated key-value store.
+// `quorate/redis`: serves Redis clients from a node of the replicated key-value store.
 export type { RedisLimits } from "../services/key-value/redis/limits.ts";
 export {
   type RedisOptions,

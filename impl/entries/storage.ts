@@ -1,4 +1,4 @@
-// `quorate/storage`: files that are replaced as a whole, and arrays of files of which any one can be lost.
+// `quorate/storage`: atomic file replacement, and RAID arrays of files that survive losing one.
 export {
   createRaid,
   openRaid,

@@ -1,4 +1,4 @@
-// `quorate/two-phase-commit`: transactions over several stores, of which each holds accounts or data of its own.
+// `quorate/two-phase-commit`: atomic transactions across several stores, with two-phase commit.
 export {
   type CommitNodeOptions,
   connectCommit,

@@ -1,4 +1,4 @@
-// `quorate/zab`: the log of a state machine, replicated by Zab.
+// `quorate/zab`: replicates a state machine with Zab.
 export { zab } from "../consensus/zab/zab.ts";
 export { type Client, connect } from "../kit/client.ts";
 export { type Started, start } from "../kit/start.ts";

@@ -1,4 +1,4 @@
-// A client of a protocol that is declared with the kit.
+// The client of a protocol that is declared with the kit. It has one typed method per command.
 import { z } from "zod";
 import { type Address, type AddressLike, toAddresses } from "../runtime/tcp/address.ts";
 import { connect as connectTo } from "../runtime/tcp/client.ts";
@@ -14,9 +14,7 @@ import {
   type Union,
 } from "./schema.ts";
 
-// What asks a protocol's nodes: a method for each of its commands, typed by the declaration.
-
-/** Fields as a caller gives them: those with a default may be left out. */
+/** The values that a caller passes for these fields. Fields with a default may be omitted. */
 export type Given<F extends FieldTypes> = {
   readonly [K in keyof F as undefined extends z.input<F[K]> ? never : K]: z.input<F[K]>;
 } & {
@@ -28,7 +26,10 @@ export type Given<F extends FieldTypes> = {
 type ClientSchema = Pick<Schema, "commands" | "results">;
 type CallResult<W extends ClientSchema> = Promise<Union<W["results"]> | Refused>;
 
-/** `put({ key, value })`. Rejects with `RequestFailed` when there is no answer; its `outcome` says whether it may have happened. */
+/**
+ * One method per command, such as `put({ key, value })`. A method rejects with `RequestFailed` if
+ * there is no answer, and the error's `outcome` says whether the command may have taken effect.
+ */
 export type Calls<W extends ClientSchema> = CommandMethods<W> &
   (W extends { readonly beside: infer B extends ClientSchema } ? CommandMethods<B> : unknown);
 
@@ -38,7 +39,7 @@ type CommandMethods<W extends ClientSchema> = {
     : (command: Given<W["commands"][T]>) => CallResult<W>;
 };
 
-/** A spread with a new field after it would make a hidden class for each command. */
+/** A spread followed by a new field would make V8 create a hidden class for each command. */
 const withType = (type: string, fields: object): { readonly type: string } =>
   Object.assign({ type }, fields, { type });
 
@@ -53,19 +54,25 @@ export const createCalls = <W extends ClientSchema>(
   return Object.fromEntries(calls) as Calls<W>;
 };
 
-/** `client.put({ key, value })`, and `close`. */
+/** A connection to a cluster, with one method per command of the protocol, and `close`. */
 export type Client<W extends Schema> = Calls<W> & { readonly close: () => Promise<void> };
 
+/** The options for connecting to a cluster. */
 export interface ClientOptions {
-  /** Nodes of the cluster: `"127.0.0.1:7601,127.0.0.1:7602"`, or a list. One is asked at a time; when it is gone, the next one. */
+  /**
+   * The addresses of the nodes, as `"127.0.0.1:7601,127.0.0.1:7602"` or as a list. The client uses
+   * one node at a time, and moves to the next when that one fails.
+   */
   readonly at: string | readonly AddressLike[];
+  /** The name of the cluster. Default: "quorate". */
   readonly cluster?: string;
-  /** How long a request waits for its answer: 10,000. */
+  /** How long a request waits for its answer. Default: 10,000. */
   readonly timeoutMs?: number;
-  /** Files of a certificate, its key and the authority that all share, for nodes that run with them. */
+  /** The client's certificate, its key and the cluster's authority, if the nodes use TLS. */
   readonly tls?: TlsOptions;
 }
 
+/** Connects to a cluster that runs `protocol`. The client keeps the process alive until closed. */
 export const connect = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: ClientOptions,
@@ -75,9 +82,12 @@ export const connect = <W extends Schema, S>(
   const { checks, repeats } = protocol;
   const results = compiledUnionOf(protocol.schema.results);
   const client = connectTo<RuntimeTypes<W, S>>({
-    ...{ addresses, cluster, protocol: protocol.name, version: protocol.version },
+    addresses,
+    cluster,
+    protocol: protocol.name,
+    version: protocol.version,
     ...(timeoutMs !== undefined && { timeoutMs }),
-    // Only the node knows its limit.
+    // The real limit depends on the node's configuration, so the node enforces it.
     ...(protocol.longestCommand && { limits: { requestBytes: DEFAULT_LIMITS.frameBytes } }),
     security: tls && loadTlsCredentials(tls),
     isResult: (value): value is never =>
@@ -85,7 +95,7 @@ export const connect = <W extends Schema, S>(
       ((value as Tagged | null)?.type === "refused" || z.validate(results, value)),
     isBound: (command) => repeats?.isBound(command as never) ?? false,
   });
-  // A node that restarts has forgotten what it was asked, and would do it again, unless the protocol remembers.
+  // A restarted node would run a resent command again, unless the protocol deduplicates it.
   const isOnce = (command: Tagged): boolean =>
     repeats?.isOnce(command as never) ?? !protocol.repeatable;
   const calls = createCalls(protocol, (command) =>

@@ -1,25 +1,26 @@
-// The time, for protocols and state machines that have no clock of their own, so that they stay deterministic.
+// Gives commands a timestamp, so that protocols and state machines can use the time and still be
+// deterministic.
 import type { Core, Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import { z } from "./fields.ts";
 import type { FieldTypes, Variants } from "./schema.ts";
 
 /**
- * A field of a command: the time at which it was asked, in milliseconds since 1970. The node that a client asks fills it in by its own
- * clock, whatever the client gives.
+ * A command field for the time of the request, in milliseconds since 1970. The node that receives
+ * the request fills it in from its own clock, overwriting any value from the client.
  */
 export const clock: z.ZodOptional<z.ZodInt> = z.int().min(0).optional();
 
-/** The fields that somebody has to give. */
+/** Returns the fields that the client must supply. */
 export const withoutClock = (fields: FieldTypes): FieldTypes =>
   Object.fromEntries(Object.entries(fields).filter(([, type]) => type !== clock));
 
-/** Fills in the time of requests as they arrive. */
+/** Wraps a core so that the `clock` fields of each request are filled in on arrival. */
 export const withRequestTime = <P extends RuntimeProtocol>(
   core: Core<P>,
   commands: Variants,
   now: () => number = Date.now,
 ): Core<P> => {
-  const names = new Map(
+  const clockFieldsByType = new Map(
     Object.entries(commands).map(([type, fields]) => [
       type,
       Object.keys(fields).filter((field) => fields[field] === clock),
@@ -28,15 +29,16 @@ export const withRequestTime = <P extends RuntimeProtocol>(
   return {
     ...core,
     step: (state, input) => {
-      const timely = input.kind === "request" ? names.get(input.command.type) : undefined;
-      if (input.kind !== "request" || timely === undefined || timely.length === 0)
+      const clockFields =
+        input.kind === "request" ? clockFieldsByType.get(input.command.type) : undefined;
+      if (input.kind !== "request" || clockFields === undefined || clockFields.length === 0)
         return core.step(state, input);
       const { kind, session, seq } = input;
       const command: Record<string, unknown> = Object.assign(
         {},
         input.command as object as Record<string, unknown>,
       );
-      for (const field of timely) command[field] = now();
+      for (const field of clockFields) command[field] = now();
       return core.step(state, { kind, session, seq, command: command as object as P["command"] });
     },
   };

@@ -1,4 +1,5 @@
-// Makes a protocol declared with the kit run on `impl/runtime`: in the explorer, in the simulator, and as a process.
+// Turns a protocol that is declared with the kit into a `Core`, which the runtime can check,
+// simulate or serve.
 
 import { current, isDraft, produce } from "immer";
 import type { z } from "zod";
@@ -11,7 +12,7 @@ import { compiledUnionOf, formatIssues, type Schema, type Tagged, type Union } f
 import { guardHandlers } from "./synchronous.ts";
 import { copyUnlessFrozen, deepCopy, noCopy } from "./values.ts";
 
-/** The types of a protocol by role, as the runtime wants them. */
+/** The types of a kit protocol, in the form that the runtime expects. */
 export interface RuntimeTypes<W extends Schema, S> extends RuntimeProtocol {
   readonly config: ConfigOf<W>;
   readonly state: NodeMemory<S>;
@@ -21,24 +22,28 @@ export interface RuntimeTypes<W extends Schema, S> extends RuntimeProtocol {
   readonly result: Union<W["results"]> | Refused;
 }
 
-/** What every protocol of the kit answers to a command that makes no sense. */
+/** The result that any protocol of the kit returns for an invalid command. */
 export interface Refused {
   readonly type: "refused";
+  /** Explains what is wrong with the command. */
   readonly why: string;
 }
 
 export interface CoreOptions {
-  /** Records that the log may hold beyond twice its checkpoint, before it is written anew. */
+  /** A checkpoint is written once the log has this many records more than twice the last one. */
   readonly slack?: number;
-  /** The same in bytes, in its place: records differ in size, and a large state must not be written anew for a few small changes. */
+  /**
+   * Like `slack`, but in bytes, and takes precedence. Records differ in size, and a few small
+   * changes must not cause a large state to be rewritten.
+   */
   readonly slackBytes?: number;
-  /** Other inputs may come before a timer that expires `SOON`, as in a server. */
+  /** If true, other inputs may arrive before a `SOON` timer fires, as they do in a server. */
   readonly gathers?: boolean;
   /** A larger record is written in fragments. The default is about 16 MiB. */
   readonly maxRecordSize?: number;
 }
 
-/** A pure core: it never changes the state that it is given. For the explorer and the simulator. */
+/** Creates a core that never modifies its input state, for the checker and the simulator. */
 export const createPureCore = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: CoreOptions = {},
@@ -62,8 +67,8 @@ export const createPureCore = <W extends Schema, S>(
 };
 
 /**
- * A core that edits its state in place: for servers, where nobody looks at an earlier state, and a copy for each step would cost more
- * than the protocol itself.
+ * Creates a core that edits its state in place. A server never needs an earlier state, and a copy
+ * for each step would cost more than the protocol itself.
  */
 export const createLiveCore = <W extends Schema, S>(
   protocol: Protocol<W, S>,
@@ -84,6 +89,7 @@ export const createLiveCore = <W extends Schema, S>(
   } as Core<RuntimeTypes<W, S>>;
 };
 
+/** Returns all members of a `Core` except `boot` and `step`. */
 export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
   const {
     name,
@@ -99,7 +105,9 @@ export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
     ifLost,
   } = guardHandlers(protocol.name, protocol);
   return {
-    ...{ name, version, opens },
+    name,
+    version,
+    opens,
     ...(replacing && { replacing }),
     ...(missed && { missed }),
     ...(isRedundant && { isRedundant }),
@@ -116,6 +124,7 @@ export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
   };
 };
 
+/** Guards the handlers against promises, and adds the validation of commands. */
 export const prepareHandlers = <W extends Schema, S>(protocol: Protocol<W, S>): AnyHandlers<S> => {
   let commands: z.ZodType<Tagged> | undefined;
   const read: AnyHandlers<S>["read"] = (command) => {
@@ -130,7 +139,7 @@ export const prepareHandlers = <W extends Schema, S>(protocol: Protocol<W, S>): 
   };
 };
 
-/** What a node knows once its log has been replayed. */
+/** Rebuilds a node's memory from its log. */
 export const replayLog = <S>(
   handlers: AnyHandlers<S>,
   config: unknown,
@@ -155,7 +164,7 @@ export const replayLog = <S>(
   };
 };
 
-/** As it is now: what a handler takes from a draft changes later, and dies with the handler. */
+/** Copies a value out of an immer draft, which may still change and is revoked after the step. */
 const copyFromDraft = <T>(value: T): T => {
   if (typeof value !== "object" || value === null) return value;
   if (isDraft(value)) return current(value as object) as T;
@@ -163,8 +172,8 @@ const copyFromDraft = <T>(value: T): T => {
   return mapValues(value, copyFromDraft);
 };
 
-const mapValues = <T extends object>(value: T, each: (part: unknown) => unknown): T => {
+const mapValues = <T extends object>(value: T, transform: (part: unknown) => unknown): T => {
   const copy: Record<string, unknown> = {};
-  for (const name in value) copy[name] = each(value[name]);
+  for (const name in value) copy[name] = transform(value[name]);
   return copy as T;
 };

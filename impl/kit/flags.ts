@@ -1,4 +1,5 @@
-// Fields as a command line gives them: text, which means what the field's type allows.
+// Parses command-line flags into the fields of a schema. The field's type decides whether the text
+// is read as a string, a number, a list of numbers or JSON.
 import type { z } from "zod";
 import type { FieldTypes } from "./schema.ts";
 
@@ -19,18 +20,20 @@ const INTERPRETATIONS = [
   },
 ];
 
-/** Throws a RangeError that names the flag, its text, and what is allowed. */
+/**
+ * Returns the first interpretation that fits. @throws RangeError naming the flag and the problem.
+ */
 export const parseFlag = (field: string, type: z.ZodType, text: string): unknown => {
-  // A field that may be left out would take a reading that failed.
-  const readAs = INTERPRETATIONS.map((read) => read(text)).flatMap((value) =>
+  // Skip interpretations that failed, or an optional field would accept their undefined.
+  const attempts = INTERPRETATIONS.map((read) => read(text)).flatMap((value) =>
     value === undefined ? [] : [type.safeParse(value)],
   );
-  const fitting = readAs.find(({ success }) => success);
-  if (fitting !== undefined) return fitting.data;
-  // A reading of the right type says more than that text is no number.
-  const issues = readAs.map(({ error }) => error?.issues ?? []);
+  const valid = attempts.find(({ success }) => success);
+  if (valid !== undefined) return valid.data;
+  // Prefer the errors of an interpretation that has the right type, since they are more specific.
+  const issues = attempts.map(({ error }) => error?.issues ?? []);
   const best =
-    issues.find((some) => some.every(({ code }) => code !== "invalid_type")) ?? issues[0];
+    issues.find((list) => list.every(({ code }) => code !== "invalid_type")) ?? issues[0];
   const why = best.map(({ message }) => message).join("; ");
   const quoted = JSON.stringify(text);
   // A schema's own message may already quote the text.
@@ -39,7 +42,7 @@ export const parseFlag = (field: string, type: z.ZodType, text: string): unknown
   );
 };
 
-/** The values of all flags that were given. A field that may be null is null where its flag is left out. */
+/** Parses all flags that were given. A required, nullable field without a flag becomes null. */
 export const parseFlags = (
   fields: FieldTypes,
   texts: Readonly<Record<string, string | undefined>>,

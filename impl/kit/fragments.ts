@@ -1,14 +1,24 @@
 // Splits plain data of any size into fragments of bounded size, and joins them again.
+//
+// A record that holds a whole state or the tail of a log has no size limit, but the write-ahead log
+// has one. So the kit writes such a record as a run of fragments. The run counts only if it is
+// complete, which keeps the record atomic across a crash.
 
 import type { Tagged } from "./schema.ts";
 import { estimateSize } from "./values.ts";
 
-/** Largest record or fragment, as `sizeOf` counts. Its encoding is at most three times as long, or six times as JSON. */
+/**
+ * The largest record or fragment, as `estimateSize` counts. Its encoding is at most three times as
+ * long, or six times as JSON.
+ */
 export const MAX_FRAGMENT_SIZE = 2 ** 24;
 
 export type Path = readonly (string | number)[];
 
-/** Items, fields or characters to append to the value at `path`. A null stands in for a value that later fragments supply. */
+/**
+ * Items, fields or characters to append to the value at `path`. A null stands in for a value that
+ * later fragments supply.
+ */
 export interface Fragment {
   readonly path: Path;
   readonly value: unknown;
@@ -101,15 +111,15 @@ const setField = (container: Container, key: string | number, value: unknown): v
   else container[key] = value;
 };
 
-/** Up to `length` characters from `at`. It never ends inside a surrogate pair, because half a pair cannot be encoded. */
+/**
+ * Returns up to `length` characters from `at`. It never ends inside a surrogate pair, because half
+ * a pair cannot be encoded.
+ */
 export const sliceText = (text: string, at: number, length: number): string => {
   const slice = text.slice(at, at + length);
   const last = slice.charCodeAt(slice.length - 1);
   return at + length < text.length && last >= 0xd800 && last <= 0xdbff ? slice.slice(0, -1) : slice;
 };
-
-// A record that holds a whole state or the tail of a log has no size limit, but the write-ahead log has one. So the kit writes such a
-// record as a run of fragments. The run counts only if it is complete, which keeps the record atomic across a crash.
 
 const FRAGMENT_TYPE = "$fragment";
 
@@ -134,8 +144,9 @@ export const splitRecord = (record: Tagged, maxSize: number): Tagged[] =>
   );
 
 /**
- * The records of a log as the protocol appended them. An incomplete run is skipped: either a crash cut off its end, so it was never
- * durable, or its start was discarded, so a later checkpoint replaces it.
+ * Yields the records of a log as the protocol appended them. An incomplete run is skipped: either a
+ * crash cut off its end, so it was never durable, or its start was discarded, so a later checkpoint
+ * replaces it.
  */
 export function* joinRecords<R extends Tagged>(records: Iterable<R>): Iterable<R> {
   let run: FragmentRecord[] = [];

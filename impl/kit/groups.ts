@@ -1,5 +1,6 @@
-// Several groups of a replicated state machine on the same nodes. Each elects its leader and commits for itself. They share the nodes'
-// connections and one log on disk, so that a sync serves them all.
+// Runs several replication groups on the same nodes as one protocol, as Multi-Raft does. Each group
+// elects its own leader and commits independently. The groups share the nodes' connections and one
+// log on disk, so one sync serves them all.
 import type { Lsn, Member, NodeId } from "../runtime/core.ts";
 import { natural } from "./fields.ts";
 import type { ConfigOf, Node, Protocol, RequestId, SendTiming } from "./protocol.ts";
@@ -9,7 +10,7 @@ type AnyProtocol = Protocol<Schema, unknown>;
 export type AnyNode = Node<Schema, unknown>;
 type Members = readonly Member[];
 
-/** What concerns one group: the one with number `of` among those of this kind, from 0. */
+/** Addresses one group: `type` is its kind, and `of` its index within that kind, from 0. */
 interface GroupEnvelope extends Tagged {
   readonly of: number;
 }
@@ -17,7 +18,7 @@ interface GroupEnvelope extends Tagged {
 /** The states of all groups, by kind. */
 export type Groups<K extends string, S> = Record<K, S[]>;
 
-/** Any protocol with this state: its own words do not matter here. */
+/** Any protocol with state `S`, whatever its schema. */
 interface GroupProtocol<S> {
   readonly schema: Schema;
   readonly initial: (config: never, self: NodeId) => S;
@@ -36,15 +37,15 @@ export interface GroupsOptions<K extends string, F extends FieldTypes, S> {
   readonly name: string;
   readonly version: number;
   readonly config: F;
-  /** The protocol of each kind of group. A request that comes twice is done once by each of them. */
+  /** The protocol of each kind of group. Each must deduplicate repeated requests itself. */
   readonly kinds: Readonly<Record<K, GroupProtocol<S>>>;
-  /** How many there are of each kind. */
+  /** Returns the number of groups of each kind. */
   readonly count: (config: Config<F>) => Readonly<Record<K, number>>;
-  /** What each node asks the groups whenever it starts. It must not matter how often it is done. */
+  /** Returns commands that each node submits at every start. They must be idempotent. */
   readonly asks: (config: Config<F>) => readonly GroupCommand<K>[];
 }
 
-/** The node as one of its groups sees it. A class, since one is made for each message. */
+/** One group's view of the node. It is a class for speed, since each message creates one. */
 export class GroupNode implements AnyNode {
   readonly #node: AnyNode;
   readonly #type: string;
@@ -80,7 +81,7 @@ export class GroupNode implements AnyNode {
     for (const node of to) this.send(node, message);
   }
   reply(request: RequestId, result: Tagged, options?: SendTiming): void {
-    // Nobody waits for what the node itself has asked.
+    // No client waits for the commands that the node submitted itself.
     if (request.session !== ownSession(this.self))
       this.#node.reply(request, { type: this.#type, result } as never, options);
   }
@@ -94,7 +95,10 @@ export class GroupNode implements AnyNode {
 
 export const ownSession = (self: NodeId): string => `node ${self}`;
 
-/** Commands and results are those of the groups, in an envelope: `{ type: "shard", of: 2, command }` and `{ type: "shard", result }`. */
+/**
+ * Combines groups into one protocol. Commands and results are wrapped in envelopes, such as `{
+ * type: "shard", of: 2, command }` and `{ type: "shard", result }`.
+ */
 export const combineGroups = <K extends string, F extends FieldTypes, S>({
   name,
   version,
@@ -105,21 +109,21 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
 }: GroupsOptions<K, F, S>): Protocol<Schema & { readonly config: F }, Groups<K, S>> => {
   const kinds = typed as unknown as Readonly<Record<K, AnyProtocol>>;
   const names = Object.keys(kinds) as K[];
-  const each = <T>(make: (kind: K, protocol: AnyProtocol) => T): Record<string, T> =>
+  const mapKinds = <T>(make: (kind: K, protocol: AnyProtocol) => T): Record<string, T> =>
     Object.fromEntries(names.map((kind) => [kind, make(kind, kinds[kind])]));
-  const enveloped = (
+  const envelopes = (
     field: string,
     variants: keyof Pick<Schema, "messages" | "records" | "commands" | "timers">,
-  ): Variants => each((_, { schema }) => ({ of: natural, [field]: unionOf(schema[variants]) }));
+  ): Variants => mapKinds((_, { schema }) => ({ of: natural, [field]: unionOf(schema[variants]) }));
 
-  /** Undefined if there is no such group here. */
-  const within = (node: AnyNode, type: K, of: number): AnyNode | undefined => {
+  /** Returns undefined if this node has no such group. */
+  const groupView = (node: AnyNode, type: K, of: number): AnyNode | undefined => {
     const state = (node.state as Groups<K, S>)[type][of];
     return state === undefined ? undefined : new GroupNode(node, state, type, of);
   };
 
-  /** Lists of the groups' members, with what they are together: it has to be the same list as long as they are. */
-  const together = new WeakMap<
+  /** Caches the union of the groups' members, which must stay the same array until it changes. */
+  const membersCache = new WeakMap<
     object,
     { readonly lists: readonly Members[]; readonly members: Members }
   >();
@@ -127,10 +131,10 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
     const lists = names.flatMap((kind) =>
       state[kind].map((group) => kinds[kind].members?.(group) ?? []),
     );
-    const known = together.get(state);
-    if (known?.lists.every((list, i) => list === lists[i])) return known.members;
+    const cached = membersCache.get(state);
+    if (cached?.lists.every((list, i) => list === lists[i])) return cached.members;
     const all = [...new Map(lists.flat().map((member) => [member.id, member])).values()];
-    together.set(state, { lists, members: all });
+    membersCache.set(state, { lists, members: all });
     return all;
   };
 
@@ -139,7 +143,7 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
     { type, of, command }: GroupCommand<K>,
     request: RequestId,
   ): void => {
-    const group = within(node, type, of);
+    const group = groupView(node, type, of);
     const { serve } = kinds[type];
     if (group === undefined)
       node.reply(request, { type: "refused", why: `of: there is no ${type} ${of}` } as never);
@@ -149,19 +153,19 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
 
   const handlers = {
     initial: (config: Config<F>, self: NodeId) =>
-      each((kind, { initial }) =>
+      mapKinds((kind, { initial }) =>
         Array.from({ length: count(config)[kind] }, () => initial(config as never, self)),
       ),
     start: (node: AnyNode) => {
       for (const kind of names)
         (node.state as Groups<K, S>)[kind].forEach(
-          (_, of) => void kinds[kind].start?.(within(node, kind, of)!),
+          (_, of) => void kinds[kind].start?.(groupView(node, kind, of)!),
         );
-      asks(node.config as Config<F>).forEach((asked, seq) =>
-        serve(node, asked, { session: ownSession(node.self), seq }),
+      asks(node.config as Config<F>).forEach((command, seq) =>
+        serve(node, command, { session: ownSession(node.self), seq }),
       );
     },
-    apply: each(
+    apply: mapKinds(
       (kind, { apply }) =>
         (
           state: Groups<K, S>,
@@ -170,7 +174,7 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
         ) => {
           if (state[kind][of] === undefined)
             throw new RangeError(
-              `the log has a ${kind} ${of}, and fewer are configured; start the node as before`,
+              `the log contains ${kind} ${of}, but fewer are configured; start the node with its previous configuration`,
             );
           apply[record.type](state[kind][of], record as never, at);
         },
@@ -180,35 +184,35 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
         for (const [of, group] of state[type].entries())
           for (const record of kinds[type].checkpoint(group)) yield { type, of, record };
     },
-    receive: each(
+    receive: mapKinds(
       (kind, { receive }) =>
         (
           node: AnyNode,
           { of, message }: GroupEnvelope & { readonly message: Tagged },
           from: NodeId,
         ) => {
-          const group = within(node, kind, of);
+          const group = groupView(node, kind, of);
           if (group !== undefined) receive[message.type](group, message as never, from);
         },
     ),
     serve,
-    expire: each(
+    expire: mapKinds(
       (kind, { expire }) =>
         (node: AnyNode, { of, timer }: GroupEnvelope & { readonly timer: Tagged }) => {
-          const group = within(node, kind, of);
+          const group = groupView(node, kind, of);
           if (group !== undefined) expire[timer.type](group, timer as never);
         },
     ),
   };
   const schema: Schema = {
     config,
-    messages: enveloped("message", "messages"),
-    records: enveloped("record", "records"),
-    commands: enveloped("command", "commands"),
-    timers: enveloped("timer", "timers"),
-    results: each((_, protocol) => ({ result: unionOf(protocol.schema.results) })),
+    messages: envelopes("message", "messages"),
+    records: envelopes("record", "records"),
+    commands: envelopes("command", "commands"),
+    timers: envelopes("timer", "timers"),
+    results: mapKinds((_, protocol) => ({ result: unionOf(protocol.schema.results) })),
   };
-  const canChange = names.every((kind) => kinds[kind].members !== undefined);
+  const hasDynamicMembers = names.every((kind) => kinds[kind].members !== undefined);
   const identity = {
     name,
     version,
@@ -216,7 +220,7 @@ export const combineGroups = <K extends string, F extends FieldTypes, S>({
     opens: [],
     repeatable: true,
     early: [],
-    ...(canChange && { members }),
+    ...(hasDynamicMembers && { members }),
   };
   return { ...identity, ...handlers } as unknown as ReturnType<typeof combineGroups<K, F, S>>;
 };

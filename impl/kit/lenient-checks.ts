@@ -1,4 +1,5 @@
-// Checks for a protocol that has gained fields within one version: fields that are not declared pass.
+// Validation for a protocol that gained fields without a new version. Unlike the kit's strict
+// checks, these accept undeclared fields.
 import { z } from "zod";
 import { RequestFailed } from "../runtime/tcp/request-failed.ts";
 import { createCalls } from "./client.ts";
@@ -6,16 +7,16 @@ import { formatIssues, type Schema, unionOf } from "./schema.ts";
 
 const RANGE_ISSUE_CODES: readonly string[] = ["too_small", "too_big"];
 
-/** Numbers of the wrong size are left to the protocol, which knows its limits and answers `refused`. */
+/** Out-of-range values are left to the protocol, which knows its limits and answers `refused`. */
 const isRangeIssue = (issue: z.core.$ZodIssue): boolean =>
   RANGE_ISSUE_CODES.includes(issue.code) ||
   (issue.code === "invalid_type" && (issue.expected === "int" || "received" in issue));
 
-export const createLenientChecks = (words: Pick<Schema, "messages" | "commands" | "results">) => {
-  const [messages, commands, results] = [words.messages, words.commands, words.results].map((all) =>
-    z.compile(unionOf(all, z.object)),
+export const createLenientChecks = (schema: Pick<Schema, "messages" | "commands" | "results">) => {
+  const [messages, commands, results] = [schema.messages, schema.commands, schema.results].map(
+    (variants) => z.compile(unionOf(variants, z.object)),
   );
-  /** Why the value is no command, if it is none. */
+  /** Returns why a value is not a command, or undefined if it is one. */
   const malformed = (value: unknown): string | undefined => {
     const { error } = commands.safeParse(value);
     return error === undefined || error.issues.every(isRangeIssue)
@@ -26,9 +27,11 @@ export const createLenientChecks = (words: Pick<Schema, "messages" | "commands" 
     malformed,
     isMessage: (value: unknown): boolean => messages.safeParse(value).success,
     isResult: (value: unknown): boolean => results.safeParse(value).success,
-    /** A method for each command. A node turns a malformed one away without details, so these are added here. */
+    /**
+     * Creates a method per command. A node rejects a bad one without details, so this adds them.
+     */
     calls: (request: (command: never) => Promise<unknown>): object =>
-      createCalls({ schema: words }, (command) =>
+      createCalls({ schema }, (command) =>
         request(command as never).catch((error: unknown) => {
           const why = malformed(command);
           const isRefused =

@@ -8,8 +8,9 @@ import {
 } from "./fragments.ts";
 
 /**
- * If the value fits into a string, `text` is its JSON and there is no `more`. Otherwise `text` holds its first fragment, and each
- * string of `more` holds a line break and a further fragment. JSON itself has no line breaks, so the two forms cannot be confused.
+ * If the value fits into a string, `text` is its JSON and there is no `more`. Otherwise `text`
+ * holds its first fragment, and each string of `more` holds a line break and a further fragment.
+ * JSON itself has no line breaks, so the two forms cannot be confused.
  */
 export interface LongJson {
   text: string;

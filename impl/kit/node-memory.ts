@@ -1,17 +1,18 @@
-// What the kit keeps for a node beside the protocol's own state. Plain data: in a search it belongs to the state's identity.
+// The kit's bookkeeping for a node, around the protocol's own state. It is plain data, because it
+// is part of the state that the checker compares.
 import type { Lsn, NodeId } from "../runtime/core.ts";
 import { dictionary } from "./fields.ts";
 import type { RequestId } from "./protocol.ts";
 import type { Tagged } from "./schema.ts";
 
-/** What a node knows of requests, so that one that comes twice is served once. */
+/** Recognizes repeated requests, so that each is served only once. */
 export interface RequestCache {
-  /** Being served, by name. */
+  /** The requests that are being served. */
   pending: Record<string, true>;
-  /** Answered since the last start: the latest, in two generations, of which the older is forgotten as a whole. */
+  /** Results since the last start, in two generations. When `young` fills up, it replaces `old`. */
   young: Record<string, Tagged>;
   old: Record<string, Tagged>;
-  /** How many are young. */
+  /** The number of results in `young`. */
   count: number;
 }
 
@@ -19,26 +20,30 @@ export interface NodeMemory<S> {
   readonly config: unknown;
   readonly self: NodeId;
   state: S;
-  /** The last record's number, and the last that is known to be on disk. */
+  /** The number of the last appended record. */
   lsn: Lsn;
+  /** The number of the last record that is known to be on disk. */
   durable: Lsn;
-  /** Records up to here were discarded; the checkpoint that stands for them has so many records. */
+  /** Records up to here were discarded. */
   discarded: Lsn;
+  /** The number of records that the last checkpoint took. */
   checkpoint: number;
-  /** A server goes by size: of the records since the last checkpoint began, and of that checkpoint. */
+  /** Servers only: the size of the log since the last checkpoint began, and of that checkpoint. */
   bytes?: { log: number; checkpoint: number };
-  /** A checkpoint that is being written: records up to `upTo` may go at the end. These parts or pages are still to come. */
+  /**
+   * The checkpoint in progress. When it is done, the records up to `upTo` are discarded. `left`
+   * lists the remaining parts, and `after` is the position of the next page.
+   */
   rewriting: {
     readonly upTo: Lsn;
     readonly left?: string[];
     readonly after?: string | null;
   } | null;
-  /** Messages to itself that wait for the log. */
+  /** Messages from the node to itself that wait for the disk. */
   toItself: { readonly message: Tagged; readonly after: Lsn }[];
   requests: RequestCache;
 }
 
-/** Answers that are remembered, in each generation. */
 const MAX_RESULTS_PER_GENERATION = 10_000;
 
 export const createRequestCache = (): RequestCache => ({
@@ -50,7 +55,7 @@ export const createRequestCache = (): RequestCache => ({
 
 const cacheKey = ({ session, seq }: RequestId): string => `${seq} ${session}`;
 
-/** `new`, `pending`, or what was answered before. */
+/** Returns `new`, `pending`, or the earlier result. */
 export const lookUpRequest = (
   { pending, young, old }: RequestCache,
   request: RequestId,

@@ -1,4 +1,5 @@
-// For mappings that observe what is on disk. Anything else can still be lost, and nobody was told of it.
+// Helpers for mappings that observe only the durable state. Anything else can still be lost, and no
+// other node or client has seen it.
 import { type Unobserved, unobserved } from "../../specs/language/mapping.ts";
 import type { Cluster, ClusterActionName } from "../runtime/cluster.ts";
 import type { NodeId } from "../runtime/core.ts";
@@ -7,7 +8,7 @@ import { onDisk } from "./on-disk.ts";
 import type { Protocol } from "./protocol.ts";
 import type { Schema } from "./schema.ts";
 
-/** Gives what each of the nodes would know if it started now. */
+/** Returns a function that gives the state each node would have if it restarted now. */
 export const durableStates = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   nodes: readonly NodeId[],
@@ -19,15 +20,18 @@ export const durableStates = <W extends Schema, S>(
 const stutter = (): "stutter" => "stutter";
 const anyAction = (): Unobserved => unobserved;
 
-/** The spec moves when records reach a disk. Several can do so at once: the mapping allows for that with hidden steps. */
+/**
+ * The spec takes a step only when records reach a disk. Several can do so at once, which the
+ * mapping must allow for with hidden steps.
+ */
 export const diskSteps: Readonly<Record<ClusterActionName, () => "stutter" | Unobserved>> = {
-  ...{
-    request: stutter,
-    deliver: stutter,
-    lose: stutter,
-    duplicate: stutter,
-    timer: stutter,
-    choice: stutter,
-  },
-  ...{ restart: stutter, sync: anyAction, crash: anyAction },
+  request: stutter,
+  deliver: stutter,
+  lose: stutter,
+  duplicate: stutter,
+  timer: stutter,
+  choice: stutter,
+  restart: stutter,
+  sync: anyAction,
+  crash: anyAction,
 };

@@ -1,29 +1,41 @@
-// How a protocol's implementation is declared. `core-of.ts` makes it run on `impl/runtime`.
+// The kit: a declarative way to implement a protocol.
+//
+// A protocol is a schema (schema.ts, fields.ts) and the handlers that this file defines.
+// create-core.ts turns it into a core for impl/runtime, and runner.ts calls the handlers, orders
+// their output after the disk, and writes checkpoints. start.ts runs a node, and client.ts connects
+// to a cluster. state-machine.ts declares the state machines that replicated logs carry, and log/
+// holds what those logs share.
 
 import type { Member as ClusterMember, Lsn, NodeId } from "../runtime/core.ts";
 import type { CoreStatus } from "../runtime/status.ts";
 import type { Member, Schema, Shape, Union } from "./schema.ts";
 import { rejectAsyncFunctions } from "./synchronous.ts";
 
-/** A client's request. One that is sent again has the same. */
+/** Identifies a client's request. A retry has the same id. */
 export interface RequestId {
+  /** Identifies the client. */
   readonly session: string;
+  /** The number of the request within its session. */
   readonly seq: number;
 }
 
 /**
- * For `expireIn`: after all inputs that have arrived by now, so that one message or record can serve them all. In a search that is the
- * end of the step.
+ * A delay for `expireIn`. The timer fires after the inputs that have already arrived, so that one
+ * message or record can cover them all. Under the checker, it fires at the end of the step.
  */
 export const SOON: readonly [0, 0] = [0, 0];
 
+/** A node's configuration: the protocol's own settings, and the cluster's nodes. */
 export type ConfigOf<W extends Schema> = Shape<W["config"]> & {
   readonly nodes: readonly NodeId[];
-  /** Where they listen, as the operator says: for protocols whose members can change, or that redirect clients. */
+  /** The addresses from the operator, for protocols that change members or redirect clients. */
   readonly addresses?: Readonly<Record<NodeId, string>>;
 };
 
-/** When a message or result leaves, if not after all records so far: at once, or when the log is on disk up to this record. */
+/**
+ * Overrides when a message or result leaves: at once, or when the log is durable up to `after`. By
+ * default, it waits for all records appended so far.
+ */
 export type SendTiming = { readonly early: true } | { readonly after: Lsn };
 
 export const EARLY = { early: true } as const;
@@ -33,28 +45,33 @@ export type HandlerTypes = Readonly<
   Record<"config" | "record" | "message" | "result" | "timer", unknown>
 >;
 
-/** A node that handles one input. What it is told to do happens after the handler has returned, in the same order. */
+/** The node, as a handler sees it. Its effects happen in order, after the handler returns. */
 export interface NodeOf<R extends HandlerTypes, S> {
+  /** The name of this node. */
   readonly self: NodeId;
+  /** The protocol's settings, with their defaults filled in, and the cluster's nodes. */
   readonly config: R["config"];
-  /** Edit it in place, as in the effects of specs. */
+  /** The protocol's state. Edit it in place, as in the effects of specs. */
   readonly state: S;
   /** The log is on disk up to this record. */
   readonly durable: Lsn;
-  /** Writes a record to the log, applies it to the state, and gives its number. */
+  /** Appends a record to the log, applies it to the state, and returns its number. */
   append(record: R["record"]): Lsn;
   /**
-   * What is frozen must be so all the way down, as `constant` makes it: it is not copied.
-   * The message leaves once everything appended so far is on disk, unless `when` says otherwise. What a node sends to itself
-   * arrives before any other input.
+   * Sends a message once everything appended so far is on disk, unless `when` says otherwise. A
+   * message to this node itself arrives before any other input. A frozen message is not copied, so
+   * it must be frozen all the way down.
    */
   send(to: NodeId, message: R["message"], when?: SendTiming): void;
+  /** Sends the same message to several nodes. */
   sendAll(to: readonly NodeId[], message: R["message"]): void;
-  /** Waits for the log as messages do, unless the result is `unknown`. */
+  /** Answers a request. It waits for the disk like a message, unless the result is `unknown`. */
   reply(request: RequestId, result: R["result"], when?: SendTiming): void;
-  /** Tells the operator that a message made no sense. */
+  /** Reports to the operator that a message was invalid. */
   reject(from: NodeId, why: string): void;
-  expireIn(timer: R["timer"], milliseconds: readonly [least: number, most: number]): void;
+  /** Starts or restarts a timer, with a delay drawn from the interval. */
+  expireIn(timer: R["timer"], milliseconds: readonly [min: number, max: number]): void;
+  /** Stops a timer, if it is running. */
   cancel(timer: R["timer"]): void;
 }
 
@@ -66,21 +83,24 @@ interface HandlerTypesOf<W extends Schema> {
   readonly timer: Union<W["timers"]>;
 }
 
+/** The first argument of a handler. It holds the node's state, and sends, appends and replies. */
 export interface Node<W extends Schema, S> extends NodeOf<HandlerTypesOf<W>, S> {}
 
 /**
- * A state of many parts of which each has records of its own, such as registers by key. Its checkpoint is written a few parts at a time,
- * while the node goes on; so `apply` must take a record of a part whose earlier ones are gone, and follow again later.
+ * Describes a state whose parts have records of their own, such as one register per key. Its
+ * checkpoint is written a few parts at a time while the node keeps running. So `apply` must accept
+ * a record of a part whose earlier records are gone, and whose checkpoint follows later.
  */
 export interface Parts<S, R> {
-  /** What belongs to no part. */
+  /** Returns the records that belong to no part. */
   readonly first: (state: S) => Iterable<R>;
+  /** Returns the names of all parts. */
   readonly names: (state: S) => readonly string[];
-  /** Nothing for a part that is gone. */
+  /** Returns the records of one part, or none if it no longer exists. */
   readonly part: (state: S, name: string) => Iterable<R>;
 }
 
-/** Both forms of the checkpoint, for `protocol`. */
+/** Returns the `parts` and `checkpoint` handlers for a state that is checkpointed in parts. */
 export const inParts = <S, R>(parts: Parts<S, R>) => ({
   parts,
   *checkpoint(state: S): Iterable<R> {
@@ -89,16 +109,20 @@ export const inParts = <S, R>(parts: Parts<S, R>) => ({
   },
 });
 
-/** As `Parts`, where the parts have an order: then no list of all names is needed, and the protocol says how much a step writes. */
+/**
+ * Like `Parts`, for parts that have an order. It needs no list of all names, and the protocol
+ * decides how much each step writes.
+ */
 export interface Pages<S, R> {
   readonly first: (state: S) => Iterable<R>;
-  /** Of the parts after this one; null is before all. `next` is the last of them, or null at the end. */
+  /** Returns the page that follows `after` (null for the first). `next` is null after the last. */
   readonly page: (
     state: S,
     after: string | null,
   ) => { readonly records: readonly R[]; readonly next: string | null };
 }
 
+/** Returns the `pages` and `checkpoint` handlers for a state that is checkpointed in pages. */
 export const inPages = <S, R>(pages: Pages<S, R>) => ({
   pages,
   *checkpoint(state: S): Iterable<R> {
@@ -112,12 +136,13 @@ export const inPages = <S, R>(pages: Pages<S, R>) => ({
   },
 });
 
+/** The behavior of a protocol. All handlers must be synchronous and deterministic. */
 export interface Handlers<W extends Schema, S> {
-  /** A node that starts for the first time. After a restart the records of the log are applied to this. */
+  /** Returns the state of a new node. After a restart, the log's records are applied to it. */
   readonly initial: (config: ConfigOf<W>, self: NodeId) => S;
-  /** At each start, after the log was replayed: for example to set the first timers. */
+  /** Runs at each start, after the log is replayed. Use it to set the first timers. */
   readonly start?: (node: Node<W, S>) => void;
-  /** What each record means. Runs when the record is appended, with its number, and when the log is replayed, without. */
+  /** Applies each type of record. `at` is its number when appended, and undefined in a replay. */
   readonly apply: {
     readonly [T in keyof W["records"]]: (
       state: S,
@@ -125,23 +150,25 @@ export interface Handlers<W extends Schema, S> {
       at?: Lsn,
     ) => void;
   };
-  /** Records that say the same as the whole log so far. The kit decides when to write them, and drops what came before. */
+  /** Returns records that rebuild the current state. The kit uses them to compact the log. */
   readonly checkpoint: (state: S) => Iterable<Union<W["records"]>>;
-  /** The same in parts, see `inParts`, for a state that may be too large for one step. */
+  /** Writes the checkpoint in parts, for a state too large for one step. See `inParts`. */
   readonly parts?: Parts<S, Union<W["records"]>>;
+  /** Writes the checkpoint in ordered pages. See `inPages`. */
   readonly pages?: Pages<S, Union<W["records"]>>;
-  /** Whether a log of so many records is due for a checkpoint, if that is not left to the kit. */
+  /** Decides whether a log of this many records needs a checkpoint, in place of the kit's rule. */
   readonly isLong?: (state: S, records: number) => boolean;
-  /** Why this message is not taken from this node. */
+  /** Returns a reason to reject a message, or undefined to pass it to `receive`. */
   readonly refuses?: (
     node: Node<W, S>,
     message: Union<W["messages"]>,
     from: NodeId,
   ) => string | undefined;
-  /** More of the log is on disk. */
+  /** Runs when more of the log has become durable. */
   readonly synced?: (node: Node<W, S>) => void;
-  /** What a node tells itself when its connection to another was lost, and messages with it. */
+  /** Returns a message that the node gets when a broken connection may have lost a peer's. */
   readonly missed?: (from: NodeId) => Union<W["messages"]>;
+  /** Handles each type of message. */
   readonly receive: {
     readonly [T in keyof W["messages"]]: (
       node: Node<W, S>,
@@ -149,7 +176,7 @@ export interface Handlers<W extends Schema, S> {
       from: NodeId,
     ) => void;
   };
-  /** One function where all commands are alike, because only a state machine knows what they mean. */
+  /** Handles each type of command. Use one function if only a state machine tells them apart. */
   readonly serve:
     | {
         readonly [T in keyof W["commands"]]: (
@@ -159,60 +186,78 @@ export interface Handlers<W extends Schema, S> {
         ) => void;
       }
     | ((node: Node<W, S>, command: Union<W["commands"]>, request: RequestId) => void);
+  /** Handles each type of timer. */
   readonly expire: {
     readonly [T in keyof W["timers"]]: (node: Node<W, S>, timer: Member<W["timers"], T>) => void;
   };
   /**
-   * The first record of a node that takes the place of one whose disk was lost. It must count nowhere before it has all that others
-   * may rely upon; `start` is later than any such before. Without it, a lost disk is lost for good.
+   * Returns the first record of a node that replaces one whose disk was lost. The node must not
+   * count in any quorum until it has everything that others may rely on. `start` grows with each
+   * replacement. Without this handler, such a node cannot be replaced.
    */
   readonly replacing?: (start: number) => Union<W["records"]>;
-  /** False where acknowledged data may be at one node only. Then no node gives up its log by itself. */
+  /**
+   * Returns false if acknowledged data may exist on only one node. A node then never sets its log
+   * aside automatically.
+   */
   readonly isRedundant?: (config: ConfigOf<W>) => boolean;
-  /** How many UTF-16 units of text a command may hold, where a request of one MiB is not enough. */
+  /** Returns the most UTF-16 units of text in a command, if requests need more than 1 MiB. */
   readonly longestCommand?: (config: ConfigOf<W>) => number;
-  /** What the state says to an operator, by `quorate status`. */
+  /** Summarizes the state for `quorate status`. */
   readonly standing?: (state: S) => CoreStatus;
-  /** Who belongs to the cluster, where nodes can join and leave: the same list until that changes. */
+  /** Returns the members, if they can change. It must return the same array until they do. */
   readonly members?: (state: S) => readonly ClusterMember[];
-  /** Whether it can serve clients now, as far as it knows: if not for some time, they are sent to other nodes. */
+  /** Whether the node can serve clients now. If it cannot for a while, they go to other nodes. */
   readonly isServing?: (state: S) => boolean;
-  /** What a node tells itself before it is stopped in an orderly way, and whether it may go then. */
+  /** A message that the node gets before a clean shutdown, and a test for when it may stop. */
   readonly stopping?: {
     readonly message: Union<W["messages"]>;
     readonly isDone: (state: S) => boolean;
   };
 }
 
-/** What few protocols need to say. */
+/** Options that few protocols need. */
 export interface ProtocolOptions {
-  /** Checks settings that depend on each other, and fills in their defaults. Throws a RangeError. */
-  readonly configure?: (given: never) => object;
-  /** In place of the schema's strict checks, where fields were added within a version. Then `serve` judges commands itself. */
+  /** Validates settings that depend on each other, and fills in defaults. Throws a RangeError. */
+  readonly configure?: (settings: never) => object;
+  /**
+   * Replaces the schema's strict checks, for a protocol that gained fields within a version.
+   * `serve` must then validate commands itself.
+   */
   readonly checks?: Readonly<
     Record<"isMessage" | "isCommand" | "isResult", (value: unknown) => boolean>
   >;
-  /** Exceptions to `repeatable`: commands that a client repeats only to the same node, and those that it never repeats. */
+  /**
+   * Overrides `repeatable`: a client resends bound commands only to the same node, and once
+   * commands never.
+   */
   readonly repeats?: Readonly<Record<"isBound" | "isOnce", (command: never) => boolean>>;
-  /** Handlers never edit what they have sent or appended, so a server need not copy it. */
+  /** Promises that handlers never edit what they sent or appended, so servers need not copy it. */
   readonly shares?: true;
-  /** What an operator can do about a lost disk, where `--replace` does not bring its data back. */
+  /** Advice for an operator who lost a disk, if `--replace` cannot recover its data. */
   readonly ifLost?: string;
 }
 
+/** A declared protocol. Create one with `protocol`, and run it with `start`. */
 export interface Protocol<W extends Schema, S> extends Handlers<W, S>, ProtocolOptions {
+  /** The name of the protocol, which is stored in the log and checked on each connection. */
   readonly name: string;
-  /** Of messages and records. Nodes of different versions do not talk to each other. */
+  /** The version of the messages and records. Nodes of different versions refuse to connect. */
   readonly version: number;
-  /** Earlier versions whose logs it reads, too. */
+  /** Earlier versions whose logs this version can read. */
   readonly opens: readonly number[];
+  /** The types of its settings, messages, records, commands, results and timers. */
   readonly schema: W;
-  /** The protocol itself sees to it that a request which comes twice, also to different nodes, is done once. */
+  /** Whether the protocol itself runs a repeated request only once, even on different nodes. */
   readonly repeatable: boolean;
-  /** Messages that never wait for the log: a mistake, see `mutate`. */
+  /** Message types that never wait for the disk. This is a seeded bug: see `mutate`. */
   readonly early: readonly (keyof W["messages"] & string)[];
 }
 
+/**
+ * Declares a protocol from its name, version and schema, and its handlers.
+ * @throws TypeError if a handler is an async function.
+ */
 export const protocol = <W extends Schema, S>(
   identity: Pick<Protocol<W, S>, "name" | "version" | "schema"> &
     Partial<Pick<Protocol<W, S>, "repeatable" | "opens">> &
@@ -224,7 +269,9 @@ export const protocol = <W extends Schema, S>(
   return declared;
 };
 
-/** Replaces handlers by name. Messages in `early` do not wait for the log. */
+/**
+ * A bug to seed with `mutate`: replacement handlers, and messages that skip the wait for the disk.
+ */
 export type Mistake<W extends Schema, S> = {
   readonly [Part in keyof Handlers<W, S>]?: NonNullable<Handlers<W, S>[Part]> extends (
     ...args: never
@@ -233,25 +280,25 @@ export type Mistake<W extends Schema, S> = {
     : Partial<Handlers<W, S>[Part]>;
 } & { readonly early?: readonly (keyof W["messages"] & string)[] };
 
-/** The same protocol with a mistake, for tests: so its text needs no hooks for them. */
+/** Returns a copy of a protocol with a seeded bug, to show that a test would catch it. */
 export const mutate = <W extends Schema, S>(
   base: Protocol<W, S>,
   { early = [], ...handlers }: Mistake<W, S>,
 ): Protocol<W, S> => {
   rejectAsyncFunctions(base.name, handlers);
-  const replaced = Object.entries(handlers).map(([part, some]) => {
+  const replaced = Object.entries(handlers).map(([part, replacement]) => {
     const old = base[part as keyof Handlers<W, S>];
-    return [part, typeof some === "function" ? some : { ...old, ...some }];
+    return [part, typeof replacement === "function" ? replacement : { ...old, ...replacement }];
   });
   const { parts, pages, ...others } = base;
-  // Another checkpoint is another one in parts, too.
+  // A replaced `checkpoint` must also override the incremental forms, which take precedence.
   const kept = handlers.checkpoint !== undefined ? others : base;
   return { ...kept, ...Object.fromEntries(replaced), early };
 };
 
 type AnyProtocol = Protocol<Schema, unknown>;
 
-/** What a module exports that was made by `protocol`. */
+/** Returns the protocols among a module's exports. */
 export const findProtocols = (module: object): readonly AnyProtocol[] => [
   ...new Set(Object.values(module).filter(isProtocol)),
 ];

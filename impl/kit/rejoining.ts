@@ -1,7 +1,12 @@
-// For protocols that keep a register for each key at majorities, and number their rounds. A node that lost its disk has forgotten what
-// it promised and accepted. It takes its place again in two phases. First all others say which rounds they may have used, and count its
-// earlier answers no more: the protocol must answer to none of these rounds. Whatever was chosen with its votes others have accepted by
-// then; so next they tell what they hold, key by key, and after that it counts.
+// Lets a node that lost its disk rejoin, in protocols that keep one register per key at a majority
+// and number their rounds, such as CASPaxos.
+//
+// The node has forgotten what it promised and accepted, so it recovers in two phases:
+// 1. Fence. All other nodes report the rounds they may have used, and stop counting its earlier
+//    answers. The protocol must never answer any of those rounds.
+// 2. Recall. Any value chosen with its old votes has by now been accepted by others. They send it
+//    their registers, key by key, and after that it counts toward quorums again.
+//
 // Spec: specs/consensus/cas-paxos-replacement.ts.
 import type { NodeId } from "../runtime/core.ts";
 import { natural, z } from "./fields.ts";
@@ -12,21 +17,24 @@ export interface Keyed {
   readonly key: string;
 }
 
-/** To be added to a protocol's schema. `told` is what a node tells of one register. */
-export const rejoiningWords = <T extends Keyed>(key: z.ZodString, told: z.ZodType<T>) => ({
+/**
+ * Returns the messages, records and timers that `rejoining` needs in a protocol's schema. `key` is
+ * the type of a key, and `register` that of one register as it is sent.
+ */
+export const rejoiningWords = <T extends Keyed>(key: z.ZodString, register: z.ZodType<T>) => ({
   messages: {
-    /** I lost my disk: what I have answered counts no more. Which rounds may you have used? */
+    /** The sender lost its disk. Discard its earlier answers, and report your highest round. */
     Fence: {},
-    /** `isWhole`: the node is not joining itself. */
+    /** The reply to `Fence`. `isWhole` is false if the sender is rejoining too. */
     Fenced: { round: natural, isWhole: z.boolean() },
-    /** What do you hold for the keys after this one? */
+    /** Requests the registers whose keys follow `after`. */
     Recall: { after: key.nullable() },
-    Recalled: { after: key.nullable(), registers: z.array(told), isLast: z.boolean() },
+    Recalled: { after: key.nullable(), registers: z.array(register), isLast: z.boolean() },
   },
   records: {
-    /** The node takes the place of one that lost its disk. */
+    /** The node replaces one that lost its disk. */
     Joining: { start: natural },
-    /** It has all again, and answers to later rounds. */
+    /** The node has caught up, and answers rounds after `round`. */
     Joined: { start: natural, round: natural },
   },
   timers: { join: {} },
@@ -40,24 +48,27 @@ type Message<Type extends keyof RejoiningSchema["messages"]> = Member<
 type Recalled<T> = Omit<Message<"Recalled">, "registers"> & { registers: T[] };
 type RejoiningRecord = Union<RejoiningSchema["records"]>;
 
-/** A node that asks all others for what it has forgotten. */
+/** The progress of a node that is rejoining. */
 export interface Joining {
-  /** The rounds that others may have used, and whether these nodes know all that they promised. */
+  /** Each peer's reply to `Fence`. */
   readonly fenced: Record<NodeId, { readonly round: number; readonly isWhole: boolean }>;
-  /** The last key that each has told; true when it has told all. */
+  /** The last key received from each peer, or true once it has sent all. */
   readonly told: Record<NodeId, string | null | true>;
 }
 
+/** The fields that a protocol's state needs in order to use `rejoining`. */
 export interface Rejoining<Register = unknown> {
+  /** The registers by key. */
   registers: Record<string, Register>;
-  /** Which life of the node it is, if its disk was lost before: so that it proposes under another name. */
+  /** Identifies this replacement, so that it proposes under a new name. 0 for a first disk. */
   start: number;
-  /** Rounds up to this one were begun when the node had forgotten what it promised: it answers to none of them. */
+  /** The node may have forgotten promises for rounds up to this one, so it answers none of them. */
   fence: number;
+  /** The progress of rejoining, or null if the node is a full member. */
   joining: Joining | null;
 }
 
-/** Any node with these words, whatever else it says and knows. */
+/** Any node whose schema includes `rejoiningWords`. */
 export interface RejoiningNode<T = never> {
   readonly self: NodeId;
   readonly config: { readonly nodes: readonly NodeId[]; readonly retry: readonly [number, number] };
@@ -71,20 +82,24 @@ export interface RejoiningNode<T = never> {
   readonly cancel: (timer: { type: "join" }) => void;
 }
 
-/** What only the protocol knows. */
+/** The operations that the protocol supplies. */
 export interface RegisterHooks<N, T> {
-  /** Stops counting the answers of the lost node. Gives the latest round that it, or this node, may have used. */
+  /** Discards the lost node's answers. Returns the highest round that either may have used. */
   readonly fence: (node: N, lost: NodeId) => number;
+  /** Returns one register in the form in which it is sent. */
   readonly tell: (node: N, key: string) => T;
-  /** Appends what was told, if it is news. */
-  readonly learn: (node: N, told: T) => void;
+  /** Appends a received register to the log, if it is newer than this node's. */
+  readonly learn: (node: N, progress: T) => void;
 }
 
-/** In one message, but for one register at least. */
+/** These two limit one `Recalled` message, which still holds at least one register. */
 const MAX_KEYS_PER_MESSAGE = 1_000;
 const MAX_MESSAGE_SIZE = 1_000_000;
 
-/** Each part goes into the protocol's handler of the same name; `handlers` go beside them. */
+/**
+ * Creates the handlers that let a node rejoin after losing its disk. Merge each part of the result
+ * into the protocol's handler of the same name, and spread `handlers` beside them.
+ */
 export const rejoining = <T extends Keyed, N extends RejoiningNode<T>>({
   fence,
   tell,
@@ -149,7 +164,7 @@ export const rejoining = <T extends Keyed, N extends RejoiningNode<T>>({
         (joining.told[from] ?? null) !== after
       )
         return;
-      for (const told of registers) learn(node, told);
+      for (const register of registers) learn(node, register);
       const last = isLast ? true : (registers.at(-1)?.key ?? true);
       joining.told[from] = last;
       if (last === true) joinIfCaughtUp(node, joining);
@@ -162,16 +177,16 @@ export const rejoining = <T extends Keyed, N extends RejoiningNode<T>>({
 const otherNodes = ({ config, self }: RejoiningNode): string[] =>
   config.nodes.filter((node) => node !== self);
 
-/** At the start, and again as long as somebody has not answered, or is joining itself. */
+/** Runs at the start, and on a timer while any peer has not answered or is rejoining too. */
 const sendRequests = (node: RejoiningNode): void => {
   const { joining } = node.state;
   if (joining === null) return;
   const others = otherNodes(node);
-  const isFenced = others.every((one) => joining.fenced[one] !== undefined);
-  for (const one of others) {
-    const told = joining.told[one] ?? null;
-    if (joining.fenced[one]?.isWhole !== true) node.send(one, { type: "Fence" });
-    else if (isFenced && told !== true) node.send(one, { type: "Recall", after: told });
+  const isFenced = others.every((peer) => joining.fenced[peer] !== undefined);
+  for (const peer of others) {
+    const progress = joining.told[peer] ?? null;
+    if (joining.fenced[peer]?.isWhole !== true) node.send(peer, { type: "Fence" });
+    else if (isFenced && progress !== true) node.send(peer, { type: "Recall", after: progress });
   }
   node.expireIn({ type: "join" }, node.config.retry);
 };
@@ -184,16 +199,16 @@ const onFenced = (
   const { joining } = node.state;
   if (joining === null || joining.fenced[from]?.isWhole) return;
   joining.fenced[from] = { round: Math.max(round, joining.fenced[from]?.round ?? 0), isWhole };
-  if (otherNodes(node).every((one) => joining.fenced[one] !== undefined)) sendRequests(node);
+  if (otherNodes(node).every((peer) => joining.fenced[peer] !== undefined)) sendRequests(node);
 };
 
 const joinIfCaughtUp = (node: RejoiningNode, joining: Joining): void => {
   const { nodes } = node.config;
   const majority = Math.floor(nodes.length / 2) + 1;
-  // Each majority that it was part of has one of these.
+  // With this many peers, every majority that included the lost node includes one of them.
   const needed = Math.min(nodes.length - 1, nodes.length - majority + 1);
-  if (Object.values(joining.told).filter((told) => told === true).length < needed) return;
-  const round = Math.max(...Object.values(joining.fenced).map((one) => one.round));
+  if (Object.values(joining.told).filter((progress) => progress === true).length < needed) return;
+  const round = Math.max(...Object.values(joining.fenced).map((peer) => peer.round));
   node.append({ type: "Joined", start: node.state.start, round });
   node.cancel({ type: "join" });
 };

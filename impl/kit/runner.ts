@@ -1,5 +1,8 @@
-// Runs a protocol's handlers on one input. What must hold for every protocol is said here, once: a record changes the state as it is
-// appended, whatever is sent or answered names the record that has to be on disk first, and a request is served once.
+// Runs a protocol's handlers on one input, and enforces the rules that all protocols share:
+// - A record is applied to the state as soon as it is appended.
+// - A message or reply waits until the records before it are on disk.
+// - A repeated request is served only once.
+// - A log that grows too long is compacted into a checkpoint.
 import type { Effect, Input, Lsn, NodeId, Protocol as RuntimeProtocol } from "../runtime/core.ts";
 import { MAX_FRAGMENT_SIZE, splitRecord } from "./fragments.ts";
 import { cacheResult, lookUpRequest, markPending, type NodeMemory } from "./node-memory.ts";
@@ -10,7 +13,7 @@ import { estimateSize } from "./values.ts";
 type Handler<S, Args extends unknown[]> = (node: Runner<S>, ...args: Args) => void;
 type Serve<S> = Handler<S, [command: Tagged, request: RequestId]>;
 
-/** A protocol's handlers, once its own types do not matter. */
+/** A protocol's handlers, with its specific types erased. */
 export interface AnyHandlers<S> {
   readonly initial: (config: unknown, self: NodeId) => S;
   readonly start?: (node: Runner<S>) => void;
@@ -27,32 +30,32 @@ export interface AnyHandlers<S> {
   readonly shares?: true;
   readonly expire: Readonly<Record<string, Handler<S, [timer: Tagged]>>>;
   readonly early: readonly string[];
-  /** The command with its defaults filled in, or what is wrong with it. */
+  /** Returns the command with its defaults filled in, or the reason why it is invalid. */
   readonly read: (command: Tagged) => { readonly command: Tagged } | { readonly why: string };
 }
 
-type IntervalMs = readonly [least: number, most: number];
+type IntervalMs = readonly [min: number, max: number];
 
-/** Records that a log may hold beyond twice its checkpoint, before it is written anew. */
+/** A checkpoint is written once the log has this many records more than twice the last one. */
 const DEFAULT_SLACK_RECORDS = 10_000;
 
-/** Of a checkpoint, in one step. */
+/** The number of parts of a checkpoint that one step writes. */
 const PARTS_PER_STEP = 64;
 
-/** This is the node that handlers are given. */
+/** The node object that handlers receive. Each runner collects the effects of one step. */
 export class Runner<S> {
   readonly #handlers: AnyHandlers<S>;
   readonly #memory: NodeMemory<S>;
-  /** Makes a copy of what leaves: the state that it was taken from may change before it has left. */
+  /** Copies outgoing values, since the state they came from may change before they are sent. */
   readonly #copy: <T>(value: T) => T;
   readonly #slack: number;
   readonly #slackBytes: number;
   readonly #gathers: boolean;
   readonly #maxRecordSize: number;
-  /** Timers that expire at the end of this step, by name. */
+  /** The names of the timers that fire at the end of this step. */
   #soon: Set<string> | undefined;
   readonly effects: Effect<RuntimeProtocol>[] = [];
-  /** Messages to itself that need not wait. */
+  /** Messages from the node to itself that are ready for delivery. */
   readonly local: Tagged[] = [];
 
   constructor(
@@ -102,22 +105,22 @@ export class Runner<S> {
     else if (input.kind === "timer") {
       const timer = this.timerOf(input.timer);
       expire[timer.type](this, timer);
-    } else if (input.kind === "durable") this.#durable(input.lsn);
+    } else if (input.kind === "durable") this.#onDurable(input.lsn);
     this.#finish();
   }
 
-  // What handlers may do.
+  // The methods that handlers call. `NodeOf` in protocol.ts documents them.
 
   append(record: Tagged): Lsn {
     this.log([record]);
     const { lsn } = this.#memory;
-    // A copy, since the state may be edited before the record is on disk.
+    // The state gets its own copy, because it may be edited before the record is on disk.
     this.#handlers.apply[record.type](this.state, this.#copy(record), lsn);
     return lsn;
   }
 
   send(to: NodeId, message: Tagged, when?: SendTiming): void {
-    const after = this.#handlers.early.includes(message.type) ? 0 : this.#after(when);
+    const after = this.#handlers.early.includes(message.type) ? 0 : this.#requiredLsn(when);
     const copy = this.#copy(message);
     if (to !== this.self) this.effects.push({ kind: "send", to, message: copy, after });
     else if (after <= this.#memory.durable) this.local.push(copy);
@@ -132,8 +135,8 @@ export class Runner<S> {
     const { session, seq } = request;
     const copy = this.#copy(result);
     if (!this.#handlers.repeatable) cacheResult(this.#memory.requests, request, copy);
-    // `unknown` promises nothing, and is most needed when the disk stalls.
-    const after = result.type === "unknown" ? 0 : this.#after(when);
+    // `unknown` promises nothing, and matters most when the disk has stalled.
+    const after = result.type === "unknown" ? 0 : this.#requiredLsn(when);
     this.effects.push({ kind: "reply", session, seq, result: copy, after });
   }
 
@@ -146,8 +149,12 @@ export class Runner<S> {
       this.#soon = (this.#soon ?? new Set<string>()).add(this.nameOf(timer));
       return;
     }
-    const [least, most] = milliseconds;
-    this.effects.push({ kind: "setTimer", timer: this.nameOf(timer), milliseconds: [least, most] });
+    const [minMs, maxMs] = milliseconds;
+    this.effects.push({
+      kind: "setTimer",
+      timer: this.nameOf(timer),
+      milliseconds: [minMs, maxMs],
+    });
   }
 
   cancel(timer: Tagged): void {
@@ -155,7 +162,7 @@ export class Runner<S> {
     this.effects.push({ kind: "cancelTimer", timer: this.nameOf(timer) });
   }
 
-  /** Timers are the same when all their fields are. */
+  /** Two timers are the same if all their fields are equal. */
   protected nameOf(timer: Tagged): string {
     return JSON.stringify(timer);
   }
@@ -164,7 +171,7 @@ export class Runner<S> {
     return JSON.parse(name) as Tagged;
   }
 
-  #after(when: SendTiming | undefined): Lsn {
+  #requiredLsn(when: SendTiming | undefined): Lsn {
     if (when !== undefined && "after" in when) return when.after;
     return when?.early === true ? 0 : this.#memory.lsn;
   }
@@ -175,16 +182,16 @@ export class Runner<S> {
     else this.reject(from, why);
   }
 
-  #serve({ session, seq }: RequestId, asked: Tagged): void {
+  #serve({ session, seq }: RequestId, rawCommand: Tagged): void {
     const { repeatable, serve, read } = this.#handlers;
     const { requests, lsn } = this.#memory;
-    const before = repeatable ? "new" : lookUpRequest(requests, { session, seq });
-    if (before === "pending") return;
-    if (before !== "new") {
-      this.effects.push({ kind: "reply", session, seq, result: this.#copy(before), after: lsn });
+    const cached = repeatable ? "new" : lookUpRequest(requests, { session, seq });
+    if (cached === "pending") return;
+    if (cached !== "new") {
+      this.effects.push({ kind: "reply", session, seq, result: this.#copy(cached), after: lsn });
       return;
     }
-    const checked = read(asked);
+    const checked = read(rawCommand);
     if ("why" in checked) {
       this.effects.push({
         kind: "reply",
@@ -201,7 +208,7 @@ export class Runner<S> {
     else serve[command.type](this, command, { session, seq });
   }
 
-  #durable(lsn: Lsn): void {
+  #onDurable(lsn: Lsn): void {
     const memory = this.#memory;
     if (lsn <= memory.durable || lsn > memory.lsn) return;
     memory.durable = lsn;
@@ -225,11 +232,12 @@ export class Runner<S> {
   #write(record: Tagged): void {
     const lsn = ++this.#memory.lsn;
     const last = this.effects.at(-1);
-    // Records that follow one another are one write.
+    // Consecutive records share one effect.
     if (last?.kind === "append") (last.records as Tagged[]).push(record);
     else this.effects.push({ kind: "append", lsn, records: [record] });
   }
 
+  /** Delivers the node's own messages, fires `SOON` timers, and then advances the checkpoint. */
   #finish(): void {
     for (let message = this.local.shift(); message !== undefined; message = this.local.shift())
       this.#handlers.receive[message.type](this, message, this.self);
@@ -239,7 +247,7 @@ export class Runner<S> {
     this.take({ kind: "timer", timer: soon });
   }
 
-  #isLong(): boolean {
+  #isCheckpointDue(): boolean {
     const { bytes, lsn, discarded, checkpoint } = this.#memory;
     if (this.#handlers.isLong) return this.#handlers.isLong(this.state, lsn - discarded);
     return bytes
@@ -247,11 +255,11 @@ export class Runner<S> {
       : lsn - discarded > 2 * checkpoint + this.#slack;
   }
 
-  /** Begins a checkpoint if one is due, or goes on with it. */
+  /** Starts a checkpoint if one is due, or writes the next portion of the current one. */
   checkpoint(): void {
     const memory = this.#memory;
     const isNew = memory.rewriting === null;
-    if (isNew && !this.#isLong()) return;
+    if (isNew && !this.#isCheckpointDue()) return;
     const { parts, pages, checkpoint } = this.#handlers;
     if (isNew && memory.bytes) memory.bytes.log = 0;
     memory.rewriting ??= {

@@ -1,12 +1,12 @@
-// What a protocol's implementation declares of its words, and the types that follow from it.
+// The schema of a protocol, the TypeScript types that follow from it, and its validation.
 import { z } from "zod";
 import { redactSecrets } from "../runtime/redact.ts";
 
 export type FieldTypes = Readonly<Record<string, z.ZodType>>;
-/** Variants of a union, told apart by `type`: `{ Prepare: { key, ballot }, … }`. */
+/** The variants of a union discriminated by `type`, such as `{ Prepare: { key, ballot }, … }`. */
 export type Variants = Readonly<Record<string, FieldTypes>>;
 
-/** The value of such fields. Those that may be undefined may be left out. */
+/** The type of an object with these fields. Fields that allow undefined are optional. */
 export type Shape<F extends FieldTypes> = {
   [K in keyof F as undefined extends z.infer<F[K]> ? never : K]: z.infer<F[K]>;
 } & {
@@ -16,7 +16,7 @@ export type Shape<F extends FieldTypes> = {
 };
 
 export type Member<V extends Variants, T extends keyof V> = { readonly type: T } & Shape<V[T]>;
-/** A union by `type`, with one member for each name. */
+/** The union of all variants, discriminated by `type`. */
 export type Union<V extends Variants> = { [T in keyof V & string]: Member<V, T> }[keyof V & string];
 
 /** Read-only all the way down. */
@@ -24,7 +24,7 @@ export type Frozen<T> = T extends object
   ? { readonly [K in keyof T]: Frozen<Exclude<T[K], undefined>> }
   : T;
 
-/** Marks the type of a field that is there or not, but never undefined. */
+/** Marks an optional field that is either absent or set, but never undefined. */
 export interface Exact<T> {
   readonly exact: T;
 }
@@ -37,69 +37,72 @@ type FrozenSchema<W> = {
   readonly [P in keyof W]: P extends "config" ? W[P] : FrozenVariants<W[P]>;
 };
 
-/** As `schema`, but handlers get `Frozen` values: for a protocol that `shares` them. */
-export const frozenSchema = <const W extends Schema>(words: W): FrozenSchema<W> =>
-  words as FrozenSchema<W>;
+/** Like `schema`, but handlers get `Frozen` values. Use it for a protocol that sets `shares`. */
+export const frozenSchema = <const W extends Schema>(declaration: W): FrozenSchema<W> =>
+  declaration as FrozenSchema<W>;
 
 /**
- * All that nodes say, keep, are asked and answer. Types, the checks of everything that comes from outside, the wire format, and the
- * flags of the command line follow from it.
+ * Declares all data that a protocol exchanges or stores. Its TypeScript types, input validation,
+ * wire format and command-line flags are all derived from this.
  */
 export interface Schema {
-  /** `nodes`, the cluster's members, is always there. Give all others a default. */
+  /** The settings. Give each a default. `nodes`, the list of members, is added automatically. */
   readonly config: FieldTypes;
-  /** Between nodes. */
+  /** The messages between nodes. */
   readonly messages: Variants;
-  /** In the log. */
+  /** The records of a node's log. */
   readonly records: Variants;
-  /** What clients ask for. */
+  /** The commands that clients send. */
   readonly commands: Variants;
+  /** The results that clients receive. */
   readonly results: Variants;
-  /** A timer that is set again starts anew; timers with other fields are others. */
+  /** The timers. Setting one again restarts it, and timers with different fields are separate. */
   readonly timers: Variants;
 }
 
-/** A message, record, command, result or timer, where its protocol's types do not matter. */
+/** Any message, record, command, result or timer. */
 export interface Tagged {
   readonly type: string;
 }
 
-/** Declares a schema, with its names and types kept as they are written. */
-export const schema = <const W extends Schema>(words: W): W => words;
+/** Declares a protocol's schema, preserving its literal names and types for inference. */
+export const schema = <const W extends Schema>(declaration: W): W => declaration;
 
-/** Checks a value from outside against any of the variants. */
+/** Builds a zod type that accepts any of the variants. */
 export const unionOf = (
   variants: Variants,
   object: (fields: FieldTypes) => z.ZodObject = z.strictObject,
 ): z.ZodType<Tagged> => {
-  const each = Object.entries(variants).map(([type, fields]) =>
+  const options = Object.entries(variants).map(([type, fields]) =>
     object({ type: z.literal(type), ...fields }),
   );
   return z.discriminatedUnion(
     "type",
-    each as unknown as [(typeof each)[0]],
+    options as unknown as [(typeof options)[0]],
   ) as unknown as z.ZodType<Tagged>;
 };
 
-/** The same as code of its own, for what a server or client checks all the time. */
+/** Like `unionOf`, but compiled to code, for checks on a hot path. */
 export const compiledUnionOf = (variants: Variants): z.ZodType<Tagged> =>
   z.compile(unionOf(variants));
 
-/** Faults that are told, and characters of a value that are shown. */
-const [MAX_ISSUES, MAX_PREVIEW_LENGTH] = [10, 40];
+/** The number of issues that an error message lists. */
+const MAX_ISSUES = 10;
+/** The number of characters of a value that an error message shows. */
+const MAX_PREVIEW_LENGTH = 40;
 
 /** Enough to find the end of a password that starts among the characters that are shown. */
 const MAX_REDACTED_LENGTH = 1_000;
 
-/** What is wrong with a value, in a line: `lease: Too small: expected number to be >=1 (got 0)`. */
-export const formatIssues = ({ issues }: z.ZodError, given?: unknown): string => {
-  const textOf = ({ path, message }: z.core.$ZodIssue): string => {
+/** Formats issues in one line, such as `lease: Too small: expected number to be >=1 (got 0)`. */
+export const formatIssues = ({ issues }: z.ZodError, input?: unknown): string => {
+  const formatIssue = ({ path, message }: z.core.$ZodIssue): string => {
     if (path.length === 0) return message;
-    const value = path.reduce((part: unknown, name) => Object(part)[name], given);
+    const value = path.reduce((part: unknown, name) => Object(part)[name], input);
     return `${path.join(".")}: ${message}${value === undefined ? "" : ` (got ${previewValue(value)})`}`;
   };
   return [
-    ...issues.slice(0, MAX_ISSUES).map(textOf),
+    ...issues.slice(0, MAX_ISSUES).map(formatIssue),
     ...(issues.length > MAX_ISSUES ? [`${issues.length - MAX_ISSUES} more`] : []),
   ].join("; ");
 };

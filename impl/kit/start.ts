@@ -1,4 +1,5 @@
-// A node of a protocol inside a program: `await start(raft(counter), { id, peers, data })`.
+// Runs a protocol's node inside a program: `await start(raft(counter), { id, peers, data })`. The
+// command line shares the translation of options that is done here.
 
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -18,8 +19,6 @@ import { createLiveCore, type RuntimeTypes } from "./create-core.ts";
 import type { Protocol } from "./protocol.ts";
 import { compiledUnionOf, type Schema } from "./schema.ts";
 
-// What `startNode` and `runNode` need to run a protocol that is declared with the kit.
-
 type NodePlacement<W extends Schema, S> = Pick<
   NodeOptions<RuntimeTypes<W, S>>,
   "self" | "peers" | "data" | "listen" | "initialise" | "replace" | "security" | "onEvent"
@@ -27,26 +26,29 @@ type NodePlacement<W extends Schema, S> = Pick<
 
 export interface KitNodeOptions<W extends Schema, S> extends NodePlacement<W, S> {
   readonly cluster?: string;
-  /** The protocol's own settings. What is left out has its default. */
+  /** The protocol's own settings. Omitted ones take their defaults. */
   readonly config?: object;
-  /** A new node, which is no member of the cluster until that adds it. */
+  /** The node is new, and is not a member until the cluster adds it. */
   readonly join?: boolean;
 }
 
-/** A segment of the log: less could not be deleted. */
+/** The size of one log segment. Compacting less than that could not delete a file. */
 const SLACK_BYTES = 2 ** 24;
 
-/** Throws a RangeError that names what is wrong with the configuration. */
+/** Builds the options for `startNode` and `runNode`. @throws RangeError for an invalid setting. */
 export const buildNodeOptions = <W extends Schema, S>(
   protocol: Protocol<W, S>,
-  { cluster = "quorate", config, join = false, ...place }: KitNodeOptions<W, S>,
+  { cluster = "quorate", config, join = false, ...placement }: KitNodeOptions<W, S>,
 ): NodeOptions<RuntimeTypes<W, S>> => {
   const messages = compiledUnionOf(protocol.schema.messages);
   if (join && !protocol.members)
-    throw new RangeError(`join: the members of ${protocol.name} are fixed when it is initialised`);
-  const nodes = Object.keys(place.peers).filter((id) => !join || id !== place.self);
-  if (nodes.length === 0) throw new RangeError("join: peers: none of the nodes that run is named");
-  const addresses = Object.entries(place.peers).map(([id, address]) => [
+    throw new RangeError(
+      `join: ${protocol.name} cannot add nodes; its members are fixed when it is initialised`,
+    );
+  const nodes = Object.keys(placement.peers).filter((id) => !join || id !== placement.self);
+  if (nodes.length === 0)
+    throw new RangeError("join: peers must include at least one running node besides this one");
+  const addresses = Object.entries(placement.peers).map(([id, address]) => [
     id,
     formatAddress(address),
   ]);
@@ -56,7 +58,7 @@ export const buildNodeOptions = <W extends Schema, S>(
     addresses: Object.fromEntries(addresses),
   });
   return {
-    ...place,
+    ...placement,
     cluster,
     core: withRequestTime(
       createLiveCore(protocol, { gathers: true, slackBytes: SLACK_BYTES }),
@@ -65,67 +67,75 @@ export const buildNodeOptions = <W extends Schema, S>(
     config: configured,
     ...(protocol.longestCommand && { limits: limitsForText(protocol.longestCommand(configured)) }),
     isMessage: (value): value is never => z.validate(messages, value),
-    // Whoever asks for something that makes no sense is told so by the core.
+    // The core validates commands, so that the client gets a `refused` result with the details.
     isCommand: (value): value is never =>
       typeof value === "object" && value !== null && "type" in value,
     ...(protocol.checks as object | undefined),
   };
 };
 
-/** Where a node stands, whatever protocol it runs. */
+/** The options for starting a node that apply to every protocol. */
 export interface CommonStartOptions {
-  /** The folder of its log. */
+  /** The folder for the node's log. */
   readonly data: string;
-  /** The name of this node, one of `peers`: "a" for one that is alone. */
+  /** The name of this node, which must be in `peers`. Default for a single node: "a". */
   readonly id?: NodeId;
-  /** All nodes of the cluster, this one included, as `{ a: "10.0.0.1:7601", … }`. Without it, the node is alone. */
+  /** All nodes, including this one, as `{ a: "10.0.0.1:7601", … }`. Omit it for a single node. */
   readonly peers?: Readonly<Record<NodeId, AddressLike>>;
-  /** Where it listens, if not at its address in `peers`. Port 0 lets the system choose. */
+  /** The address to listen at, if not the one in `peers`. Port 0 lets the system choose a port. */
   readonly listen?: AddressLike;
+  /** The name of the cluster, which all nodes and clients must share. Default: "quorate". */
   readonly cluster?: string;
   /**
-   * Whether the folder is that of a node which never ran before. If this is left out, a folder without a log is: should it be
-   * a disk that was lost, the other nodes remember the old one and refuse this one.
+   * Whether to create a new log. By default, one is created if the folder has none. If that is
+   * because the disk was lost, the other nodes remember the old log and refuse this node.
    */
   readonly initialise?: boolean;
-  /** It takes its own place after its disk was lost, on a folder without a log, and catches up from all others before it counts. */
+  /**
+   * Replaces this node after its disk was lost. It starts on a folder without a log, and catches up
+   * from all other nodes before it counts toward a quorum.
+   */
   readonly replace?: boolean;
-  /** For a node that never ran before: the cluster runs already, and this node is no member until it is added. */
+  /** Starts a new node for a running cluster. It is not a member until it is added. */
   readonly join?: boolean;
-  /** How long a request waits for its answer: 10,000. */
+  /** How long a request waits for its answer. Default: 10,000. */
   readonly timeoutMs?: number;
-  /** Files of a certificate, its key and the authority that all nodes and clients share. Without them nothing is encrypted. */
+  /** This node's certificate, its key and the cluster's authority. Without them, no TLS is used. */
   readonly tls?: TlsOptions;
-  /** Is told what happens to the node, in lines for operators. */
+  /** Receives the node's log lines. */
   readonly log?: (line: string) => void;
 }
 
+/** The options of `start`. */
 export interface StartOptions<W extends Schema> extends CommonStartOptions {
-  /** The protocol's own settings. What is left out has its default. */
+  /** The protocol's own settings. Omitted ones take their defaults. */
   readonly config?: Given<W["config"]>;
 }
 
-/** It is asked as a client is, without a connection. */
+/** A running node. It has a method for each command, like a client, but needs no connection. */
 export type Started<W extends Schema, S> = Calls<W> & {
-  /** Stops the node. What was answered stays on disk. */
+  /** Stops the node. Everything that it acknowledged stays on disk. */
   readonly close: () => Promise<void>;
-  /** The node itself: its address, its state, and when it ends. */
+  /** The underlying node, with its address, its state, and a promise of its end. */
   readonly node: RunningNode<RuntimeTypes<W, S>>;
 };
 
-/** Rejects when the node cannot start: with a `LogError` if its log cannot be opened, or with the system's error if it cannot listen. */
+/**
+ * Starts a node of `protocol` in this process. Rejects with a `LogError` if its log cannot be
+ * opened, or with the system's error if it cannot listen.
+ */
 export const start = async <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: StartOptions<W>,
 ): Promise<Started<W, S>> => {
-  const place = resolveStartOptions(options);
-  // Where members can change, the log says who they are.
-  const settings = protocol.members ? {} : fixedPeers(Object.keys(place.peers));
-  const all = buildNodeOptions(protocol, { ...place, config: options.config ?? {} });
+  const placement = resolveStartOptions(options);
+  // If the members can change, the log records them, so the list of peers need not stay fixed.
+  const settings = protocol.members ? {} : fixedPeers(Object.keys(placement.peers));
+  const nodeOptions = buildNodeOptions(protocol, { ...placement, config: options.config ?? {} });
   const node = await withSettings(
-    place.data,
+    placement.data,
     settings,
-    () => startNode(all),
+    () => startNode(nodeOptions),
     (started) => started.stop(),
   );
   const calls = createCalls(protocol, (command) =>
@@ -134,8 +144,8 @@ export const start = async <W extends Schema, S>(
   return { ...calls, close: node.stop, node };
 };
 
-/** What `startNode` wants to know of it. */
-export const resolveStartOptions = (standing: CommonStartOptions) => {
+/** Fills in the defaults, parses the addresses and loads the TLS credentials. */
+export const resolveStartOptions = (options: CommonStartOptions) => {
   const {
     data,
     id,
@@ -147,20 +157,24 @@ export const resolveStartOptions = (standing: CommonStartOptions) => {
     join: joins = false,
     tls,
     log,
-  } = standing;
-  const at = listen === undefined ? undefined : toAddress(listen);
-  const all = Object.fromEntries(
-    Object.entries(peers ?? {}).map(([node, place]) => [node, toAddress(place)]),
+  } = options;
+  const listenAddress = listen === undefined ? undefined : toAddress(listen);
+  const addresses = Object.fromEntries(
+    Object.entries(peers ?? {}).map(([node, address]) => [node, toAddress(address)]),
   );
-  const self = id ?? (Object.keys(all).length === 0 ? "a" : undefined);
-  if (self === undefined || (peers !== undefined && !(self in all)))
+  const self = id ?? (Object.keys(addresses).length === 0 ? "a" : undefined);
+  if (self === undefined || (peers !== undefined && !(self in addresses)))
     throw new RangeError(
-      `id: ${self ?? "nothing"} is none of the nodes in \`peers\`: ${Object.keys(all).join(", ")}`,
+      `id: ${self === undefined ? "this option is required, and" : `${self} is unknown; it`} must be one of the nodes in \`peers\`: ${Object.keys(addresses).join(", ")}`,
     );
-  const alone = { [self]: at ?? { host: "127.0.0.1", port: 0 } };
+  const singleNode = { [self]: listenAddress ?? { host: "127.0.0.1", port: 0 } };
   return {
-    ...{ self, data, cluster, join: joins, peers: peers === undefined ? alone : all },
-    ...(at !== undefined && { listen: at }),
+    self,
+    data,
+    cluster,
+    join: joins,
+    peers: peers === undefined ? singleNode : addresses,
+    ...(listenAddress !== undefined && { listen: listenAddress }),
     initialise: replace || (initialise ?? !existsSync(join(data, IDENTITY_FILE))),
     replace,
     security: tls && loadTlsCredentials(tls),

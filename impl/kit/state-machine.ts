@@ -1,4 +1,7 @@
-// What a replicated log carries: any deterministic state machine.
+// Deterministic state machines, which replicated logs such as Raft carry.
+//
+// Protocols copy and store a machine's state as plain data. Any other state, such as a Map, is kept
+// behind a getter that converts it to plain data whenever the protocol reads it.
 
 import { isDraft } from "immer";
 import { z } from "zod";
@@ -15,11 +18,11 @@ import {
 import { guardHandlers, rejectAsyncFunctions, requireSync } from "./synchronous.ts";
 import { deepCopy } from "./values.ts";
 
-// Protocols copy and write a machine's state as plain data. A state that is none stands behind a getter, which saves it when they look.
-
+/** Converts a state that is not plain data to plain data and back. */
 export interface Snapshot<S, Saved> {
-  /** Gives plain data. */
+  /** Converts the state to plain data. */
   readonly save: (state: S) => Saved;
+  /** Rebuilds the state from the result of `save`. */
   readonly load: (saved: Saved) => S;
 }
 
@@ -29,14 +32,14 @@ export interface SavedState<Saved> {
 
 const loadedStates = new WeakMap<object, unknown>();
 
-/** Lets `use` edit the state that this stands for. */
+/** Calls `use` with the loaded state of `holder`, which it may edit. */
 export const withState = <S, Saved, T>(
   { save, load }: Snapshot<S, Saved>,
   holder: SavedState<Saved>,
   use: (state: S) => T,
 ): T => {
   if (loadedStates.has(holder)) return use(loadedStates.get(holder) as S);
-  // A search keeps earlier states, so each step loads and saves.
+  // The checker keeps earlier states, so under it each step must load and save.
   if (isDraft(holder)) {
     const state = load(deepCopy(undraft(holder).saved));
     const result = use(state);
@@ -49,20 +52,27 @@ export const withState = <S, Saved, T>(
   return use(state);
 };
 
+/** A deterministic state machine. Declare one with `replicated`. */
 export interface StateMachine<Q extends Variants, A extends Variants, S> {
+  /** The name of the machine, which appears in error messages. */
   readonly name: string;
+  /** The fields of each command. */
   readonly commands: Q;
+  /** The fields of each result. */
   readonly results: A;
-  /** Commands that change nothing: they need no entry in the log. */
+  /** The commands that change nothing, and so need no entry in the log. */
   readonly reads: readonly (keyof Q & string)[];
-  /** Plain data: it is written to disk as a snapshot. */
+  /** Returns the initial state. It must be plain data, because snapshots of it go to disk. */
   readonly initial: () => S;
-  /** Edits the state in place. The same commands in the same order must do the same on every node: no clock, no randomness. It must not throw. */
+  /**
+   * Runs each command, editing the state in place. It must not throw, and must be deterministic, so
+   * it may not use the clock or randomness.
+   */
   readonly apply: { readonly [T in keyof Q]: (state: S, command: Member<Q, T>) => Union<A> };
 }
 
-/** For protocols, which carry them all alike. */
-// biome-ignore lint/suspicious/noExplicitAny: each machine takes its own commands only, so no other type fits all of them.
+/** Any state machine, for protocols that treat them all alike. */
+// biome-ignore lint/suspicious/noExplicitAny: no other type accepts every machine's commands.
 export type AnyStateMachine = StateMachine<any, any, any>;
 
 type MachineDeclaration<Q extends Variants, A extends Variants, S> = Omit<
@@ -72,8 +82,8 @@ type MachineDeclaration<Q extends Variants, A extends Variants, S> = Omit<
   Partial<Pick<StateMachine<Q, A, S>, "reads">>;
 
 /**
- * Declares a state machine: `raft(replicated({ … }))` runs it on several nodes. A state that is no plain data, such as a Map, needs
- * `snapshot`.
+ * Declares a state machine. `raft(replicated({ … }))` runs it on several nodes. If its state is not
+ * plain data (a Map, for example), pass `snapshot` to convert it.
  */
 export const replicated = <const Q extends Variants, const A extends Variants, S, Saved = never>({
   snapshot,
@@ -85,11 +95,13 @@ export const replicated = <const Q extends Variants, const A extends Variants, S
   [Saved] extends [never] ? S : SavedState<Saved>
 > => {
   rejectAsyncFunctions(machine.name, { ...machine, snapshot });
-  const whole = { ...machine, reads } as AnyStateMachine;
-  const carried =
-    snapshot === undefined ? whole : withSnapshots(whole, guardHandlers(machine.name, snapshot));
-  requirePlainState(carried);
-  return carried as never;
+  const complete = { ...machine, reads } as AnyStateMachine;
+  const result =
+    snapshot === undefined
+      ? complete
+      : withSnapshots(complete, guardHandlers(machine.name, snapshot));
+  requirePlainState(result);
+  return result as never;
 };
 
 const withSnapshots = <S, Saved>(
@@ -110,21 +122,21 @@ const withSnapshots = <S, Saved>(
   };
 };
 
-/** Else it would show only after the first snapshot, when the state is lost. */
+/** Fails early. Otherwise the problem would appear only after a snapshot had lost the state. */
 const requirePlainState = ({ name, initial }: AnyStateMachine): void => {
   try {
     pack(requireSync(initial(), `${name}: initial`), 64);
   } catch (error) {
     if (!(error instanceof EncodeError)) throw error;
-    const allowed =
-      "A state is plain JSON, or snapshot: { save, load } turns it into plain JSON and back.";
-    throw new TypeError(`${name}: state${error.where} ${error.message}. ${allowed}`);
+    const advice =
+      "The state must be plain JSON. For other states, pass snapshot: { save, load } to convert them.";
+    throw new TypeError(`${name}: state${error.where} ${error.message}. ${advice}`);
   }
 };
 
 /**
- * What a command does. A read that throws is refused. Any other command may have changed half of the state by then, so the node has
- * to stop.
+ * Runs a command. If a read throws, its result is `refused`. Any other command that throws may have
+ * left the state half changed, so the error propagates and stops the node.
  */
 export const applyCommand = (machine: AnyStateMachine, state: unknown, command: Tagged): Tagged => {
   try {
@@ -142,11 +154,11 @@ export const applyCommand = (machine: AnyStateMachine, state: unknown, command: 
   }
 };
 
-/** A field that holds what `resultOf` gives. */
+/** Returns a field type for any result of `applyCommand`. */
 export const resultSchema = (results: Variants): z.ZodType<Tagged> =>
   z.union([unionOf(results), unionOf({ refused: { why: z.string() } })]);
 
-/** The words of a protocol that carries a state machine with these commands and results. */
+/** The schema of a protocol that carries a state machine with these commands and results. */
 export type MachineSchema<Q extends Variants, A extends Variants> = Omit<
   Schema,
   "commands" | "results"

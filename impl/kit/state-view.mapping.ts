@@ -1,17 +1,18 @@
+// Reuses a mapping for a protocol whose nodes keep the same state in another form.
 import type { AnySpec, Mapping } from "../../specs/language/index.ts";
 import type { Cluster, ClusterEvent } from "../runtime/cluster.ts";
 import type { Protocol } from "../runtime/core.ts";
 
-/** A mapping of the same nodes, for one that looks at their states in another form. */
+/** Adapts a mapping, by converting each node's state with `toView` before the mapping sees it. */
 export const mappingWithStateView = <D extends AnySpec, P extends Protocol, Q extends Protocol>(
   mapping: Mapping<D, Cluster<Q>, ClusterEvent<Q>>,
-  show: (state: P["state"]) => Q["state"],
+  toView: (state: P["state"]) => Q["state"],
 ): Mapping<D, Cluster<P>, ClusterEvent<P>> => {
-  const seen = (cluster: Cluster<P>): Cluster<Q> => {
+  const convert = (cluster: Cluster<P>): Cluster<Q> => {
     const { nodes, network, requests, replies } = cluster;
     const hosts = Object.entries(nodes).map(([id, host]) => [
       id,
-      host.up ? { ...host, core: show(host.core) } : host,
+      host.up ? { ...host, core: toView(host.core) } : host,
     ]);
     return {
       nodes: Object.fromEntries(hosts),
@@ -20,14 +21,14 @@ export const mappingWithStateView = <D extends AnySpec, P extends Protocol, Q ex
       replies,
     } as unknown as Cluster<Q>;
   };
-  const actions = Object.entries(mapping.actions).map(([name, hints]) => [
+  const actions = Object.entries(mapping.actions).map(([name, mapAction]) => [
     name,
     (args: never, before: Cluster<P>, after: Cluster<P>, step: never) =>
-      hints(args, seen(before), seen(after), step),
+      mapAction(args, convert(before), convert(after), step),
   ]);
   return {
     ...mapping,
-    view: (cluster) => mapping.view(seen(cluster)),
+    view: (cluster) => mapping.view(convert(cluster)),
     actions: Object.fromEntries(actions),
   };
 };

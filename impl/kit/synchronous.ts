@@ -1,5 +1,6 @@
-// Handlers and state machines must be synchronous. Code after an `await` would run when the step is over: its messages and records
-// would be lost, and it would change the state behind the log's back.
+// Handlers and state machines must be synchronous. Code after an `await` would run when the step is
+// over: its messages and records would be lost, and it would change the state behind the log's
+// back.
 
 type Callback = (...args: unknown[]) => unknown;
 
@@ -18,7 +19,10 @@ export const requireSync = <T>(result: T, callback: string): T => {
   throw new TypeError(`${callback} returned a promise, ${ADVICE}`);
 };
 
-/** Rejects `async` functions in a declaration, or in a group of it such as `receive`, before any of them runs. */
+/**
+ * Rejects `async` functions in a declaration, or in a group of it such as `receive`, before any of
+ * them runs.
+ */
 export const rejectAsyncFunctions = (owner: string, declaration: object): void => {
   mapCallbacks(declaration, (callback, name) => {
     if (/^\[object Async(Generator)?Function\]$/.test(Object.prototype.toString.call(callback)))
@@ -27,7 +31,10 @@ export const rejectAsyncFunctions = (owner: string, declaration: object): void =
   });
 };
 
-/** Copies handlers so that each throws instead of returning a promise, which a function can do without being `async`. */
+/**
+ * Copies handlers so that each throws instead of returning a promise, which a function can do
+ * without being `async`.
+ */
 export const guardHandlers = <T extends object>(owner: string, handlers: T): T =>
   mapCallbacks(handlers, (callback, name) => {
     const label = `${owner}: ${name}`;

@@ -1,10 +1,12 @@
-/** Plain data of its own, to be edited or kept, whatever becomes of the original. What is frozen never changes, and stays. */
+// Copies, freezes and measures plain data. These functions run for every message and record.
+
+/** Returns a deep copy that shares only the frozen parts, which can never change. */
 export const copyUnlessFrozen = <T>(value: T): T =>
   typeof value !== "object" || value === null || Object.isFrozen(value)
     ? value
     : copyContainer(value);
 
-/** The same, but of frozen data, too. */
+/** Returns a deep copy that is mutable throughout, even where the original is frozen. */
 export const deepCopy = <T>(value: T): T => {
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map(deepCopy) as T;
@@ -13,7 +15,7 @@ export const deepCopy = <T>(value: T): T => {
   return copy;
 };
 
-/** Whether it comes back from JSON as it is. */
+/** Whether a value survives a round trip through JSON unchanged. */
 export const isJson = (value: unknown): boolean => {
   if (typeof value === "number") return Number.isFinite(value) && !Object.is(value, -0);
   if (typeof value !== "object") return typeof value === "string" || typeof value === "boolean";
@@ -27,7 +29,7 @@ export const isJson = (value: unknown): boolean => {
   return true;
 };
 
-/** Plain data that never changes from here on, all the way down. Nobody need copy it any more: for what passes through many hands. */
+/** Freezes a value recursively, so that it can be passed around without being copied. */
 export const freezeDeeply = <T>(value: T): T => {
   if (typeof value !== "object" || value === null || Object.isFrozen(value)) return value;
   if (Array.isArray(value)) value.forEach(freezeDeeply);
@@ -35,19 +37,19 @@ export const freezeDeeply = <T>(value: T): T => {
   return Object.freeze(value);
 };
 
-/** In place of a copy, for what nobody edits. */
+/** Stands in for a copy function where values are never edited. */
 export const noCopy = <T>(value: T): T => value;
 
 const copyContainer = <T extends object>(value: T): T => {
   if (Array.isArray(value)) return value.map(copyUnlessFrozen) as unknown as T;
-  // Most fields are no objects: they are copied at once.
+  // The spread copies all primitive fields at once, and those are the majority.
   const copy = { ...value };
   for (const name in copy)
     if (typeof copy[name] === "object") copy[name] = copyUnlessFrozen(copy[name]);
   return copy;
 };
 
-/** Roughly the bytes of plain data; up to three times as many for text that is not ASCII. Nothing is encoded for it. */
+/** Estimates the encoded size without encoding. Non-ASCII text takes up to three times as much. */
 export const estimateSize = (value: unknown): number => {
   if (typeof value === "string") return value.length + 2;
   if (typeof value !== "object" || value === null) return 8;

@@ -1,24 +1,28 @@
-// A map with names that users choose, in a core's state: in buckets, since a change copies the objects on its way (immer), and one
-// of all names is long. The buckets stand in rows for the same reason.
+// A hash map for user-chosen keys, stored as plain data inside a core's state.
+//
+// An immutable update (immer) copies every object on the path to the change, which is slow for one
+// object that holds all keys. So the keys are spread over 256 buckets, in 16 rows of 16.
 import type { Draft } from "immer";
 import { fnv1a } from "./fnv1a.ts";
 import { undraft } from "./plain-data.ts";
 
-/** A name as a property's. With the sign in front none is `__proto__`, or a number that would be sorted. */
+/**
+ * A key as a property name. The prefix rules out `__proto__`, and integers, which would be sorted.
+ */
 type Slot = `=${string}`;
 type Slots<V> = Readonly<Record<Slot, V>>;
 export type Buckets<V> = Slots<Slots<Slots<V>>>;
 
 const ROWS = 16;
 const BUCKETS = ROWS * ROWS;
-/** Made once: to make a text of a number takes longer than to look it up. */
+/** Precomputed, because converting a number to a string is slower than looking it up. */
 const SLOTS: readonly Slot[] = Array.from({ length: ROWS }, (_, i): Slot => `=${i}`);
 
-/** FNV-1a of the name's UTF-16 units: the same at every node. */
+/** The hash is deterministic, so every node puts a key into the same bucket. */
 const bucketIndex = (name: string): number => fnv1a(name) % BUCKETS;
 
-const bucketAt = <V>(buckets: Buckets<V>, number: number): Slots<V> | undefined =>
-  buckets[SLOTS[Math.floor(number / ROWS)]]?.[SLOTS[number % ROWS]];
+const bucketAt = <V>(buckets: Buckets<V>, index: number): Slots<V> | undefined =>
+  buckets[SLOTS[Math.floor(index / ROWS)]]?.[SLOTS[index % ROWS]];
 
 export const getValue = <V>(buckets: Buckets<V>, name: string): V | undefined => {
   const found = bucketAt(buckets, bucketIndex(name))?.[`=${name}`];
@@ -27,8 +31,8 @@ export const getValue = <V>(buckets: Buckets<V>, name: string): V | undefined =>
 
 export const setValue = <V>(buckets: Draft<Buckets<V>>, name: string, value: V): void => {
   const rows = buckets as Record<Slot, Record<Slot, Record<Slot, V>>>;
-  const number = bucketIndex(name);
-  const [row, slot] = [SLOTS[Math.floor(number / ROWS)], SLOTS[number % ROWS]];
+  const index = bucketIndex(name);
+  const [row, slot] = [SLOTS[Math.floor(index / ROWS)], SLOTS[index % ROWS]];
   rows[row] ??= {};
   rows[row][slot] ??= {};
   rows[row][slot][`=${name}`] = value;
@@ -40,15 +44,15 @@ export const createBuckets = <V>(all: Iterable<readonly [name: string, value: V]
   return buckets;
 };
 
-/** The map with this value as well: a copy of what is on the way to it, and else the same. */
+/** Returns a new map that has this value. It shares all other rows and buckets with the old one. */
 export const copyWithValue = <V>(buckets: Buckets<V>, name: string, value: V): Buckets<V> => {
-  const number = bucketIndex(name);
-  const [row, slot] = [SLOTS[Math.floor(number / ROWS)], SLOTS[number % ROWS]];
+  const index = bucketIndex(name);
+  const [row, slot] = [SLOTS[Math.floor(index / ROWS)], SLOTS[index % ROWS]];
   const slots = buckets[row];
   return { ...buckets, [row]: { ...slots, [slot]: { ...slots?.[slot], [`=${name}`]: value } } };
 };
 
-/** As `having`, but the map itself is changed. */
+/** Like `copyWithValue`, but modifies the map. */
 export const setValueInPlace: typeof copyWithValue = (buckets, name, value) => {
   setValue(buckets as Draft<typeof buckets>, name, value);
   return buckets;
@@ -62,23 +66,23 @@ export const bucketEntries = <V>(buckets: Buckets<V>): (readonly [name: string, 
     );
 
 /**
- * The first names after this one, at most so many, in an order that is the same at every node: by bucket, and within it by name.
- * So a node can be asked chunk by chunk and need not remember by whom.
+ * Returns up to `limit` keys that follow `after`, ordered by bucket and then by key. The order is
+ * the same at every node, so a peer can page through the map without this node keeping a cursor.
  */
 export const namesAfter = (
   buckets: Buckets<unknown>,
   after: string | null,
-  most: number,
+  limit: number,
 ): string[] => {
   const found: string[] = [];
   const first = after === null ? 0 : bucketIndex(after);
-  for (let bucket = first; bucket < BUCKETS && found.length < most; bucket++) {
+  for (let bucket = first; bucket < BUCKETS && found.length < limit; bucket++) {
     const names = sortedNames(bucketAt(buckets, bucket));
     found.push(
       ...(after !== null && bucket === first ? names.filter((name) => name > after) : names),
     );
   }
-  return found.slice(0, most);
+  return found.slice(0, limit);
 };
 
 const sortedNames = (bucket: Slots<unknown> | undefined): string[] =>
@@ -86,7 +90,10 @@ const sortedNames = (bucket: Slots<unknown> | undefined): string[] =>
     .map((slot) => slot.slice(1))
     .sort();
 
-/** The map with this value. It is edited in place, unless it is frozen: then an earlier state shares it, and what changes is copied. */
+/**
+ * Sets a value in place, unless the map is frozen. An earlier state shares a frozen map, so then
+ * the change is made in a copy.
+ */
 export const setValueCopyOnWrite = <V>(buckets: Buckets<V>, name: string, value: V): Buckets<V> =>
   Object.isFrozen(buckets)
     ? Object.freeze(copyWithValue(buckets, name, value))

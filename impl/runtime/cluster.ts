@@ -1,15 +1,15 @@
-// What a cluster of cores is to whoever looks at it, and what happens to it. The explorer's states and the simulator's have this
-// shape in common, so that one mapping onto a spec serves both.
+// The observable state of a cluster, and the actions that change it. The transition system and the
+// simulator both use these types, so one mapping onto a spec serves both.
 import type { Effect, Lsn, NodeId, Protocol, Request } from "./core.ts";
 import type { Host } from "./host.ts";
 
 export interface Cluster<P extends Protocol> {
   readonly nodes: Readonly<Record<NodeId, Host<P>>>;
-  /** The messages in flight, a bag: their order means nothing. */
+  /** The messages in flight, as an unordered multiset. */
   readonly network: readonly Envelope<P>[];
-  /** What clients have asked a node for and not been answered, each request once. Their order means nothing. */
+  /** The requests that have no reply yet. Each appears once, in no particular order. */
   readonly requests: readonly Request<P>[];
-  /** What clients have been told, each answer once: a request can have several. Their order means nothing. */
+  /** The distinct replies so far, in no particular order. One request can have several. */
   readonly replies: readonly Reply<P>[];
 }
 
@@ -23,7 +23,7 @@ export interface Reply<P extends Protocol> extends Request<P> {
   readonly result: P["result"];
 }
 
-/** What happens to a cluster, by its name; each is a step. */
+/** The arguments of each action. Every step of a cluster is one of these actions. */
 export interface ActionArgs<P extends Protocol> {
   /** A client's request reaches a node. */
   readonly request: { readonly node: NodeId } & Request<P>;
@@ -34,7 +34,7 @@ export interface ActionArgs<P extends Protocol> {
   /** A second copy of a message is in flight. */
   readonly duplicate: Envelope<P>;
   readonly timer: { readonly node: NodeId; readonly timer: P["timer"] };
-  /** What a core asked to be chosen is. */
+  /** A core's `choose` effect is answered. */
   readonly choice: { readonly node: NodeId; readonly label: string; readonly index: number };
   /** A node's log is durable up to here. */
   readonly sync: { readonly node: NodeId; readonly lsn: Lsn };
@@ -46,12 +46,12 @@ export interface ActionArgs<P extends Protocol> {
 
 export type ClusterActionName = keyof ActionArgs<never>;
 
-/** One of them: a union by `action`. */
+/** An action with its arguments, as a union discriminated by `action`. */
 export type ClusterAction<P extends Protocol> = {
   [Name in ClusterActionName]: { readonly action: Name; readonly args: ActionArgs<P>[Name] };
 }[ClusterActionName];
 
-/** A step, and all that the core wanted in it, whether it happens at once or waits for the disk. */
+/** An action and all effects that the core returned, including those that wait for the disk. */
 export type ClusterEvent<P extends Protocol> = ClusterAction<P> & {
   readonly effects: readonly Effect<P>[];
 };
@@ -63,24 +63,27 @@ type NodeAction<P extends Protocol, H> = (
   step: ClusterEvent<P>,
 ) => H;
 
-/** A mapping's actions where the spec's steps are those of a node: what the network does to messages, and a choice, are none. */
-export const actionsByNode = <P extends Protocol, H>(at: NodeAction<P, H>) => {
-  const ofNode = (
+/**
+ * Builds the actions of a mapping from one function of the node that takes the step. Loss,
+ * duplication and choices map to stuttering steps.
+ */
+export const actionsByNode = <P extends Protocol, H>(mapStep: NodeAction<P, H>) => {
+  const byNode = (
     { node }: { readonly node: NodeId },
-    ...seen: [Cluster<P>, Cluster<P>, ClusterEvent<P>]
-  ) => at(node, ...seen);
-  const ofReceiver = ({ to }: Envelope<P>, ...seen: [Cluster<P>, Cluster<P>, ClusterEvent<P>]) =>
-    at(to, ...seen);
-  const nothing = () => "stutter" as const;
+    ...context: [Cluster<P>, Cluster<P>, ClusterEvent<P>]
+  ) => mapStep(node, ...context);
+  const byReceiver = ({ to }: Envelope<P>, ...context: [Cluster<P>, Cluster<P>, ClusterEvent<P>]) =>
+    mapStep(to, ...context);
+  const stutter = () => "stutter" as const;
   return {
-    request: ofNode,
-    deliver: ofReceiver,
-    timer: ofNode,
-    sync: ofNode,
-    crash: ofNode,
-    restart: ofNode,
-    lose: nothing,
-    duplicate: nothing,
-    choice: nothing,
+    request: byNode,
+    deliver: byReceiver,
+    timer: byNode,
+    sync: byNode,
+    crash: byNode,
+    restart: byNode,
+    lose: stutter,
+    duplicate: stutter,
+    choice: stutter,
   };
 };

@@ -1,38 +1,40 @@
+// The rules that a core's effects must follow. The transition system, the simulator and the server
+// all check them here.
 import type { Effect, Lsn, NodeId, Protocol } from "./core.ts";
 import type { Choice } from "./host.ts";
 
-/** A core did what its contract forbids: a mistake in the protocol's code, never the consequence of a fault. */
+/** A core broke its contract. This is always a bug in the protocol, never the result of a fault. */
 export class ContractError extends Error {
   override readonly name = "ContractError";
   readonly core: string;
   readonly node: NodeId;
 
-  constructor(core: string, node: NodeId, what: string) {
-    super(`${core}, node ${node}: ${what}`);
+  constructor(core: string, node: NodeId, problem: string) {
+    super(`${core}, node ${node}: ${problem}`);
     this.core = core;
     this.node = node;
   }
 }
 
-/** What a host knows when a core wants something. */
+/** The facts about a node that are needed to validate an effect. */
 export interface EffectContext {
   readonly core: string;
   readonly self: NodeId;
   readonly nodes: readonly NodeId[];
-  /** The last record that was appended. */
+  /** The number of the last appended record. */
   readonly last: Lsn;
-  /** The question of the same step that is not answered yet. */
+  /** An earlier choice of the same step that is still unanswered. */
   readonly choice: Choice | undefined;
 }
 
-/** @throws ContractError for an effect that makes no sense. */
+/** @throws ContractError if the effect is invalid. */
 export const validateEffect = <P extends Protocol>(
   effect: Effect<P>,
-  standing: EffectContext,
+  context: EffectContext,
 ): void => {
-  const why = findEffectError(effect, standing);
+  const why = findEffectError(effect, context);
   if (why !== undefined)
-    throw new ContractError(standing.core, standing.self, `the effect \`${effect.kind}\` ${why}.`);
+    throw new ContractError(context.core, context.self, `the effect \`${effect.kind}\` ${why}.`);
 };
 
 const findEffectError = <P extends Protocol>(
@@ -42,22 +44,22 @@ const findEffectError = <P extends Protocol>(
   switch (effect.kind) {
     case "append":
       if (effect.lsn !== last + 1)
-        return `numbers its records from ${effect.lsn}, but the log goes on at ${last + 1}`;
+        return `numbers its records from ${effect.lsn}, but the next record of the log is ${last + 1}`;
       return effect.records.length === 0 ? "appends no record; leave the effect out" : undefined;
     case "send":
       if (!nodes.includes(effect.to))
-        return `goes to "${effect.to}", who is none of the nodes ${nodes.join(", ")}`;
+        return `is addressed to unknown node "${effect.to}"; the nodes are ${nodes.join(", ")}`;
       return findAfterError(effect.after, last);
     case "reply":
       return findAfterError(effect.after, last);
     case "discard":
       if (!(effect.upTo <= effect.after))
-        return `discards up to ${effect.upTo}, beyond its \`after\` ${effect.after}, where it stands again`;
+        return `discards records up to ${effect.upTo}, but \`upTo\` must not exceed \`after\`, which is ${effect.after}`;
       return findAfterError(effect.after, last);
     case "setTimer": {
-      const [least, most] = effect.milliseconds;
-      if (least >= 0 && most >= least && most < Number.POSITIVE_INFINITY) return undefined;
-      return `has the interval ${least} to ${most}; it must be finite, ascending and not negative`;
+      const [min, max] = effect.milliseconds;
+      if (min >= 0 && max >= min && max < Number.POSITIVE_INFINITY) return undefined;
+      return `has the interval ${min} to ${max}; it must be finite, ascending and not negative`;
     }
     case "choose":
       if (choice !== undefined)
@@ -68,7 +70,7 @@ const findEffectError = <P extends Protocol>(
     case "reject":
       return undefined;
     default:
-      return "is of no known kind";
+      return "is not a known kind of effect";
   }
 };
 
@@ -86,5 +88,5 @@ export const unrequestedReplyError = (
   new ContractError(
     core,
     node,
-    `the effect \`reply\` answers request ${seq} of session "${session}", which nobody made.`,
+    `the effect \`reply\` answers request ${seq} of session "${session}", but no client made that request.`,
   );

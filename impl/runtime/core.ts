@@ -1,38 +1,49 @@
-// What a protocol's core is: a pure function of state and input. Everything outside it (network, disk, time, chance) is data.
+// The interface between a protocol and the runtime.
+//
+// A protocol is a `Core`: a pure function from a state and an input to a new state and a list of
+// effects. The network, the disk, time and randomness appear only as inputs and effects, so the
+// same core runs in three places:
+//
+// - `system/` turns a cluster into a transition system, which the checker explores exhaustively.
+// - `simulator/` runs a cluster in virtual time, with random faults.
+// - `server/` runs one real node, on the transport in `tcp/` and the write-ahead log in `wal/`.
+//
+// A host is a core's state together with its disk and timers (host.ts). The first two use immutable
+// hosts (host-steps.ts), and all three enforce the rules in contract.ts.
 
 import type { CoreStatus } from "./status.ts";
 
-/** Which of the cluster's nodes, as its operator calls it. */
+/** The name that the operator gave to a node. */
 export type NodeId = string;
 
-/** A position in a node's log: its records are numbered from 1, and 0 stands for nothing. */
+/** A log sequence number. A node's records are numbered from 1, and 0 means no record. */
 export type Lsn = number;
 
-/** The types of one protocol, by role, for all that takes a core. Everything here but `state` and `config` is plain JSON. */
+/** Groups the types of one protocol. All but `state` and `config` must be plain JSON. */
 export interface Protocol {
   readonly config: unknown;
   /** Plain data, never changed in place: a core edits it with immer. */
   readonly state: unknown;
-  /** Between nodes; a union by `type`. */
+  /** A message between nodes, as a union discriminated by `type`. */
   readonly message: { readonly type: string };
-  /** What a node writes to its log; a union by `type`. */
+  /** A record of a node's log, as a union discriminated by `type`. */
   readonly record: { readonly type: string };
-  /** What a client asks for; a union by `type`. */
+  /** A command from a client, as a union discriminated by `type`. */
   readonly command: { readonly type: string };
-  /** What it is told; a union by `type`. */
+  /** The result of a command, as a union discriminated by `type`. */
   readonly result: { readonly type: string };
-  /** The names of timers: one that is set again starts anew. */
+  /** The name of a timer. Setting a timer that is already running restarts it. */
   readonly timer: string;
 }
 
-/** A request of a client: the session is the client's, `seq` tells its requests apart. */
+/** A client's request. `session` identifies the client, and `seq` the request within it. */
 export interface Request<P extends Protocol> {
   readonly session: string;
   readonly seq: number;
   readonly command: P["command"];
 }
 
-/** What can happen to a node. */
+/** An event that a core handles. */
 export type Input<P extends Protocol> =
   | { readonly kind: "message"; readonly from: NodeId; readonly message: P["message"] }
   | { readonly kind: "timer"; readonly timer: P["timer"] }
@@ -42,22 +53,26 @@ export type Input<P extends Protocol> =
   /** The answer to the effect `choose`. */
   | { readonly kind: "choice"; readonly label: string; readonly index: number };
 
-/** What a node wants done, in this order. */
+/** An instruction from a core to the runtime. The effects of a step are performed in order. */
 export type Effect<P extends Protocol> =
-  /** These records follow in the log; the first gets the number `lsn`, which is one more than the last one's. */
+  /** Appends records to the log. `lsn` numbers the first of them and must leave no gap. */
   | { readonly kind: "append"; readonly lsn: Lsn; readonly records: readonly P["record"][] }
   /**
-   * Records up to `upTo` are no longer needed once the log is durable up to `after`, where what they said stands again. A log
-   * may keep them longer, so that `boot` can see them again.
+   * Allows the log to drop the records up to `upTo` once it is durable up to `after`, by which
+   * point newer records replace them. The log may keep them longer, so `boot` may see them again.
    */
   | { readonly kind: "discard"; readonly upTo: Lsn; readonly after: Lsn }
-  /** May leave only when the log is durable up to `after`; 0 is at once. A node that crashes before that has not sent it. */
+  /**
+   * Sends a message once the log is durable up to `after`, or at once if that is 0. If the node
+   * crashes first, the message is never sent.
+   */
   | {
       readonly kind: "send";
       readonly to: NodeId;
       readonly message: P["message"];
       readonly after: Lsn;
     }
+  /** Replies to a client. `after` works as it does for `send`. */
   | {
       readonly kind: "reply";
       readonly session: string;
@@ -65,74 +80,83 @@ export type Effect<P extends Protocol> =
       readonly result: P["result"];
       readonly after: Lsn;
     }
-  /** The explorer lets a timer fire at any time; a runtime draws the time from the interval. */
+  /** The checker lets a timer fire at any time. A real run draws the delay from the interval. */
   | {
       readonly kind: "setTimer";
       readonly timer: P["timer"];
-      readonly milliseconds: readonly [least: number, most: number];
+      readonly milliseconds: readonly [min: number, max: number];
     }
   | { readonly kind: "cancelTimer"; readonly timer: P["timer"] }
-  /** One of `of` possibilities, by chance: answered by the input `choice` with an index from 0, before any other input. */
+  /** Requests a random index below `of`. The next input is the `choice` that answers it. */
   | { readonly kind: "choose"; readonly label: string; readonly of: number }
-  /** What came from outside makes no sense, and was ignored. */
+  /** Reports that an invalid input was ignored. */
   | { readonly kind: "reject"; readonly from: NodeId; readonly why: string };
 
-/** A node that belongs to a cluster. Without an address it is where the operator said. */
+/** A member of a cluster. If `address` is null, the address that the operator gave applies. */
 export interface Member {
   readonly id: NodeId;
   readonly address: string | null;
-  /** Tells a member from one of the same name that has left before it came. */
+  /** Distinguishes this member from an earlier one that had the same name. */
   readonly since?: number | undefined;
 }
 
+/** The result of booting a core or handling one input. */
 export interface Step<P extends Protocol> {
   readonly state: P["state"];
   readonly effects: readonly Effect<P>[];
 }
 
-/** What a disk holds when a node starts: nothing at first, later what was durable, and perhaps more that was not known to be. */
+/**
+ * The log that a node boots from. It is empty at the first start. Later it holds every durable
+ * record, and perhaps further ones that reached the disk just before a crash.
+ */
 export interface Durable<P extends Protocol> {
   /** The last record's number; 0 when there never was one. */
   readonly lsn: Lsn;
-  /** The last of them has number `lsn`; those before the first were discarded. */
+  /** The last of these has the number `lsn`. Records before the first were discarded. */
   readonly records: readonly P["record"][];
 }
 
 /**
- * A protocol, with nothing around it: no clock, no chance, no socket, no file. Both functions are pure, total and deterministic,
- * and neither throws on what a peer or a client may send: it is answered by the effect `reject`.
+ * A protocol without I/O: it uses no clock, randomness, socket or file. `boot` and `step` are pure,
+ * total and deterministic. They answer bad input from a peer or a client with a `reject` effect,
+ * and never throw for it.
  *
- * After `boot` the log counts as durable up to `disk.lsn`.
+ * After `boot`, the log counts as durable up to `disk.lsn`.
  */
 export interface Core<P extends Protocol> {
   readonly name: string;
-  /** Of messages and records: nodes of different versions do not talk to one another. */
+  /** The version of the messages and records. Nodes of different versions refuse to connect. */
   readonly version: number;
-  /** Earlier versions whose logs it reads, too. */
+  /** Earlier versions whose logs this version can read. */
   readonly opens?: readonly number[];
-  /** The first start and every other: what a node knows comes from its configuration and its disk alone. */
+  /** Runs at every start. The state must follow from the configuration and the disk alone. */
   boot(config: P["config"], self: NodeId, disk: Durable<P>): Step<P>;
   step(state: P["state"], input: Input<P>): Step<P>;
   /**
-   * What a node is to tell itself when messages of another may have been lost for a while, since their connection was. A protocol
-   * whose nodes repeat what is not answered needs no such thing.
+   * Returns a message that the node delivers to itself when a broken connection may have lost
+   * messages from a peer. A protocol that retries unanswered messages does not need this.
    */
   missed?(from: NodeId): P["message"];
   /**
-   * The first record of a node that takes the place of one whose disk was lost, so that it catches up before it counts. `start` is
-   * later than any such before. Without it, a lost disk is lost for good.
+   * Returns the first record of a node that replaces one whose disk was lost. The record must make
+   * the node catch up before it counts toward a quorum. `start` grows with each replacement.
+   * Without this method, such a node cannot be replaced.
    */
   replacing?(start: number): P["record"];
-  /** False where this configuration keeps acknowledged data at one node only. Then no node gives up its log by itself. */
+  /**
+   * Returns false if this configuration keeps acknowledged data on only one node. A node then never
+   * sets its log aside automatically.
+   */
   isRedundant?(config: P["config"]): boolean;
-  /** Without `replacing`: what an operator can do about a lost disk. */
+  /** Advice for an operator who lost a disk, for protocols without `replacing`. */
   readonly ifLost?: string;
-  /** What its state says to an operator. */
+  /** Summarizes the state for `quorate status`. */
   standing?(state: P["state"]): CoreStatus;
-  /** Who belongs to the cluster, where that can change: the same list until it does. */
+  /** Returns the members, if they can change. It must return the same array until they do. */
   members?(state: P["state"]): readonly Member[];
-  /** Whether it can serve clients now, as far as it knows: if not for some time, they are sent to other nodes. */
+  /** Whether the node can serve clients now. If it cannot for a while, they go to other nodes. */
   isServing?(state: P["state"]): boolean;
-  /** What a node is to tell itself before it is stopped in an orderly way, and whether that is done. */
+  /** A message that the node gets before a clean shutdown, and a test for when it may stop. */
   readonly stopping?: { readonly message: P["message"]; isDone(state: P["state"]): boolean };
 }

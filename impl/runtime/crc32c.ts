@@ -1,10 +1,12 @@
-// CRC-32C (Castagnoli), eight bytes at a time: Kounavis and Berry, "A Systematic Approach to Building High Performance Software-Based
-// CRC Generators", 2005. The library `crc-32` takes no range, and making a view of a short frame costs more than its
-// checksum (see docs/performance.md). Tests compare the two.
+// CRC-32C (Castagnoli), computed eight bytes at a time. See Kounavis and Berry, "A Systematic
+// Approach to Building High Performance Software-Based CRC Generators", 2005.
+//
+// The `crc-32` library cannot checksum a range, and creating a view of a short frame costs more
+// than its checksum (see docs/performance.md). Tests compare the two.
 
 const POLYNOMIAL = 0x82f63b78;
 
-/** Row n holds what each byte adds when n more bytes follow it. */
+/** Row n holds the contribution of each byte value when n more bytes follow it. */
 const table = new Int32Array(8 * 256);
 for (let at = 0; at < table.length; at++) {
   let sum = at < 256 ? at : table[at - 256];
@@ -15,7 +17,7 @@ for (let at = 0; at < table.length; at++) {
 export const toDataView = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
 
-/** As a signed number. The seed is the checksum of what goes before. */
+/** Returns the checksum of a range as a signed integer. `seed` is that of the preceding bytes. */
 export const crc32c = (view: DataView, start: number, end: number, seed = 0): number => {
   const rows = table;
   let sum = ~seed;
@@ -35,7 +37,9 @@ export const crc32c = (view: DataView, start: number, end: number, seed = 0): nu
   return ~sum;
 };
 
-/** CRC-32C (Castagnoli) as a number from 0 to 2^32 - 1. The seed is the checksum of what goes before, or a salt. */
+/**
+ * Returns the checksum as an unsigned integer. `seed` is that of the preceding bytes, or a salt.
+ */
 export const checksum = (bytes: Uint8Array, seed = 0): number =>
   crc32c(toDataView(bytes), 0, bytes.length, seed) >>> 0;
 

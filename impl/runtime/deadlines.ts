@@ -1,32 +1,35 @@
-/** The longest time that Node's timers know, in milliseconds; they take any longer one for none. */
+// Timeouts for many requests on one timer. Nearly all requests are answered in time, and a Node.js
+// timer for each would cost as much as sending it.
+
+/** The longest delay that Node.js timers support. A longer one fires immediately. */
 export const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
-/** Deadlines of many requests on one timer. Nearly all are met, and a timer of Node for each costs as much as sending it. */
 export interface Deadlines {
-  /** When a request that is made now and may take this long is late, by `performance.now`. */
+  /** Returns the `performance.now` time at which a request times out, and schedules a check. */
   after(milliseconds: number): number;
   cancel(): void;
 }
 
 export interface HasDeadline {
   readonly deadline: number;
+  /** Called when the deadline has passed. */
   late(): void;
 }
 
-/** `pending` gives the requests that are not settled. */
+/** `pending` returns the requests that are still unanswered. */
 export const createDeadlines = (pending: () => Iterable<HasDeadline>): Deadlines => {
   let timer: NodeJS.Timeout | undefined;
-  let due = Number.POSITIVE_INFINITY;
+  let nextCheck = Number.POSITIVE_INFINITY;
 
   const wakeAt = (time: number): void => {
-    if (time >= due) return;
+    if (time >= nextCheck) return;
     clearTimeout(timer);
-    due = time;
-    timer = setTimeout(look, Math.ceil(time - performance.now()));
+    nextCheck = time;
+    timer = setTimeout(expireOverdue, Math.ceil(time - performance.now()));
   };
 
-  const look = (): void => {
-    due = Number.POSITIVE_INFINITY;
+  const expireOverdue = (): void => {
+    nextCheck = Number.POSITIVE_INFINITY;
     const now = performance.now();
     for (const request of pending()) {
       if (request.deadline <= now) request.late();

@@ -1,9 +1,11 @@
+// A driver binds a core to the configurations of its nodes. The checked driver also verifies that
+// the core is pure.
 import { ContractError } from "./contract.ts";
 import type { Core, Durable, Input, NodeId, Protocol, Step } from "./core.ts";
 import type { Configs } from "./host.ts";
 import { canonicalText, deepFreeze, isDeepEqual } from "./plain-data.ts";
 
-/** How a host calls its core. */
+/** The interface through which a host calls its core. */
 export interface Driver<P extends Protocol> {
   readonly name: string;
   readonly nodes: readonly NodeId[];
@@ -11,7 +13,7 @@ export interface Driver<P extends Protocol> {
   step(node: NodeId, state: P["state"], input: Input<P>): Step<P>;
 }
 
-/** Calls the core, and believes it to be pure. */
+/** Creates a driver that trusts the core to be pure. */
 export const createDirectDriver = <P extends Protocol>(
   core: Core<P>,
   configs: Configs<P>,
@@ -23,8 +25,9 @@ export const createDirectDriver = <P extends Protocol>(
 });
 
 /**
- * Calls the core twice with frozen arguments, and compares what it returns, which has to be plain data and is frozen too.
- * @throws ContractError when the core changes its arguments, depends on anything but them, or returns more than plain data.
+ * Creates a driver that calls the core twice with frozen arguments and compares the results. Its
+ * methods throw a ContractError if the core modifies its arguments, depends on anything else, or
+ * returns something other than plain data. The result is frozen too.
  */
 export const createCheckedDriver = <P extends Protocol>(
   core: Core<P>,
@@ -43,17 +46,17 @@ export const createCheckedDriver = <P extends Protocol>(
 const callTwice = <P extends Protocol>(
   core: Core<P>,
   node: NodeId,
-  what: "boot" | Input<P>,
+  call: "boot" | Input<P>,
   run: () => Step<P>,
 ): Step<P> => {
-  const [first, second] = [callFrozen(core, node, what, run), callFrozen(core, node, what, run)];
+  const [first, second] = [callFrozen(core, node, call, run), callFrozen(core, node, call, run)];
   if (!isDeepEqual(first, second)) {
-    const [a, b] = [formatStep(core, node, what, first), formatStep(core, node, what, second)];
-    const hint = "a core may depend on nothing else: no clock, no chance, no variable outside";
+    const [a, b] = [formatStep(core, node, call, first), formatStep(core, node, call, second)];
+    const hint = "a core must not depend on the clock, randomness or outside variables";
     throw new ContractError(
       core.name,
       node,
-      `${describeCall(what)} gave two results for the same arguments, ${a} and ${b}; ${hint}`,
+      `${describeCall(call)} gave two results for the same arguments, ${a} and ${b}; ${hint}`,
     );
   }
   return deepFreeze(first);
@@ -62,7 +65,7 @@ const callTwice = <P extends Protocol>(
 const callFrozen = <P extends Protocol>(
   core: Core<P>,
   node: NodeId,
-  what: "boot" | Input<P>,
+  call: "boot" | Input<P>,
   run: () => Step<P>,
 ): Step<P> => {
   try {
@@ -73,11 +76,11 @@ const callFrozen = <P extends Protocol>(
       !/read only|not extensible|Cannot (delete|define|add)/.test(error.message)
     )
       throw error;
-    const hint = "a core leaves its arguments as they are; edit the state with immer's produce";
+    const hint = "edit the state with immer's produce instead";
     throw new ContractError(
       core.name,
       node,
-      `${describeCall(what)} changes what it was given (${error.message}); ${hint}`,
+      `${describeCall(call)} modified its arguments (${error.message}); ${hint}`,
     );
   }
 };
@@ -85,7 +88,7 @@ const callFrozen = <P extends Protocol>(
 const formatStep = <P extends Protocol>(
   core: Core<P>,
   node: NodeId,
-  what: "boot" | Input<P>,
+  call: "boot" | Input<P>,
   step: Step<P>,
 ): string => {
   try {
@@ -95,10 +98,10 @@ const formatStep = <P extends Protocol>(
     throw new ContractError(
       core.name,
       node,
-      `${describeCall(what)} returned something else than plain data: ${error.message}`,
+      `${describeCall(call)} returned a value that is not plain data: ${error.message}`,
     );
   }
 };
 
-const describeCall = (what: "boot" | Input<Protocol>): string =>
-  what === "boot" ? what : `step on ${canonicalText(what)}`;
+const describeCall = (call: "boot" | Input<Protocol>): string =>
+  call === "boot" ? call : `step on ${canonicalText(call)}`;

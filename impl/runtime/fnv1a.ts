@@ -1,9 +1,13 @@
-// The 32-bit FNV-1a hash (Fowler, Noll and Vo). Nodes store and exchange these hashes, so the results must never change.
+// The 32-bit FNV-1a hash (Fowler, Noll and Vo). Nodes store and exchange these hashes, so the
+// results must never change.
 
 const OFFSET_BASIS = 0x811c9dc5;
 const PRIME = 0x01000193;
 
-/** Hashes the UTF-16 units of a string. Another odd multiplier gives a second hash of the same string. */
+/**
+ * Hashes the UTF-16 units of a string. Another odd multiplier gives a second hash of the same
+ * string.
+ */
 export const fnv1a = (text: string, multiplier: number = PRIME): number => {
   let hash = OFFSET_BASIS;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), multiplier);
@@ -18,13 +22,16 @@ export const fnv1aUtf8 = (text: string): number => {
 };
 
 /**
- * What tells texts apart in little room, in 16 hexadecimal digits: equal texts have the same, and different ones hardly ever, as who
- * has mistaken one for the other finds out. Against malice it is nothing.
+ * Returns a fingerprint of 16 hexadecimal digits. Accidental collisions are rare enough to catch a
+ * mix-up of two texts, but the hash is not cryptographic.
  */
 export const fingerprintText = (text: string): string =>
   `${mixToHex(fnv1a(text))}${mixToHex(fnv1a(text, 0x5bd1e995))}`;
 
-/** Spreads the bits of the last characters, which FNV-1a mixes poorly, and returns eight hexadecimal digits. */
+/**
+ * Spreads the bits of the last characters, which FNV-1a mixes poorly, and returns eight hexadecimal
+ * digits.
+ */
 const mixToHex = (hash: number): string => {
   const bits = Math.imul(hash ^ (hash >>> 15), 0x735a2d97);
   return ((bits ^ (bits >>> 15)) >>> 0).toString(16).padStart(8, "0");

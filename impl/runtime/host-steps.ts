@@ -1,4 +1,5 @@
-// What can happen to a node, each as a function from a host to the next.
+// The transitions of one node: boot, handle an input, sync the disk, and crash. Each is a pure
+// function from one host to the next.
 import { validateEffect } from "./contract.ts";
 import type { Effect, Input, Lsn, NodeId, Protocol, Step } from "./core.ts";
 import type { Driver } from "./driver.ts";
@@ -17,8 +18,9 @@ import {
 } from "./host.ts";
 
 /**
- * Does what a core wants, in the order in which it wants it, as far as the disk allows; what was held back before goes first.
- * @throws ContractError for an effect that makes no sense.
+ * Performs a step's effects in order, and defers those that must wait for the disk. Effects that
+ * were deferred earlier go first.
+ * @throws ContractError if an effect is invalid.
  */
 export const performEffects = <P extends Protocol>(
   driver: Driver<P>,
@@ -26,9 +28,9 @@ export const performEffects = <P extends Protocol>(
   host: UpHost<P>,
   step: Step<P>,
 ): HostStep<P> => {
-  const work = new EffectRunner(driver, node, host);
-  for (const effect of step.effects) work.perform(effect);
-  const { disk, held, timers, choice, leaving } = work;
+  const runner = new EffectRunner(driver, node, host);
+  for (const effect of step.effects) runner.perform(effect);
+  const { disk, held, timers, choice, leaving } = runner;
   return {
     host: { up: true, core: step.state, disk, held, timers, choice },
     leaving,
@@ -38,6 +40,7 @@ export const performEffects = <P extends Protocol>(
 
 const SHARED_EMPTY: readonly never[] = Object.freeze([]);
 
+/** Accumulates the changes that the effects of one step make to a host. */
 class EffectRunner<P extends Protocol> {
   disk: Disk<P>;
   held: readonly DeferredEffect<P>[];
@@ -95,7 +98,7 @@ class EffectRunner<P extends Protocol> {
       this.disk = { ...this.disk, discarded: effect.upTo };
   }
 
-  /** A timer that is not armed may be cancelled: the core need not know whether it has just fired. */
+  /** Cancelling an unarmed timer is allowed, so the core need not know whether it just fired. */
   private cancel(timer: P["timer"]): void {
     if (this.timers[timer] === undefined) return;
     const { [timer]: _, ...timers } = this.timers;
@@ -103,6 +106,7 @@ class EffectRunner<P extends Protocol> {
   }
 }
 
+/** Allocates a list only when it gets its first item. */
 const pushOrCreate = <T>(list: readonly T[], item: T): readonly T[] => {
   if (list === SHARED_EMPTY) return [item];
   (list as T[]).push(item);
@@ -112,7 +116,7 @@ const pushOrCreate = <T>(list: readonly T[], item: T): readonly T[] => {
 const NO_TIMERS: ArmedTimers<never> = Object.freeze({});
 const EMPTY: readonly [] = Object.freeze([]);
 
-/** Boots a node from its disk, which hands over its records except those up to `forgotten`, which must have been discarded. */
+/** Boots a node from its disk, omitting the records up to `forgotten`, which must be discarded. */
 export const bootHost = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
@@ -121,7 +125,7 @@ export const bootHost = <P extends Protocol>(
 ): HostStep<P> => {
   if (forgotten > disk.discarded)
     throw new Error(
-      `Records up to ${forgotten} are not all discarded: ${disk.discarded} is the last.`,
+      `Cannot boot without the records up to ${forgotten}: only those up to ${disk.discarded} were discarded.`,
     );
   const kept = dropRecords(disk, forgotten);
   const booted = driver.boot(node, { lsn: kept.lsn, records: kept.records });
@@ -134,7 +138,7 @@ export const bootHost = <P extends Protocol>(
   );
 };
 
-/** Hands an input to the core. A timer has to be armed, and is not any more; a choice has to have been asked for. */
+/** Passes an input to the core. A timer must be armed, and a choice must have been requested. */
 export const handleInput = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
@@ -145,6 +149,7 @@ export const handleInput = <P extends Protocol>(
   return performEffects(driver, node, ready, driver.step(node, host.core, input));
 };
 
+/** Checks that the host expects this input, and clears the timer or choice that it resolves. */
 const consumeInput = <P extends Protocol>(
   node: NodeId,
   host: UpHost<P>,
@@ -154,7 +159,7 @@ const consumeInput = <P extends Protocol>(
     const { label, of } = host.choice;
     if (input.kind !== "choice" || input.label !== label || !(input.index >= 0 && input.index < of))
       throw new Error(
-        `Node ${node} waits for the choice "${label}" of ${of}, and got a ${input.kind}.`,
+        `Node ${node} is waiting for the choice "${label}" among ${of}, but got a ${input.kind} input.`,
       );
     return {
       up: true,
@@ -166,11 +171,11 @@ const consumeInput = <P extends Protocol>(
     };
   }
   if (input.kind === "choice")
-    throw new Error(`Node ${node} asked for no choice, and got "${input.label}".`);
+    throw new Error(`Node ${node} got the choice "${input.label}", but did not request one.`);
   if (input.kind !== "timer") return host;
   if (host.timers[input.timer as P["timer"]] === undefined)
     throw new Error(
-      `Node ${node} has no timer "${input.timer}"; armed are: ${Object.keys(host.timers).join(", ") || "none"}.`,
+      `Node ${node} has no timer "${input.timer}". Armed timers: ${Object.keys(host.timers).join(", ") || "none"}.`,
     );
   const { [input.timer as P["timer"]]: _, ...timers } = host.timers;
   return {
@@ -183,7 +188,7 @@ const consumeInput = <P extends Protocol>(
   };
 };
 
-/** What was pending up to `lsn` is durable: what waited for it leaves, and then the core hears of it. */
+/** Makes the log durable up to `lsn`, releases the effects that waited, and notifies the core. */
 export const syncHost = <P extends Protocol>(
   driver: Driver<P>,
   node: NodeId,
@@ -192,10 +197,12 @@ export const syncHost = <P extends Protocol>(
 ): HostStep<P> => {
   const { disk } = host;
   if (host.choice !== undefined)
-    throw new Error(`Node ${node} waits for the choice "${host.choice.label}", and cannot sync.`);
+    throw new Error(
+      `Node ${node} cannot sync while it is waiting for the choice "${host.choice.label}".`,
+    );
   if (!(lsn > disk.lsn && lsn <= lastLsn(disk)))
     throw new Error(
-      `Node ${node} cannot sync up to ${lsn}: pending are ${disk.lsn + 1} to ${lastLsn(disk)}.`,
+      `Node ${node} cannot sync up to ${lsn}: the pending records are ${disk.lsn + 1} to ${lastLsn(disk)}.`,
     );
   const synced = {
     up: true,
@@ -212,13 +219,13 @@ export const syncHost = <P extends Protocol>(
   );
 };
 
-/** The node stops. Its disk keeps what was pending up to `lsn`, and nothing of what follows. */
+/** Crashes a node. Its disk keeps the records up to `lsn` and loses the rest. */
 export const crashHost = <P extends Protocol>(host: Host<P>, lsn: Lsn): DownHost<P> => {
   const { disk } = host;
   if (!host.up) throw new Error("A node that is down cannot crash.");
   if (!(lsn >= disk.lsn && lsn <= lastLsn(disk)))
     throw new Error(
-      `A crash keeps what is durable, up to ${disk.lsn}, and at most what was appended, up to ${lastLsn(disk)}; not up to ${lsn}.`,
+      `A crash cannot keep the log up to ${lsn}: it must keep the durable records (up to ${disk.lsn}) and can keep at most the appended ones (up to ${lastLsn(disk)}).`,
     );
   const kept = { ...markDurable(disk, lsn), pending: EMPTY };
   return {
@@ -234,11 +241,11 @@ export const crashHost = <P extends Protocol>(host: Host<P>, lsn: Lsn): DownHost
 const markDurable = <P extends Protocol>(disk: Disk<P>, lsn: Lsn): Disk<P> => {
   const count = lsn - disk.lsn;
   if (count === 0) return disk;
-  const whole = count === disk.pending.length;
+  const isAll = count === disk.pending.length;
   return {
     lsn,
-    records: disk.records.concat(whole ? disk.pending : disk.pending.slice(0, count)),
-    pending: whole ? EMPTY : disk.pending.slice(count),
+    records: disk.records.concat(isAll ? disk.pending : disk.pending.slice(0, count)),
+    pending: isAll ? EMPTY : disk.pending.slice(count),
     discarded: disk.discarded,
   };
 };

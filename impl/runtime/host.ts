@@ -1,5 +1,6 @@
-// One node as a value: what it has in memory, what is on its disk, and what it has decided but not yet let out. Explorer and
-// simulator share it, so that what a crash keeps and what has to wait for the disk is said once.
+// A host is one node as an immutable value: its core's state, its disk, its timers, and the effects
+// that wait for the disk. The transition system and the simulator share it, so they agree on what
+// survives a crash.
 import type { Effect, Lsn, NodeId, Protocol } from "./core.ts";
 
 export type Host<P extends Protocol> = UpHost<P> | DownHost<P>;
@@ -8,15 +9,15 @@ export interface UpHost<P extends Protocol> {
   readonly up: true;
   readonly core: P["state"];
   readonly disk: Disk<P>;
-  /** Sends, replies and discards whose `after` is not durable yet, in the order in which they were wanted. */
+  /** Sends, replies and discards that wait for the disk, in the order the core returned them. */
   readonly held: readonly DeferredEffect<P>[];
   /** The armed timers, with their intervals in milliseconds. */
   readonly timers: ArmedTimers<P>;
-  /** The question that has to be answered before anything else is handed to the core. */
+  /** A choice that must be answered before the core gets any other input. */
   readonly choice: Choice | undefined;
 }
 
-/** Only the disk is left, and nothing on it is pending. */
+/** A crashed node. Only its disk remains, with no pending records. */
 export interface DownHost<P extends Protocol> {
   readonly up: false;
   readonly core: undefined;
@@ -29,16 +30,16 @@ export interface DownHost<P extends Protocol> {
 export interface Disk<P extends Protocol> {
   /** The log is durable up to here. */
   readonly lsn: Lsn;
-  /** What is durable: the last record has the number `lsn`. */
+  /** The durable records. The last has the number `lsn`. */
   readonly records: readonly P["record"][];
-  /** Appended but not durable: the first has the number `lsn + 1`. A crash keeps some prefix of it. */
+  /** Records that are appended but not durable, from `lsn + 1`. A crash keeps a prefix of them. */
   readonly pending: readonly P["record"][];
-  /** Records up to here are no longer needed; a disk that keeps them hands some or all of them to `boot` again. */
+  /** Records up to here are obsolete. A disk that keeps them may pass some or all to `boot`. */
   readonly discarded: Lsn;
 }
 
 export type ArmedTimers<P extends Protocol> = Readonly<
-  Partial<Record<P["timer"], readonly [least: number, most: number]>>
+  Partial<Record<P["timer"], readonly [min: number, max: number]>>
 >;
 
 export interface Choice {
@@ -49,24 +50,24 @@ export interface Choice {
 export type SendEffect<P extends Protocol> = Extract<Effect<P>, { readonly kind: "send" }>;
 export type ReplyEffect<P extends Protocol> = Extract<Effect<P>, { readonly kind: "reply" }>;
 export type DiscardEffect<P extends Protocol> = Extract<Effect<P>, { readonly kind: "discard" }>;
-/** What may have to wait for the disk. */
+/** An effect that may have to wait for the disk. */
 export type DeferredEffect<P extends Protocol> = SendEffect<P> | ReplyEffect<P> | DiscardEffect<P>;
-/** What leaves the node. */
+/** An effect that leaves the node. */
 export type OutgoingEffect<P extends Protocol> = SendEffect<P> | ReplyEffect<P>;
 
-/** What a step made of a node. */
+/** The result of one transition of a host. */
 export interface HostStep<P extends Protocol> {
   readonly host: UpHost<P>;
-  /** What leaves the node now, held back before or not, in order. */
+  /** The messages and replies that leave now, in order, including ones that were deferred. */
   readonly leaving: readonly OutgoingEffect<P>[];
-  /** All that the core wanted in this step, whether it happens now or waits for the disk. */
+  /** All effects that the core returned in this step, including those that wait for the disk. */
   readonly effects: readonly Effect<P>[];
 }
 
 /** The number of the last record that was appended, durable or not. */
 export const lastLsn = <P extends Protocol>(disk: Disk<P>): Lsn => disk.lsn + disk.pending.length;
 
-/** The number of the first record that the disk still holds; when it holds none, of the next that it will. */
+/** The number of the first record on the disk, or of the next record if the disk holds none. */
 export const firstLsn = <P extends Protocol>(disk: Disk<P>): Lsn =>
   disk.lsn - disk.records.length + 1;
 
@@ -78,5 +79,5 @@ export const emptyDisk: Disk<never> = Object.freeze({
   discarded: 0,
 });
 
-/** A cluster's nodes: who there is, and how each is configured. */
+/** The nodes of a cluster, each with its configuration. */
 export type Configs<P extends Protocol> = Readonly<Record<NodeId, P["config"]>>;

@@ -1,5 +1,8 @@
-// Which life of a node's disk it is: 32 hexadecimal digits. One that takes the place of a lost disk on purpose says so, and when that
-// was: so peers know which of two is the later, and an earlier one that turns up again is refused.
+// An incarnation identifies one data directory of a node, in 32 hexadecimal digits. It survives
+// restarts and changes when the disk is wiped, so peers can detect a node that lost its state.
+//
+// The incarnation of a deliberate replacement has a special prefix and a timestamp. Peers can then
+// tell which of two is newer, and refuse the older one if it comes back.
 import { randomBytes } from "node:crypto";
 
 const REPLACEMENT_PREFIX = "ffffffff";
@@ -12,11 +15,11 @@ export const createIncarnation = (replaces: boolean, now: number = Date.now()): 
       now.toString(16).padStart(TIME_DIGITS, "0") +
       randomBytes(6).toString("hex")
     );
-  const drawn = randomBytes(16).toString("hex");
-  return drawn.startsWith(REPLACEMENT_PREFIX) ? createIncarnation(replaces) : drawn;
+  const random = randomBytes(16).toString("hex");
+  return random.startsWith(REPLACEMENT_PREFIX) ? createIncarnation(replaces) : random;
 };
 
-/** When the disk took the place of another, in milliseconds since 1970; nothing for a node's first disk. */
+/** Returns when a replacement was made, in ms since 1970, or undefined for a node's first disk. */
 export const replacementTime = (incarnation: string): number | undefined =>
   /^f{8}[0-9a-f]{24}$/.test(incarnation)
     ? Number.parseInt(
@@ -25,8 +28,8 @@ export const replacementTime = (incarnation: string): number | undefined =>
       )
     : undefined;
 
-/** Whether the one was made to take the place of the other. */
-export const supersedes = (one: string, other: string): boolean => {
-  const at = replacementTime(one);
-  return at !== undefined && at > (replacementTime(other) ?? 0);
+/** Whether `candidate` is a deliberate replacement that was made after `previous`. */
+export const supersedes = (candidate: string, previous: string): boolean => {
+  const time = replacementTime(candidate);
+  return time !== undefined && time > (replacementTime(previous) ?? 0);
 };

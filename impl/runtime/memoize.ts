@@ -1,19 +1,21 @@
 /**
- * A choice that depends on one field of a union alone, made once for each value of it. ts-pattern chooses, and says at compile time
- * that none was forgotten; to match each message anew takes longer than what most handlers do.
+ * Memoizes a function whose result depends only on one field of its argument.
+ *
+ * Protocols use this to select a handler by message type. ts-pattern checks at compile time that
+ * every type is covered, but matching each message again takes longer than most handlers do.
  */
 export const memoizeByField = <
   F extends string,
   T extends { readonly [field in F]: string },
-  Chosen,
+  Result,
 >(
   field: F,
-  choose: (one: T) => Chosen,
-): ((one: T) => Chosen) => {
-  const chosen = new Map<string, Chosen>();
-  return (one) => {
-    let choice = chosen.get(one[field]);
-    if (choice === undefined) chosen.set(one[field], (choice = choose(one)));
-    return choice;
+  compute: (value: T) => Result,
+): ((value: T) => Result) => {
+  const cache = new Map<string, Result>();
+  return (value) => {
+    let result = cache.get(value[field]);
+    if (result === undefined) cache.set(value[field], (result = compute(value)));
+    return result;
   };
 };

@@ -1,47 +1,56 @@
-// MessagePack back into values, checked while it is read. Only what JSON can say is let through: finite numbers, Unicode text, lists, and
-// maps with text as keys. Libraries reserve what a header promises, so that a few bytes could ask for all memory; here nothing is reserved.
+// MessagePack, restricted to what JSON can express: finite numbers, Unicode strings, booleans,
+// null, arrays, and maps with string keys. Every message and record passes through here.
+//
+// A library is not used, for two reasons. When encoding, it would need a second pass to validate,
+// because it writes a Map as an empty object and replaces a lone surrogate. When decoding, it
+// allocates the size that a header declares, so a few bytes could exhaust memory. Tests compare the
+// bytes with a library's.
 
 import { isUtf8 } from "node:buffer";
 import { toDataView } from "./crc32c.ts";
 
-// Plain JSON as MessagePack, checked while it is written. Every message and record passes here, and a library would need a second pass
-// for the checks: it writes a Map as an empty object, and half a surrogate pair as another character. Tests compare the bytes.
-
-/** A value that would come back as something else. */
+/** The value would not survive a round trip. The message has no subject: callers add one. */
 export class EncodeError extends Error {
-  /** From the whole to the value, as in `.locks[0]`. It is put together on the way back, since nearly all values are plain. */
+  /** The path to the value, such as `.locks[0]`. It is built only while the error propagates. */
   where = "";
 }
 
-/** Small, since one frame that waits in a queue keeps all of it alive. */
+/** A chunk is small, because a single queued frame keeps its whole chunk alive. */
 const CHUNK_BYTES = 2 ** 14;
-const INVALID_UNICODE = "no Unicode text: it holds one half of a surrogate pair";
+const INVALID_UNICODE = "not valid Unicode: it contains an unpaired surrogate";
 
-/** Values are written one after the other, and each is handed out as a view. Nothing is overwritten. */
+/** Values are appended to this chunk and returned as views of it, so nothing is overwritten. */
 let output = Buffer.allocUnsafeSlow(CHUNK_BYTES);
-/** Its getter is slow. */
+/** Cached, because the `buffer` getter is slow. */
 let outputMemory = output.buffer;
 let outputView = toDataView(output);
 let valueStart = 0;
 let writeOffset = 0;
 let maxDepth = 0;
 
+/** Fills in the header at the start of an encoded range. */
 export type HeaderWriter = (view: DataView, start: number, end: number) => void;
 
 /**
- * A field that is undefined is left out. The first `spare` bytes are left for the caller's header, which `seal` may fill in.
- * @throws NotPlain
+ * Encodes a value that is nested at most `depth` levels deep, omitting undefined fields. The first
+ * `headerBytes` bytes are reserved for the caller's header, which `fillHeader` may write.
+ * @throws EncodeError
  */
-export const pack = (value: unknown, depth: number, spare = 0, seal?: HeaderWriter): Buffer => {
+export const pack = (
+  value: unknown,
+  depth: number,
+  headerBytes = 0,
+  fillHeader?: HeaderWriter,
+): Buffer => {
   writeOffset = valueStart;
   maxDepth = depth;
-  reserve(spare);
-  writeOffset += spare;
+  reserve(headerBytes);
+  writeOffset += headerBytes;
   write(value, depth);
-  seal?.(outputView, valueStart, writeOffset);
+  fillHeader?.(outputView, valueStart, writeOffset);
   const bytes = Buffer.from(outputMemory, valueStart, writeOffset - valueStart);
   valueStart = writeOffset;
-  // Small values must not keep the room of a large one alive.
+  // Later small values must not keep a large value's buffer alive.
   if (output.length > 4 * CHUNK_BYTES) startChunk(0);
   return bytes;
 };
@@ -50,6 +59,7 @@ const reserve = (bytes: number): void => {
   if (writeOffset + bytes > output.length) startChunk(bytes);
 };
 
+/** Moves the partly written value to a new chunk that has room for `bytes` more. */
 const startChunk = (bytes: number): void => {
   const next = Buffer.allocUnsafeSlow(
     Math.max(CHUNK_BYTES, 2 * (writeOffset - valueStart) + bytes),
@@ -61,10 +71,10 @@ const startChunk = (bytes: number): void => {
   outputView = toDataView(next);
 };
 
-/** Bytes of a number, or of a header. */
+/** The longest encoding of a number, or of the header of a string, array or map. */
 const MAX_HEADER_BYTES = 9;
 
-const write = (value: unknown, left: number): void => {
+const write = (value: unknown, levelsLeft: number): void => {
   if (typeof value === "string") {
     if (!writeText(value)) throw new EncodeError(`is ${INVALID_UNICODE}`);
     return;
@@ -74,9 +84,9 @@ const write = (value: unknown, left: number): void => {
   else if (typeof value === "boolean") output[writeOffset++] = value ? 0xc3 : 0xc2;
   else if (typeof value !== "object") throw new EncodeError(`is of type ${typeof value}`);
   else if (value === null) output[writeOffset++] = 0xc0;
-  else if (left === 0) throw new EncodeError(`is nested deeper than ${maxDepth}`);
-  else if (Array.isArray(value)) writeList(value, left - 1);
-  else writeObject(value as Record<string, unknown>, left - 1);
+  else if (levelsLeft === 0) throw new EncodeError(`is nested deeper than ${maxDepth}`);
+  else if (Array.isArray(value)) writeList(value, levelsLeft - 1);
+  else writeObject(value as Record<string, unknown>, levelsLeft - 1);
 };
 
 const writeHeader = (code: number, value: number, bytes: 1 | 2 | 4): void => {
@@ -102,10 +112,10 @@ const writeNumber = (value: number): void => {
   }
 };
 
-/** Up to this length a loop is faster than a call into Node. */
+/** Strings up to this length have a one-byte header, and a loop copies them faster than Node.js. */
 const MAX_FIXSTR_LENGTH = 31;
 
-/** False if it is not Unicode. */
+/** Returns false if the string is not valid Unicode. */
 const writeText = (text: string): boolean => {
   const { length } = text;
   if (length > MAX_FIXSTR_LENGTH)
@@ -123,7 +133,7 @@ const writeText = (text: string): boolean => {
   return true;
 };
 
-/** Saves the call that counts its bytes. There is room for any text of that length, so that none is cut. */
+/** Avoids counting the bytes first. It reserves the worst case, so the write is never truncated. */
 const writeIfAscii = (text: string): boolean => {
   const { length } = text;
   reserve(MAX_HEADER_BYTES + 3 * length);
@@ -136,7 +146,7 @@ const writeIfAscii = (text: string): boolean => {
 const writeAnyText = (text: string): boolean => {
   const length = Buffer.byteLength(text);
   const isAscii = length === text.length;
-  // Node has this since 20.0; the standard that this library is compiled for does not name it yet.
+  // Node.js has had this method since 20.0, but the ECMAScript version that we target lacks it.
   if (!isAscii && !(text as unknown as { isWellFormed(): boolean }).isWellFormed()) return false;
   reserve(MAX_HEADER_BYTES + length);
   if (length <= MAX_FIXSTR_LENGTH) output[writeOffset++] = 0xa0 + length;
@@ -147,24 +157,24 @@ const writeAnyText = (text: string): boolean => {
   return true;
 };
 
-const writeCount = (count: number, few: number, many: number): void => {
-  if (count < 0x10) output[writeOffset++] = few + count;
-  else if (count < 0x10000) writeHeader(many, count, 2);
-  else writeHeader(many + 1, count, 4);
+const writeCount = (count: number, fixCode: number, code16: number): void => {
+  if (count < 0x10) output[writeOffset++] = fixCode + count;
+  else if (count < 0x10000) writeHeader(code16, count, 2);
+  else writeHeader(code16 + 1, count, 4);
 };
 
-const writeList = (list: readonly unknown[], left: number): void => {
+const writeList = (list: readonly unknown[], levelsLeft: number): void => {
   writeCount(list.length, 0x90, 0xdc);
   for (let index = 0; index < list.length; index++) {
     try {
-      write(list[index], left);
+      write(list[index], levelsLeft);
     } catch (error) {
       throw prependPath(`[${index}]`, error);
     }
   }
 };
 
-const writeObject = (object: Readonly<Record<string, unknown>>, left: number): void => {
+const writeObject = (object: Readonly<Record<string, unknown>>, levelsLeft: number): void => {
   if (object.constructor !== Object && !isPlainObject(object))
     throw new EncodeError(`is a ${object.constructor?.name ?? "object"}`);
   let count = 0;
@@ -177,14 +187,14 @@ const writeObject = (object: Readonly<Record<string, unknown>>, left: number): v
     if (!writeText(key))
       throw new EncodeError(`has a key, ${JSON.stringify(key)}, that is ${INVALID_UNICODE}`);
     try {
-      write(value, left);
+      write(value, levelsLeft);
     } catch (error) {
       throw prependPath(`.${key}`, error);
     }
   }
 };
 
-/** What comes from another realm is as plain. */
+/** Also accepts plain objects from another realm, which have a different `Object.prototype`. */
 const isPlainObject = (value: object): boolean => {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
@@ -195,10 +205,10 @@ const prependPath = (step: string, error: unknown): unknown => {
   return error;
 };
 
-/** Its message goes on from a subject, such as "a payload". */
+/** The bytes are invalid. The message has no subject: callers add one, such as "a payload". */
 export class DecodeError extends Error {}
 
-/** One whole value. @throws Unreadable */
+/** Decodes exactly one value. @throws DecodeError */
 export const unpack = (bytes: Uint8Array, depth: number): unknown => {
   const reader = new Reader(bytes, depth);
   const value = reader.value(depth);
@@ -206,7 +216,7 @@ export const unpack = (bytes: Uint8Array, depth: number): unknown => {
   return value;
 };
 
-/** The values that stand one after the other. @throws Unreadable */
+/** Decodes a sequence of concatenated values. @throws DecodeError */
 export const unpackAll = (bytes: Uint8Array, depth = 64): unknown[] => {
   const reader = new Reader(bytes, depth);
   const values: unknown[] = [];
@@ -214,7 +224,7 @@ export const unpackAll = (bytes: Uint8Array, depth = 64): unknown[] => {
   return values;
 };
 
-/** Names of fields, types and sessions come again and again: the last ASCII text of each hash is kept. */
+// Field names, types and session ids repeat, so short ASCII strings go in a direct-mapped cache.
 const MAX_CACHED_LENGTH = 40;
 const CACHE_SLOTS = 4_096;
 const cachedStrings: string[] = Array.from({ length: CACHE_SLOTS }, () => "");
@@ -223,7 +233,7 @@ const cachedBytes = new Uint8Array(CACHE_SLOTS * MAX_CACHED_LENGTH);
 class Reader {
   private readonly bytes: Buffer;
   private readonly depth: number;
-  private at = 0;
+  private offset = 0;
 
   constructor(bytes: Uint8Array, depth: number) {
     this.bytes = Buffer.isBuffer(bytes)
@@ -233,10 +243,10 @@ class Reader {
   }
 
   get left(): number {
-    return this.bytes.length - this.at;
+    return this.bytes.length - this.offset;
   }
 
-  /** So many lists and maps may still nest in it. */
+  /** Reads one value, in which arrays and maps may nest `levels` deep. */
   value(levels: number): unknown {
     const head = this.bytes[this.skip(1)];
     if (head <= 0x7f) return head;
@@ -244,26 +254,26 @@ class Reader {
     if (head <= 0x9f) return this.list(head - 0x90, levels);
     if (head <= 0xbf) return this.text(head - 0xa0);
     if (head >= 0xe0) return head - 0x100;
-    if (head >= 0xde) return this.map(this.natural(2 << (head - 0xde)), levels);
-    if (head >= 0xdc) return this.list(this.natural(2 << (head - 0xdc)), levels);
-    if (head >= 0xd9) return this.text(this.natural(1 << (head - 0xd9)));
+    if (head >= 0xde) return this.map(this.unsigned(2 << (head - 0xde)), levels);
+    if (head >= 0xdc) return this.list(this.unsigned(2 << (head - 0xdc)), levels);
+    if (head >= 0xd9) return this.text(this.unsigned(1 << (head - 0xd9)));
     if (head >= 0xca && head <= 0xd3) return this.number(head);
     if (head === 0xc0) return null;
     if (head === 0xc2 || head === 0xc3) return head === 0xc3;
     throw new DecodeError(`holds what JSON cannot say (0x${head.toString(16)})`);
   }
 
-  /** Gives where the next so many bytes start, and goes past them. */
+  /** Advances by `count` bytes, and returns the offset at which they start. */
   private skip(count: number): number {
-    const { at } = this;
+    const at = this.offset;
     if (count > this.bytes.length - at) throw truncatedError();
-    this.at = at + count;
+    this.offset = at + count;
     return at;
   }
 
-  private natural(size: number): number {
+  private unsigned(size: number): number {
     let value = 0;
-    for (let at = this.skip(size); at < this.at; at++) value = value * 0x100 + this.bytes[at];
+    for (let at = this.skip(size); at < this.offset; at++) value = value * 0x100 + this.bytes[at];
     return value;
   }
 
@@ -275,7 +285,7 @@ class Reader {
     if (head === 0xcf)
       return bytes.readUInt32BE(this.skip(4)) * 2 ** 32 + bytes.readUInt32BE(this.skip(4));
     if (head >= 0xd0) return bytes.readIntBE(this.skip(size), size);
-    if (head >= 0xcc) return this.natural(size);
+    if (head >= 0xcc) return this.unsigned(size);
     const value =
       head === 0xca ? bytes.readFloatBE(this.skip(4)) : bytes.readDoubleBE(this.skip(8));
     if (!Number.isFinite(value)) throw new DecodeError("holds a number that is not finite");
@@ -290,18 +300,19 @@ class Reader {
       (((length * 31 + bytes[start]) * 31 + bytes[start + (length >> 1)]) * 31 +
         bytes[start + length - 1]) %
       CACHE_SLOTS;
-    const place = slot * MAX_CACHED_LENGTH;
-    let same = 0;
-    while (same < length && cachedBytes[place + same] === bytes[start + same]) same++;
-    if (same === length && cachedStrings[slot].length === length) return cachedStrings[slot];
+    const cacheOffset = slot * MAX_CACHED_LENGTH;
+    let matched = 0;
+    while (matched < length && cachedBytes[cacheOffset + matched] === bytes[start + matched])
+      matched++;
+    if (matched === length && cachedStrings[slot].length === length) return cachedStrings[slot];
     const text = decodeString(bytes, start, length);
     if (text.length !== length) return text;
     cachedStrings[slot] = text;
-    for (let i = 0; i < length; i++) cachedBytes[place + i] = bytes[start + i];
+    for (let i = 0; i < length; i++) cachedBytes[cacheOffset + i] = bytes[start + i];
     return text;
   }
 
-  /** Each value has a byte at least. */
+  /** Rejects an impossible length early: every value takes at least one byte. */
   private requireRoom(values: number, levels: number): void {
     if (values > this.left) throw truncatedError();
     if (values > 0 && levels === 0) throw new DecodeError(`nests deeper than ${this.depth}`);
@@ -331,7 +342,7 @@ const truncatedError = (): DecodeError => new DecodeError("ends before its value
 
 const decodeString = (bytes: Buffer, start: number, length: number): string => {
   const text = bytes.toString(undefined, start, start + length);
-  // Node puts this character for what is not UTF-8, but it may also stand there by right.
+  // Node.js substitutes U+FFFD for invalid UTF-8, but a valid string may contain it too.
   if (text.includes("\ufffd") && !isUtf8(bytes.subarray(start, start + length)))
     throw new DecodeError("holds a text that is not Unicode");
   return text;

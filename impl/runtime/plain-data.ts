@@ -1,11 +1,12 @@
-// Plain data: objects without a class, arrays, and what is no object. What a core computes with has to be that, so that states
-// can be compared, frozen and shown.
+// Plain data means primitives, arrays, and objects without a class. A core's state must be plain
+// data, so that states can be compared, frozen and printed.
 
 import { current, type Draft, isDraft } from "immer";
 
 /**
- * The text of plain data: two values have the same exactly when they are equal, whatever the order of their fields.
- * @throws TypeError naming the place of what is not plain data.
+ * Returns a text that is the same for two values exactly when they are equal, regardless of the
+ * order of their fields.
+ * @throws TypeError with the path of a part that is not plain data.
  */
 export const canonicalText = (value: unknown): string => {
   switch (typeof value) {
@@ -59,7 +60,7 @@ const childText = (part: unknown, name: string | number): string => {
 
 const quotedNames = new Map<string, string>();
 
-/** The names of fields come again and again, unless they are data themselves. */
+/** Caches field names, which repeat. The cache is bounded, because keys can also be data. */
 const quoteName = (name: string): string => {
   let text = quotedNames.get(name);
   if (text === undefined) {
@@ -100,7 +101,7 @@ class NotPlainDataError extends TypeError {
   constructor(kind: string, path: readonly (string | number)[]) {
     const where = path.length === 0 ? "The value" : path.join(".");
     super(
-      `${where} is ${kind}, which is no plain data; use objects, arrays, strings, numbers, booleans and null`,
+      `${where} is ${kind}, which is not plain data; use objects, arrays, strings, numbers, booleans and null`,
     );
     this.kind = kind;
     this.path = path;
@@ -110,14 +111,14 @@ class NotPlainDataError extends TypeError {
 const notPlainDataError = (value: unknown): NotPlainDataError =>
   new NotPlainDataError(
     typeof value === "object"
-      ? `a ${value?.constructor?.name ?? "strange object"}`
+      ? `a ${value?.constructor?.name ?? "non-plain object"}`
       : `a ${typeof value}`,
     [],
   );
 
 const frozen = new WeakSet<object>();
 
-/** Freezes it and all that is in it; what is frozen already costs nothing. */
+/** Freezes a value recursively. Parts that this function has already frozen are skipped. */
 export const deepFreeze = <T>(value: T): T => {
   if (typeof value !== "object" || value === null || frozen.has(value)) return value;
   frozen.add(value);
@@ -126,6 +127,6 @@ export const deepFreeze = <T>(value: T): T => {
   return value;
 };
 
-/** The value without immer's draft around it: what leaves a step must not be one. */
+/** Returns the current value of an immer draft, because a draft must not outlive its step. */
 export const undraft = <T>(value: T): T =>
   isDraft(value) ? (current(value as Draft<T>) as T) : value;

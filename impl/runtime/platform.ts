@@ -1,7 +1,12 @@
-/** Durable files need a folder that can be synced, and the lock of a data folder needs Unix sockets and symbolic links. */
+// Refuses to store data on an operating system where it could not be kept safe across a crash.
+
+/**
+ * Durable files need a folder that can be synced, and the lock of a data folder needs Unix sockets
+ * and symbolic links.
+ */
 const SUPPORTED_PLATFORMS: readonly NodeJS.Platform[] = ["linux", "darwin"];
 
-/** Call it before anything is written. `feature` is the subject of the message, as in "A node". */
+/** Call this before writing anything. `feature` is the subject of the message, as in "A node". */
 export const requireSupportedPlatform = (feature: string): void => {
   const { platform } = process;
   if (SUPPORTED_PLATFORMS.includes(platform)) return;

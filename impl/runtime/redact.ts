@@ -1,7 +1,9 @@
+// Keeps secrets out of error messages that quote the user's input.
+
 const PRIVATE_KEY =
   /-----BEGIN [A-Z ]*PRIVATE KEY-----[\s\S]*?(?:-----END [A-Z ]*PRIVATE KEY-----|$)/g;
 const CREDENTIALS = /(:\/\/|:)\S{0,512}@/g;
 
-/** Removes private keys in PEM, and the passwords of URLs, from input that an error message repeats. */
+/** Removes PEM private keys and the passwords of URLs. */
 export const redactSecrets = (text: string): string =>
   text.replace(PRIVATE_KEY, "(a private key)").replace(CREDENTIALS, "$1***@");

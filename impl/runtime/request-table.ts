@@ -1,36 +1,39 @@
-// Requests by number, in the order in which they were made. One Map would do, but V8 rebuilds its table as entries come and go, and
-// once a table is old, so are all that follow it. Each dead one then keeps its requests alive until the next full collection, which
-// made a busy client's collections five times as long. A new Map starts young again.
+// A client's pending requests by sequence number, in insertion order.
+//
+// A single Map would work, but V8 rebuilds its hash table as entries come and go, and once one
+// table is in the old generation, so are all later ones. Each dead table then keeps its requests
+// alive until the next full collection, which made a busy client's collections five times as long.
+// So this class regularly moves to a new Map, which starts in the young generation.
 
-/** Entries that are added to one Map, at least. */
+/** A Map is replaced only after at least this many additions. */
 const MIN_ADDS_PER_MAP = 1_024;
 
 export class RequestTable<T> {
-  #all = new Map<number, T>();
-  #left = MIN_ADDS_PER_MAP;
+  #requests = new Map<number, T>();
+  #addsLeft = MIN_ADDS_PER_MAP;
 
   get size(): number {
-    return this.#all.size;
+    return this.#requests.size;
   }
 
   get(seq: number): T | undefined {
-    return this.#all.get(seq);
+    return this.#requests.get(seq);
   }
 
-  /** Not while `values` is being read. */
+  /** Must not be called while iterating over `values`. */
   add(seq: number, request: T): void {
-    if (--this.#left < 0) {
-      this.#all = new Map(this.#all);
-      this.#left = Math.max(MIN_ADDS_PER_MAP, 4 * this.#all.size);
+    if (--this.#addsLeft < 0) {
+      this.#requests = new Map(this.#requests);
+      this.#addsLeft = Math.max(MIN_ADDS_PER_MAP, 4 * this.#requests.size);
     }
-    this.#all.set(seq, request);
+    this.#requests.set(seq, request);
   }
 
   delete(seq: number): void {
-    this.#all.delete(seq);
+    this.#requests.delete(seq);
   }
 
   values(): IterableIterator<T> {
-    return this.#all.values();
+    return this.#requests.values();
   }
 }

@@ -1,23 +1,27 @@
-// Which run of a node wrote which records. An older copy of a log may grow past the end of the original, so its length alone does not
-// give it away. But another run has written its records, as another term has in Raft.
+// Tracks which run of a node (one start of its process) wrote which records.
+//
+// Peers use this to detect a log that was restored from a backup. Such a log may grow past the end
+// of the original, so its length does not reveal it. But a different run wrote its records, much as
+// a different term does in Raft.
 import type { Lsn } from "./core.ts";
 
-/** A node's last runs, oldest first: each with a random name, and the end of the log when it started. */
+/** A node's latest runs, oldest first. Each has a random id and the last LSN at its start. */
 export type RunHistory = readonly (readonly [run: string, after: Lsn])[];
 
-/** They must fit into a hello. */
+/** The history must fit into a hello frame. */
 const MAX_RUNS = 64;
 
 export const isRunHistory = (value: unknown): value is RunHistory =>
   Array.isArray(value) &&
   value.every(
-    (one) => Array.isArray(one) && typeof one[0] === "string" && Number.isSafeInteger(one[1]),
+    (entry) =>
+      Array.isArray(entry) && typeof entry[0] === "string" && Number.isSafeInteger(entry[1]),
   );
 
-/** Runs that wrote nothing are dropped, so that a node which fails again and again does not push out the others. */
-export const appendRun = (starts: RunHistory, run: string, after: Lsn): RunHistory =>
-  [...starts.filter(([, lsn]) => lsn < after), [run, after] as const].slice(-MAX_RUNS);
+/** Drops runs that wrote nothing, so that a crash loop does not push out the useful entries. */
+export const appendRun = (history: RunHistory, run: string, after: Lsn): RunHistory =>
+  [...history.filter(([, lsn]) => lsn < after), [run, after] as const].slice(-MAX_RUNS);
 
-/** Undefined if the record is older than all of them. */
-export const findWritingRun = (starts: RunHistory | undefined, lsn: Lsn): string | undefined =>
-  starts?.findLast(([, after]) => after < lsn)?.[0];
+/** Returns the run that wrote a record, or undefined if the record predates the history. */
+export const findWritingRun = (history: RunHistory | undefined, lsn: Lsn): string | undefined =>
+  history?.findLast(([, after]) => after < lsn)?.[0];

@@ -1,10 +1,13 @@
+// Session ids, which identify a client so that nodes can recognize its repeated requests.
 import { randomBytes } from "node:crypto";
 
-/** Tells sessions of this release from earlier ones, which were UUIDs: logs that hold those must replay as they did. */
+/**
+ * Distinguishes current ids from the UUIDs of earlier releases, whose logs must replay as before.
+ */
 const SESSION_PREFIX = "~";
 
-/** Short, since each entry of a log names it. */
+/** The id is short, because every entry of a replicated log contains it. */
 export const createSessionId = (): string => SESSION_PREFIX + randomBytes(15).toString("base64url");
 
-/** Whether a log may drop a request of this session that comes far later than those after it. */
+/** Whether a replicated log may ignore a request of this session that arrives far out of order. */
 export const mayDropLateRequests = (session: string): boolean => session.startsWith(SESSION_PREFIX);

@@ -1,12 +1,12 @@
-// How a node is, for whoever operates it.
+// The status report of a node, as `quorate status` and the metrics endpoint show it.
 
-/** What a core can say of its state. */
+/** The part of the status that the protocol supplies. */
 export interface CoreStatus {
-  /** What the node does in its cluster, in a word: leader, follower, replica. */
+  /** The node's role in one word, such as leader, follower or replica. */
   readonly role: string;
-  /** By how many entries or keys other nodes are behind, as far as this node knows. */
+  /** How many entries or keys each peer lags behind, as far as this node knows. */
   readonly behind?: Readonly<Record<string, number>>;
-  /** Whatever else helps an operator: a term, a number of keys. */
+  /** Other values that help an operator, such as the term or the number of keys. */
   readonly also?: Readonly<Record<string, string | number>>;
 }
 
@@ -14,12 +14,13 @@ export interface PeerStatus {
   readonly address: string;
   /** Whether this node can send to it at the moment. */
   readonly connected: boolean;
-  /** Messages for it that have not left, and those that gave way to newer ones. */
+  /** The number of messages queued for the peer. */
   readonly waiting: number;
+  /** The number of messages dropped because the queue was full. */
   readonly dropped: number;
-  /** Of the leader of a replicated log. */
+  /** How many entries the peer lags behind. The leader of a replicated log reports this. */
   readonly behind?: number;
-  /** Since its last heartbeat: 0 or 1 for a peer that keeps up. Earlier releases do not tell. */
+  /** The time since its last heartbeat: 0 or 1 for a healthy peer. Earlier releases omit it. */
   readonly silentSeconds?: number;
 }
 
@@ -31,23 +32,26 @@ export interface NodeStatus extends Partial<CoreStatus> {
   readonly cluster: string;
   readonly incarnation: string;
   readonly address: string;
+  /** The node's uptime. */
   readonly seconds: number;
   readonly peers: Readonly<Record<string, PeerStatus>>;
   readonly log: {
-    /** The number of the last record, and of the last that is on disk. */
+    /** The number of the last appended record. */
     readonly last: number;
+    /** The number of the last record that is on disk. */
     readonly durable: number;
-    /** Batches of records since the start, each with one fdatasync. Earlier releases do not tell. */
+    /** Batches written since the start, each with one fdatasync. Earlier releases omit it. */
     readonly syncs?: number;
-    /** Of all files in the node's folder. */
+    /** The total size of the files in the node's folder. */
     readonly bytes: number;
   };
   readonly requests: {
+    /** The number of requests received since the start. */
     readonly taken: number;
     readonly answered: number;
-    /** Clients that are connected. */
+    /** The number of connected clients. */
     readonly clients: number;
   };
-  /** Inputs that the node could make nothing of. */
+  /** The number of inputs that the protocol rejected as invalid. */
   readonly rejected: number;
 }

@@ -1,4 +1,5 @@
-// What a client can ask of the cluster itself, whatever state machine it carries.
+// The administrative commands of a replicated log, which list and change its members and move its
+// leadership. They are added to those of whatever state machine it carries.
 import { z } from "zod";
 import { parseAddress } from "../../runtime/tcp/address.ts";
 import { node } from "../fields.ts";
@@ -16,22 +17,20 @@ const address = z.string().refine(isAddress, "expected host:port, for example 12
 
 export const clusterCommands = {
   members: {},
-  /** Answered once the node has caught up and has a vote. With another address for a member: it has moved. */
+  /** Is answered once the node has caught up and can vote. For a member, it updates the address. */
   "add-member": {
     id: node.describe("name of the new node"),
-    address: address.describe("where the others reach it, as host:port"),
+    address: address.describe("address of the new node, as host:port"),
   },
-  "remove-member": { id: node.describe("name of the node that leaves") },
-  /** The new node is added first, and the other one leaves once that has a vote. */
+  "remove-member": { id: node.describe("name of the node to remove") },
+  /** Adds the new node first, and removes the old one once the new one can vote. */
   "replace-member": {
-    id: node.describe("name of the node that leaves"),
+    id: node.describe("name of the node to remove"),
     by: node.describe("name of the new node"),
-    address: address.describe("where the others reach the new node, as host:port"),
+    address: address.describe("address of the new node, as host:port"),
   },
   "transfer-leadership": {
-    to: node
-      .optional()
-      .describe("the node that is to lead (default: the one that has most of the log)"),
+    to: node.optional().describe("name of the new leader (default: the node with the longest log)"),
   },
 };
 
@@ -47,7 +46,7 @@ export const clusterResults = {
 export type ClusterCommand = Union<typeof clusterCommands>;
 export type ClusterResult = Union<typeof clusterResults>;
 
-/** A state machine that uses one of these names itself keeps it, and goes without these commands. */
+/** A state machine that uses any of these names keeps it, and gets no cluster commands. */
 const hasNoNameClash = ({ commands, results }: AnyStateMachine): boolean =>
   !Object.keys(clusterCommands).some((type) => type in commands) &&
   !Object.keys(clusterResults).some((type) => type in results);

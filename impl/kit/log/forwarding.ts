@@ -1,8 +1,9 @@
 // Forwards client requests to the leader of a replicated log.
 //
-// A client may ask any node. That node keeps the request until it is answered, and sends it to the leader: at once, whenever
-// the leader changes, and on a timer, because the message or the leader may be lost. `createForwarder` holds this logic, and a
-// protocol supplies what differs. `logForwarder` is ready for protocols in which every node applies the log and answers its own
+// A client may ask any node. That node keeps the request until it is answered, and sends it to the
+// leader: at once, whenever the leader changes, and on a timer, because the message or the leader
+// may be lost. `createForwarder` holds this logic, and a protocol supplies what differs.
+// `logForwarder` is ready for protocols in which every node applies the log and answers its own
 // clients.
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
@@ -38,7 +39,7 @@ export interface ForwarderOptions<N, P> {
   readonly settle?: (node: N, pending: P) => boolean;
   /** The time between retries. The default is 500 to 1,000 ms. */
   readonly retryMs?: (node: N) => IntervalMs;
-  /** Runs for each request when the timer fires, and says whether to send it again. By default all are sent. */
+  /** Decides for each request whether to resend it when the timer fires. By default all are. */
   readonly shouldRetry?: (pending: P) => boolean;
 }
 
@@ -90,7 +91,7 @@ interface WaitingNode {
   readonly state: { readonly waiting: Record<string, PendingRequest> };
 }
 
-/** Stores pending requests in `state.waiting`, keyed by `nameOf`. */
+/** Stores pending requests in `state.waiting`, keyed by `requestKey`. */
 export const waitingByName = {
   add: (node: WaitingNode, pending: PendingRequest): void => {
     node.state.waiting[requestKey(pending.request)] = pending;
@@ -98,7 +99,7 @@ export const waitingByName = {
   list: (node: WaitingNode): PendingRequest[] => Object.values(node.state.waiting),
 };
 
-/** Neither a forwarded request nor the result of a committed one has to wait for this node's disk. */
+/** Neither a forwarded request nor a committed result has to wait for this node's disk. */
 const early = { early: true } as const;
 
 /** A node that applies the log itself, and so learns the results of its clients' requests. */
@@ -110,7 +111,7 @@ export interface LogNode extends ForwardingNode {
   reply(request: RequestId, result: never, options: typeof early): void;
 }
 
-/** Replies to a waiting client if its command has been applied. Returns whether the request is no longer pending. */
+/** Replies to a waiting client if its command was applied. Returns false if it is still pending. */
 export const answerIfKnown = (node: LogNode, name: string): boolean => {
   const { waiting, answered } = node.state;
   if (!(name in waiting)) return true;

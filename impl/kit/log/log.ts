@@ -1,19 +1,24 @@
-// The log in memory. Its beginning is dropped once it is committed: then the state machine stands for it.
+// The in-memory log of a replicated state machine. Its committed prefix can be dropped, since the
+// machine's state then stands for it.
+//
+// The rest of this folder is also shared by the replicated logs: sessions.ts applies each command
+// once, forwarding.ts sends requests to the leader, cluster-commands.ts declares the membership
+// commands, and prototypes.ts repairs a loaded snapshot.
 
-import type { NodeId, Member as Place } from "../../runtime/core.ts";
+import type { NodeId, Member as ClusterMember } from "../../runtime/core.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
 import { estimateSize } from "../values.ts";
 
-export interface Member extends Place {
-  /** Whoever joins has no vote until it has caught up. */
+export interface Member extends ClusterMember {
+  /** False for a learner: a new member cannot vote until it has caught up. */
   readonly votes: boolean;
   /** The member that leaves once this one has a vote. */
   readonly replaces?: NodeId | undefined;
 }
 
 export interface Configuration {
-  /** Of the entry that says it; 0 for the first members, and less as long as no disk says who they are. */
+  /** The index of its entry. It is 0 for the first members, and negative until they are on disk. */
   readonly index: number;
   readonly members: readonly Member[];
 }
@@ -22,24 +27,24 @@ export interface Entry {
   readonly term: number;
   readonly request?: RequestId | undefined;
   readonly command?: Tagged | undefined;
-  /** In place of one request: `count` of them. See bundle.ts. */
+  /** A batch of `count` requests in one entry, in place of `request` and `command`. */
   readonly bundle?: string | undefined;
   readonly count?: number | undefined;
-  /** Who belongs to the cluster from here on. */
+  /** The members of the cluster from this entry on. */
   readonly members?: readonly Member[] | undefined;
 }
 
-/** The entry of one request. */
+/** An entry that holds exactly one request. */
 export interface RequestEntry extends Entry {
   readonly request: RequestId;
   readonly command: Tagged;
 }
 
 export interface Log {
-  /** The last entry that was dropped. The first entry of all has index 1. */
+  /** The last entry that was dropped. Indexes start at 1. */
   base: { index: number; term: number };
   entries: Entry[];
-  /** What it says of the members: what is committed, and all that follows. Never empty. */
+  /** The last committed configuration and all later ones. It is never empty. */
   configurations: Configuration[];
 }
 
@@ -48,27 +53,30 @@ export const lastIndex = ({ base, entries }: Log): number => base.index + entrie
 export const entryAt = ({ base, entries }: Log, index: number): Entry | undefined =>
   entries[index - base.index - 1];
 
-/** The term of an entry; -1 where there is none, or no longer. */
+/** Returns the term of an entry, or -1 if it does not exist or was dropped. */
 export const termAt = (log: Log, index: number): number =>
   index === log.base.index ? log.base.term : (entryAt(log, index)?.term ?? -1);
 
 export const entriesFrom = (
   { base, entries }: Log,
   index: number,
-  most = entries.length,
-): Entry[] => entries.slice(index - base.index - 1, index - base.index - 1 + most);
+  maxCount = entries.length,
+): Entry[] => entries.slice(index - base.index - 1, index - base.index - 1 + maxCount);
 
-/** Limits count a bundle as the entries that it stands for. */
+/** Returns the number of requests in an entry, so that limits can count a batch by its size. */
 export const countAt = (log: Log, index: number): number => entryAt(log, index)?.count ?? 1;
 
-/** The last index that is followed by at least `count` requests up to `end`. It may lie before the log. */
+/**
+ * Returns the last index that is followed by at least `count` requests up to `end`. It may lie
+ * before the start of the log.
+ */
 export const indexBefore = (log: Log, end: number, count: number): number => {
   let [index, left] = [end, count];
   while (left > 0 && index > log.base.index) left -= countAt(log, index--);
   return index - Math.max(0, left);
 };
 
-/** Puts entries after `prevLogIndex`. Whatever followed it is gone. */
+/** Replaces everything after `prevLogIndex` with `entries`. */
 export const replaceAfter = (log: Log, prevLogIndex: number, entries: readonly Entry[]): void => {
   log.entries.length = Math.max(0, prevLogIndex - log.base.index);
   while (
@@ -89,28 +97,29 @@ export const dropUpTo = (log: Log, index: number): void => {
   log.base = { index, term };
 };
 
-/** The entry before all those of the term that is wrong here, so that one refusal is enough for each term. */
+/**
+ * Returns the index before the conflicting term's first entry. The leader then needs only one
+ * rejection per term to find where the logs agree (Raft paper, section 5.3).
+ */
 export const indexBeforeConflict = (log: Log, index: number): number => {
   if (index > lastIndex(log)) return lastIndex(log);
-  const wrong = termAt(log, index);
+  const conflictTerm = termAt(log, index);
   let at = index;
-  while (at > log.base.index && termAt(log, at) === wrong) at--;
+  while (at > log.base.index && termAt(log, at) === conflictTerm) at--;
   return at;
 };
 
-// How much of the log fits into one message.
-
-/** Characters of a message, roughly: in UTF-8 three times as many bytes at most, and a frame has 16 MiB. */
+/** The approximate characters per message. In UTF-8 that is at most 12 MiB, and a frame has 16. */
 const MAX_BATCH_SIZE = 2 ** 22;
 
-/** Some entries from an index on, at least one if there is one. */
-export const batchFrom = (log: Log, index: number, most: number): Entry[] => {
+/** Returns entries from `index` for one message: about `maxCount` requests, or what fits. */
+export const batchFrom = (log: Log, index: number, maxCount: number): Entry[] => {
   let end = index;
-  for (let left = most; left > 0 && end <= lastIndex(log); end++) left -= countAt(log, end);
+  for (let left = maxCount; left > 0 && end <= lastIndex(log); end++) left -= countAt(log, end);
   return limitToMessageSize(entriesFrom(log, index, end - index));
 };
 
-/** As many of them as fit into one message, at least one if there is one. */
+/** Returns the longest prefix that fits into one message, but never drops the first entry. */
 export const limitToMessageSize = <E extends Pick<Entry, "command" | "bundle">>(
   entries: E[],
 ): E[] => {

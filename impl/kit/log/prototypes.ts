@@ -1,10 +1,13 @@
 // A snapshot loses the prototypes of its objects when it is serialized. This restores them.
 
-/** Where the state machine began with objects that inherit nothing, it goes on with such: a key may be called `constructor`. */
-export const restorePrototypes = (first: unknown, value: unknown): unknown => {
-  if (!isObject(first) || !isObject(value) || Array.isArray(value)) return value;
-  if (Object.getPrototypeOf(first) === null) Object.setPrototypeOf(value, null);
-  for (const name of Object.keys(first)) restorePrototypes(first[name], value[name]);
+/**
+ * Removes the prototype of each object in `value` whose counterpart in the initial state has none.
+ * Such objects hold user keys, which may be called `constructor`.
+ */
+export const restorePrototypes = (initial: unknown, value: unknown): unknown => {
+  if (!isObject(initial) || !isObject(value) || Array.isArray(value)) return value;
+  if (Object.getPrototypeOf(initial) === null) Object.setPrototypeOf(value, null);
+  for (const name of Object.keys(initial)) restorePrototypes(initial[name], value[name]);
   return value;
 };
 

@@ -1,4 +1,9 @@
-// Which answers a replicated log remembers. It follows from the log alone, so all nodes forget the same ones at the same entry.
+// Applies each command of a replicated log only once, by remembering the results of each client
+// session (Raft paper, section 8).
+//
+// The table is bounded in two ways. A session keeps only its latest results, and a session that is
+// idle for a whole period loses them all. Both depend on the log alone, so all nodes forget the
+// same results at the same entry.
 
 import { mayDropLateRequests } from "../../runtime/session.ts";
 import { dictionary } from "../fields.ts";
@@ -7,39 +12,45 @@ import type { Tagged } from "../schema.ts";
 import { type AnyStateMachine, applyCommand } from "../state-machine.ts";
 import { deepCopy } from "../values.ts";
 
-/** By session and number. */
+/** The remembered results, by session and sequence number. */
 export type SessionTable = Record<string, Record<number, Tagged>>;
 
-/** Answers that are remembered of one session. */
 const MAX_RESULTS_PER_SESSION = 1_000;
-/** A period ends when the answers have grown by so many. Sessions that only replace their own answers do not end it. */
+/** A period ends when the table has grown by this much. Replacing a result is not growth. */
 const RESULTS_PER_PERIOD = 20_000;
 
 type Session = Record<number, Tagged> & {
-  /** The highest number, and the period of the last request. */
+  /** The highest sequence number so far. */
   latest?: number;
+  /** The period of the session's last request. */
   period?: number;
-  /** Answers up to this number were dropped while the session was idle. */
+  /** Results up to this number were dropped while the session was idle. */
   dropped?: number;
-  /** See `useRing`: the answers up to `latest`, each at its number modulo `MOST`. */
+  /** The results up to `latest`, indexed by number modulo the ring's length. See `useRing`. */
   ring?: (Tagged | null)[];
 };
 
 interface Periods {
   number: number;
+  /** The net number of results added in this period. */
   grown: number;
   /** The sessions that were used in this period, and in the one before. */
   used: string[];
   usedBefore: string[];
 }
 
-/** They lie among the sessions, so that every protocol's snapshots hold them. */
+/**
+ * Periods are stored under the empty session id, so that every protocol's snapshots include them.
+ */
 const getPeriods = (answered: SessionTable): Periods => {
   const holder: Session & { periods?: Periods } = (answered[""] ??= {});
   return (holder.periods ??= { number: 0, grown: 0, used: [], usedBefore: [] });
 };
 
-/** Nobody knows any more whether it was done. So it is not done now, and gets no answer: to its client the outcome is unknown. */
+/**
+ * Whether a request is too old to tell if it ran. It is then neither run nor answered, and its
+ * client reports the outcome as unknown.
+ */
 export const isForgotten = (
   { answered }: { readonly answered: SessionTable },
   { session, seq }: RequestId,
@@ -55,94 +66,101 @@ export const findResult = (
   answered: SessionTable,
   { session, seq }: RequestId,
 ): Tagged | undefined => {
-  const own: Session | undefined = answered[session];
-  if (own?.ring === undefined) return own?.[seq];
-  const { ring, latest = 0 } = own;
+  const results: Session | undefined = answered[session];
+  if (results?.ring === undefined) return results?.[seq];
+  const { ring, latest = 0 } = results;
   return (
-    own[seq] ??
+    results[seq] ??
     (seq <= latest && seq > latest - MAX_RESULTS_PER_SESSION
       ? (ring[seq % MAX_RESULTS_PER_SESSION] ?? undefined)
       : undefined)
   );
 };
 
-/** After `makeRoom`, which frees its place in a ring. */
+/** Call `evictOldResults` first, which frees the result's slot in a ring. */
 export const storeResult = (
   answered: SessionTable,
   { session, seq }: RequestId,
   result: Tagged,
 ): void => {
-  const own: Session = answered[session];
-  if (own.ring === undefined) own[seq] = result;
-  else own.ring[seq % MAX_RESULTS_PER_SESSION] = result;
+  const results: Session = answered[session];
+  if (results.ring === undefined) results[seq] = result;
+  else results.ring[seq % MAX_RESULTS_PER_SESSION] = result;
 };
 
 /**
- * Moves the answers of a busy session into a list, since V8 is slow to add and delete large numbers as keys. Whoever calls this must
- * read them by `answerTo`, and store or send them by `withoutRings`.
+ * Moves a busy session's results into a ring buffer, because V8 is slow to add and delete large
+ * integer keys. The caller must then read results with `findResult`, and pass the table through
+ * `withoutRings` before storing or sending it.
  */
 export const useRing = (answered: SessionTable, session: string): void => {
-  const own: Session | undefined = answered[session];
-  if (own?.latest === undefined || own.latest <= MAX_RESULTS_PER_SESSION || own.ring !== undefined)
+  const results: Session | undefined = answered[session];
+  if (
+    results?.latest === undefined ||
+    results.latest <= MAX_RESULTS_PER_SESSION ||
+    results.ring !== undefined
+  )
     return;
   const ring: (Tagged | null)[] = Array.from({ length: MAX_RESULTS_PER_SESSION }, () => null);
-  for (let seq = own.latest - MAX_RESULTS_PER_SESSION + 1; seq <= own.latest; seq++) {
-    if (own[seq] === undefined || own[seq].type === "begun") continue;
-    ring[seq % MAX_RESULTS_PER_SESSION] = own[seq];
-    delete own[seq];
+  for (let seq = results.latest - MAX_RESULTS_PER_SESSION + 1; seq <= results.latest; seq++) {
+    if (results[seq] === undefined || results[seq].type === "begun") continue;
+    ring[seq % MAX_RESULTS_PER_SESSION] = results[seq];
+    delete results[seq];
   }
-  // A new object has no table of numbers left to search.
-  answered[session] = Object.fromEntries([...Object.entries(own), ["ring", ring]]) as Session;
+  // A fresh object drops V8's emptied table of integer keys, which lookups would still search.
+  answered[session] = Object.fromEntries([...Object.entries(results), ["ring", ring]]) as Session;
 };
 
-/** All answers by their numbers, as every release reads them. */
+/** Returns the table keyed by sequence number only, which is the form that all releases read. */
 export const withoutRings = (answered: SessionTable): SessionTable =>
-  Object.fromEntries(Object.entries(answered).map(([session, own]) => [session, withoutRing(own)]));
+  Object.fromEntries(
+    Object.entries(answered).map(([session, results]) => [session, withoutRing(results)]),
+  );
 
-const withoutRing = (own: Session): Session => {
-  if (own.ring === undefined) return own;
-  const { ring, ...rest }: Session = own;
-  const { latest = 0 } = own;
+const withoutRing = (results: Session): Session => {
+  if (results.ring === undefined) return results;
+  const { ring, ...rest }: Session = results;
+  const { latest = 0 } = results;
   for (let seq = latest - MAX_RESULTS_PER_SESSION + 1; seq <= latest; seq++) {
-    const result = own.ring[seq % MAX_RESULTS_PER_SESSION];
+    const result = results.ring[seq % MAX_RESULTS_PER_SESSION];
     if (result !== null) rest[seq] ??= result;
   }
   return rest;
 };
 
-/** This request was answered: drops the answers that are too old now. */
+/** Records that a request was answered, and drops the results that are now too old. */
 export const evictOldResults = (
   answered: SessionTable,
   { session, seq }: RequestId,
   isNew: boolean,
 ): void => {
-  const own: Session = answered[session];
-  if (!mayDropLateRequests(session)) return void delete own[seq - MAX_RESULTS_PER_SESSION];
+  const results: Session = answered[session];
+  if (!mayDropLateRequests(session)) return void delete results[seq - MAX_RESULTS_PER_SESSION];
   const periods = getPeriods(answered);
-  const { latest = 0, ring } = own;
+  const { latest = 0, ring } = results;
   if (isNew) periods.grown++;
   for (
     let old = Math.max(0, latest - MAX_RESULTS_PER_SESSION + 1);
     old <= Math.min(latest, seq - MAX_RESULTS_PER_SESSION);
     old++
   ) {
-    const isKeyed = own[old] !== undefined;
+    const isKeyed = results[old] !== undefined;
     if (isKeyed || ring?.[old % MAX_RESULTS_PER_SESSION]) periods.grown--;
-    if (isKeyed) delete own[old];
+    if (isKeyed) delete results[old];
     if (ring !== undefined) ring[old % MAX_RESULTS_PER_SESSION] = null;
   }
-  own.latest = Math.max(latest, seq);
-  if (own.period !== periods.number) periods.used.push(session);
-  own.period = periods.number;
+  results.latest = Math.max(latest, seq);
+  if (results.period !== periods.number) periods.used.push(session);
+  results.period = periods.number;
   if (periods.grown >= RESULTS_PER_PERIOD) endPeriod(answered, periods);
 };
 
-/** Of a session that was idle for the whole period one number stays, or its requests could be done again. */
+/** Drops the results of idle sessions. Each keeps its last number, so no request can run twice. */
 const endPeriod = (answered: SessionTable, periods: Periods): void => {
   for (const name of periods.usedBefore) {
     const session: Session = answered[name];
     if (session.period === periods.number) continue;
-    // Raft's changes of members do not ask whether they are forgotten.
+    // Keep Raft's membership changes, because their code does not call `isForgotten`.
     const changes = Object.entries(answered[name]).filter(([, { type }]) => type === "begun");
     answered[name] = Object.fromEntries([...changes, ["dropped", session.latest]]);
   }
@@ -154,12 +172,12 @@ const endPeriod = (answered: SessionTable, periods: Periods): void => {
   });
 };
 
-// Applies the commands of a replicated log. The results are remembered, so a request that arrives twice runs only once.
-
 /** The key of a request in a table. */
 export const requestKey = ({ session, seq }: RequestId): string => `${seq} ${session}`;
 
-/** Does what an entry says, once, and gives the answer, unless that is forgotten. */
+/**
+ * Applies a command unless it ran before. Returns its result, or undefined if that is forgotten.
+ */
 export const applyOnce = (
   state: { machine: unknown; answered: SessionTable },
   machine: AnyStateMachine,
@@ -170,10 +188,10 @@ export const applyOnce = (
   if (isForgotten(state, request)) return undefined;
   const { answered } = state;
   answered[request.session] ??= dictionary();
-  const before = findResult(answered, request);
-  // The state machine may keep what it is given, and edit it. It may also answer with a part of its state, which changes later.
-  const result = before ?? deepCopy(applyCommand(machine, state.machine, copy(command)));
-  evictOldResults(answered, request, before === undefined);
-  if (before === undefined) storeResult(answered, request, result);
+  const earlier = findResult(answered, request);
+  // Copy both ways: the machine may keep and edit the command, or return a part of its state.
+  const result = earlier ?? deepCopy(applyCommand(machine, state.machine, copy(command)));
+  evictOldResults(answered, request, earlier === undefined);
+  if (earlier === undefined) storeResult(answered, request, result);
   return result;
 };

@@ -1,12 +1,14 @@
+// Slows senders down to the speed of the disk. Without this, inputs could arrive faster than their
+// records are written, and fill the memory.
 import type { Transport } from "../tcp/transport.ts";
 
-/** Slows senders down to the speed of the disk: what the network could bring has no limit, and memory has. */
+/** Pauses reading when the backlog exceeds a limit, and resumes at half of the limit. */
 export interface Backpressure {
-  /** An input of so many bytes was taken, after which so many records are not on disk. */
+  /** Reports an input of `bytes` bytes, after which `pending` records are not on disk. */
   took(bytes: number, pending: number): void;
-  /** A sync has ended, after which so many records are not on disk. */
+  /** Reports a finished sync, after which `pending` records are not on disk. */
   synced(pending: number): void;
-  /** Nothing is read any more. */
+  /** Pauses reading permanently, for shutdown. */
   hold(): void;
 }
 
@@ -17,35 +19,35 @@ const MAX_PENDING_BYTES = 64 * 2 ** 20;
 type PausableInput = Pick<Transport<any>, "pause" | "resume">;
 
 export const createBackpressure = (
-  tap: PausableInput,
-  mostRecords: number = MAX_PENDING_RECORDS,
-  mostBytes: number = MAX_PENDING_BYTES,
+  input: PausableInput,
+  maxRecords: number = MAX_PENDING_RECORDS,
+  maxBytes: number = MAX_PENDING_BYTES,
 ): Backpressure => {
-  // Bytes of inputs whose records the running sync is about to write, and of those that came since it began.
-  let [written, since] = [0, 0];
-  let [paused, held] = [false, false];
+  // The bytes of the inputs that the current sync covers, and of those that arrived after it began.
+  let [syncingBytes, queuedBytes] = [0, 0];
+  let [paused, isHeld] = [false, false];
 
-  const consider = (pending: number): void => {
-    if (pending === 0) [written, since] = [0, 0];
-    const load = Math.max(pending / mostRecords, (written + since) / mostBytes);
-    if (held || (paused ? load > 0.5 : load <= 1)) return;
+  const update = (pending: number): void => {
+    if (pending === 0) [syncingBytes, queuedBytes] = [0, 0];
+    const load = Math.max(pending / maxRecords, (syncingBytes + queuedBytes) / maxBytes);
+    if (isHeld || (paused ? load > 0.5 : load <= 1)) return;
     paused = !paused;
-    if (paused) tap.pause();
-    else tap.resume();
+    if (paused) input.pause();
+    else input.resume();
   };
 
   return {
     took: (bytes, pending) => {
-      since += bytes;
-      consider(pending);
+      queuedBytes += bytes;
+      update(pending);
     },
     synced: (pending) => {
-      [written, since] = [since, 0];
-      consider(pending);
+      [syncingBytes, queuedBytes] = [queuedBytes, 0];
+      update(pending);
     },
     hold: () => {
-      held = true;
-      tap.pause();
+      isHeld = true;
+      input.pause();
     },
   };
 };

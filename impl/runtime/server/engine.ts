@@ -1,5 +1,5 @@
-// A node at work: what comes in is handed to its core, and what its host lets out is done. What a core may want is checked by the
-// same rules as in the explorer and the simulator.
+// The event loop of a running node. It passes inputs to the core, performs the effects, and syncs
+// the log. Effects are validated by the same rules as in the transition system and the simulator.
 import { randomInt } from "node:crypto";
 import type { Durable, Effect, Input, NodeId, Protocol, Step } from "../core.ts";
 import type { Driver } from "../driver.ts";
@@ -8,72 +8,79 @@ import type { Log } from "../wal/log.ts";
 import { LiveHost } from "./live-host.ts";
 import { createTimers } from "./timers.ts";
 
+/** The log, the network and the callbacks that an engine uses. */
 export interface EngineContext<P extends Protocol> {
   readonly log: Pick<Log<P>, "append" | "sync" | "discard">;
-  /** Never to itself. */
+  /** Sends to a peer. The engine delivers messages to this node itself. */
   send(to: NodeId, message: P["message"]): void;
   reply(session: string, seq: number, result: P["result"]): void;
   rejected(from: NodeId, why: string): void;
-  /** A sync has ended, after which so many records are still to be written. */
+  /** Called after each sync, with the number of records that are still not on disk. */
   synced?(pending: number): void;
-  /** After each step of the core, before anything that it wants is done; the input of its boot is `undefined`. */
+  /**
+   * Called after each step, before its effects are performed. For the boot, `input` is undefined.
+   */
   stepped?(input: Input<P> | undefined, effects: readonly Effect<P>[], state: P["state"]): void;
-  /** The disk failed, or the core broke its contract: told once, and nothing leaves the node any more. */
+  /** Called once if the disk fails or the core breaks its contract. Nothing is sent afterward. */
   failed(error: unknown): void;
 }
 
 export interface Engine<P extends Protocol> {
   take(input: Extract<Input<P>, { kind: "message" | "request" }>): void;
-  /** Takes nothing more. Done when all that was taken is durable, and what waited for that has left; or at a failure. */
+  /**
+   * Stops taking inputs. Resolves when the log is durable and all output has left, or on failure.
+   */
   drain(): Promise<void>;
-  /** At once, with nothing more written and nothing let out. */
+  /** Stops immediately, without writing or sending anything more. */
   halt(): void;
-  /** Records that are not on disk yet. */
+  /** The number of records that are not on disk yet. */
   readonly pending: number;
   readonly state: P["state"];
 }
 
-/** Boots a core from what its disk holds. What goes wrong at that is thrown, later it is told to `failed`. */
+/** Boots a core from its log. A failed boot throws, and later failures go to `context.failed`. */
 export const startEngine = <P extends Protocol>(
-  untraced: Driver<P>,
+  baseDriver: Driver<P>,
   self: NodeId,
   { lsn, records }: Durable<P>,
-  around: EngineContext<P>,
+  context: EngineContext<P>,
 ): Engine<P> => {
-  const driver = around.stepped ? withTracing(untraced, around.stepped) : untraced;
+  const driver = context.stepped ? withTracing(baseDriver, context.stepped) : baseDriver;
   let phase: "working" | "draining" | "halted" = "working";
   let syncing: Promise<void> | undefined;
-  const clock = createTimers<P["timer"]>((timer) => guarded(() => hand({ kind: "timer", timer })));
+  const timers = createTimers<P["timer"]>((timer) =>
+    runGuarded(() => handleInput({ kind: "timer", timer })),
+  );
   let discarded = lsn - records.length;
   const host = new LiveHost<P>(driver.name, self, driver.nodes, lsn, {
-    append: (added) => void around.log.append(added),
+    append: (added) => void context.log.append(added),
     setTimer: (timer, milliseconds) => {
-      if (phase === "working") clock.set(timer, milliseconds);
+      if (phase === "working") timers.set(timer, milliseconds);
     },
-    cancelTimer: clock.cancel,
-    rejected: around.rejected,
+    cancelTimer: timers.cancel,
+    rejected: context.rejected,
     discard: (upTo) => {
       if (upTo <= discarded) return;
       discarded = upTo;
-      around.log.discard(upTo).catch(fail);
+      context.log.discard(upTo).catch(fail);
     },
   });
   let state: P["state"];
 
   const halt = (): void => {
     phase = "halted";
-    clock.cancelAll();
+    timers.cancelAll();
   };
 
   const fail = (error: unknown): void => {
     if (isHalted()) return;
     halt();
-    around.failed(error);
+    context.failed(error);
   };
 
   const isHalted = () => phase === "halted";
 
-  const guarded = (work: () => void): void => {
+  const runGuarded = (work: () => void): void => {
     if (isHalted()) return;
     try {
       work();
@@ -82,15 +89,16 @@ export const startEngine = <P extends Protocol>(
     }
   };
 
-  /** Does what a step wants, and answers what it chooses, before anything else is handed to the core. */
-  const settle = (first: Step<P>, before: readonly OutgoingEffect<P>[] = []): void => {
+  /** Performs a step's effects and answers its choices, before the core gets any other input. */
+  const runStep = (first: Step<P>, released: readonly OutgoingEffect<P>[] = []): void => {
     let step = first;
-    // Before the step sets its timers: a socket is written at the end of the turn, and must not wait for them.
-    for (const effect of before) release(effect);
+    // Send these before the step sets timers. Sockets are flushed at the end of the event loop's
+    // turn, and the flush must not queue behind those timers.
+    for (const effect of released) release(effect);
     for (;;) {
-      const wanted = host.perform(step);
+      const outgoing = host.perform(step);
       state = step.state;
-      for (const effect of wanted) release(effect);
+      for (const effect of outgoing) release(effect);
       const { choice } = host;
       if (!choice) break;
       host.choice = undefined;
@@ -104,28 +112,28 @@ export const startEngine = <P extends Protocol>(
   };
 
   const release = (effect: OutgoingEffect<P>): void => {
-    if (effect.kind === "reply") around.reply(effect.session, effect.seq, effect.result);
-    else if (effect.to !== self) around.send(effect.to, effect.message);
-    // A node hears itself as it hears others: later, not in the middle of a step.
+    if (effect.kind === "reply") context.reply(effect.session, effect.seq, effect.result);
+    else if (effect.to !== self) context.send(effect.to, effect.message);
+    // A message to this node arrives later, like any other, and never in the middle of a step.
     else
       setImmediate(() =>
-        guarded(() => hand({ kind: "message", from: self, message: effect.message })),
+        runGuarded(() => handleInput({ kind: "message", from: self, message: effect.message })),
       );
   };
 
-  const hand = (input: Extract<Input<P>, { kind: "message" | "request" | "timer" }>): void =>
-    settle(driver.step(self, state, input));
+  const handleInput = (input: Extract<Input<P>, { kind: "message" | "request" | "timer" }>): void =>
+    runStep(driver.step(self, state, input));
 
-  /** What is appended while one sync runs waits for the next, and shares it. */
+  /** Group commit: all records appended during one sync share the next one. */
   const syncAll = async (): Promise<void> => {
     try {
       while (!isHalted() && host.pending > 0) {
-        const upTo = await around.log.sync();
+        const upTo = await context.log.sync();
         if (isHalted()) break;
-        // What waited for the disk leaves first, and then the core hears of it.
-        const waited = host.sync(upTo);
-        settle(driver.step(self, state, { kind: "durable", lsn: upTo }), waited);
-        around.synced?.(host.pending);
+        // The output that waited for the disk leaves before the effects of the `durable` input.
+        const released = host.sync(upTo);
+        runStep(driver.step(self, state, { kind: "durable", lsn: upTo }), released);
+        context.synced?.(host.pending);
       }
     } catch (error) {
       fail(error);
@@ -134,14 +142,14 @@ export const startEngine = <P extends Protocol>(
   };
 
   const drain = async (): Promise<void> => {
-    clock.endTurn();
+    timers.endTurn();
     if (phase === "working") phase = "draining";
-    clock.cancelAll();
+    timers.cancelAll();
     while (!isHalted() && host.pending > 0) await syncing;
   };
 
   try {
-    settle(driver.boot(self, { lsn, records }));
+    runStep(driver.boot(self, { lsn, records }));
   } catch (error) {
     // No timer may fire for a node that never ran.
     halt();
@@ -149,7 +157,7 @@ export const startEngine = <P extends Protocol>(
   }
   return {
     take: (input) => {
-      if (phase === "working") guarded(() => hand(input));
+      if (phase === "working") runGuarded(() => handleInput(input));
     },
     drain,
     halt,
@@ -162,20 +170,20 @@ export const startEngine = <P extends Protocol>(
   };
 };
 
-/** A driver whose every step is told, as it was taken. */
+/** Wraps a driver so that every step is reported to `onStep`. */
 const withTracing = <P extends Protocol>(
   driver: Driver<P>,
-  tell: NonNullable<EngineContext<P>["stepped"]>,
+  onStep: NonNullable<EngineContext<P>["stepped"]>,
 ): Driver<P> => ({
   ...driver,
   boot: (node, disk) => {
     const step = driver.boot(node, disk);
-    tell(undefined, step.effects, step.state);
+    onStep(undefined, step.effects, step.state);
     return step;
   },
   step: (node, state, input) => {
     const step = driver.step(node, state, input);
-    tell(input, step.effects, step.state);
+    onStep(input, step.effects, step.state);
     return step;
   },
 });

@@ -1,4 +1,5 @@
-// Requests of this process to its own node. They need no connection, but are held to the same rules as those that come over one.
+// A client for the node in this process. Its requests skip the network, but have the same limits
+// and validation as those of a remote client.
 import type { Protocol } from "../core.ts";
 import { MAX_TIMEOUT_MS } from "../deadlines.ts";
 import { RequestTable } from "../request-table.ts";
@@ -9,9 +10,9 @@ import { RequestFailed } from "../tcp/request-failed.ts";
 export interface LocalClient<P extends Protocol> {
   /** Rejects with `RequestFailed` when there is no answer. */
   request(command: P["command"], timeoutMs?: number): Promise<P["result"]>;
-  /** Whether it was an answer to one of these requests. */
+  /** Delivers a reply. Returns false if the session is not this client's. */
   answered(session: string, seq: number, result: P["result"]): boolean;
-  /** No answer comes any more. */
+  /** Fails all pending and future requests with this reason. */
   end(why: string): void;
 }
 
@@ -29,57 +30,57 @@ export const createLocalClient = <P extends Protocol>({
   take,
   requestBytes,
 }: LocalClientOptions<P>): LocalClient<P> => {
-  const own = createSessionId();
+  const ownSession = createSessionId();
   const pending = new RequestTable<{
     answer(result: P["result"]): void;
     fail(why: string): void;
   }>();
-  let last = 0;
-  let ended: string | undefined;
+  let lastSeq = 0;
+  let endReason: string | undefined;
   return {
-    request: (asked, timeoutMs = 10_000) =>
+    request: (original, timeoutMs = 10_000) =>
       new Promise((resolve, reject) => {
-        const seq = ++last;
-        if (ended !== undefined) throw new RequestFailed(seq, "not-sent", ended);
-        const bytes = encodePayload(asked, MAX_DEPTH.request);
+        const seq = ++lastSeq;
+        if (endReason !== undefined) throw new RequestFailed(seq, "not-sent", endReason);
+        const bytes = encodePayload(original, MAX_DEPTH.request);
         if (bytes.length > requestBytes)
           throw new RequestFailed(
             seq,
             "refused",
-            `the request has ${bytes.length} bytes; the most is ${requestBytes}`,
+            `the request has ${bytes.length} bytes, but the limit is ${requestBytes}`,
           );
-        // A copy, as if it had been sent: the caller may change what it gave.
+        // Decode a copy, as a remote node would, because the caller may modify its object later.
         const command = decodePayload(bytes, MAX_DEPTH.request);
         if (!isCommand(command))
           throw new RequestFailed(
             seq,
             "refused",
-            `not a command: ${JSON.stringify(asked).slice(0, 100)}`,
+            `not a command: ${JSON.stringify(original).slice(0, 100)}`,
           );
-        const limit = Math.min(timeoutMs, MAX_TIMEOUT_MS);
-        const settle = (): void => {
+        const limitMs = Math.min(timeoutMs, MAX_TIMEOUT_MS);
+        const cleanUp = (): void => {
           clearTimeout(timer);
           pending.delete(seq);
         };
         const fail = (why: string): void => {
-          settle();
+          cleanUp();
           reject(new RequestFailed(seq, "unknown", why));
         };
-        const timer = setTimeout(() => fail(`no answer within ${limit} ms`), limit);
+        const timer = setTimeout(() => fail(`no answer within ${limitMs} ms`), limitMs);
         const answer = (result: P["result"]): void => {
-          settle();
+          cleanUp();
           resolve(decodePayload(encodePayload(result)) as P["result"]);
         };
         pending.add(seq, { answer, fail });
-        take({ session: own, seq, command }, bytes.length);
+        take({ session: ownSession, seq, command }, bytes.length);
       }),
     answered: (session, seq, result) => {
-      if (session !== own) return false;
+      if (session !== ownSession) return false;
       pending.get(seq)?.answer(result);
       return true;
     },
     end: (why) => {
-      ended = why;
+      endReason = why;
       for (const { fail } of [...pending.values()]) fail(why);
     },
   };

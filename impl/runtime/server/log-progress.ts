@@ -1,3 +1,9 @@
+// Two small files beside the log, which help to detect a log that was truncated or restored from a
+// backup. Such a log has lost promises that its node made.
+//
+// One file holds how far each node's log is known to have been durable, including this node's. It
+// is written without a sync, since losing an update only makes the check less strict. The other
+// holds this node's run history (see ../run-history.ts).
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { readFile, rename, writeFile } from "node:fs/promises";
@@ -7,21 +13,18 @@ import { appendRun, isRunHistory, type RunHistory } from "../run-history.ts";
 import { replaceFile } from "../wal/files.ts";
 import { realFiles } from "../wal/real-files.ts";
 
-// How far the logs of a cluster's nodes are known to have been on disk, this node's own included. A log that ends before that was cut,
-// or is an older copy, and has forgotten what its node promised. Kept beside the log, and written without waiting for the disk: what
-// is lost of it makes the check less strict, never wrong.
-
+/** The highest durable record that is known of each incarnation. */
 export interface LogProgress {
-  /** 0 where nothing is known of this incarnation. */
+  /** Returns 0 for an unknown incarnation. */
   of(incarnation: string): Lsn;
-  /** The run that wrote that record, if the node told. */
+  /** Returns the run that wrote that record, if the node reported it. */
   writer(incarnation: string): string | undefined;
   note(node: NodeId, incarnation: string, lsn: Lsn, writer?: string): void;
-  /** What was noted is written, as far as the disk takes it. */
+  /** Resolves when all updates have been written, or have failed to be. */
   written(): Promise<void>;
 }
 
-/** A log has its folder to itself, but for what begins with a dot. */
+/** The name starts with a dot, because the log rejects any other unknown file in its folder. */
 const PROGRESS_FILE = ".reached.json";
 
 type ProgressEntries = Readonly<
@@ -31,30 +34,30 @@ type ProgressEntries = Readonly<
 export const openLogProgress = (data: string): LogProgress => {
   const file = join(data, PROGRESS_FILE);
   const known = new Map(Object.entries(readProgress(file)));
-  const entryOf = (incarnation: string) => [...known.values()].find(([one]) => one === incarnation);
-  const of = (incarnation: string): Lsn => entryOf(incarnation)?.[1] ?? 0;
-  let isNew = false;
+  const findEntry = (incarnation: string) => [...known.values()].find(([id]) => id === incarnation);
+  const of = (incarnation: string): Lsn => findEntry(incarnation)?.[1] ?? 0;
+  let isDirty = false;
   let writing: Promise<void> | undefined;
-  /** Not in one go with the node's work: a file system may hold up a rename until the disk has written other things. */
+  /** Asynchronous, because a file system may block a rename until it has written other data. */
   const write = async (): Promise<void> => {
-    while (isNew) {
-      isNew = false;
+    while (isDirty) {
+      isDirty = false;
       try {
         await writeFile(`${file}.new`, JSON.stringify(Object.fromEntries(known)));
         await rename(`${file}.new`, file);
       } catch {
-        // A disk that is full or gone is for the log to report.
+        // The log reports a disk that is full or missing.
       }
     }
     writing = undefined;
   };
   return {
     of,
-    writer: (incarnation) => entryOf(incarnation)?.[2],
+    writer: (incarnation) => findEntry(incarnation)?.[2],
     note: (node, incarnation, lsn, writer) => {
       if (lsn <= of(incarnation)) return;
       known.set(node, writer === undefined ? [incarnation, lsn] : [incarnation, lsn, writer]);
-      isNew = true;
+      isDirty = true;
       writing ??= write();
     },
     written: async () => writing,
@@ -63,9 +66,9 @@ export const openLogProgress = (data: string): LogProgress => {
 
 const readProgress = (file: string): ProgressEntries => {
   try {
-    const said: unknown = JSON.parse(readFileSync(file, "utf8"));
-    return typeof said === "object" && said !== null && Object.values(said).every(isProgressEntry)
-      ? (said as ProgressEntries)
+    const json: unknown = JSON.parse(readFileSync(file, "utf8"));
+    return typeof json === "object" && json !== null && Object.values(json).every(isProgressEntry)
+      ? (json as ProgressEntries)
       : {};
   } catch {
     return {};
@@ -78,32 +81,32 @@ const isProgressEntry = (entry: unknown): boolean =>
   Number.isSafeInteger(entry[1]) &&
   typeof (entry[2] ?? "") === "string";
 
-/** A log has its folder to itself, but for what begins with a dot. */
 const RUN_HISTORY_FILE = ".starts.json";
 
 /**
- * Adds this run to the node's starts. They are on disk before a peer hears of them: a run that is forgotten would make the log look
- * like a copy. So if they cannot be written there are none to tell.
+ * Adds this run to the node's history, and returns the history once it is on disk. Peers must not
+ * learn of a run that could be forgotten, or the log would later look like a copy. So this returns
+ * undefined if the write fails.
  */
 export const recordRun = async (data: string, lsn: Lsn): Promise<RunHistory | undefined> => {
-  const starts = appendRun(
+  const history = appendRun(
     await readRunHistory(join(data, RUN_HISTORY_FILE)),
     randomBytes(6).toString("base64url"),
     lsn,
   );
   try {
-    await replaceFile(realFiles, data, RUN_HISTORY_FILE, Buffer.from(JSON.stringify(starts)));
-    return starts;
+    await replaceFile(realFiles, data, RUN_HISTORY_FILE, Buffer.from(JSON.stringify(history)));
+    return history;
   } catch {
-    // A disk that is full or gone is for the log to report.
+    // The log reports a disk that is full or missing.
     return undefined;
   }
 };
 
 const readRunHistory = async (file: string): Promise<RunHistory> => {
   try {
-    const said: unknown = JSON.parse(await readFile(file, "utf8"));
-    return isRunHistory(said) ? said : [];
+    const json: unknown = JSON.parse(await readFile(file, "utf8"));
+    return isRunHistory(json) ? json : [];
   } catch {
     return [];
   }

@@ -1,4 +1,5 @@
-// Nodes join and leave while others run: a node is connected with those that its core names, and with nobody else.
+// Keeps the transport in step with the cluster's membership, as nodes join and leave at run time.
+// It also sends clients elsewhere while this node cannot serve them.
 import type { Core, Member, NodeId, Protocol } from "../core.ts";
 import { parseAddress } from "../tcp/address.ts";
 import { unknownNodeRefusal } from "../tcp/refusal.ts";
@@ -6,36 +7,42 @@ import type { Transport } from "../tcp/transport.ts";
 import type { TransportEvent } from "../tcp/transport-event.ts";
 
 export interface MembershipTracker<P extends Protocol> {
-  /** After each step, before anything that it wants is done: it may send to a node that is new. */
+  /** Call this after each step and before its effects, which may send to a new member. */
   follow(state: P["state"]): void;
-  /** Whoever has left may learn it only from others, who refuse it. */
+  /** Call this on connection events. A removed node may learn of it only by being refused. */
   heard(event: TransportEvent): void;
-  /** From time to time: lets go of who has left, which had to be told first, and of clients that cannot be served here. */
+  /**
+   * Call this periodically. It disconnects removed members, which is delayed so that they can be
+   * told first, and turns clients away if this node cannot serve them.
+   */
   beat(state: P["state"]): void;
 }
 
-/** Beats without a leader after which clients had better ask another node. */
+/** After this many heartbeat intervals without a leader, clients are sent to other nodes. */
 const MAX_IDLE_BEATS = 2;
 
-/** `nodes` are those that the core may send to: new ones are added. `left` hears of each that is let go. */
+/**
+ * `nodes` lists the nodes that the core may send to, and new members are appended to it. `onLeft`
+ * is called for each peer that is disconnected.
+ */
 export const trackMembership = <P extends Protocol>(
   core: Pick<Core<P>, "members" | "isServing">,
   self: NodeId,
   nodes: NodeId[],
   transport: Pick<Transport<P>, "joined" | "left" | "turnAway" | "peers" | "isPeer" | "connected">,
-  left: (node: NodeId) => void,
+  onLeft: (node: NodeId) => void,
 ): MembershipTracker<P> => {
   let members: readonly Member[] | undefined;
-  const letGo = (peer: NodeId): void => {
+  const removePeer = (peer: NodeId): void => {
     transport.left(peer);
-    left(peer);
+    onLeft(peer);
   };
   let isRefused = false;
-  let idle = 0;
-  const consider = (): void => {
+  let idleBeats = 0;
+  const updateClientAccess = (): void => {
     const isMember = members?.some(({ id }) => id === self) ?? true;
     if (!isMember || isRefused) transport.turnAway(unknownNodeRefusal(self));
-    else if (idle >= MAX_IDLE_BEATS)
+    else if (idleBeats >= MAX_IDLE_BEATS)
       transport.turnAway({ code: "late", why: `node ${JSON.stringify(self)} hears no leader` });
     else transport.turnAway();
   };
@@ -48,33 +55,33 @@ export const trackMembership = <P extends Protocol>(
       )
         return;
       isRefused = isUnknown;
-      consider();
+      updateClientAccess();
     },
     follow: (state) => {
-      if (idle > 0 && core.isServing?.(state)) {
-        idle = 0;
-        consider();
+      if (idleBeats > 0 && core.isServing?.(state)) {
+        idleBeats = 0;
+        updateClientAccess();
       }
-      const now = core.members?.(state);
-      if (now === members || now === undefined) return;
-      const before = members;
-      members = now;
-      // Between two steps a node may have left and come back, on another disk.
-      const isAnew = ({ id, since }: Member) =>
-        before?.every((one) => one.id !== id || one.since !== since);
+      const current = core.members?.(state);
+      if (current === members || current === undefined) return;
+      const previous = members;
+      members = current;
+      // Between two steps, a node may have left and rejoined with another disk.
+      const isNewMember = ({ id, since }: Member) =>
+        previous?.every((old) => old.id !== id || old.since !== since);
       for (const member of members)
-        if (isAnew(member) && transport.isPeer(member.id)) letGo(member.id);
+        if (isNewMember(member) && transport.isPeer(member.id)) removePeer(member.id);
       for (const { id, address } of members) {
         if (!nodes.includes(id)) nodes.push(id);
         if (id !== self && address !== null) transport.joined(id, parseAddress(address));
       }
-      consider();
+      updateClientAccess();
     },
     beat: (state) => {
-      idle = (core.isServing?.(state) ?? true) ? 0 : idle + 1;
-      consider();
+      idleBeats = (core.isServing?.(state) ?? true) ? 0 : idleBeats + 1;
+      updateClientAccess();
       for (const peer of Object.keys(transport.peers())) {
-        if (members?.every(({ id }) => id !== peer)) letGo(peer);
+        if (members?.every(({ id }) => id !== peer)) removePeer(peer);
       }
     },
   };

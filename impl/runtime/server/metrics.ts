@@ -1,4 +1,4 @@
-// A node's status as Prometheus reads it, on an HTTP port of this machine alone.
+// Serves a node's status in Prometheus format over HTTP, on the loopback interface only.
 import { createServer } from "node:http";
 import { collectDefaultMetrics, Gauge, Registry } from "prom-client";
 import type { NodeStatus } from "../status.ts";
@@ -8,10 +8,10 @@ export interface Metrics {
   close(): Promise<void>;
 }
 
-/** Closes the connection of a client that neither asks nor reads. */
+/** The connection of a client that neither sends nor reads is closed after this time. */
 const IDLE_TIMEOUT_MS = 60_000;
 
-/** Port 0 lets the system choose. Rejects when it cannot listen. */
+/** Port 0 lets the system choose a port. Rejects if the port cannot be bound. */
 export const serveMetrics = async (
   node: { status(): Promise<NodeStatus> },
   port: number,
@@ -39,7 +39,7 @@ export const serveMetrics = async (
     server.once("error", reject);
     server.listen({ host: "127.0.0.1", port, exclusive: true }, resolve);
   });
-  // A connection that cannot be accepted is no reason for the node to stop.
+  // Failing to accept one connection must not stop the node.
   server.on("error", () => undefined);
   const bound = server.address() as { readonly port: number };
   const close = (): Promise<void> =>
@@ -60,7 +60,7 @@ const createGauges = () => {
       labelNames: [...labelNames],
       registers: [registry],
     });
-  const info = gauge("info", "Always 1; the labels say which node this is.", [
+  const info = gauge("info", "Always 1. The labels identify the node.", [
     "node",
     "cluster",
     "protocol",
@@ -68,27 +68,27 @@ const createGauges = () => {
     "role",
   ]);
   const numbers = {
-    uptime_seconds: gauge("uptime_seconds", "Since the node started."),
+    uptime_seconds: gauge("uptime_seconds", "Seconds since the node started."),
     log_last_record: gauge("log_last_record", "Number of the last record."),
     log_durable_record: gauge("log_durable_record", "Number of the last record on disk."),
-    disk_bytes: gauge("disk_bytes", "Of all files in the node's folder."),
-    requests_taken: gauge("requests_taken", "Requests of clients since the start."),
-    requests_answered: gauge("requests_answered", "Answers to them."),
-    clients: gauge("clients", "Clients that are connected."),
-    rejected: gauge("rejected", "Inputs that the node could make nothing of."),
+    disk_bytes: gauge("disk_bytes", "Total size of the files in the node's folder."),
+    requests_taken: gauge("requests_taken", "Client requests received since the start."),
+    requests_answered: gauge("requests_answered", "Replies sent since the start."),
+    clients: gauge("clients", "Number of connected clients."),
+    rejected: gauge("rejected", "Inputs that the protocol rejected as invalid."),
   };
   const peers = {
     connected: gauge("peer_connected", "Whether this node can send to the peer.", ["peer"]),
-    waiting: gauge("peer_waiting", "Messages that wait for the peer.", ["peer"]),
-    dropped: gauge("peer_dropped", "Messages for the peer that gave way to newer ones.", ["peer"]),
+    waiting: gauge("peer_waiting", "Messages queued for the peer.", ["peer"]),
+    dropped: gauge("peer_dropped", "Messages for the peer dropped from a full queue.", ["peer"]),
     behind: gauge(
       "peer_behind",
-      "By how many entries the peer is behind, as far as this node knows.",
+      "Entries by which the peer lags behind, as far as this node knows.",
       ["peer"],
     ),
-    silent: gauge("peer_silent_seconds", "Since the peer's last heartbeat.", ["peer"]),
+    silent: gauge("peer_silent_seconds", "Seconds since the peer's last heartbeat.", ["peer"]),
   };
-  const state = gauge("state", "Other numbers of the protocol.", ["name"]);
+  const state = gauge("state", "Protocol-specific values, by name.", ["name"]);
 
   const update = (status: NodeStatus): void => {
     const { node, cluster, protocol, version, role = "node", log, requests } = status;

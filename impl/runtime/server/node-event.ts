@@ -1,9 +1,10 @@
+// The events of a running node, and the log lines that describe them to an operator.
 import { match } from "ts-pattern";
 import type { Effect, Input, Lsn, NodeId, Protocol } from "../core.ts";
 import type { TransportEvent } from "../tcp/transport-event.ts";
 import type { TornTail } from "../wal/recover.ts";
 
-/** What happens to a node that runs, for its log and for whoever traces it. */
+/** An event of a running node, for logging and tracing. */
 export type NodeEvent<P extends Protocol> =
   | TransportEvent
   | {
@@ -13,24 +14,24 @@ export type NodeEvent<P extends Protocol> =
       readonly records: number;
       readonly isNew: boolean;
     }
-  /** A write was cut short by a crash; nobody had been told that it was done. */
+  /** A write that a crash had interrupted was removed. It had never been acknowledged. */
   | { readonly kind: "repaired"; readonly torn: TornTail }
-  /** The log was an older copy, and is in this folder now. The node starts anew. */
+  /** The log was stale and was moved to `folder`. The node restarts with an empty one. */
   | { readonly kind: "set-aside"; readonly folder: string }
-  /** The core was handed this input, or booted if there is none, and wanted this. */
+  /** The core took a step. For the boot, `input` is undefined. */
   | {
       readonly kind: "step";
       readonly input: Input<P> | undefined;
       readonly effects: readonly Effect<P>[];
       readonly state: P["state"];
     }
-  /** The core could make nothing of what this one sent. */
+  /** The core rejected an input as invalid. */
   | { readonly kind: "rejected"; readonly from: NodeId; readonly why: string }
   | { readonly kind: "stopping" }
   | { readonly kind: "stopped" }
   | { readonly kind: "failed"; readonly error: Error };
 
-/** The event in a line for operators; nothing for what happens all the time. */
+/** Returns the log line of an event, or undefined if such events are too frequent to log. */
 export const formatNodeEvent = <P extends Protocol>(event: NodeEvent<P>): string | undefined =>
   event.kind === "step" ? undefined : formatLogLine(event);
 
@@ -40,25 +41,25 @@ const formatLogLine = <P extends Protocol>(
   match<typeof event, string | undefined>(event)
     .with({ kind: "opened" }, ({ incarnation, lsn, records, isNew }) =>
       isNew
-        ? `new, as incarnation ${incarnation}`
-        : `incarnation ${incarnation}, log up to ${lsn}, ${records} records`,
+        ? `created a new log, incarnation ${incarnation}`
+        : `opened the log of incarnation ${incarnation}: ${records} records, up to record ${lsn}`,
     )
     .with(
       { kind: "repaired" },
       ({ torn }) =>
-        `cut ${torn.bytes} bytes off ${torn.file}, from byte ${torn.offset}: ${torn.why}`,
+        `removed an interrupted write of ${torn.bytes} bytes from ${torn.file} at byte ${torn.offset}: found ${torn.why}`,
     )
     .with(
       { kind: "set-aside" },
       ({ folder }) =>
-        `the log was an older copy, and is kept in ${folder}; the node counts again when it has caught up from all others`,
+        `the log was an older copy and was moved to ${folder}; this node counts toward quorums again once it has caught up from all the others`,
     )
-    .with({ kind: "rejected" }, ({ from, why }) => `ignored what ${from} sent: ${why}`)
+    .with({ kind: "rejected" }, ({ from, why }) => `ignored input from ${from}: ${why}`)
     .with({ kind: "listening" }, ({ address }) => `listening at ${address}`)
     .with(
       { kind: "unprotected" },
       ({ address }) =>
-        `WARNING: ${address} can be reached from other machines, and uses no TLS: whoever reaches it can read and change everything`,
+        `WARNING: ${address} can be reached from other machines and does not use TLS, so anyone who can connect can read and change all data`,
     )
     .with({ kind: "connected" }, ({ peer, address }) => `connected to ${peer} at ${address}`)
     .with({ kind: "disconnected" }, ({ peer, why }) => `lost the connection to ${peer}: ${why}`)
@@ -70,7 +71,7 @@ const formatLogLine = <P extends Protocol>(
     .with(
       { kind: "dropping" },
       ({ peer, waiting, dropped }) =>
-        `${peer} lags: ${waiting} messages wait, ${dropped} dropped so far`,
+        `${peer} is not keeping up: ${waiting} messages queued, ${dropped} dropped so far`,
     )
     .with({ kind: "missed" }, ({ from }) => `${from} has dropped messages for this node`)
     .with({ kind: "unsendable" }, ({ to, why }) => `cannot send to ${to}: ${why}`)

@@ -1,4 +1,4 @@
-// How a running node is, in numbers.
+// Collects the status report of a running node from its core, log and transport.
 import { readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { Core, Protocol } from "../core.ts";
@@ -7,7 +7,9 @@ import { formatAddress } from "../tcp/address.ts";
 import type { Transport } from "../tcp/transport.ts";
 import type { Log } from "../wal/log.ts";
 
-/** Of the files in it. One that is deleted meanwhile counts as nothing. */
+/**
+ * Returns the total size of the files in a folder. A file that is deleted meanwhile counts as 0.
+ */
 export const folderBytes = async (folder: string): Promise<number> => {
   const names = await readdir(folder).catch(() => []);
   const sizes = await Promise.all(
@@ -27,7 +29,7 @@ export interface StatusSources<P extends Protocol> {
   readonly log: Pick<Log<P>, "identity" | "lsn" | "durableLsn" | "syncs">;
   readonly transport: Pick<Transport<P>, "address" | "peers" | "clients">;
   readonly data: string;
-  /** Of `performance.now`. */
+  /** The `performance.now` time at which the node started. */
   readonly startedAt: number;
   readonly taken: number;
   readonly answered: number;
@@ -35,25 +37,23 @@ export interface StatusSources<P extends Protocol> {
 }
 
 export const buildNodeStatus = async <P extends Protocol>(
-  measured: StatusSources<P>,
+  sources: StatusSources<P>,
 ): Promise<NodeStatus> => {
-  const { core, state, log, transport, data, startedAt, taken, answered, rejected } = measured;
+  const { core, state, log, transport, data, startedAt, taken, answered, rejected } = sources;
   const { node, protocol, version, cluster, incarnation } = log.identity;
-  const { behind = {}, ...standing } = core.standing?.(state) ?? {};
+  const { behind = {}, ...coreStatus } = core.standing?.(state) ?? {};
   const peers = Object.entries(transport.peers()).map(([peer, status]) => {
     return [peer, peer in behind ? { ...status, behind: behind[peer] } : status];
   });
   return {
-    ...{
-      schema: 1,
-      node,
-      protocol,
-      version,
-      cluster,
-      incarnation,
-      address: formatAddress(transport.address),
-    },
-    ...standing,
+    schema: 1,
+    node,
+    protocol,
+    version,
+    cluster,
+    incarnation,
+    address: formatAddress(transport.address),
+    ...coreStatus,
     seconds: Math.round((performance.now() - startedAt) / 1000),
     peers: Object.fromEntries(peers),
     log: {

@@ -1,3 +1,9 @@
+// Replaces a node that has lost its state. The replacement starts with a special record, which
+// makes it catch up from its peers before it counts toward a quorum.
+//
+// A folder that was restored from a backup has lost promises too, so it gets the same treatment
+// automatically: when a peer reports the log as stale, the node sets it aside and restarts as its
+// own replacement. The caller sees one `RunningNode` throughout.
 import type { Core, Protocol } from "../core.ts";
 import { replacementTime } from "../incarnation.ts";
 import type { Refusal } from "../tcp/refusal.ts";
@@ -12,35 +18,33 @@ type Replaceable<P extends Protocol> = Pick<Core<P>, "name" | "replacing" | "ifL
 export const requireReplaceable = <P extends Protocol>({
   name,
   replacing,
-  ifLost = "Bring its folder back.",
+  ifLost = "Restore its data folder.",
 }: Replaceable<P>): void => {
   if (replacing) return;
   throw new LogError(
     "misuse",
-    `A node of ${name} cannot take the place of one that lost its disk: the other nodes do not know all that it knew. ${ifLost}`,
+    `A node of ${name} cannot be replaced after losing its disk, because the other nodes do not hold all of its data. ${ifLost}`,
   );
 };
 
-/** The log of a node that takes the place of another says so before anything else, also if the first attempt was interrupted. */
+/** Writes a replacement's first record if it is missing, also after an interrupted first start. */
 export const ensureReplacementRecord = async <P extends Protocol>(
   opened: OpenedLog<P>,
   core: Replaceable<P>,
 ): Promise<OpenedLog<P>> => {
   const { log, durable } = opened;
-  const at = replacementTime(log.identity.incarnation);
-  if (at === undefined || durable.lsn > 0) return opened;
+  const replacedAt = replacementTime(log.identity.incarnation);
+  if (replacedAt === undefined || durable.lsn > 0) return opened;
   requireReplaceable(core);
-  const record = core.replacing?.(at) as P["record"];
+  const record = core.replacing?.(replacedAt) as P["record"];
   log.append([record]);
   return { ...opened, durable: { lsn: await log.sync(), records: [record] } };
 };
 
-// A folder that was restored from a backup has forgotten promises, just as a lost disk has. So the cure is the same: the node sets
-// the log aside and takes its own place. To its program it stays one node.
-
+/** A peer has refused this node because its log is an older copy. */
 class StaleLogError extends Error {}
 
-/** Of a node that another one refuses for what it has forgotten. */
+/** Creates the error that stops a node which a peer has refused for losing its state. */
 export const refusalToError = (
   { why, isOlder }: Refusal,
   { ifLost }: Pick<Core<Protocol>, "ifLost">,
@@ -49,10 +53,11 @@ export const refusalToError = (
 export const canCatchUp = <P extends Protocol>({ core, config }: NodeOptions<P>): boolean =>
   core.replacing !== undefined && (core.isRedundant?.(config) ?? true);
 
+/** Starts a node. If its log turns out to be stale, sets the log aside and starts it again. */
 export const startWithStaleLogRecovery = async <P extends Protocol>(
   options: NodeOptions<P>,
-  start: (options: NodeOptions<P>, ground: LogEnvironment) => Promise<RunningNode<P>>,
-  ground: LogEnvironment = realEnvironment,
+  start: (options: NodeOptions<P>, environment: LogEnvironment) => Promise<RunningNode<P>>,
+  environment: LogEnvironment = realEnvironment,
 ): Promise<RunningNode<P>> => {
   const { core, cluster, self, data } = options;
   const owner = {
@@ -69,26 +74,28 @@ export const startWithStaleLogRecovery = async <P extends Protocol>(
     if (event.kind === "failed" && event.error instanceof StaleLogError) isOlder = true;
     else options.onEvent?.(event);
   };
-  const anew = async (place: Pick<NodeOptions<P>, "listen">): Promise<RunningNode<P>> => {
-    onEvent({ kind: "set-aside", folder: await setAside(data, owner, ground) });
+  const restartAsReplacement = async (
+    overrides: Pick<NodeOptions<P>, "listen">,
+  ): Promise<RunningNode<P>> => {
+    onEvent({ kind: "set-aside", folder: await setAside(data, owner, environment) });
     const before = { ...peers };
     const next = await start(
-      { ...options, ...place, peers: before, initialise: false, replace: false },
-      ground,
+      { ...options, ...overrides, peers: before, initialise: false, replace: false },
+      environment,
     );
     for (const [peer, address] of Object.entries(peers))
       if (address !== before[peer]) next.moved(peer, address);
     return next;
   };
 
-  let node = (await isSetAsideUnfinished(data, ground))
-    ? await anew({})
-    : await start({ ...options, onEvent }, ground);
-  const renewed = node.ended.then(async () => {
-    if (isOlder && !isStopped) node = await anew({ listen: node.address });
+  let node = (await isSetAsideUnfinished(data, environment))
+    ? await restartAsReplacement({})
+    : await start({ ...options, onEvent }, environment);
+  const restarted = node.ended.then(async () => {
+    if (isOlder && !isStopped) node = await restartAsReplacement({ listen: node.address });
   });
-  if (isOlder) await renewed;
-  const ended = renewed.then(
+  if (isOlder) await restarted;
+  const ended = restarted.then(
     () => node.ended,
     (error: Error) => {
       onEvent({ kind: "failed", error });
@@ -113,7 +120,7 @@ export const startWithStaleLogRecovery = async <P extends Protocol>(
     status: () => node.status(),
     stop: async () => {
       isStopped = true;
-      if (isOlder) await Promise.allSettled([renewed]);
+      if (isOlder) await Promise.allSettled([restarted]);
       await node.stop();
     },
     ended,

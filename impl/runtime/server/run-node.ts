@@ -1,36 +1,38 @@
+// Runs a node as the main job of a process, with logging, signal handling and an exit status.
 import type { Protocol } from "../core.ts";
 import type { LogEnvironment } from "../wal/open-log.ts";
 import { formatNodeEvent } from "./node-event.ts";
 import { type NodeOptions, type RunningNode, startNode } from "./start-node.ts";
 
 /**
- * Keeps whoever connects a thousand times a second from filling the operator's disk: so many lines of a kind in a second, and then
- * the next one says how many were left out. Returns the lines left out before this one, or nothing if this one is left out too.
+ * Limits the log lines of each kind per second, so that a flood of connections cannot fill the
+ * disk. The returned function gives undefined if a line must be suppressed. Otherwise it gives the
+ * number of lines of that kind that were suppressed since the last one.
  */
 export const createLogRateLimiter = (
-  mostPerSecond: number,
+  maxPerSecond: number,
   now: () => number = () => performance.now(),
 ) => {
-  const kinds = new Map<string, { since: number; said: number; left: number }>();
+  const windows = new Map<string, { startedAt: number; printed: number; suppressed: number }>();
   return (kind: string): number | undefined => {
     const at = now();
-    let count = kinds.get(kind);
-    if (!count || at - count.since >= 1000) {
-      count = { since: at, said: 0, left: count?.left ?? 0 };
-      kinds.set(kind, count);
+    let window = windows.get(kind);
+    if (!window || at - window.startedAt >= 1000) {
+      window = { startedAt: at, printed: 0, suppressed: window?.suppressed ?? 0 };
+      windows.set(kind, window);
     }
-    if (count.said >= mostPerSecond) {
-      count.left++;
+    if (window.printed >= maxPerSecond) {
+      window.suppressed++;
       return undefined;
     }
-    const { left } = count;
-    count.said++;
-    count.left = 0;
-    return left;
+    const { suppressed } = window;
+    window.printed++;
+    window.suppressed = 0;
+    return suppressed;
   };
 };
 
-/** What a process that runs a node ends with. */
+/** The exit statuses of a process that runs a node. */
 export const NODE_EXIT_STATUS = {
   stopped: 0,
   failed: 1,
@@ -38,40 +40,44 @@ export const NODE_EXIT_STATUS = {
   interruptedTwice: 130,
 } as const;
 
-/** Of each kind of event. */
+/** The limit applies to each kind of event separately. */
 const MAX_LINES_PER_SECOND = 20;
 
 export interface RunOptions<P extends Protocol> extends NodeOptions<P> {
-  /** Why the node could not start, in words for whoever called the process: the error's message, unless told. */
+  /** Formats the error of a failed start. By default, the error's message is printed. */
   explain?(error: unknown): string;
-  /** The others refuse it until it is made a member. */
+  /** The node is not a member yet, so its peers refuse it until it is added. */
   readonly isJoining?: boolean;
 }
 
 /**
- * Runs a node as this process: its log on stderr, a clean stop at SIGINT or SIGTERM, a second of them leaves at once. Returns the
- * status to exit with. The node is handed out once it runs.
+ * Runs a node until it stops, logs to stderr, and returns the exit status. SIGINT or SIGTERM stops
+ * the node cleanly, and a second signal exits at once. `onStarted` receives the running node.
  */
 export const runNode = async <P extends Protocol>(
   options: RunOptions<P>,
-  started: (node: RunningNode<P>) => void = () => undefined,
-  ground?: LogEnvironment,
+  onStarted: (node: RunningNode<P>) => void = () => undefined,
+  environment?: LogEnvironment,
 ): Promise<number> => {
-  const say = (text: string) =>
+  const print = (text: string) =>
     void process.stderr.write(`${new Date().toISOString()} ${options.self} ${text}\n`);
   const limit = createLogRateLimiter(MAX_LINES_PER_SECOND);
   const onEvent: NodeOptions<P>["onEvent"] = (event) => {
     const text = formatNodeEvent(event);
-    const leftOut = text === undefined ? undefined : limit(event.kind);
-    if (leftOut !== undefined)
-      say(leftOut === 0 ? `${text}` : `${text} (and ${leftOut} lines of this kind before it)`);
+    const suppressedCount = text === undefined ? undefined : limit(event.kind);
+    if (suppressedCount !== undefined)
+      print(
+        suppressedCount === 0
+          ? `${text}`
+          : `${text} (${suppressedCount} similar lines were suppressed)`,
+      );
     options.onEvent?.(event);
   };
   let node: RunningNode<P>;
   try {
-    node = await startNode({ ...options, onEvent }, ground);
+    node = await startNode({ ...options, onEvent }, environment);
   } catch (error) {
-    say(`cannot start: ${(options.explain ?? errorMessage)(error)}`);
+    print(`cannot start: ${(options.explain ?? errorMessage)(error)}`);
     return NODE_EXIT_STATUS.notStarted;
   }
   let signals = 0;
@@ -80,7 +86,7 @@ export const runNode = async <P extends Protocol>(
     void node.stop();
   };
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.on(signal, stop);
-  started(node);
+  onStarted(node);
   const failure = await node.ended;
   for (const signal of ["SIGINT", "SIGTERM"] as const) process.off(signal, stop);
   return failure ? NODE_EXIT_STATUS.failed : NODE_EXIT_STATUS.stopped;

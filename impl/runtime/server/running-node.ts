@@ -1,4 +1,4 @@
-// What a node is started with, and what it offers while it runs.
+// The options of `startNode`, and the handle that it returns.
 import type { Core, NodeId, Protocol } from "../core.ts";
 import type { NodeStatus } from "../status.ts";
 import type { Address } from "../tcp/address.ts";
@@ -9,55 +9,59 @@ import type { NodeEvent } from "./node-event.ts";
 export interface NodeOptions<P extends Protocol> {
   readonly core: Core<P>;
   readonly config: P["config"];
-  /** The same for all nodes and clients that belong together. */
+  /** The cluster's name. All of its nodes and clients must use the same one. */
   readonly cluster: string;
   readonly self: NodeId;
-  /** All nodes of the cluster. Where this one's own address is among them, it listens there, unless `listen` says otherwise. */
+  /** The addresses of all nodes. This node listens at its own entry, unless `listen` is set. */
   readonly peers: Readonly<Record<NodeId, Address>>;
   readonly listen?: Address;
-  /** The folder of its log, which it has to itself. */
+  /** The folder of the log, which must hold nothing else. */
   readonly data: string;
-  /** Makes that folder: for a node that never ran before, and no other. */
+  /** Creates the log. Set this only for a node that has never run. */
   readonly initialise?: boolean;
-  /** With `initialise`: it takes its own place after its disk was lost, and catches up from the others before it counts. */
+  /** With `initialise`: the node lost its disk, and must catch up before it counts in a quorum. */
   readonly replace?: boolean;
-  /** What the core understands; everything else is turned away before it gets there. */
+  /** Validates input from the network. Invalid values never reach the core. */
   isMessage(value: unknown): value is P["message"];
   isCommand(value: unknown): value is P["command"];
   readonly limits?: Partial<Limits>;
-  /** For peers and clients alike. Without it nothing is encrypted or signed. */
+  /** Mutual TLS for peers and clients. Without it, nothing is encrypted or authenticated. */
   readonly security?: TlsCredentials | undefined;
-  /** Stands between the network and the core: what other nodes say is handed on as it is, changed, later or never. */
+  /** Intercepts incoming messages. It may pass each to `deliver`, or change, delay or drop it. */
   between?(
-    hand: (from: NodeId, message: P["message"]) => void,
+    deliver: (from: NodeId, message: P["message"]) => void,
   ): (from: NodeId, message: P["message"]) => void;
-  /** Hears of everything, each step of the core included. It must not throw. */
+  /** Receives every event, including each step of the core. It must not throw. */
   onEvent?(event: NodeEvent<P>): void;
 }
 
+/** A handle on a node that runs in this process. */
 export interface RunningNode<P extends Protocol> {
   readonly address: Address;
   readonly incarnation: string;
-  /** What the core holds now. */
+  /** The current state of the core. */
   readonly state: P["state"];
-  /** Asks this node without a connection. Rejects with `RequestFailed` when there is no answer, after 10,000 ms unless told. */
+  /**
+   * Sends a command to this node without a connection. Rejects with `RequestFailed` if there is no
+   * answer within the timeout, which is 10,000 ms by default.
+   */
   request(command: P["command"], timeoutMs?: number): Promise<P["result"]>;
-  /** Where a peer listens now. */
+  /** Updates the address of a peer. */
   moved(peer: NodeId, address: Address): void;
-  /** Peers that it can send to. */
+  /** Returns the peers that this node can send to now. */
   connected(): readonly NodeId[];
   counts(): NodeCounts;
-  /** For operators: its role, peers, log and requests. */
+  /** Reports the node's role, peers, log and requests. */
   status(): Promise<NodeStatus>;
-  /** Takes nothing more, makes durable what it has taken, lets out what waited for that, and closes. */
+  /** Stops taking input, syncs the log, sends the output that waited for it, and closes. */
   stop(): Promise<void>;
-  /** Done when all is closed: with the error if it had to stop, of the disk or of a core that broke its contract. */
+  /** Resolves when all is closed, with the error if the disk or the core made the node fail. */
   readonly ended: Promise<Error | undefined>;
 }
 
 export interface NodeCounts {
-  /** Inputs that the core could make nothing of. */
+  /** The number of inputs that the core rejected as invalid. */
   readonly rejected: number;
-  /** Messages for each peer that gave way to newer ones. */
+  /** For each peer, the number of messages dropped because its queue was full. */
   readonly dropped: Readonly<Record<NodeId, number>>;
 }

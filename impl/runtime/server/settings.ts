@@ -1,26 +1,27 @@
-// What must not change while a node's log lasts, though no record of the log says it: kept beside the log when it is first used.
+// Settings that must stay the same for the life of a node's log, though no record contains them.
+// They are saved beside the log at the first start, and compared at every later one.
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isMatching, P } from "ts-pattern";
 import type { NodeId } from "../core.ts";
 
-/** By the name of the option, its text and what would come of another. */
+/** Maps each option to its value, and to an explanation of why it must not change. */
 export type FixedSettings = Readonly<
   Record<`--${string}`, { readonly value: string; readonly why: string }>
 >;
 
-/** Where a majority of the nodes decides. */
+/** Fixes the set of nodes, for protocols that rely on majorities. */
 export const fixedPeers = (nodes: readonly NodeId[]): FixedSettings => ({
   "--peers": {
     value: [...nodes].sort().join(),
-    why: "What a majority of those has stored need not be known to a majority of these.",
+    why: "A majority of the new nodes might not have what a majority of the old ones stored.",
   },
 });
 
-/** The node was started with other settings before, or nobody knows with which. */
+/** The settings differ from the saved ones, or the saved ones are unreadable. */
 export class SettingsError extends Error {
   override readonly name = "SettingsError";
-  /** As the command line calls it. */
+  /** The option's name on the command line. */
   readonly option: string | undefined;
 
   constructor(message: string, option?: string) {
@@ -29,23 +30,23 @@ export class SettingsError extends Error {
   }
 }
 
-/** A log has its folder to itself, but for what begins with a dot. */
+/** The name starts with a dot, because the log rejects any other unknown file in its folder. */
 const SETTINGS_FILE = ".settings.json";
 
 const isSavedSettings = isMatching(P.record(P.string, P.string));
 
 /** @throws SettingsError when the node was started with other settings before. */
 export const requireSameSettings = (data: string, settings: FixedSettings): void => {
-  const kept = readSettings(join(data, SETTINGS_FILE));
+  const saved = readSettings(join(data, SETTINGS_FILE));
   for (const [option, { value, why }] of Object.entries(settings)) {
-    const before = kept?.[option];
-    if (before === undefined || before === value) continue;
-    const found = `the node in ${data} ran with ${before} before, not with ${value}. ${why} Start it as before.`;
-    throw new SettingsError(`${option.slice(2)}: ${found}`, option);
+    const previous = saved?.[option];
+    if (previous === undefined || previous === value) continue;
+    const problem = `the node in ${data} was previously started with ${previous}, not with ${value}. ${why} Start it with the previous value.`;
+    throw new SettingsError(`${option.slice(2)}: ${problem}`, option);
   }
 };
 
-/** Once the log is open, and so is this node's alone. */
+/** Saves the settings unless they exist. Call this only while the open log locks the folder. */
 export const saveSettings = (data: string, settings: FixedSettings): void => {
   const file = join(data, SETTINGS_FILE);
   if (readSettings(file) !== undefined) return;
@@ -56,7 +57,7 @@ export const saveSettings = (data: string, settings: FixedSettings): void => {
   renameSync(`${file}.new`, file);
 };
 
-/** Starts a node with the settings that it had before. If they cannot be written, `stop` ends the node again. */
+/** Checks the settings, starts the node, and saves them. If saving fails, it stops the node. */
 export const withSettings = async <N>(
   data: string,
   settings: FixedSettings,
@@ -80,17 +81,17 @@ const readSettings = (file: string): Readonly<Record<string, string>> | undefine
     text = readFileSync(file, "utf8");
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
-    // That there is a file where the folder should be is for the log to say.
+    // If a file stands where the folder should be, the log reports that.
     if (["ENOENT", "ENOTDIR"].includes(code)) return undefined;
     throw error;
   }
   try {
-    const kept: unknown = JSON.parse(text);
-    if (isSavedSettings(kept)) return kept;
+    const saved: unknown = JSON.parse(text);
+    if (isSavedSettings(saved)) return saved;
   } catch {
-    // What is no JSON is told like JSON of another shape.
+    // Invalid JSON gets the same error as JSON of the wrong shape.
   }
   throw new SettingsError(
-    `${file} does not say how the node was started. Restore the file: starting the node differently could undo decisions`,
+    `${file} is damaged, so the node's previous settings are unknown. Restore the file: starting the node with other settings could undo decisions`,
   );
 };

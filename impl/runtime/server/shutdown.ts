@@ -1,17 +1,17 @@
+// Ends a node exactly once: by a clean stop, which finishes pending work first, or by a failure.
 import type { Core, NodeId, Protocol } from "../core.ts";
 import type { Engine } from "./engine.ts";
 
-/** How a node ends: once, by being stopped or by a failure. */
 export interface Shutdown {
-  /** The first failure is the one that counts; a node that is being stopped may still fail. */
+  /** Closes the node without draining it. Only the first failure is kept, even during a stop. */
   fail(reason: unknown): void;
   stop(): Promise<void>;
-  /** When everything is closed: with the failure, if there was one. */
+  /** Resolves when everything is closed, with the failure if there was one. */
   readonly ended: Promise<Error | undefined>;
 }
 
 export interface ShutdownHooks {
-  /** Finishes what was begun; not called after a failure. */
+  /** Finishes the pending work. It is not called after a failure. */
   drain(): Promise<void>;
   /** Closes everything; it may reject. */
   close(): Promise<void>;
@@ -25,32 +25,32 @@ export interface ShutdownHooks {
 export const createShutdown = ({ drain, close, event }: ShutdownHooks): Shutdown => {
   let failure: Error | undefined;
   let closing: Promise<void> | undefined;
-  let settle: (failure: Error | undefined) => void = () => undefined;
+  let resolveEnded: (failure: Error | undefined) => void = () => undefined;
   const ended = new Promise<Error | undefined>((resolve) => {
-    settle = resolve;
+    resolveEnded = resolve;
   });
 
-  const note = (reason: unknown): void => {
+  const recordFailure = (reason: unknown): void => {
     if (failure) return;
     failure = reason instanceof Error ? reason : new Error(String(reason));
     event({ kind: "failed", error: failure });
   };
 
   const finish = async (): Promise<void> => {
-    await close().catch(note);
+    await close().catch(recordFailure);
     if (!failure) event({ kind: "stopped" });
-    settle(failure);
+    resolveEnded(failure);
   };
 
   const drainAndFinish = async (): Promise<void> => {
     event({ kind: "stopping" });
-    await drain().catch(note);
+    await drain().catch(recordFailure);
     await finish();
   };
 
   return {
     fail: (reason) => {
-      note(reason);
+      recordFailure(reason);
       closing ??= finish();
     },
     stop: () => (closing ??= drainAndFinish()),
@@ -58,19 +58,19 @@ export const createShutdown = ({ drain, close, event }: ShutdownHooks): Shutdown
   };
 };
 
-/** A core that cannot hand over by then is stopped as it is. */
+/** A node that has not handed over by then stops anyway. */
 const HAND_OVER_TIMEOUT_MS = 1000;
 const HAND_OVER_POLL_MS = 5;
 
-/** Lets a node that is about to stop hand over what others wait for, such as being their leader. */
+/** Gives a stopping node time to hand over its role, such as leadership, to another node. */
 export const handOver = async <P extends Protocol>(
   { stopping }: Pick<Core<P>, "stopping">,
   self: NodeId,
   node: Engine<P>,
 ): Promise<void> => {
   if (!stopping) return;
-  const until = performance.now() + HAND_OVER_TIMEOUT_MS;
+  const deadline = performance.now() + HAND_OVER_TIMEOUT_MS;
   node.take({ kind: "message", from: self, message: stopping.message });
-  while (!stopping.isDone(node.state) && performance.now() < until)
+  while (!stopping.isDone(node.state) && performance.now() < deadline)
     await new Promise((resolve) => setTimeout(resolve, HAND_OVER_POLL_MS));
 };

@@ -1,3 +1,10 @@
+// Starts a real node, by connecting a protocol's core to a write-ahead log and a TCP transport.
+//
+// Messages and requests arrive from the transport, or from this process (local-client.ts). The
+// engine (engine.ts) passes them to the core and performs the effects, with live-host.ts and
+// timers.ts. backpressure.ts pauses the input when the disk lags, membership.ts follows changes of
+// the cluster, and shutdown.ts ends the node. log-progress.ts and replacement.ts detect and repair
+// a stale log. run-node.ts adds what a standalone process needs.
 import type { NodeId, Protocol } from "../core.ts";
 import type { Driver } from "../driver.ts";
 import type { NodeStatus } from "../status.ts";
@@ -21,9 +28,10 @@ import {
 import type { NodeOptions, RunningNode } from "./running-node.ts";
 import { createShutdown, handOver } from "./shutdown.ts";
 
+/** Waits until each of a list of nodes has been reported once. */
 export interface RollCall {
   heard(node: NodeId): void;
-  /** When each has been heard once. */
+  /** Resolves when `heard` has been called for every node. */
   readonly done: Promise<unknown>;
 }
 
@@ -40,20 +48,21 @@ export const createRollCall = (nodes: readonly NodeId[]): RollCall => {
 export type { NodeCounts as Counts, NodeOptions, RunningNode } from "./running-node.ts";
 
 /**
- * Starts a node: its log, its core, its transport. Rejects when it cannot, with everything closed: with a `LogError`, with the
- * system's error when it cannot listen, or with what the core's boot threw. Tests exchange the ground that the log stands on.
+ * Opens the log and the transport, and boots the core. On failure it closes everything, and rejects
+ * with a `LogError`, the system's error if it cannot listen, or whatever the core's boot threw.
+ * Tests pass an `environment` to replace the file system.
  */
 export const startNode = async <P extends Protocol>(
   options: NodeOptions<P>,
-  ground?: LogEnvironment,
+  environment?: LogEnvironment,
 ): Promise<RunningNode<P>> =>
   canCatchUp(options)
-    ? startWithStaleLogRecovery(options, startOnce, ground)
-    : startOnce(options, ground);
+    ? startWithStaleLogRecovery(options, startOnce, environment)
+    : startOnce(options, environment);
 
 const startOnce = async <P extends Protocol>(
   options: NodeOptions<P>,
-  ground?: LogEnvironment,
+  environment?: LogEnvironment,
 ): Promise<RunningNode<P>> => {
   const {
     core,
@@ -67,7 +76,7 @@ const startOnce = async <P extends Protocol>(
   } = options;
   if (!listen)
     throw new Error(
-      `node ${JSON.stringify(self)} needs an address to listen at, in \`listen\` or among the peers`,
+      `node ${JSON.stringify(self)} has no address to listen at; set \`listen\`, or add the node to \`peers\``,
     );
   const owner = {
     cluster,
@@ -77,11 +86,11 @@ const startOnce = async <P extends Protocol>(
     opens: core.opens,
   };
   if (replace) requireReplaceable(core);
-  const reached = openLogProgress(data);
+  const progress = openLogProgress(data);
   const found = await openLog<P>(
     data,
-    { ...owner, initialise, replace, reached: reached.of, aheadBytes: 2 ** 20 },
-    ground,
+    { ...owner, initialise, replace, reached: progress.of, aheadBytes: 2 ** 20 },
+    environment,
   );
   const { log, torn } = found;
   try {
@@ -96,9 +105,9 @@ const startOnce = async <P extends Protocol>(
       isNew: initialise,
     });
     if (torn) onEvent({ kind: "repaired", torn });
-    return await runWithLog(opened, reached, { ...options, listen, onEvent });
+    return await runWithLog(opened, progress, { ...options, listen, onEvent });
   } catch (error) {
-    await reached.written();
+    await progress.written();
     await log.close().catch(() => undefined);
     throw error;
   }
@@ -107,9 +116,10 @@ const startOnce = async <P extends Protocol>(
 type ResolvedOptions<P extends Protocol> = NodeOptions<P> &
   Required<Pick<NodeOptions<P>, "listen" | "onEvent">>;
 
+/** Wires the transport, the engine and their helpers together, on top of an open log. */
 const runWithLog = async <P extends Protocol>(
   opened: OpenedLog<P>,
-  reached: LogProgress,
+  progress: LogProgress,
   options: ResolvedOptions<P>,
 ): Promise<RunningNode<P>> => {
   const { log } = opened;
@@ -133,82 +143,91 @@ const runWithLog = async <P extends Protocol>(
     });
   };
 
-  // Whoever connects again has given up a connection, and what was on its way.
-  const met = new Set<NodeId>();
+  // If one of these peers connects again, messages on its previous connection may have been lost.
+  const seenPeers = new Set<NodeId>();
   const isJoining = (): boolean =>
     node !== undefined &&
     options.core.members?.(node.state).every(({ id }) => id !== options.self) === true;
-  // Only the others can tell that the folder is an older copy, so each has its say before the node reads anything.
-  const isDoubted = options.core.replacing !== undefined && !options.initialise;
-  const others = createRollCall(
-    isDoubted ? Object.keys(options.peers).filter((peer) => peer !== options.self) : [],
+  // Only peers can tell that the log is stale. So the node reads no input until it has tried to
+  // connect to each of them.
+  const mayBeStale = options.core.replacing !== undefined && !options.initialise;
+  const rollCall = createRollCall(
+    mayBeStale ? Object.keys(options.peers).filter((peer) => peer !== options.self) : [],
   );
-  const noticed: typeof onEvent = (event) => {
+  const onTransportEvent: typeof onEvent = (event) => {
     onEvent(event);
-    // With another node that knows no better, it would answer for what it has forgotten. A node that has still to join counts nowhere:
-    // some others may not know yet that the one before it has left.
+    // A node that has lost its state must stop: with a peer that does not know this, it could form
+    // a quorum and break its promises. A node that has yet to join is in no quorum, and may be
+    // refused only because a peer has not learned that its predecessor left.
     if (event.kind === "unreachable" && event.refusal?.forgot && !isJoining())
-      return end.fail(refusalToError(event.refusal, options.core));
+      return shutdown.fail(refusalToError(event.refusal, options.core));
     if (event.kind === "connected" || event.kind === "unreachable") {
       members?.heard(event);
-      others.heard(event.peer);
+      rollCall.heard(event.peer);
     }
     if (event.kind !== "missed" && (event.kind !== "accepted" || event.role !== "node")) return;
-    const message = met.has(event.from) ? options.core.missed?.(event.from) : undefined;
-    met.add(event.from);
+    const message = seenPeers.has(event.from) ? options.core.missed?.(event.from) : undefined;
+    seenPeers.add(event.from);
     if (message !== undefined) node?.take({ kind: "message", from: options.self, message });
   };
 
   const take: TransportCallbacks<P>["take"] = (input, bytes) => {
     if (input.kind === "request") taken++;
     node?.take(input);
-    load.took(bytes, node?.pending ?? 0);
+    backpressure.took(bytes, node?.pending ?? 0);
   };
-  const transport = await openNodeTransport({ ...options, onEvent: noticed }, log, reached, {
-    ...{ take, status },
-    failed: (error) => end.fail(error),
-  });
-  const own = createLocalClient<P>({
+  const transport = await openNodeTransport(
+    { ...options, onEvent: onTransportEvent },
+    log,
+    progress,
+    {
+      take,
+      status,
+      failed: (error) => shutdown.fail(error),
+    },
+  );
+  const localClient = createLocalClient<P>({
     isCommand: options.isCommand,
     take: (request, bytes) => take({ kind: "request", ...request }, bytes),
     requestBytes: options.limits?.requestBytes ?? DEFAULT_LIMITS.requestBytes,
   });
   const reply: Transport<P>["reply"] = (session, seq, result) => {
     answered++;
-    if (!own.answered(session, seq, result)) transport.reply(session, seq, result);
+    if (!localClient.answered(session, seq, result)) transport.reply(session, seq, result);
   };
-  const load = createBackpressure(transport);
+  const backpressure = createBackpressure(transport);
   const { incarnation } = log.identity;
-  let told = log.durableLsn;
-  const note = (): void => {
-    if (log.durableLsn === told) return;
-    told = log.durableLsn;
-    reached.note(options.self, incarnation, told);
-    transport.tell(told);
+  let announcedLsn = log.durableLsn;
+  // Records how far the log is durable, and tells the peers, so that they can detect a stale copy.
+  const announceProgress = (): void => {
+    if (log.durableLsn === announcedLsn) return;
+    announcedLsn = log.durableLsn;
+    progress.note(options.self, incarnation, announcedLsn);
+    transport.tell(announcedLsn);
   };
   const nodes = [...new Set([options.self, ...Object.keys(options.peers)])];
-  const known = trackMembership(options.core, options.self, nodes, transport, (left) => {
-    log.forgetPeer(left).catch((error: unknown) => end.fail(error));
+  const membership = trackMembership(options.core, options.self, nodes, transport, (left) => {
+    log.forgetPeer(left).catch((error: unknown) => shutdown.fail(error));
   });
-  members = known;
-  const noting = setInterval(() => {
-    note();
-    if (node) known.beat(node.state);
+  members = membership;
+  const heartbeat = setInterval(() => {
+    announceProgress();
+    if (node) membership.beat(node.state);
   }, options.limits?.beatMs ?? DEFAULT_LIMITS.beatMs);
 
-  const end = createShutdown({
+  const shutdown = createShutdown({
     drain: async () => {
       if (node) await handOver(options.core, options.self, node);
-      load.hold();
+      backpressure.hold();
       await node?.drain();
     },
     close: async () => {
       node?.halt();
-      own.end("the node has stopped");
-      clearInterval(noting);
-      note();
+      localClient.end("the node has stopped");
+      clearInterval(heartbeat);
+      announceProgress();
       await transport.close();
-      await reached.written();
+      await progress.written();
       await log.close();
     },
     event: onEvent,
@@ -221,23 +240,23 @@ const runWithLog = async <P extends Protocol>(
       nodes,
       { send: transport.send, isPeer: transport.isPeer, reply },
       {
-        changed: known.follow,
+        changed: membership.follow,
         rejected: (from, why) => {
           rejected++;
           onEvent({ kind: "rejected", from, why });
         },
-        synced: load.synced,
-        failed: end.fail,
+        synced: backpressure.synced,
+        failed: shutdown.fail,
       },
     );
   } catch (error) {
-    clearInterval(noting);
+    clearInterval(heartbeat);
     await transport.close();
     throw error;
   }
-  if (isDoubted) {
+  if (mayBeStale) {
     transport.pause();
-    await Promise.race([others.done.then(transport.resume), end.ended]);
+    await Promise.race([rollCall.done.then(transport.resume), shutdown.ended]);
   }
   const running = node;
   return {
@@ -246,13 +265,13 @@ const runWithLog = async <P extends Protocol>(
     get state() {
       return running.state;
     },
-    request: own.request,
+    request: localClient.request,
     moved: transport.moved,
     connected: transport.connected,
     counts: () => ({ rejected, dropped: transport.dropped() }),
     status,
-    stop: end.stop,
-    ended: end.ended,
+    stop: shutdown.stop,
+    ended: shutdown.ended,
   };
 };
 
@@ -265,22 +284,27 @@ interface TransportCallbacks<P extends Protocol> {
 const openNodeTransport = async <P extends Protocol>(
   options: ResolvedOptions<P>,
   log: Log<P>,
-  reached: LogProgress,
+  progress: LogProgress,
   { take, failed, status }: TransportCallbacks<P>,
 ): Promise<Transport<P>> => {
   const { core, cluster, self, peers, listen, isMessage, isCommand, limits, security, onEvent } =
     options;
-  const between = options.between?.((from, message) => take({ kind: "message", from, message }, 0));
+  const interceptor = options.between?.((from, message) =>
+    take({ kind: "message", from, message }, 0),
+  );
   return openTransport<P>({
-    ...{
-      cluster,
-      protocol: core.name,
-      version: core.version,
-      self,
-      incarnation: log.identity.incarnation,
-    },
-    ...{ peers, listen, isMessage, isCommand, security },
-    message: between ?? ((from, message, bytes) => take({ kind: "message", from, message }, bytes)),
+    cluster,
+    protocol: core.name,
+    version: core.version,
+    self,
+    incarnation: log.identity.incarnation,
+    peers,
+    listen,
+    isMessage,
+    isCommand,
+    security,
+    message:
+      interceptor ?? ((from, message, bytes) => take({ kind: "message", from, message }, bytes)),
     request: (session, seq, command, bytes) =>
       take({ kind: "request", session, seq, command }, bytes),
     event: onEvent,
@@ -288,10 +312,10 @@ const openNodeTransport = async <P extends Protocol>(
     progress: {
       own: () => log.durableLsn,
       starts: await recordRun(options.data, log.durableLsn),
-      ...reached,
+      ...progress,
     },
     met: log.peers,
-    // A peer that is another than before is refused; a disk that cannot keep who was met ends the node.
+    // A peer with another incarnation is refused. A failure to write the peer down stops this node.
     meets: (peer, incarnation) =>
       log.rememberPeer(peer, incarnation).catch((error: unknown) => {
         if (log.failure) failed(log.failure);
@@ -311,7 +335,7 @@ const startNodeEngine = <P extends Protocol>(
   { core, config, self, onEvent }: ResolvedOptions<P>,
   nodes: readonly NodeId[],
   { send, reply, isPeer }: Pick<Transport<P>, "send" | "reply" | "isPeer">,
-  { changed, ...reports }: EngineCallbacks<P>,
+  { changed, ...callbacks }: EngineCallbacks<P>,
 ): Engine<P> => {
   const driver: Driver<P> = {
     name: core.name,
@@ -323,9 +347,15 @@ const startNodeEngine = <P extends Protocol>(
     changed(state);
     onEvent({ kind: "step", input, effects, state });
   };
-  // It may have left since the message was wanted.
+  // The peer may have left the cluster while the message waited for the disk.
   const sendToPeer: typeof send = (to, message) => {
     if (isPeer(to)) send(to, message);
   };
-  return startEngine(driver, self, durable, { log, send: sendToPeer, reply, stepped, ...reports });
+  return startEngine(driver, self, durable, {
+    log,
+    send: sendToPeer,
+    reply,
+    stepped,
+    ...callbacks,
+  });
 };

@@ -1,83 +1,85 @@
+// The named timers of a running node, in real time.
 import { MAX_TIMEOUT_MS } from "../deadlines.ts";
 
-/** A node's timers by name, in real time. */
 export interface Timers<Name extends string> {
-  /** Fires once after a time drawn from the interval, in milliseconds; a timer that is set already starts anew. */
-  set(name: Name, milliseconds: readonly [least: number, most: number]): void;
+  /** Fires once, after a delay drawn from the interval. A running timer is restarted. */
+  set(name: Name, milliseconds: readonly [min: number, max: number]): void;
   cancel(name: Name): void;
   cancelAll(): void;
-  /** Fires those of 0 ms now, which else fire at the end of this turn of the event loop. */
+  /** Fires the 0 ms timers now, instead of at the end of this turn of the event loop. */
   endTurn(): void;
 }
 
 interface ArmedTimer {
-  /** When it is to fire, and when it is looked at next. */
+  /** When the timer must fire. */
   due: number;
-  looked: number;
+  /** When its Node.js timeout expires. That is earlier if the timer was postponed. */
+  checkAt: number;
   timeout?: NodeJS.Timeout;
   immediate?: NodeJS.Immediate;
 }
 
 /**
- * A timer fires after everything that sockets have delivered by then: a process that stood still for a while would otherwise take its
- * leader for dead, though the leader's messages are there. One that is put off again and again costs no timeout of Node each time.
+ * A timer fires only after the input that sockets have delivered by then. Otherwise a process that
+ * was paused would presume its leader dead, though the leader's messages are waiting. Postponing a
+ * timer does not create a new Node.js timeout, so it is cheap to do often.
  */
 export const createTimers = <Name extends string>(
   fire: (name: Name) => void,
   random: () => number = Math.random,
 ): Timers<Name> => {
-  const all = new Map<Name, ArmedTimer>();
-  const soon = new Set<Name>();
+  const armed = new Map<Name, ArmedTimer>();
+  const zeroDelay = new Set<Name>();
   const endTurn = (): void => {
-    for (const name of [...soon]) if (soon.delete(name)) fire(name);
+    for (const name of [...zeroDelay]) if (zeroDelay.delete(name)) fire(name);
   };
 
   const cancel = (name: Name): void => {
-    soon.delete(name);
-    const running = all.get(name);
-    clearTimeout(running?.timeout);
-    clearImmediate(running?.immediate);
-    all.delete(name);
+    zeroDelay.delete(name);
+    const timer = armed.get(name);
+    clearTimeout(timer?.timeout);
+    clearImmediate(timer?.immediate);
+    armed.delete(name);
   };
 
-  const lookLater = (name: Name, running: ArmedTimer): void => {
-    running.looked = running.due;
-    running.timeout = setTimeout(() => {
-      running.immediate = setImmediate(() => look(name, running));
-    }, running.due - performance.now());
+  const scheduleCheck = (name: Name, timer: ArmedTimer): void => {
+    timer.checkAt = timer.due;
+    timer.timeout = setTimeout(() => {
+      timer.immediate = setImmediate(() => fireIfDue(name, timer));
+    }, timer.due - performance.now());
   };
 
-  const look = (name: Name, running: ArmedTimer): void => {
-    // Node's timeouts have whole milliseconds.
-    if (running.due - performance.now() >= 1) return lookLater(name, running);
-    all.delete(name);
+  const fireIfDue = (name: Name, timer: ArmedTimer): void => {
+    // Node.js timeouts have a resolution of one millisecond.
+    if (timer.due - performance.now() >= 1) return scheduleCheck(name, timer);
+    armed.delete(name);
     fire(name);
   };
 
   return {
-    set: (name, [least, most]) => {
-      if (most === 0) {
-        if (soon.size === 0) setImmediate(endTurn);
+    set: (name, [minMs, maxMs]) => {
+      if (maxMs === 0) {
+        if (zeroDelay.size === 0) setImmediate(endTurn);
         cancel(name);
-        soon.add(name);
+        zeroDelay.add(name);
         return;
       }
-      const due = performance.now() + Math.min(least + random() * (most - least), MAX_TIMEOUT_MS);
-      const before = all.get(name);
-      if (before !== undefined && before.looked <= due) {
-        before.due = due;
+      const due = performance.now() + Math.min(minMs + random() * (maxMs - minMs), MAX_TIMEOUT_MS);
+      const existing = armed.get(name);
+      if (existing !== undefined && existing.checkAt <= due) {
+        existing.due = due;
         return;
       }
       cancel(name);
-      const running: ArmedTimer = { due, looked: due };
-      all.set(name, running);
-      lookLater(name, running);
+      const timer: ArmedTimer = { due, checkAt: due };
+      armed.set(name, timer);
+      scheduleCheck(name, timer);
     },
     cancel,
     endTurn,
     cancelAll: () => {
-      soon.clear();
-      for (const name of [...all.keys()]) cancel(name);
+      zeroDelay.clear();
+      for (const name of [...armed.keys()]) cancel(name);
     },
   };
 };

@@ -1,3 +1,4 @@
+// The simulated clients. Each sends a request, waits for the reply or a timeout, and repeats.
 import type { NodeId, Protocol, Request } from "../core.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { Workload } from "./simulation.ts";
@@ -6,17 +7,16 @@ import type { World } from "./world.ts";
 interface ClientState<P extends Protocol> {
   readonly number: number;
   session: string;
-  /** Sessions that it gave up. */
-  given: number;
+  /** The number of sessions that this client has abandoned. */
+  abandonedSessions: number;
   seq: number;
-  /** Requests that it still wants to be answered. */
+  /** The number of requests that it still has to complete. */
   left: number;
   current: { readonly request: Request<P>; to: NodeId; isAsked: boolean } | undefined;
-  /** What it waits for; anything else that comes due is out of date. */
+  /** Identifies the current wait. A scheduled callback with another token is stale. */
   waiting: object | undefined;
 }
 
-/** The clients of a run: each asks, waits for the answer, and asks again. */
 export class Clients<P extends Protocol> {
   private readonly world: World<P>;
   private readonly workload: Workload<P>;
@@ -33,43 +33,43 @@ export class Clients<P extends Protocol> {
     this.world = world;
     this.workload = workload;
     this.machines = machines;
-    world.onReply = (session, seq) => this.told(session, seq);
-    this.all = Array.from({ length: workload.clients }, (_, number) => this.newcomer(number));
-    for (const client of this.all) this.later(client);
+    world.onReply = (session, seq) => this.onReply(session, seq);
+    this.all = Array.from({ length: workload.clients }, (_, number) => this.createClient(number));
+    for (const client of this.all) this.scheduleNext(client);
   }
 
-  /** Whether each has got all the answers that it wanted. */
+  /** Whether every client has completed all of its requests. */
   get areDone(): boolean {
     return this.all.every(({ left }) => left === 0);
   }
 
-  /** Those who wait, and for what. */
+  /** Describes each client that is still waiting, for the report of a run without progress. */
   get waiting(): readonly string[] {
     return this.all.flatMap(({ left, session, seq, current }) => {
       if (left === 0) return [];
-      if (current === undefined) return [`session "${session}" has not asked yet`];
+      if (current === undefined) return [`session "${session}" has not sent its request yet`];
       const { to, isAsked } = current;
       return [
-        `session "${session}" waits for the answer to request ${seq}, ${isAsked ? `last asked of ${to}` : `which ${to} never got`}`,
+        `session "${session}" is waiting for the reply to request ${seq}, ${isAsked ? `last sent to ${to}` : `which ${to} never received`}`,
       ];
     });
   }
 
-  /** The cluster is well: each wants the answer it waits for, and one more. */
+  /** Starts the fault-free phase: each client must finish its current request and one more. */
   heal(): void {
     this.isHealed = true;
     for (const client of this.all) {
       client.left = client.current === undefined ? 1 : 2;
-      if (client.current === undefined) this.later(client);
+      if (client.current === undefined) this.scheduleNext(client);
     }
   }
 
-  private newcomer(number: number): ClientState<P> {
+  private createClient(number: number): ClientState<P> {
     const left = this.world.tape.choose(this.workload.requests + 1);
     const client: ClientState<P> = {
       number,
       session: `c${number}`,
-      given: 0,
+      abandonedSessions: 0,
       seq: 0,
       left,
       current: undefined,
@@ -79,9 +79,9 @@ export class Clients<P extends Protocol> {
     return client;
   }
 
-  private later(client: ClientState<P>): void {
+  private scheduleNext(client: ClientState<P>): void {
     this.wait(client, 1 + this.world.tape.choose(this.workload.think ?? 20), () =>
-      this.askNext(client),
+      this.sendNext(client),
     );
   }
 
@@ -92,23 +92,23 @@ export class Clients<P extends Protocol> {
     });
   }
 
-  private askNext(client: ClientState<P>): void {
+  private sendNext(client: ClientState<P>): void {
     if (client.left === 0) return;
     const { to, command } = this.workload.next(this.world.tape, client.number);
     if (this.machines[to] === undefined)
       throw unknownNodeError("next", to, this.world.driver.nodes);
     const request = { session: client.session, seq: ++client.seq, command };
     client.current = { request, to, isAsked: false };
-    this.ask(client);
+    this.send(client);
   }
 
-  private ask(client: ClientState<P>): void {
+  private send(client: ClientState<P>): void {
     const { current } = client;
     if (current === undefined) return;
     const machine = this.machines[current.to];
     if (machine.isUp && machine.pause > 0)
-      return this.wait(client, machine.pause, () => this.ask(client));
-    this.wait(client, this.workload.patience, () => this.outOfPatience(client));
+      return this.wait(client, machine.pause, () => this.send(client));
+    this.wait(client, this.workload.patience, () => this.onTimeout(client));
     if (!machine.isUp) return;
     current.isAsked = true;
     this.world.ledger.asked(current.request);
@@ -116,7 +116,7 @@ export class Clients<P extends Protocol> {
     machine.take({ kind: "request", ...current.request });
   }
 
-  private outOfPatience(client: ClientState<P>): void {
+  private onTimeout(client: ClientState<P>): void {
     const { current } = client;
     if (current === undefined) return;
     if (current.isAsked && this.workload.impatient === "gives up") return this.giveUp(client);
@@ -124,29 +124,31 @@ export class Clients<P extends Protocol> {
       this.workload.elsewhere?.(this.world.tape, client.number, current.to) ?? current.to;
     if (this.machines[current.to] === undefined)
       throw unknownNodeError("elsewhere", current.to, this.world.driver.nodes);
-    this.ask(client);
+    this.send(client);
   }
 
-  /** In a healed cluster it still wants as many answers as before. */
+  /** Continues in a new session. After healing, the abandoned request does not count as done. */
   private giveUp(client: ClientState<P>): void {
     this.bySession.delete(client.session);
-    client.session = `c${client.number}.${++client.given}`;
+    client.session = `c${client.number}.${++client.abandonedSessions}`;
     client.seq = 0;
     client.current = undefined;
     this.bySession.set(client.session, client);
     if (!this.isHealed) client.left--;
-    this.later(client);
+    this.scheduleNext(client);
   }
 
-  private told(session: string, seq: number): void {
+  private onReply(session: string, seq: number): void {
     const client = this.bySession.get(session);
     if (client?.current?.request.seq !== seq) return;
     this.world.statistics.answered++;
     client.current = undefined;
     client.left--;
-    this.later(client);
+    this.scheduleNext(client);
   }
 }
 
-const unknownNodeError = (where: string, to: NodeId, nodes: readonly NodeId[]): RangeError =>
-  new RangeError(`The workload's \`${where}\` asks "${to}"; the nodes are ${nodes.join(", ")}.`);
+const unknownNodeError = (method: string, to: NodeId, nodes: readonly NodeId[]): RangeError =>
+  new RangeError(
+    `The workload's \`${method}\` returned unknown node "${to}"; the nodes are ${nodes.join(", ")}.`,
+  );

@@ -1,25 +1,32 @@
+// The kinds of fault that the simulator injects, and their rates.
 import type { Chooser } from "./tape.ts";
 
-/** How much goes wrong at worst; every run draws its own rates below, and leaves some kinds out. 0 leaves a kind out always. */
+/**
+ * The maximum rate of each kind of fault. Every run draws its own rates below these, and omits some
+ * kinds entirely. A rate of 0 disables a kind in all runs.
+ */
 export interface Faults {
-  /** Probabilities that a message is lost, comes twice, or comes very late. */
+  /** The probability that a message is lost. */
   readonly loss: number;
+  /** The probability that a message is duplicated. */
   readonly duplication: number;
+  /** The probability that a message arrives very late. */
   readonly delay: number;
-  /** A message takes 1 ms to so many, drawn one by one, so that they overtake one another; so does writing to a disk. */
+  /** A message or a disk write takes from 1 ms up to this many, so messages get reordered. */
   readonly latency: number;
-  /** Per virtual second in the whole cluster: nodes that stop and start again, nodes that stand still for a while. */
+  /** Crashes per virtual second in the whole cluster. A crashed node restarts later. */
   readonly crashes: number;
+  /** Process pauses per virtual second in the whole cluster. */
   readonly pauses: number;
-  /** Per virtual second: some nodes no longer hear some others, who may or may not hear them. */
+  /** Network partitions per virtual second. A partition may block only one direction. */
   readonly partitions: number;
-  /** Per virtual second: a disk on which nothing becomes durable for a while. */
+  /** How often per virtual second a disk fills up, so that it syncs nothing for a while. */
   readonly fullDisks: number;
-  /** Probability that a node stops between an append and its sync. */
+  /** The probability that a node crashes between an append and its sync. */
   readonly crashesOnAppend: number;
-  /** Probability that a sync fails, whereupon the node stops. */
+  /** The probability that a sync fails, which crashes the node. */
   readonly syncErrors: number;
-  /** Timers of a node take up to so many times as long, or as short: 1 is no skew. */
+  /** A node's timers run faster or slower by up to this factor. 1 means no skew. */
   readonly skew: number;
 }
 
@@ -53,36 +60,40 @@ export const noFaults: Faults = {
 
 const INTENSITIES = [0, 0, 0.1, 0.3, 1];
 
-/** The rates of one run: each kind of fault at a level of its own (swarm testing: Groce et al., ISSTA 2012). */
-export const drawRates = (draw: Chooser, worst: Faults): Faults => {
-  const rates: { -readonly [kind in keyof Faults]: number } = { ...worst };
+/**
+ * Draws a run's rates, with its own intensity for each fault (swarm testing: Groce et al., ISSTA
+ * 2012).
+ */
+export const drawRates = (chooser: Chooser, maxRates: Faults): Faults => {
+  const rates: { -readonly [kind in keyof Faults]: number } = { ...maxRates };
   for (const kind of Object.keys(noFaults) as (keyof Faults)[]) {
     const none = noFaults[kind];
-    if (worst[kind] > none)
-      rates[kind] = none + INTENSITIES[draw.choose(INTENSITIES.length)] * (worst[kind] - none);
+    if (maxRates[kind] > none)
+      rates[kind] =
+        none + INTENSITIES[chooser.choose(INTENSITIES.length)] * (maxRates[kind] - none);
   }
   rates.latency = Math.floor(rates.latency);
   return rates;
 };
 
-/** @throws RangeError for a rate that makes no sense. */
-export const resolveFaults = (given: Partial<Faults> = {}): Faults => {
-  const faults = { ...usualFaults, ...given };
+/** Fills in the default rates. @throws RangeError if a rate is unknown or out of range. */
+export const resolveFaults = (overrides: Partial<Faults> = {}): Faults => {
+  const faults = { ...usualFaults, ...overrides };
   for (const [kind, rate] of Object.entries(faults)) {
     const known = Object.hasOwn(noFaults, kind);
     if (!known)
       throw new RangeError(
-        `There is no fault "${kind}"; there are ${Object.keys(noFaults).join(", ")}.`,
+        `Unknown fault "${kind}"; the faults are ${Object.keys(noFaults).join(", ")}.`,
       );
-    const [least, most] = /^(latency|skew)$/.test(kind)
+    const [min, max] = /^(latency|skew)$/.test(kind)
       ? [1, Number.MAX_VALUE]
       : [0, isProbability(kind) ? 1 : 1_000];
-    if (!(rate >= least && rate <= most))
-      throw new RangeError(`The fault "${kind}" is ${rate}; it must be from ${least} to ${most}.`);
+    if (!(rate >= min && rate <= max))
+      throw new RangeError(`The fault "${kind}" is ${rate}; it must be from ${min} to ${max}.`);
   }
   if (faults.loss + faults.duplication + faults.delay > 1)
     throw new RangeError(
-      "`loss`, `duplication` and `delay` exclude one another: together they must be 1 at most.",
+      "`loss`, `duplication` and `delay` are mutually exclusive, so their sum must be at most 1.",
     );
   return faults;
 };

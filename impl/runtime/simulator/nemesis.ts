@@ -1,30 +1,36 @@
+// Injects crashes, pauses, partitions, full disks and clock skew, like Jepsen's nemesis. Faults of
+// single messages are injected in network.ts.
 import type { NodeId, Protocol } from "../core.ts";
 import type { SimulatedNetwork } from "./network.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { World } from "./world.ts";
 
-/** Virtual milliseconds between two looks at what could go wrong, on average. */
+/** The mean virtual time between two opportunities for a fault. */
 const MEAN_INTERVAL_MS = 50;
 
-/** Lets things go wrong from time to time, until it is told to stop. */
+/** Injects faults at random times until `heal` is called. */
 export class Nemesis<P extends Protocol> {
   private readonly world: World<P>;
-  private readonly post: SimulatedNetwork<P>;
+  private readonly network: SimulatedNetwork<P>;
   private readonly machines: readonly SimulatedNode<P>[];
-  private isOver = false;
+  private isHealed = false;
 
-  constructor(world: World<P>, post: SimulatedNetwork<P>, machines: readonly SimulatedNode<P>[]) {
+  constructor(
+    world: World<P>,
+    network: SimulatedNetwork<P>,
+    machines: readonly SimulatedNode<P>[],
+  ) {
     this.world = world;
-    this.post = post;
+    this.network = network;
     this.machines = machines;
-    this.skew();
-    this.next();
+    this.skewClocks();
+    this.scheduleNext();
   }
 
-  /** Everything is well: all nodes are up and move, all ways are open, all disks have room, all clocks go right. */
+  /** Ends all faults: restarts and resumes nodes, reopens links, frees disks and resets clocks. */
   heal(): void {
-    this.isOver = true;
-    this.post.heal();
+    this.isHealed = true;
+    this.network.heal();
     for (const machine of this.machines) {
       machine.drift = 1;
       machine.pausedUntil = 0;
@@ -33,7 +39,7 @@ export class Nemesis<P extends Protocol> {
     }
   }
 
-  private skew(): void {
+  private skewClocks(): void {
     const { skew } = this.world.rates;
     if (skew <= 1) return;
     for (const machine of this.machines) {
@@ -42,37 +48,38 @@ export class Nemesis<P extends Protocol> {
     }
   }
 
-  private next(): void {
+  private scheduleNext(): void {
     const { tape, agenda } = this.world;
     agenda.after(MEAN_INTERVAL_MS / 2 + tape.choose(MEAN_INTERVAL_MS), () => {
-      if (this.isOver) return;
-      this.strike();
-      this.next();
+      if (this.isHealed) return;
+      this.injectFault();
+      this.scheduleNext();
     });
   }
 
-  private strike(): void {
+  private injectFault(): void {
     const { crashes, pauses, partitions, fullDisks } = this.world.rates;
-    const each = [crashes * 0.9, crashes * 0.1, pauses, partitions, fullDisks].map(
+    // One crash in ten takes down the whole cluster.
+    const probabilities = [crashes * 0.9, crashes * 0.1, pauses, partitions, fullDisks].map(
       (rate) => (rate * MEAN_INTERVAL_MS) / 1_000,
     );
-    const any = each.reduce((sum, rate) => sum + rate, 0);
-    if (any === 0) return;
-    switch (this.world.tape.pick([Math.max(0, 1 - any), ...each])) {
+    const total = probabilities.reduce((sum, rate) => sum + rate, 0);
+    if (total === 0) return;
+    switch (this.world.tape.pick([Math.max(0, 1 - total), ...probabilities])) {
       case 1:
-        return this.crash([this.anyone()]);
+        return this.crash([this.randomNode()]);
       case 2:
         return this.crash(this.machines);
       case 3:
-        return this.pause(this.anyone());
+        return this.pause(this.randomNode());
       case 4:
-        return this.part();
+        return this.partition();
       case 5:
-        return this.fill(this.anyone());
+        return this.fillDisk(this.randomNode());
     }
   }
 
-  private anyone(): SimulatedNode<P> {
+  private randomNode(): SimulatedNode<P> {
     return this.machines[this.world.tape.choose(this.machines.length)];
   }
 
@@ -85,35 +92,35 @@ export class Nemesis<P extends Protocol> {
     machine.pausedUntil = this.world.agenda.now + 1 + this.world.tape.choose(1_000);
   }
 
-  private fill(machine: SimulatedNode<P>): void {
+  private fillDisk(machine: SimulatedNode<P>): void {
     this.world.statistics.faults.fullDisk++;
     machine.diskIsFull = true;
-    this.afterAWhile(() => machine.spaceIsBack());
+    this.scheduleRepair(() => machine.spaceIsBack());
   }
 
-  /** Some no longer hear the others, or the others them, or both. */
-  private part(): void {
+  /** Blocks the links between a random group of nodes and the rest, in one direction or both. */
+  private partition(): void {
     const { tape, driver } = this.world;
     if (driver.nodes.length < 2) return;
     const one = driver.nodes[tape.choose(driver.nodes.length)];
     const side = driver.nodes.filter((node) => node === one || tape.chance(0.3));
     const others = driver.nodes.filter((node) => !side.includes(node));
-    const ways = tape.choose(3);
+    const direction = tape.choose(3);
     const cut: (readonly [NodeId, NodeId])[] = side.flatMap((a) =>
       others.flatMap((b) => [
-        ...(ways !== 1 ? [[a, b] as const] : []),
-        ...(ways !== 0 ? [[b, a] as const] : []),
+        ...(direction !== 1 ? [[a, b] as const] : []),
+        ...(direction !== 0 ? [[b, a] as const] : []),
       ]),
     );
-    for (const [from, to] of cut) this.post.block(from, to);
-    this.afterAWhile(() => {
-      for (const [from, to] of cut) this.post.unblock(from, to);
+    for (const [from, to] of cut) this.network.block(from, to);
+    this.scheduleRepair(() => {
+      for (const [from, to] of cut) this.network.unblock(from, to);
     });
   }
 
-  private afterAWhile(run: () => void): void {
+  private scheduleRepair(run: () => void): void {
     this.world.agenda.after(1 + this.world.tape.choose(2_000), () => {
-      if (!this.isOver) run();
+      if (!this.isHealed) run();
     });
   }
 }

@@ -1,14 +1,15 @@
+// The simulated network. It gives each message its own latency, and may lose, duplicate or delay
+// it.
 import type { NodeId, Protocol } from "../core.ts";
 import type { SimulatedNode } from "./simulated-node.ts";
 import type { InFlightMessage, World } from "./world.ts";
 
-/** Carries messages: each on its own way, some of which end early, fork or are long. */
 export class SimulatedNetwork<P extends Protocol> {
   private readonly world: World<P>;
   private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
-  /** From whom to whom nothing gets through, and how many partitions say so. */
+  /** For each sender and receiver, the number of partitions that block the link. */
   private readonly blocked = new Map<NodeId, Map<NodeId, number>>();
-  /** For each way, the last message that arrived. */
+  /** For each sender and receiver, the highest `order` delivered. It detects reordering. */
   private readonly arrived = new Map<NodeId, Map<NodeId, number>>();
 
   constructor(world: World<P>, machines: Readonly<Record<NodeId, SimulatedNode<P>>>) {
@@ -22,17 +23,17 @@ export class SimulatedNetwork<P extends Protocol> {
   }
 
   block(from: NodeId, to: NodeId): void {
-    const ways = this.blocked.get(from);
-    ways?.set(to, (ways.get(to) ?? 0) + 1);
+    const links = this.blocked.get(from);
+    links?.set(to, (links.get(to) ?? 0) + 1);
   }
 
   unblock(from: NodeId, to: NodeId): void {
-    const ways = this.blocked.get(from);
-    ways?.set(to, Math.max(0, (ways.get(to) ?? 0) - 1));
+    const links = this.blocked.get(from);
+    links?.set(to, Math.max(0, (links.get(to) ?? 0) - 1));
   }
 
   heal(): void {
-    for (const ways of this.blocked.values()) ways.clear();
+    for (const links of this.blocked.values()) links.clear();
   }
 
   private send(flight: InFlightMessage<P>): void {
@@ -46,38 +47,39 @@ export class SimulatedNetwork<P extends Protocol> {
     const machine = this.machines[to];
     const { faults } = world.statistics;
     const { loss, duplication, delay } = world.rates;
-    const fate =
+    // The outcomes are 0: deliver, 1: lose, 2: duplicate, 3: delay.
+    const outcome =
       loss + duplication + delay > 0
         ? world.tape.pick([1 - loss - duplication - delay, loss, duplication, delay])
         : 0;
-    if (fate === 1) {
+    if (outcome === 1) {
       faults.loss++;
       return this.lose(flight);
     }
-    if (fate === 3) {
+    if (outcome === 3) {
       faults.delay++;
       return world.agenda.after(world.rates.latency * (1 + world.tape.choose(50)), () =>
         this.arrive(flight),
       );
     }
-    if (fate === 2) this.duplicate(flight);
+    if (outcome === 2) this.duplicate(flight);
     if ((this.blocked.get(from)?.get(to) ?? 0) > 0) {
       faults.partition++;
       return this.lose(flight);
     }
-    this.reach(flight, machine);
+    this.deliver(flight, machine);
   }
 
-  private reach(flight: InFlightMessage<P>, machine: SimulatedNode<P>): void {
+  private deliver(flight: InFlightMessage<P>, machine: SimulatedNode<P>): void {
     const { world } = this;
     if (!machine.isUp) return this.lose(flight);
     const { pause } = machine;
-    if (pause > 0) return world.agenda.after(pause, () => this.reach(flight, machine));
+    if (pause > 0) return world.agenda.after(pause, () => this.deliver(flight, machine));
     const { from, to, message } = flight.envelope;
-    const ways = this.arrived.get(from) as Map<NodeId, number>;
-    const last = ways.get(to) ?? 0;
+    const links = this.arrived.get(from) as Map<NodeId, number>;
+    const last = links.get(to) ?? 0;
     if (flight.order < last) world.statistics.faults.reordering++;
-    else ways.set(to, flight.order);
+    else links.set(to, flight.order);
     world.flights.remove(flight);
     machine.take({ kind: "message", from, message });
   }

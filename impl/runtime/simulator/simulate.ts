@@ -1,3 +1,9 @@
+// Deterministic simulation of a cluster, in virtual time and with random faults.
+//
+// A `World` holds the cluster and a scheduler. Four kinds of actor schedule steps in it: the nodes
+// (simulated-node.ts), the network (network.ts), the clients (clients.ts), and the nemesis, which
+// injects faults (nemesis.ts). Every random decision goes through a `Tape`, so a run can be
+// replayed and shrunk (shrink.ts). simulation.ts has the options and results.
 import { ContractError } from "../contract.ts";
 import type { NodeId, Protocol } from "../core.ts";
 import { createCheckedDriver, createDirectDriver, type Driver } from "../driver.ts";
@@ -18,7 +24,7 @@ import {
 import { Tape, type TapeSource } from "./tape.ts";
 import { World } from "./world.ts";
 
-/** What a core throws ends the run, and says on what it was thrown. */
+/** Wraps a driver, so that an exception from the core fails the run and names the input. */
 export const stopOnThrow = <P extends Protocol>(driver: Driver<P>): Driver<P> => ({
   name: driver.name,
   nodes: driver.nodes,
@@ -47,8 +53,8 @@ const toRunFailure = (error: unknown, where: string): unknown =>
       );
 
 /**
- * Runs a cluster in virtual time, first with faults, then healed, when it has to make progress. The same source gives the same
- * run, as does the tape that the outcome holds.
+ * Runs a cluster in two phases: first with faults, and then without, when it must make progress.
+ * The same source gives the same run, and so does the tape in the result.
  */
 export const simulate = <P extends Protocol>(
   simulation: Simulation<P>,
@@ -66,7 +72,7 @@ class Run<P extends Protocol> {
   private readonly simulation: Simulation<P>;
   private readonly world: World<P>;
   private readonly machines: Readonly<Record<NodeId, SimulatedNode<P>>>;
-  private readonly post: SimulatedNetwork<P>;
+  private readonly network: SimulatedNetwork<P>;
 
   constructor(simulation: Simulation<P>, tape: Tape, statistics: Statistics) {
     const { core, nodes, checked, events = 1_000_000, observe } = simulation;
@@ -80,7 +86,7 @@ class Run<P extends Protocol> {
     this.machines = Object.fromEntries(
       driver.nodes.map((node) => [node, new SimulatedNode(world, node)]),
     );
-    this.post = new SimulatedNetwork(world, this.machines);
+    this.network = new SimulatedNetwork(world, this.machines);
   }
 
   get now(): number {
@@ -103,19 +109,20 @@ class Run<P extends Protocol> {
   private run(): void {
     const { world } = this;
     const { workload, faulty = 10_000 } = this.simulation;
-    const booted = Object.values(this.machines).map((machine) => machine.boot());
+    const continuations = Object.values(this.machines).map((machine) => machine.boot());
     world.begin();
-    for (const goOn of booted) goOn();
+    for (const proceed of continuations) proceed();
     const clients = new Clients(world, workload, this.machines);
-    const nemesis = new Nemesis(world, this.post, Object.values(this.machines));
+    const nemesis = new Nemesis(world, this.network, Object.values(this.machines));
     while (!clients.areDone && world.agenda.advance(faulty)) {}
     world.rates = noFaults;
     nemesis.heal();
     clients.heal();
-    this.progress(clients);
+    this.requireProgress(clients);
   }
 
-  private progress(clients: Clients<P>): void {
+  /** Runs the healed cluster until the clients are done and it has settled, or time runs out. */
+  private requireProgress(clients: Clients<P>): void {
     const { world } = this;
     const { healing = 60_000, unsettled } = this.simulation;
     const until = this.now + healing;
@@ -126,7 +133,7 @@ class Run<P extends Protocol> {
       const stuck = clients.areDone ? [what] : clients.waiting;
       throw new RunFailure(
         "no progress",
-        `A healed cluster got nowhere in ${healing} virtual milliseconds: ${stuck.join("; ")}.`,
+        `The cluster made no progress within ${healing} virtual milliseconds after the faults ended: ${stuck.join("; ")}.`,
         stuck,
       );
     }

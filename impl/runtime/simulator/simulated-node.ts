@@ -1,3 +1,4 @@
+// One node in virtual time. It schedules its host's timers and disk syncs, and can crash or pause.
 import type { Input, Lsn, NodeId, Protocol } from "../core.ts";
 import { emptyDisk, type HostStep, lastLsn, type UpHost } from "../host.ts";
 import { bootHost, crashHost, handleInput, syncHost } from "../host-steps.ts";
@@ -5,17 +6,16 @@ import type { World } from "./world.ts";
 
 type ExternalInputKind = Exclude<Input<Protocol>["kind"], "durable" | "choice">;
 
-/** One node in virtual time: its timers run, its disk writes, and it stands still or stops when it is told to. */
 export class SimulatedNode<P extends Protocol> {
   readonly node: NodeId;
-  /** Times that its timers take, in proportion. */
+  /** Clock skew: the factor by which the delays of its timers are multiplied. */
   drift = 1;
-  /** It does nothing before this time. */
+  /** The node is paused until this virtual time. */
   pausedUntil = 0;
   diskIsFull = false;
   private readonly world: World<P>;
   private timers = new Map<P["timer"], object>();
-  /** The sync under way, which a crash leaves without effect. */
+  /** Identifies the sync in progress. A crash clears it, which cancels that sync. */
   private syncing: object | undefined;
 
   constructor(world: World<P>, node: NodeId) {
@@ -27,42 +27,42 @@ export class SimulatedNode<P extends Protocol> {
     return this.world.nodes[this.node].up;
   }
 
-  /** How long it will still stand still. */
+  /** The remaining length of the current pause, in virtual milliseconds. */
   get pause(): number {
     return Math.max(0, this.pausedUntil - this.world.agenda.now);
   }
 
-  /** Boots for the first time; what that sets off happens when the returned function is called. */
+  /** Boots for the first time. Returns a function that schedules the boot's timers and writes. */
   boot(): () => void {
-    const moved = bootHost(this.world.driver, this.node, emptyDisk);
-    this.world.boot(this.node, moved);
-    return () => this.follow(moved);
+    const step = bootHost(this.world.driver, this.node, emptyDisk);
+    this.world.boot(this.node, step);
+    return () => this.applyEffects(step);
   }
 
-  /** Hands over what has arrived: the node is up and does not stand still. */
+  /** Passes an input to the core. The node must be up and not paused. */
   take(input: Extract<Input<P>, { kind: ExternalInputKind }>): void {
     const { world, node } = this;
-    const moved = handleInput(world.driver, node, world.nodes[node] as UpHost<P>, input);
+    const step = handleInput(world.driver, node, world.nodes[node] as UpHost<P>, input);
     switch (input.kind) {
       case "message":
         world.moved(
           { action: "deliver", args: { from: input.from, to: node, message: input.message } },
           node,
-          moved,
+          step,
         );
         break;
       case "timer":
-        world.moved({ action: "timer", args: { node, timer: input.timer } }, node, moved);
+        world.moved({ action: "timer", args: { node, timer: input.timer } }, node, step);
         break;
       case "request": {
         const { session, seq, command } = input;
-        world.moved({ action: "request", args: { node, session, seq, command } }, node, moved);
+        world.moved({ action: "request", args: { node, session, seq, command } }, node, step);
       }
     }
-    this.follow(moved);
+    this.applyEffects(step);
   }
 
-  /** Stops; of what was not durable its disk keeps some part, everything by default. It starts again after a while. */
+  /** Crashes, and schedules a restart. The disk keeps a random prefix of the pending records. */
   crash(): void {
     const { world, node } = this;
     const { disk } = world.nodes[node];
@@ -85,23 +85,23 @@ export class SimulatedNode<P extends Protocol> {
     if (up) return;
     const gone = disk.lsn - disk.records.length;
     const forgotten = disk.discarded - world.tape.choose(disk.discarded - gone + 1);
-    const moved = bootHost(world.driver, node, disk, forgotten);
-    world.moved({ action: "restart", args: { node, forgotten } }, node, moved);
-    this.follow(moved);
+    const step = bootHost(world.driver, node, disk, forgotten);
+    world.moved({ action: "restart", args: { node, forgotten } }, node, step);
+    this.applyEffects(step);
   }
 
   spaceIsBack(): void {
     this.diskIsFull = false;
-    this.write();
+    this.startSync();
   }
 
-  /** Does what a step has set off, until a step sets off nothing at once. */
-  private follow(first: HostStep<P>): void {
+  /** Schedules a step's timers and writes, and answers choices until the core requests no more. */
+  private applyEffects(first: HostStep<P>): void {
     const { world, node } = this;
-    let moved = first;
+    let step = first;
     for (;;) {
       let appends = false;
-      for (const effect of moved.effects) {
+      for (const effect of step.effects) {
         if (effect.kind === "setTimer") this.arm(effect.timer, effect.milliseconds);
         else if (effect.kind === "cancelTimer") this.timers.delete(effect.timer);
         else if (effect.kind === "append") appends = true;
@@ -112,23 +112,23 @@ export class SimulatedNode<P extends Protocol> {
         world.tape.chance(world.rates.crashesOnAppend)
       )
         return this.crash();
-      const { choice } = moved.host;
+      const { choice } = step.host;
       if (choice === undefined) break;
       const index = world.tape.choose(choice.of);
-      moved = handleInput(world.driver, node, moved.host, {
+      step = handleInput(world.driver, node, step.host, {
         kind: "choice",
         label: choice.label,
         index,
       });
-      world.moved({ action: "choice", args: { node, label: choice.label, index } }, node, moved);
+      world.moved({ action: "choice", args: { node, label: choice.label, index } }, node, step);
     }
-    this.write();
+    this.startSync();
   }
 
-  private arm(timer: P["timer"], [least, most]: readonly [number, number]): void {
+  private arm(timer: P["timer"], [minMs, maxMs]: readonly [number, number]): void {
     const token = {};
     this.timers.set(timer, token);
-    this.world.agenda.after(this.world.tape.between(least, most) * this.drift, () =>
+    this.world.agenda.after(this.world.tape.between(minMs, maxMs) * this.drift, () =>
       this.fire(timer, token),
     );
   }
@@ -141,29 +141,31 @@ export class SimulatedNode<P extends Protocol> {
     this.take({ kind: "timer", timer });
   }
 
-  /** Writes what is pending by now; what is appended meanwhile waits for the next sync. */
-  private write(): void {
+  /** Starts to sync the pending records. Records appended meanwhile wait for the next sync. */
+  private startSync(): void {
     const { world } = this;
     const { up, disk } = world.nodes[this.node];
     if (!up || disk.pending.length === 0 || this.syncing !== undefined) return;
     const token = {};
     const lsn = lastLsn(disk);
     this.syncing = token;
-    world.agenda.after(1 + world.tape.choose(world.rates.latency), () => this.written(lsn, token));
+    world.agenda.after(1 + world.tape.choose(world.rates.latency), () =>
+      this.finishSync(lsn, token),
+    );
   }
 
-  private written(lsn: Lsn, token: object): void {
+  private finishSync(lsn: Lsn, token: object): void {
     const { world, node, pause } = this;
     if (this.syncing !== token) return;
-    if (pause > 0) return world.agenda.after(pause, () => this.written(lsn, token));
+    if (pause > 0) return world.agenda.after(pause, () => this.finishSync(lsn, token));
     this.syncing = undefined;
     if (this.diskIsFull) return;
     if (world.rates.syncErrors > 0 && world.tape.chance(world.rates.syncErrors)) {
       world.statistics.faults.syncError++;
       return this.crash();
     }
-    const moved = syncHost(world.driver, node, world.nodes[node] as UpHost<P>, lsn);
-    world.moved({ action: "sync", args: { node, lsn } }, node, moved);
-    this.follow(moved);
+    const step = syncHost(world.driver, node, world.nodes[node] as UpHost<P>, lsn);
+    world.moved({ action: "sync", args: { node, lsn } }, node, step);
+    this.applyEffects(step);
   }
 }

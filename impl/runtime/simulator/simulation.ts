@@ -1,53 +1,54 @@
+// The options of a simulation, and its results.
 import type { Cluster, ClusterActionName, ClusterEvent } from "../cluster.ts";
 import type { Core, NodeId, Protocol } from "../core.ts";
 import type { Configs } from "../host.ts";
 import type { Faults } from "./faults.ts";
 import type { Chooser } from "./tape.ts";
 
-/** A cluster in virtual time, what is asked of it, what goes wrong, and what it is held to. */
+/** Describes a simulation: the cluster, its workload, the faults and the checks. */
 export interface Simulation<P extends Protocol> {
   readonly core: Core<P>;
-  /** Who there is, and how each is configured. */
+  /** The nodes, each with its configuration. */
   readonly nodes: Configs<P>;
   readonly workload: Workload<P>;
-  /** What goes wrong at worst; `usualFaults` where left out. */
+  /** The maximum fault rates. Omitted ones come from `usualFaults`. */
   readonly faults?: Partial<Faults>;
-  /** Virtual milliseconds with faults; 10,000 when left out. The phase ends sooner when the clients have asked all they want. */
+  /** Virtual ms with faults. The phase ends early if all clients finish. Default: 10,000. */
   readonly faulty?: number;
-  /** Virtual milliseconds within which a healed cluster has to answer and to settle; 60,000 when left out. */
+  /** Virtual ms in which the healed cluster must answer and settle. Default: 60,000. */
   readonly healing?: number;
-  /** A run of more steps than these has failed; 1,000,000 when left out. */
+  /** A run fails if it takes more steps than this. Default: 1,000,000. */
   readonly events?: number;
-  /** Whoever watches a run: made anew for each. */
+  /** Creates an observer for each run. */
   readonly observe?: () => Observer<P>;
-  /** What a healed cluster still has to reach, besides answering its clients; undefined when nothing is missing. */
+  /** Describes what the healed cluster has yet to achieve, or returns undefined if nothing. */
   readonly unsettled?: (cluster: Cluster<P>) => string | undefined;
-  /** Cores are called twice with frozen arguments, as the explorer does; slow. */
+  /** Checks that the core is pure, by calling it twice with frozen arguments. This is slow. */
   readonly checked?: boolean;
 }
 
-/** Clients that each ask, wait for the answer, and ask again. */
+/** The behavior of the clients. Each has one request outstanding at a time. */
 export interface Workload<P extends Protocol> {
-  /** How many ask at the same time. */
+  /** The number of concurrent clients. */
   readonly clients: number;
-  /** How many requests each makes at most while there are faults; a healed cluster is asked once more by each. */
+  /** The maximum number of requests per client under faults. Each makes one more afterward. */
   readonly requests: number;
-  /** What a client asks for next, and of whom. */
+  /** Chooses a client's next command and the node that receives it. */
   next(draw: Chooser, client: number): { readonly to: NodeId; readonly command: P["command"] };
-  /** Virtual milliseconds that a client waits for an answer. */
+  /** A client's timeout, in virtual milliseconds. */
   readonly patience: number;
   /**
-   * What it does then: it asks again, as the same session with the same number, or gives up and goes on as a new session, and
-   * nobody knows what became of its request.
+   * After a timeout, a client either retries with the same session and number, or continues in a
+   * new session, which leaves the outcome of its request unknown.
    */
   readonly impatient: "asks again" | "gives up";
-  /** Whom it asks again, or asks when the node is down; the same one when left out. */
+  /** Chooses the node for a retry, also when `to` is down. By default it is the same node. */
   elsewhere?(draw: Chooser, client: number, to: NodeId): NodeId;
-  /** Between an answer and the next request: 1 ms to so many; 20 when left out. */
+  /** The longest pause between a reply and the next request, in virtual ms. Default: 20. */
   readonly think?: number;
 }
 
-/** A step of the cluster, when it was taken, and the cluster before and after it; what it shows never changes any more. */
+/** A step, with its time and immutable snapshots of the cluster before and after it. */
 export type ObservedStep<P extends Protocol> = ClusterEvent<P> & {
   /** Virtual milliseconds. */
   readonly at: number;
@@ -55,45 +56,48 @@ export type ObservedStep<P extends Protocol> = ClusterEvent<P> & {
   readonly after: Cluster<P>;
 };
 
-/** Each says what is wrong, if anything, and the run ends there. */
+/** Checks a run. A method that returns a message fails the run with that message. */
 export interface Observer<P extends Protocol> {
-  /** All nodes have booted from empty disks. */
+  /** Called once all nodes have booted from empty disks. */
   begin?(cluster: Cluster<P>): string | undefined;
   step(observed: ObservedStep<P>): string | undefined;
 }
 
 export interface SimulationResult {
   readonly failure: SimulationFailure | undefined;
-  /** What was decided: replayed, it gives the same run. */
+  /** The decisions of the run. Replaying them gives the same run. */
   readonly tape: readonly number[];
   readonly statistics: Statistics;
 }
 
 export interface SimulationFailure {
   /**
-   * `observed`: the observer said so. `contract`: the core broke its contract. `threw`: the core threw. `no progress`: a healed
-   * cluster did not answer or settle in time. `endless`: more steps than allowed.
+   * - `observed`: the observer reported a violation.
+   * - `contract`: the core broke its contract.
+   * - `threw`: the core threw an exception.
+   * - `no progress`: the healed cluster did not answer or settle in time.
+   * - `endless`: the run exceeded its limit of steps.
    */
   readonly kind: "observed" | "contract" | "threw" | "no progress" | "endless";
   readonly what: string;
-  /** The step at which it failed, from 1; 0 is the boot. */
+  /** The number of the step that failed, from 1. Booting is step 0. */
   readonly event: number;
   /** Virtual milliseconds. */
   readonly at: number;
-  /** Without progress: what is waited for. */
+  /** For `no progress`: descriptions of what is still outstanding. */
   readonly stuck?: readonly string[];
 }
 
-/** What happened in a run, counted. */
+/** The counters of one run. */
 export interface Statistics {
-  /** Steps of the cluster. */
+  /** The total number of steps. */
   events: number;
-  /** Virtual time. */
+  /** The virtual time that the run took. */
   milliseconds: number;
   readonly steps: Record<ClusterActionName, number>;
-  /** Faults, by kind. */
+  /** The number of injected faults of each kind. */
   readonly faults: Record<FaultKind, number>;
-  /** How often a core refused what came from outside. */
+  /** The number of inputs that a core rejected as invalid. */
   rejected: number;
   asked: number;
   answered: number;
@@ -104,12 +108,13 @@ export type FaultKind =
   | "duplication"
   | "reordering"
   | "delay"
-  /** Messages that were cut off. */
+  /** Counts the messages that a partition blocked. */
   | "partition"
   | "pause"
   | "crash"
-  /** Crashes that took with them what had been appended and not synced; of these, those that kept a part of it. */
+  /** A crash that lost records which were appended but not synced. */
   | "crashBeforeSync"
+  /** A crash that lost some of those records and kept others. */
   | "tornTail"
   | "syncError"
   | "fullDisk"
@@ -148,7 +153,7 @@ export const createStatistics = (): Statistics => ({
   answered: 0,
 });
 
-/** Ends a run. */
+/** Thrown to end a run. `simulate` catches it and reports a `SimulationFailure`. */
 export class RunFailure extends Error {
   readonly kind: SimulationFailure["kind"];
   readonly stuck: readonly string[] | undefined;

@@ -1,17 +1,23 @@
-/** Numbers from 0 to 2^32 - 1, the same for the same seed: sfc32 (Doty-Humphrey, PractRand), its state filled by splitmix32. */
+// The source of all randomness in a simulation. A tape records each decision, so that a run can be
+// replayed or shrunk.
+
+/**
+ * Creates a seeded generator of unsigned 32-bit integers. It is sfc32 (Doty-Humphrey, PractRand),
+ * with its state filled by splitmix32.
+ */
 export const createRandom = (seed: number): (() => number) => {
-  let filling = seed | 0;
-  const fill = () => {
-    filling = (filling + 0x9e3779b9) | 0;
-    let x = filling ^ (filling >>> 16);
+  let seedState = seed | 0;
+  const splitmix = () => {
+    seedState = (seedState + 0x9e3779b9) | 0;
+    let x = seedState ^ (seedState >>> 16);
     x = Math.imul(x, 0x21f0aaad);
     x = Math.imul(x ^ (x >>> 15), 0x735a2d97);
     return x ^ (x >>> 15);
   };
-  let a = fill();
-  // Seeds beyond 32 bits differ, too.
-  filling ^= Math.floor(seed / 0x1_0000_0000);
-  let [b, c, counter] = [fill(), fill(), 1];
+  let a = splitmix();
+  // Mix in the high bits, so that seeds which differ only above 32 bits give different runs.
+  seedState ^= Math.floor(seed / 0x1_0000_0000);
+  let [b, c, counter] = [splitmix(), splitmix(), 1];
   return () => {
     const sum = (((a + b) | 0) + counter) | 0;
     counter = (counter + 1) | 0;
@@ -22,24 +28,25 @@ export const createRandom = (seed: number): (() => number) => {
   };
 };
 
-/** Where decisions come from. Of every decision 0 is the plainest outcome: no fault, the shortest way, the first of a list. */
+/** Makes random decisions. 0 is always the simplest outcome: no fault, least delay, first item. */
 export interface Chooser {
-  /** One of 0 to n - 1, each as likely. */
+  /** Returns an integer from 0 to n - 1, uniformly. */
   choose(n: number): number;
-  /** One of the indices of the weights, each with the likelihood of its weight. */
+  /** Returns an index into `weights`, with a probability proportional to its weight. */
   pick(weights: readonly number[]): number;
-  /** Whether something happens that has this probability. */
+  /** Returns true with the given probability. */
   chance(probability: number): boolean;
-  /** A whole number of the interval, which is one number when no whole number lies between its ends. */
-  between(least: number, most: number): number;
+  /** Returns `min` plus a random whole number, without exceeding `max`. */
+  between(min: number, max: number): number;
 }
 
-/** From what a run's decisions are drawn: a seed, or the entries of a recorded tape. */
+/** A seed for a new run, or a recorded tape to replay. */
 export type TapeSource = { readonly seed: number } | { readonly tape: readonly number[] };
 
 /**
- * A record of decisions. What is on it is the decision itself and not the chance behind it, so a replay takes the same one
- * whatever the weights. Beyond a tape's end everything is decided for 0, and an entry too large for its decision is taken modulo.
+ * Records decisions rather than raw random numbers, so a replay does not depend on the weights.
+ * Past the end of a recorded tape, every decision is 0. An entry that is too large for its decision
+ * wraps around.
  */
 export class Tape implements Chooser {
   /** Every decision so far, in order. */
@@ -54,14 +61,14 @@ export class Tape implements Chooser {
 
   choose(n: number): number {
     if (!(n >= 1))
-      throw new RangeError(`A choice among ${n} possibilities is none; at least one is needed.`);
+      throw new RangeError(`Cannot choose among ${n} possibilities; at least one is needed.`);
     if (n === 1) return 0;
-    if (this.recorded !== undefined) return this.replayed(n);
+    if (this.recorded !== undefined) return this.replay(n);
     return this.record(Math.floor((this.random() / 0x1_0000_0000) * n));
   }
 
   pick(weights: readonly number[]): number {
-    if (this.recorded !== undefined) return this.replayed(weights.length);
+    if (this.recorded !== undefined) return this.replay(weights.length);
     let total = 0;
     for (const weight of weights) total += weight;
     let rest = (this.random() / 0x1_0000_0000) * total;
@@ -73,15 +80,15 @@ export class Tape implements Chooser {
   }
 
   chance(probability: number): boolean {
-    if (this.recorded !== undefined) return this.replayed(2) === 1;
+    if (this.recorded !== undefined) return this.replay(2) === 1;
     return this.record(this.random() < probability * 0x1_0000_0000 ? 1 : 0) === 1;
   }
 
-  between(least: number, most: number): number {
-    return least + this.choose(Math.max(1, Math.floor(most - least) + 1));
+  between(min: number, max: number): number {
+    return min + this.choose(Math.max(1, Math.floor(max - min) + 1));
   }
 
-  private replayed(n: number): number {
+  private replay(n: number): number {
     const entry = this.recorded?.[this.entries.length] ?? 0;
     return this.record(entry < n ? entry : entry % n);
   }

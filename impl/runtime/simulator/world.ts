@@ -1,3 +1,5 @@
+// The mutable state of a simulated cluster: its nodes, the messages in flight, and the clients'
+// requests. This file applies steps and reports them. The actors decide when steps happen.
 import type { Cluster, ClusterAction, Envelope, Reply } from "../cluster.ts";
 import { unrequestedReplyError } from "../contract.ts";
 import type { Effect, NodeId, Protocol, Request } from "../core.ts";
@@ -11,13 +13,13 @@ import type { Tape } from "./tape.ts";
 
 export interface InFlightMessage<P extends Protocol> {
   readonly envelope: Envelope<P>;
-  /** Messages are numbered as they are sent. */
+  /** The position of the message in the order of sending. */
   readonly order: number;
-  /** Where it is among those in flight. */
+  /** Its current index in the list of messages in flight. */
   index: number;
 }
 
-/** The messages in flight: added and removed without moving the others. */
+/** The messages in flight, with constant-time insertion and removal. */
 export class InFlightMessages<P extends Protocol> {
   readonly envelopes: Envelope<P>[] = [];
   private readonly flights: InFlightMessage<P>[] = [];
@@ -30,7 +32,7 @@ export class InFlightMessages<P extends Protocol> {
     return flight;
   }
 
-  /** The last one takes its place. */
+  /** Fills the gap with the last message. */
   remove({ index }: InFlightMessage<P>): void {
     const last = this.flights.pop() as InFlightMessage<P>;
     const envelope = this.envelopes.pop() as Envelope<P>;
@@ -46,14 +48,14 @@ interface RequestEntry<P extends Protocol> {
   readonly replies: Reply<P>[];
 }
 
-/** What clients have asked for and been told. */
+/** The requests that clients have made, and the replies to them. */
 export class RequestHistory<P extends Protocol> {
-  /** Asked and not answered. */
+  /** The requests that have no reply yet. */
   readonly requests: Request<P>[] = [];
   readonly replies: Reply<P>[] = [];
   private readonly entries = new Map<string, Map<number, RequestEntry<P>>>();
 
-  /** The same request may be asked again. */
+  /** Records a request. A retry is ignored. */
   asked(request: Request<P>): void {
     let session = this.entries.get(request.session);
     if (session === undefined) this.entries.set(request.session, (session = new Map()));
@@ -62,7 +64,7 @@ export class RequestHistory<P extends Protocol> {
     this.requests.push(request);
   }
 
-  /** @throws ContractError when nobody asked. */
+  /** Records a reply. @throws ContractError if no client made the request. */
   answered(core: string, node: NodeId, { session, seq, result }: ReplyEffect<P>): void {
     const entry = this.entries.get(session)?.get(seq);
     if (entry === undefined) throw unrequestedReplyError(core, node, session, seq);
@@ -77,20 +79,20 @@ export class RequestHistory<P extends Protocol> {
 
 const NO_EFFECTS: readonly [] = Object.freeze([]);
 
-/** The cluster in virtual time, changed in place: what there is, and how a step changes it. When steps happen is decided elsewhere. */
+/** The state that all actors of a run share. */
 export class World<P extends Protocol> {
   readonly agenda = new Scheduler();
   readonly flights = new InFlightMessages<P>();
   readonly ledger = new RequestHistory<P>();
   readonly nodes: Record<NodeId, Host<P>> = {};
-  /** The cluster as it is: it changes under whoever keeps it. */
+  /** A live view of the cluster, which changes with every step. */
   readonly cluster: Cluster<P> = {
     nodes: this.nodes,
     network: this.flights.envelopes,
     requests: this.ledger.requests,
     replies: this.ledger.replies,
   };
-  /** Told of each message that leaves, and of each answer. */
+  /** Hooks that the network and the clients set, to learn of each message and each reply. */
   onSend: (flight: InFlightMessage<P>) => void = () => {};
   onReply: (session: string, seq: number) => void = () => {};
 
@@ -99,61 +101,61 @@ export class World<P extends Protocol> {
   readonly statistics: Statistics;
   rates: Faults;
   private readonly observer: Observer<P> | undefined;
-  private readonly eventsAtMost: number;
-  private seen: Cluster<P> = this.cluster;
+  private readonly maxEvents: number;
+  private lastSnapshot: Cluster<P> = this.cluster;
 
   constructor(
     driver: Driver<P>,
     tape: Tape,
     rates: Faults,
     statistics: Statistics,
-    eventsAtMost: number,
+    maxEvents: number,
     observer: Observer<P> | undefined,
   ) {
     this.driver = driver;
     this.tape = tape;
     this.rates = rates;
     this.statistics = statistics;
-    this.eventsAtMost = eventsAtMost;
+    this.maxEvents = maxEvents;
     this.observer = observer;
   }
 
-  /** A node has booted for the first time. */
+  /** Records the first boot of a node. */
   boot(node: NodeId, { host, leaving }: HostStep<P>): void {
     this.nodes[node] = host;
-    this.leave(node, leaving);
+    this.dispatch(node, leaving);
   }
 
   begin(): void {
     if (this.observer === undefined) return;
-    this.seen = this.snapshot();
-    this.complain(this.observer.begin?.(this.seen));
+    this.lastSnapshot = this.snapshot();
+    this.failIfViolated(this.observer.begin?.(this.lastSnapshot));
   }
 
-  /** A step in which a node moves; what it takes from network or clients has been taken already. */
-  moved(happening: ClusterAction<P>, node: NodeId, { host, leaving, effects }: HostStep<P>): void {
+  /** Applies a step of a node. The caller has already removed its input from the network. */
+  moved(action: ClusterAction<P>, node: NodeId, { host, leaving, effects }: HostStep<P>): void {
     this.nodes[node] = host;
-    if (leaving.length > 0) this.leave(node, leaving);
+    if (leaving.length > 0) this.dispatch(node, leaving);
     for (const { kind } of effects) if (kind === "reject") this.statistics.rejected++;
-    this.happened(happening, effects);
+    this.happened(action, effects);
   }
 
-  /** A step in which no core moves. */
-  happened(happening: ClusterAction<P>, effects: readonly Effect<P>[] = NO_EFFECTS): void {
+  /** Counts a step and shows it to the observer. Steps that run no core call this directly. */
+  happened(action: ClusterAction<P>, effects: readonly Effect<P>[] = NO_EFFECTS): void {
     const { statistics, observer } = this;
-    statistics.steps[happening.action]++;
-    if (++statistics.events > this.eventsAtMost)
+    statistics.steps[action.action]++;
+    if (++statistics.events > this.maxEvents)
       throw new RunFailure(
         "endless",
-        `${this.eventsAtMost} steps in ${this.agenda.now} virtual milliseconds, and no end.`,
+        `The run exceeded its limit of ${this.maxEvents} steps after ${this.agenda.now} virtual milliseconds.`,
       );
     if (observer === undefined) return;
-    const before = this.seen;
-    const after = (this.seen = this.snapshot());
-    this.complain(observer.step({ ...happening, effects, at: this.agenda.now, before, after }));
+    const before = this.lastSnapshot;
+    const after = (this.lastSnapshot = this.snapshot());
+    this.failIfViolated(observer.step({ ...action, effects, at: this.agenda.now, before, after }));
   }
 
-  private leave(node: NodeId, leaving: readonly OutgoingEffect<P>[]): void {
+  private dispatch(node: NodeId, leaving: readonly OutgoingEffect<P>[]): void {
     for (const effect of leaving) {
       if (effect.kind === "send")
         this.onSend(this.flights.add({ from: node, to: effect.to, message: effect.message }));
@@ -166,26 +168,26 @@ export class World<P extends Protocol> {
 
   private snapshot(): Cluster<P> {
     const { network, requests, replies } = this.cluster;
-    const { seen } = this;
+    const previous = this.lastSnapshot;
     return {
       nodes: { ...this.nodes },
-      network: copyIfChanged(network, seen.network),
-      requests: copyIfChanged(requests, seen.requests),
+      network: copyIfChanged(network, previous.network),
+      requests: copyIfChanged(requests, previous.requests),
       replies:
-        replies.length === seen.replies.length && seen !== this.cluster
-          ? seen.replies
+        replies.length === previous.replies.length && previous !== this.cluster
+          ? previous.replies
           : replies.slice(),
     };
   }
 
-  private complain(what: string | undefined): void {
-    if (what !== undefined) throw new RunFailure("observed", what);
+  private failIfViolated(violation: string | undefined): void {
+    if (violation !== undefined) throw new RunFailure("observed", violation);
   }
 }
 
-/** The list as it is: the copy that was made before, if nothing has changed since. */
-const copyIfChanged = <T>(now: readonly T[], before: readonly T[]): readonly T[] => {
-  if (now === before || now.length !== before.length) return now.slice();
-  for (let i = 0; i < now.length; i++) if (now[i] !== before[i]) return now.slice();
+/** Returns a copy of `current`, reusing the previous copy if nothing has changed. */
+const copyIfChanged = <T>(current: readonly T[], before: readonly T[]): readonly T[] => {
+  if (current === before || current.length !== before.length) return current.slice();
+  for (let i = 0; i < current.length; i++) if (current[i] !== before[i]) return current.slice();
   return before;
 };

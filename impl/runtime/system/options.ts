@@ -1,3 +1,4 @@
+// The options of a transition system: the cluster, its workload, and the bounds of the search.
 import type { ClusterEvent } from "../cluster.ts";
 import type { Core, NodeId, Protocol, Request } from "../core.ts";
 import type { Configs } from "../host.ts";
@@ -5,36 +6,38 @@ import type { SystemState } from "./state.ts";
 
 export interface SystemOptions<P extends Protocol> {
   readonly core: Core<P>;
-  /** Who there is, and how each is configured. */
+  /** The nodes, each with its configuration. */
   readonly nodes: Configs<P>;
-  /** What clients ask for. Those of one session come in this order, each when the one before it has been answered. */
+  /** The clients' requests. A session makes its requests in order, each after the last reply. */
   readonly requests?: readonly ClientRequest<P>[];
-  /** How many nodes stop, in all; each may start again at any time. 0 when left out, as are losses and duplicates. */
+  /** The maximum number of crashes in a run. A crashed node may restart at any time. Default: 0. */
   readonly crashes?: number;
+  /** The maximum number of lost messages. Default: 0. */
   readonly losses?: number;
+  /** The maximum number of duplicated messages. Default: 0. */
   readonly duplicates?: number;
-  /** How often timers fire, in all; no bound when left out. */
+  /** The maximum number of times that timers fire. Default: unbounded. */
   readonly timers?: number;
-  /** States with more messages in flight are beyond the bounds. */
+  /** States with more messages in flight than this are out of bounds. */
   readonly inFlight?: number;
-  /** Of equal messages so many are in flight at most: one more is as if it were lost at once. No bound when left out. */
+  /** The maximum number of equal messages in flight. Further ones are lost. Default: unbounded. */
   readonly copies?: number;
-  /** States for which one of these does not hold are beyond the bounds. */
+  /** Named state constraints. A state that fails one is out of bounds. */
   readonly within?: Readonly<Record<string, (state: SystemState<P>) => boolean>>;
-  /** Disks keep what was discarded, and hand any suffix of it to `boot`. Otherwise it is gone at once. */
+  /** If true, disks keep discarded records, and may pass any suffix of them to `boot`. */
   readonly keepsDiscarded?: boolean;
-  /** Cores are called once, with arguments that nobody freezes: quicker, for cores that are known to be pure. */
+  /** Skips the purity checks. This is faster, and suits cores that are known to be pure. */
   readonly unchecked?: boolean;
 }
 
 export interface ClientRequest<P extends Protocol> extends Request<P> {
-  /** The node that is asked; of several it is any. */
+  /** The node that receives the request. With a list, any of them may. */
   readonly to: NodeId | readonly NodeId[];
-  /** How often it is asked at most, while there is no answer; once when left out. */
+  /** How many times the client may send the request while it has no reply. Default: 1. */
   readonly attempts?: number;
 }
 
-/** A step from a state: what happened, what the core wanted, and the state after it. */
+/** A transition: the action, the core's effects, and the resulting state. */
 export type SystemTransition<P extends Protocol> = ClusterEvent<P> & {
   readonly state: SystemState<P>;
 };

@@ -1,3 +1,4 @@
+// The states of a transition system, and updates that keep them frozen and canonical.
 import type { Cluster, Envelope, Reply } from "../cluster.ts";
 import { unrequestedReplyError } from "../contract.ts";
 import type { NodeId, Protocol, Request } from "../core.ts";
@@ -5,14 +6,14 @@ import type { Host, OutgoingEffect } from "../host.ts";
 import { deepFreeze } from "../plain-data.ts";
 import type { Interner } from "./interner.ts";
 
-/** A cluster, and how much may still happen to it. */
+/** A cluster with its remaining budgets. */
 export interface SystemState<P extends Protocol> extends Cluster<P> {
   readonly left: Budgets;
 }
 
-/** How often each may still happen; `timers` counts those that fire. */
+/** How many more times each action may occur. `timers` counts timers that fire. */
 export interface Budgets {
-  /** For each request of the options, how often its client may still ask. */
+  /** The remaining attempts of each request in the options. */
   readonly requests: readonly number[];
   readonly crashes: number;
   readonly losses: number;
@@ -20,25 +21,25 @@ export interface Budgets {
   readonly timers: number;
 }
 
-/** What keeps states canonical: bags in the order of their texts. */
+/** The context that keeps states canonical: multisets are sorted by the text of their items. */
 export interface Canonicalizer {
   readonly core: string;
   readonly texts: Interner;
-  /** At most so many equal messages are in flight. */
+  /** The maximum number of equal messages in flight. */
   readonly copies: number;
 }
 
-/** The state after a node has become `host` and let out what leaves it. */
+/** Returns the state after `node` has become `host` and sent its outgoing messages and replies. */
 export const withHost = <P extends Protocol>(
   canon: Canonicalizer,
   state: SystemState<P>,
   node: NodeId,
   host: Host<P>,
-  leaving: readonly OutgoingEffect<P>[],
+  outgoing: readonly OutgoingEffect<P>[],
   left: Budgets = state.left,
 ): SystemState<P> => {
   let { network, requests, replies } = state;
-  for (const effect of leaving) {
+  for (const effect of outgoing) {
     if (effect.kind === "send")
       network = addMessage(
         canon,
@@ -56,7 +57,7 @@ export const withHost = <P extends Protocol>(
   return Object.freeze({ nodes, network, requests, replies, left: Object.freeze(left) });
 };
 
-/** A further equal message beyond the bound is as if the network had lost it. */
+/** A copy beyond the bound is dropped, as if the network had lost it. */
 const addMessage = <P extends Protocol>(
   { texts, copies }: Canonicalizer,
   network: readonly Envelope<P>[],
@@ -78,18 +79,18 @@ const buildReply = <P extends Protocol>(
   node: NodeId,
   { session, seq, result }: Extract<OutgoingEffect<P>, { kind: "reply" }>,
 ): Reply<P> => {
-  const asked: Request<P> | undefined =
+  const original: Request<P> | undefined =
     requests.find((request) => isSameRequest(request, { session, seq })) ??
     replies.find((reply) => isSameRequest(reply, { session, seq }));
-  if (asked === undefined) throw unrequestedReplyError(canon.core, node, session, seq);
-  return deepFreeze({ session, seq, command: asked.command, result });
+  if (original === undefined) throw unrequestedReplyError(canon.core, node, session, seq);
+  return deepFreeze({ session, seq, command: original.command, result });
 };
 
-/** The state without one of these messages. */
+/** Returns the state without the message at this index. */
 export const withoutMessage = <P extends Protocol>(
   state: SystemState<P>,
-  at: number,
+  index: number,
 ): SystemState<P> => ({
   ...state,
-  network: Object.freeze([...state.network.slice(0, at), ...state.network.slice(at + 1)]),
+  network: Object.freeze([...state.network.slice(0, index), ...state.network.slice(index + 1)]),
 });

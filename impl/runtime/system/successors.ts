@@ -1,3 +1,4 @@
+// Generates the initial state of a transition system and the successors of each state.
 import type { ClusterAction } from "../cluster.ts";
 import type { NodeId, Protocol } from "../core.ts";
 import type { Driver } from "../driver.ts";
@@ -27,7 +28,7 @@ type Transitions<P extends Protocol> = Generator<SystemTransition<P>, void>;
 
 const NO_EFFECTS: readonly [] = Object.freeze([]);
 
-/** All that can happen in a state, in a fixed order: what clients and cores do first, then the faults. */
+/** The order of transitions is fixed: requests, messages, timers and syncs, then crashes. */
 export class Successors<P extends Protocol> {
   private readonly options: SystemOptions<P>;
   private readonly requests: readonly ClientRequest<P>[];
@@ -64,7 +65,7 @@ export class Successors<P extends Protocol> {
     };
     let state: SystemState<P> = { nodes: {}, network: [], requests: [], replies: [], left };
     for (const node of this.nodes) {
-      state = this.moved(state, node, this.hosts.boot(node, emptyDisk));
+      state = this.afterStep(state, node, this.hosts.boot(node, emptyDisk));
     }
     return state;
   }
@@ -79,25 +80,25 @@ export class Successors<P extends Protocol> {
   }
 
   *from(state: SystemState<P>): Transitions<P> {
-    const asking = this.nodes.find((node) => state.nodes[node].choice !== undefined);
-    if (asking !== undefined) {
-      yield* this.choices(state, asking, state.nodes[asking] as UpHost<P>);
-      yield* this.crashes(state, asking, state.nodes[asking] as UpHost<P>);
+    const chooser = this.nodes.find((node) => state.nodes[node].choice !== undefined);
+    if (chooser !== undefined) {
+      yield* this.choiceSteps(state, chooser, state.nodes[chooser] as UpHost<P>);
+      yield* this.crashSteps(state, chooser, state.nodes[chooser] as UpHost<P>);
       return;
     }
-    yield* this.asked(state);
-    yield* this.messages(state);
+    yield* this.requestSteps(state);
+    yield* this.messageSteps(state);
     for (const [node, host] of Object.entries(state.nodes))
-      if (host.up) yield* this.own(state, node, host);
+      if (host.up) yield* this.timerAndSyncSteps(state, node, host);
     for (const [node, host] of Object.entries(state.nodes)) {
-      if (host.up) yield* this.crashes(state, node, host);
-      else yield* this.restarts(state, node, host);
+      if (host.up) yield* this.crashSteps(state, node, host);
+      else yield* this.restartSteps(state, node, host);
     }
   }
 
-  private *asked(state: SystemState<P>): Transitions<P> {
+  private *requestSteps(state: SystemState<P>): Transitions<P> {
     for (const [i, request] of this.requests.entries()) {
-      if (state.left.requests[i] === 0 || !this.isTurnOf(state, i)) continue;
+      if (state.left.requests[i] === 0 || !this.isNextInSession(state, i)) continue;
       const { session, seq, command } = request;
       const left = {
         ...state.left,
@@ -110,24 +111,24 @@ export class Successors<P extends Protocol> {
       for (const node of [request.to].flat()) {
         const host = state.nodes[node];
         if (!host.up) continue;
-        const moved = this.hosts.handle(node, host, `request ${i}`, {
+        const hostStep = this.hosts.handle(node, host, `request ${i}`, {
           kind: "request",
           session,
           seq,
           command,
         });
         const args = { node, session, seq, command };
-        yield this.step(
+        yield this.transition(
           { action: "request", args },
-          this.moved({ ...state, requests }, node, moved, left),
-          moved,
+          this.afterStep({ ...state, requests }, node, hostStep, left),
+          hostStep,
         );
       }
     }
   }
 
-  /** It has no answer yet, and all before it in its session have. */
-  private isTurnOf({ replies }: SystemState<P>, i: number): boolean {
+  /** Whether the request is unanswered, and all earlier requests of its session are answered. */
+  private isNextInSession({ replies }: SystemState<P>, i: number): boolean {
     const next = this.requests[i];
     const isAnswered = (request: ClientRequest<P>) =>
       replies.some((reply) => isSameRequest(reply, request));
@@ -139,8 +140,8 @@ export class Successors<P extends Protocol> {
     );
   }
 
-  /** Equal messages do the same, so one of them stands for all. */
-  private *messages(state: SystemState<P>): Transitions<P> {
+  /** Equal messages have equal effects, so only the first of each is considered. */
+  private *messageSteps(state: SystemState<P>): Transitions<P> {
     const { left, network } = state;
     for (const [i, envelope] of network.entries()) {
       if (i > 0 && this.texts.of(network[i - 1]) === this.texts.of(envelope)) continue;
@@ -148,95 +149,95 @@ export class Successors<P extends Protocol> {
       const host = state.nodes[to];
       const without = withoutMessage(state, i);
       if (host.up) {
-        const moved = this.hosts.handle(to, host, this.texts.nameOf(envelope), {
+        const hostStep = this.hosts.handle(to, host, this.texts.nameOf(envelope), {
           kind: "message",
           from,
           message,
         });
-        yield this.step(
+        yield this.transition(
           { action: "deliver", args: envelope },
-          this.moved(without, to, moved),
-          moved,
+          this.afterStep(without, to, hostStep),
+          hostStep,
         );
       }
       if (left.losses > 0)
-        yield this.step(
+        yield this.transition(
           { action: "lose", args: envelope },
           { ...without, left: spend(left, "losses") },
         );
       if (left.duplicates > 0) {
-        const twice = this.texts.with(network, envelope);
-        const after = { ...state, network: twice, left: spend(left, "duplicates") };
-        yield this.step({ action: "duplicate", args: envelope }, after);
+        const withCopy = this.texts.with(network, envelope);
+        const after = { ...state, network: withCopy, left: spend(left, "duplicates") };
+        yield this.transition({ action: "duplicate", args: envelope }, after);
       }
     }
   }
 
-  private *own(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
+  private *timerAndSyncSteps(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
     if (state.left.timers > 0) {
       const left = spend(state.left, "timers");
       for (const timer of Object.keys(host.timers).sort() as P["timer"][]) {
-        const moved = this.hosts.handle(node, host, `timer ${timer}`, { kind: "timer", timer });
-        yield this.step(
+        const hostStep = this.hosts.handle(node, host, `timer ${timer}`, { kind: "timer", timer });
+        yield this.transition(
           { action: "timer", args: { node, timer } },
-          this.moved(state, node, moved, left),
-          moved,
+          this.afterStep(state, node, hostStep, left),
+          hostStep,
         );
       }
     }
     for (let lsn = host.disk.lsn + 1; lsn <= lastLsn(host.disk); lsn++) {
-      const moved = this.hosts.sync(node, host, lsn);
-      yield this.step(
+      const hostStep = this.hosts.sync(node, host, lsn);
+      yield this.transition(
         { action: "sync", args: { node, lsn } },
-        this.moved(state, node, moved),
-        moved,
+        this.afterStep(state, node, hostStep),
+        hostStep,
       );
     }
   }
 
-  private *choices(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
+  private *choiceSteps(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
     const { label, of } = host.choice ?? { label: "", of: 0 };
     for (let index = 0; index < of; index++) {
-      const moved = this.hosts.handle(node, host, `choice ${index}`, {
+      const hostStep = this.hosts.handle(node, host, `choice ${index}`, {
         kind: "choice",
         label,
         index,
       });
-      yield this.step(
+      yield this.transition(
         { action: "choice", args: { node, label, index } },
-        this.moved(state, node, moved),
-        moved,
+        this.afterStep(state, node, hostStep),
+        hostStep,
       );
     }
   }
 
-  private *crashes(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
+  private *crashSteps(state: SystemState<P>, node: NodeId, host: UpHost<P>): Transitions<P> {
     if (state.left.crashes === 0) return;
     const left = spend(state.left, "crashes");
     for (let lsn = host.disk.lsn; lsn <= lastLsn(host.disk); lsn++)
-      yield this.step(
+      yield this.transition(
         { action: "crash", args: { node, lsn } },
-        this.hosted(state, node, this.hosts.crash(host, lsn), left),
+        this.afterCrash(state, node, this.hosts.crash(host, lsn), left),
       );
   }
 
-  private *restarts(state: SystemState<P>, node: NodeId, host: DownHost<P>): Transitions<P> {
+  private *restartSteps(state: SystemState<P>, node: NodeId, host: DownHost<P>): Transitions<P> {
     const { disk } = host;
     for (
       let forgotten = Math.min(firstLsn(disk) - 1, disk.discarded);
       forgotten <= disk.discarded;
       forgotten++
     ) {
-      const moved = this.hosts.restart(node, host, forgotten);
-      yield this.step(
+      const hostStep = this.hosts.restart(node, host, forgotten);
+      yield this.transition(
         { action: "restart", args: { node, forgotten } },
-        this.moved(state, node, moved),
-        moved,
+        this.afterStep(state, node, hostStep),
+        hostStep,
       );
     }
   }
 
-  private moved(
+  private afterStep(
     state: SystemState<P>,
     node: NodeId,
     { host, leaving }: HostStep<P>,
@@ -245,7 +246,7 @@ export class Successors<P extends Protocol> {
     return withHost(this.canon, state, node, host, leaving, left);
   }
 
-  private hosted(
+  private afterCrash(
     state: SystemState<P>,
     node: NodeId,
     host: Host<P>,
@@ -254,12 +255,12 @@ export class Successors<P extends Protocol> {
     return withHost(this.canon, state, node, host, NO_EFFECTS, left);
   }
 
-  private step(
-    happening: ClusterAction<P>,
+  private transition(
+    action: ClusterAction<P>,
     state: SystemState<P>,
-    moved?: HostStep<P>,
+    hostStep?: HostStep<P>,
   ): SystemTransition<P> {
-    return { ...happening, effects: moved?.effects ?? NO_EFFECTS, state: Object.freeze(state) };
+    return { ...action, effects: hostStep?.effects ?? NO_EFFECTS, state: Object.freeze(state) };
   }
 }
 

@@ -1,5 +1,8 @@
-// A protocol's cores with their clients, their network and their disks as a transition system: everything that can happen to
-// them, at any time and in any order, within bounds.
+// Turns a protocol's cores, clients, network and disks into a transition system, so that the
+// checker can explore every interleaving within given bounds.
+//
+// successors.ts generates the transitions between the states of state.ts. host-cache.ts memoizes
+// each node's steps, and interner.ts supplies the short names from which state keys are built.
 import type { Protocol } from "../core.ts";
 import { createCheckedDriver, createDirectDriver } from "../driver.ts";
 import type { SystemOptions, SystemTransition } from "./options.ts";
@@ -7,25 +10,29 @@ import type { SystemState } from "./state.ts";
 import { Successors } from "./successors.ts";
 
 /**
- * What the checker calls a transition system. Its states are plain and frozen, and their bags sorted: equal states have equal
- * fields. Its keys are equal for equal states, and mean nothing to another system.
+ * A transition system, as the checker expects it. States are frozen plain data with sorted
+ * multisets, so equal states have equal fields. Keys are comparable only within one system.
  */
 export interface System<P extends Protocol> {
-  /** All nodes up, booted from empty disks. */
+  /** Returns the one state in which all nodes have booted from empty disks. */
   initial(): Iterable<SystemState<P>>;
-  /** A state beyond the bounds has none. */
+  /** A state that is out of bounds has no successors. */
   successors(state: SystemState<P>): Iterable<SystemTransition<P>>;
   key(state: SystemState<P>): string;
-  /** Which bound a state exceeds: `inFlight` or a name of `within`. Whoever explores counts such states as cut, never as explored. */
+  /**
+   * Returns the bound that a state exceeds: `inFlight` or a name in `within`. A search must count
+   * such a state as cut off, not as explored.
+   */
   beyond(state: SystemState<P>): string | undefined;
 }
 
 /**
- * The transition system of a protocol's cores.
+ * Creates the transition system of a protocol.
  *
- * While a core waits for a choice, nothing else happens but that node's choice or crash, so its question and the answer are one
- * step to the others.
- * @throws RangeError for bounds that make no sense. While it is explored: ContractError when the core breaks its contract.
+ * While a core waits for a choice, only that choice or that node's crash can occur. The other nodes
+ * therefore see the request for a choice and its answer as one step.
+ * @throws RangeError if the options are invalid. Exploring the system throws a ContractError if the
+ * core breaks its contract.
  */
 export const createSystem = <P extends Protocol>(options: SystemOptions<P>): System<P> => {
   validateOptions(options);
@@ -63,13 +70,13 @@ const validateOptions = <P extends Protocol>(options: SystemOptions<P>): void =>
   }
   const seen = new Set<string>();
   for (const { session, seq, to } of options.requests ?? []) {
-    const stranger = [to].flat().find((node) => !nodes.includes(node));
-    if (stranger !== undefined)
+    const unknownNode = [to].flat().find((node) => !nodes.includes(node));
+    if (unknownNode !== undefined)
       throw new RangeError(
-        `Request ${seq} of session "${session}" goes to "${stranger}"; the nodes are ${nodes.join(", ")}.`,
+        `Request ${seq} of session "${session}" goes to "${unknownNode}"; the nodes are ${nodes.join(", ")}.`,
       );
     if (seen.has(`${session}\n${seq}`))
-      throw new RangeError(`Request ${seq} of session "${session}" is there twice.`);
+      throw new RangeError(`Request ${seq} of session "${session}" is listed twice.`);
     seen.add(`${session}\n${seq}`);
   }
 };

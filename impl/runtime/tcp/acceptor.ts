@@ -1,3 +1,5 @@
+// Listens for connections from peers, clients and operators. It checks each caller's hello, and
+// then passes on its messages or requests.
 import type { Socket } from "node:net";
 import type { NodeId } from "../core.ts";
 import { type Address, formatAddress } from "./address.ts";
@@ -12,124 +14,125 @@ import type { TransportEvent } from "./transport-event.ts";
 
 export interface AcceptorHandlers {
   readonly hello: NodeHello;
-  /** What is wrong with the hello of who connects. It does not reject. */
+  /** Returns a refusal if the caller's hello is unacceptable. It must not reject. */
   check(hello: Hello): Promise<Refusal | undefined>;
   message(from: NodeId, payload: Uint8Array): void;
   request(session: string, payload: Uint8Array): void;
-  /** A node says how far its log is. */
+  /** Receives a node's heartbeat that has a payload, such as the progress of its log. */
   beat(from: NodeHello, payload: Uint8Array): void;
   event(event: TransportEvent): void;
-  /** How this node is. */
+  /** Returns this node's status, for an operator. */
   status(): Promise<object>;
 }
 
 /** The connections that others open to this node. */
 export interface Acceptor {
   readonly address: Address;
-  /** How many are connected. */
+  /** The number of connected clients. */
   readonly clients: number;
   isConnected(node: NodeId): boolean;
-  /** False when the session has no connection now, or does not read what it is sent. */
+  /** Returns false if the session is not connected, or is not reading its replies. */
   reply(session: string, frame: Buffer): boolean;
-  /** Ends the connection of a node that does not belong here any more. */
+  /** Closes the connection of a node that has left the cluster. */
   dismiss(node: NodeId, refusal: Refusal): void;
   dismissClients(refusal: Refusal): void;
-  /** Reads from nobody until `resume`. */
+  /** Stops reading from nodes and clients until `resume`. */
   pause(): void;
   resume(): void;
   close(): Promise<void>;
 }
 
-/** Rejects when the address cannot be listened at. */
+/** Rejects if the address cannot be bound. */
 export const startAcceptor = async (
   listen: Address,
-  accepting: AcceptorHandlers,
+  handlers: AcceptorHandlers,
   limits: Limits,
   security?: TlsCredentials,
 ): Promise<Acceptor> => {
-  /** In the order in which they came. */
-  const strangers = new Set<Connection>();
+  /** The connections whose hello has not been accepted yet, oldest first. */
+  const awaitingHello = new Set<Connection>();
   const nodes = new Map<NodeId, Connection>();
   const clients = new Map<string, Connection>();
   const all = new Set<Connection>();
   let paused = false;
 
   const accept = (socket: Socket): void => {
-    let who: Hello | undefined;
-    let said: Hello | undefined;
+    let caller: Hello | undefined;
+    let receivedHello: Hello | undefined;
     let isOperator = false;
     const parts = new MultipartAssembler(limits.messageBytes ?? limits.frameBytes);
     const connection = createConnection(socket, limits, {
       frame: (frame) => {
-        if (who) return take(who, frame, parts);
-        if (said) throw new Malformed(`a ${frame.type} before the hello was answered`);
+        if (caller) return dispatch(caller, frame, parts);
+        if (receivedHello) throw new Malformed(`a ${frame.type} before the hello was answered`);
         if (frame.type !== "hello") throw new Malformed(`a ${frame.type} before the hello`);
         if (isOperator) throw new Malformed("a second question");
         isOperator = isStatusRequest(frame.payload);
-        if (isOperator) return void tell(connection);
-        said = decodeHello(frame.payload);
-        void greet(connection, said).then((greeted) => {
-          who = greeted;
+        if (isOperator) return void sendStatus(connection);
+        receivedHello = decodeHello(frame.payload);
+        void answerHello(connection, receivedHello).then((established) => {
+          caller = established;
         });
       },
       beat: (payload) => {
-        if (who?.role === "node") accepting.beat(who, payload);
+        if (caller?.role === "node") handlers.beat(caller, payload);
       },
       closed: (why) => {
         all.delete(connection);
-        strangers.delete(connection);
-        if (who?.role === "node" && nodes.get(who.node) === connection) nodes.delete(who.node);
-        if (who?.role === "client" && clients.get(who.session) === connection)
-          clients.delete(who.session);
+        awaitingHello.delete(connection);
+        if (caller?.role === "node" && nodes.get(caller.node) === connection)
+          nodes.delete(caller.node);
+        if (caller?.role === "client" && clients.get(caller.session) === connection)
+          clients.delete(caller.session);
         if (!isOperator)
-          accepting.event({
+          handlers.event({
             kind: "closed",
-            ...(who && { from: callerName(who) }),
+            ...(caller && { from: callerName(caller) }),
             remote: connection.remote,
             why,
           });
       },
     });
     all.add(connection);
-    strangers.add(connection);
-    const [longest] = strangers;
-    if (strangers.size > limits.strangers)
-      dismiss(longest, { code: "busy", why: "too many connections without a hello" });
+    awaitingHello.add(connection);
+    const [oldest] = awaitingHello;
+    if (awaitingHello.size > limits.strangers)
+      evict(oldest, { code: "busy", why: "too many connections without a hello" });
   };
 
-  const tell = async (connection: Connection): Promise<void> => {
+  const sendStatus = async (connection: Connection): Promise<void> => {
     try {
-      connection.write(encodeFrame("reply", encodePayload(await accepting.status())));
+      connection.write(encodeFrame("reply", encodePayload(await handlers.status())));
     } catch (error) {
       failed(
         connection.remote,
         `the status could not be sent: ${error instanceof Error ? error.message : String(error)}`,
       );
     }
-    connection.close("told how the node is");
+    connection.close("status sent");
   };
 
-  const dismiss = (stranger: Connection, refusal: Refusal): void => {
-    strangers.delete(stranger);
-    stranger.refuse(refusal);
+  const evict = (connection: Connection, refusal: Refusal): void => {
+    awaitingHello.delete(connection);
+    connection.refuse(refusal);
   };
 
-  const greet = async (connection: Connection, hello: Hello): Promise<Hello | undefined> => {
-    const refusal = (await accepting.check(hello)) ?? crowded(hello);
-    // It was a stranger until now: whoever was turned out or went away meanwhile is none any more.
-    if (!strangers.delete(connection)) return undefined;
+  const answerHello = async (connection: Connection, hello: Hello): Promise<Hello | undefined> => {
+    const refusal = (await handlers.check(hello)) ?? checkClientLimit(hello);
+    // The connection may have been closed or evicted while its hello was being checked.
+    if (!awaitingHello.delete(connection)) return undefined;
     if (refusal) {
       connection.refuse(refusal);
       return undefined;
     }
     const known = hello.role === "node" ? nodes : clients;
-    // A node or client that lost its connection notices first: the one that this side still holds is dead.
+    // The caller noticed first that its old connection broke, so the one held here is dead.
     known.get(callerName(hello))?.close("replaced by a newer connection");
     known.set(callerName(hello), connection);
-    connection.write(encodeFrame("hello", encodeHello(accepting.hello)));
+    connection.write(encodeFrame("hello", encodeHello(handlers.hello)));
     connection.greeted(hello.role === "node" ? limits.frameBytes : limits.requestBytes);
     if (paused) connection.pause();
-    accepting.event({
+    handlers.event({
       kind: "accepted",
       from: callerName(hello),
       role: hello.role,
@@ -138,22 +141,24 @@ export const startAcceptor = async (
     return hello;
   };
 
-  const crowded = (hello: Hello): Refusal | undefined =>
+  const checkClientLimit = (hello: Hello): Refusal | undefined =>
     hello.role === "client" && clients.size >= limits.clients && !clients.has(hello.session)
       ? { code: "busy", why: `${limits.clients} clients are connected already` }
       : undefined;
 
-  const take = (who: Hello, { type, payload }: Frame, parts: MultipartAssembler): void => {
-    if (type === "message" && who.role === "node") accepting.message(who.node, parts.end(payload));
-    else if (type === "part" && who.role === "node") parts.add(payload);
-    else if (type === "request" && who.role === "client") accepting.request(who.session, payload);
-    else throw new Malformed(`a ${type} from a ${who.role}`);
+  const dispatch = (caller: Hello, { type, payload }: Frame, parts: MultipartAssembler): void => {
+    if (type === "message" && caller.role === "node")
+      handlers.message(caller.node, parts.end(payload));
+    else if (type === "part" && caller.role === "node") parts.add(payload);
+    else if (type === "request" && caller.role === "client")
+      handlers.request(caller.session, payload);
+    else throw new Malformed(`a ${type} from a ${caller.role}`);
   };
 
-  /** Strangers are still heard: what they may say is short. */
-  const greeted = () => [...nodes.values(), ...clients.values()];
+  /** Pausing applies only to these. The others can send no more than a short hello. */
+  const established = () => [...nodes.values(), ...clients.values()];
 
-  const failed = (remote: string, why: string) => accepting.event({ kind: "closed", remote, why });
+  const failed = (remote: string, why: string) => handlers.event({ kind: "closed", remote, why });
   const distrust = (socket: Socket, why: string): void => {
     const connection = createConnection(socket, limits, {
       frame: () => undefined,
@@ -169,21 +174,21 @@ export const startAcceptor = async (
   const handshakes = security && limitHandshakes(server, limits, failed);
   await new Promise<void>((resolve, reject) => {
     server.once("error", reject);
-    // Workers of node:cluster would else share one port, and each node is to have its own.
+    // Without `exclusive`, workers of node:cluster would share the port.
     server.listen({ ...listen, backlog: 511, exclusive: true }, () => {
       server.off("error", reject);
       resolve();
     });
   });
-  // Running out of file descriptors, for one, concerns a connection that was not accepted, and not those that are there.
+  // An error such as running out of file descriptors affects only the connection being accepted.
   server.on("error", (error) =>
-    accepting.event({ kind: "closed", remote: "?", why: error.message }),
+    handlers.event({ kind: "closed", remote: "?", why: error.message }),
   );
   const bound = server.address() as { readonly port: number };
   const address = { host: listen.host, port: bound.port };
-  accepting.event({ kind: "listening", address: formatAddress(address) });
+  handlers.event({ kind: "listening", address: formatAddress(address) });
   if (security === undefined && !isLoopback(listen.host))
-    accepting.event({ kind: "unprotected", address: formatAddress(address) });
+    handlers.event({ kind: "unprotected", address: formatAddress(address) });
 
   return {
     address,
@@ -196,7 +201,7 @@ export const startAcceptor = async (
       if (!connection) return false;
       connection.write(frame);
       if (connection.unsent <= limits.replyBytes) return true;
-      connection.close("the client does not read its replies");
+      connection.close("the client is not reading its replies");
       return false;
     },
     dismiss: (node, refusal) => nodes.get(node)?.refuse(refusal),
@@ -205,17 +210,17 @@ export const startAcceptor = async (
     },
     pause: () => {
       paused = true;
-      for (const connection of greeted()) connection.pause();
+      for (const connection of established()) connection.pause();
     },
     resume: () => {
       paused = false;
-      for (const connection of greeted()) connection.resume();
+      for (const connection of established()) connection.resume();
     },
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
         handshakes?.abortAll();
-        for (const connection of all) connection.close("this node stops");
+        for (const connection of all) connection.close("this node is stopping");
       }),
   };
 };

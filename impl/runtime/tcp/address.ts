@@ -1,33 +1,39 @@
+// Parses and formats network addresses.
 import { redactSecrets } from "../redact.ts";
 
-/** Where a node listens. */
+/** A host and a TCP port. */
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
-/** Of `host:port`, `[::1]:port`, or `:port` and `port` for this machine. */
+/** Parses `host:port` or `[::1]:port`. `:port` and `port` mean 127.0.0.1. */
 export const parseAddress = (text: string): Address => {
-  const found = /^(?:(?:\[(?<six>[^\]]+)\]|(?<name>[^:]*)):)?(?<port>\d{1,5})$/.exec(text);
-  const port = Number(found?.groups?.port);
-  if (!found || port > 65535)
-    throw new Error(`${quoteAddress(text)} is no address; one is host:port, as 127.0.0.1:7001`);
-  return { host: found.groups?.six || found.groups?.name || "127.0.0.1", port };
+  const match = /^(?:(?:\[(?<six>[^\]]+)\]|(?<name>[^:]*)):)?(?<port>\d{1,5})$/.exec(text);
+  const port = Number(match?.groups?.port);
+  if (!match || port > 65535)
+    throw new Error(
+      `${quoteAddress(text)} is not an address; use host:port, such as 127.0.0.1:7001`,
+    );
+  return { host: match.groups?.six || match.groups?.name || "127.0.0.1", port };
 };
 
-/** For error messages. A URL is not shown at all: a list is split at commas, which may cut its password off from the `@`. */
+/**
+ * Quotes an address for an error message. A URL is never shown: lists are split at commas, which
+ * can separate a password from the `@` by which it would be recognized.
+ */
 export const quoteAddress = (text: string): string =>
   text.includes("://") ? "a URL" : JSON.stringify(redactSecrets(text));
 
 export const formatAddress = ({ host, port }: Address): string =>
   host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 
-/** An address as programs may give it. */
+/** An address, as text (`host:port`) or as an object. */
 export type AddressLike = string | Address;
 
-export const toAddress = (place: AddressLike): Address =>
-  typeof place === "string" ? parseAddress(place.trim()) : place;
+export const toAddress = (address: AddressLike): Address =>
+  typeof address === "string" ? parseAddress(address.trim()) : address;
 
-/** Of `host:port,host:port`, or a list. */
-export const toAddresses = (places: string | readonly AddressLike[]): Address[] =>
-  (typeof places === "string" ? places.split(",") : places).map(toAddress);
+/** Accepts a comma-separated string of addresses, or a list. */
+export const toAddresses = (addresses: string | readonly AddressLike[]): Address[] =>
+  (typeof addresses === "string" ? addresses.split(",") : addresses).map(toAddress);

@@ -1,3 +1,9 @@
+// The TCP client of a cluster. It keeps one connection to one node, moves to the next node when
+// that fails, and resends unanswered requests with the same sequence number.
+//
+// Two things complicate this. A bound request may be resent only to the node that got it first,
+// because only that node can recognize it as a repeat. And a node that receives a malformed request
+// closes the connection without naming it, so the client then sends one at a time.
 import type { NodeId, Protocol } from "../core.ts";
 import { createDeadlines, type HasDeadline, MAX_TIMEOUT_MS } from "../deadlines.ts";
 import { RequestTable } from "../request-table.ts";
@@ -13,7 +19,7 @@ import { checkHello, type Refusal } from "./refusal.ts";
 import { RequestFailed } from "./request-failed.ts";
 import type { TlsCredentials } from "./tls.ts";
 
-/** A request of a client that is under way. */
+/** A request that has no answer yet. */
 export interface Pending<Result> extends HasDeadline {
   readonly seq: number;
   readonly frame: Buffer;
@@ -25,11 +31,11 @@ export interface Pending<Result> extends HasDeadline {
   fail(why: string, outcome?: "unknown" | "not-sent" | "refused"): void;
 }
 
-/** What a client does when a request ends. */
+/** The callbacks from a pending request to its client. */
 export interface RequestOwner<Result> {
-  /** It is no longer under way. */
+  /** The request was answered or has failed. */
   settled(request: PendingRequest<Result>, isAnswered: boolean): void;
-  /** Why the client is not connected, if it is not. */
+  /** Returns why the client is not connected, or undefined if it is. */
   trouble(): string | undefined;
 }
 
@@ -38,13 +44,13 @@ interface RequestInit {
   readonly frame: Buffer;
   readonly once: boolean;
   readonly isBound: boolean;
-  /** By an earlier request with this number. */
+  /** Whether an earlier request with this number may have been sent. */
   readonly wasAsked: boolean;
   readonly limit: number;
   readonly deadline: number;
 }
 
-/** A class, since closures for each request cost as much as encoding it. */
+/** This is a class because closures for each request would cost as much as encoding it. */
 export class PendingRequest<Result> implements Pending<Result> {
   declare readonly seq: number;
   declare readonly frame: Buffer;
@@ -52,41 +58,41 @@ export class PendingRequest<Result> implements Pending<Result> {
   declare readonly isBound: boolean;
   declare readonly deadline: number;
   declare sent: boolean;
-  /** The number of the connection that it was last sent on. */
+  /** The number of the connection that last carried it, or -1. */
   declare sentOn: number;
   declare private readonly wasAsked: boolean;
-  declare private readonly limit: number;
-  declare private readonly ends: RequestOwner<Result>;
-  declare private readonly resolved: (result: Result) => void;
-  declare private readonly rejected: (error: Error) => void;
+  declare private readonly timeoutMs: number;
+  declare private readonly owner: RequestOwner<Result>;
+  declare private readonly onResolve: (result: Result) => void;
+  declare private readonly onReject: (error: Error) => void;
 
   constructor(
-    asked: RequestInit,
-    ends: RequestOwner<Result>,
+    init: RequestInit,
+    owner: RequestOwner<Result>,
     resolve: (result: Result) => void,
     reject: (error: Error) => void,
   ) {
-    this.seq = asked.seq;
-    this.frame = asked.frame;
-    this.once = asked.once;
-    this.isBound = asked.isBound;
-    this.deadline = asked.deadline;
+    this.seq = init.seq;
+    this.frame = init.frame;
+    this.once = init.once;
+    this.isBound = init.isBound;
+    this.deadline = init.deadline;
     this.sent = false;
     this.sentOn = -1;
-    this.wasAsked = asked.wasAsked;
-    this.limit = asked.limit;
-    this.ends = ends;
-    this.resolved = resolve;
-    this.rejected = reject;
+    this.wasAsked = init.wasAsked;
+    this.timeoutMs = init.limit;
+    this.owner = owner;
+    this.onResolve = resolve;
+    this.onReject = reject;
   }
 
   late(): void {
-    this.fail(`no answer within ${this.limit} ms`);
+    this.fail(`no answer within ${this.timeoutMs} ms`);
   }
 
   resolve(result: Result): void {
-    this.ends.settled(this, true);
-    this.resolved(result);
+    this.owner.settled(this, true);
+    this.onResolve(result);
   }
 
   fail(
@@ -95,19 +101,19 @@ export class PendingRequest<Result> implements Pending<Result> {
       ? "unknown"
       : "not-sent",
   ): void {
-    this.ends.settled(this, false);
-    const trouble = this.ends.trouble();
-    this.rejected(
+    this.owner.settled(this, false);
+    const connectionError = this.owner.trouble();
+    this.onReject(
       new RequestFailed(
         this.seq,
         outcome,
-        trouble && outcome !== "refused" ? `${why} (${trouble})` : why,
+        connectionError && outcome !== "refused" ? `${why} (${connectionError})` : why,
       ),
     );
   }
 }
 
-/** A node, in one life of its disk, and where it was met. */
+/** One incarnation of a node, and the address at which it was reached. */
 export interface KnownNode {
   readonly node: NodeId;
   readonly incarnation: string;
@@ -115,17 +121,18 @@ export interface KnownNode {
 }
 
 export interface ClientOptions<P extends Protocol> extends ClusterIdentity {
-  /** Nodes that answer this client. One of them is used at a time; when it is gone, the next one. */
+  /** The nodes to try. The client uses one at a time, and moves on when it fails. */
   readonly addresses: readonly Address[];
   isResult(value: unknown): value is P["result"];
   /**
-   * Whether a command belongs to the node that is asked for it first, since the protocol knows it there as asked before and nowhere
-   * else: that node alone is asked again. Until then, or until its time is up, the client asks no other node for anything.
+   * Whether a command is bound to the first node that receives it, because no other node could
+   * recognize a repeat. The client resends it only to that node, and sends nothing to other nodes
+   * until it is answered or times out.
    */
   isBound?(command: P["command"]): boolean;
-  /** To go on as a client that ended: new ones have a session of their own. */
+  /** Resumes the session of an earlier client. By default, a new session is created. */
   readonly session?: string;
-  /** How long a request waits for its result, in milliseconds, unless it says so itself: 10,000. */
+  /** The default timeout of a request. Default: 10,000. */
   readonly timeoutMs?: number;
   readonly limits?: Partial<Limits>;
   readonly security?: TlsCredentials | undefined;
@@ -134,13 +141,13 @@ export interface ClientOptions<P extends Protocol> extends ClusterIdentity {
 export interface RequestOptions {
   readonly timeoutMs?: number;
   /**
-   * A number of an earlier request, to ask again for the very same thing after its outcome stayed unknown. It stays so until
-   * there is an answer, since it may have been done when it was asked for before.
+   * Retries an earlier request whose outcome is unknown, under its number. The outcome stays
+   * unknown until there is an answer, because the earlier attempt may have taken effect.
    */
   readonly seq?: number;
   /**
-   * Asks no second time: once the connection that it left on is lost, its outcome is unknown. For what must not be done twice and
-   * is known as asked before to one node alone, and to that only until it restarts.
+   * Never resends the request, so its outcome is unknown if its connection is lost. Use this for a
+   * command that must not run twice, if a node forgets it on restart and others never know it.
    */
   readonly once?: boolean;
 }
@@ -148,17 +155,17 @@ export interface RequestOptions {
 export interface Client<P extends Protocol> {
   readonly session: string;
   /**
-   * Asks until there is an answer, again on every new connection and with the same number, of another node too unless it is bound:
-   * that it is done only once is the protocol's matter. Rejects with `RequestFailed`.
+   * Sends a command, and resends it on every new connection until it is answered. The protocol must
+   * ensure that it takes effect only once. Rejects with `RequestFailed`.
    */
   request(command: P["command"], options?: RequestOptions): Promise<P["result"]>;
-  /** Requests under way are rejected. */
+  /** Closes the connection, and rejects all pending requests. */
   close(): Promise<void>;
 }
 
 const writeRequestHeader = createHeaderWriter("request");
 
-/** A client of a running cluster. It connects at once, and keeps the process alive until it is closed. */
+/** Creates a client, which connects at once and keeps the process alive until it is closed. */
 export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P> => {
   if (options.addresses.length === 0)
     throw new Error("a client needs the address of at least one node");
@@ -172,155 +179,163 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
   } = options;
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
   const pending = new RequestTable<PendingRequest<P["result"]>>();
-  const clock = createDeadlines(() => pending.values());
-  let up: Connection | undefined;
-  /** Who is connected, or was last. */
-  let met: KnownNode | undefined;
-  /** Whom a request that is bound was asked of first, also when its outcome stayed unknown. */
-  const asked = new Map<number, KnownNode>();
+  const deadlines = createDeadlines(() => pending.values());
+  let current: Connection | undefined;
+  /** The node that is connected, or was connected last. */
+  let currentNode: KnownNode | undefined;
+  /** The node that each bound request first went to. It is kept if the outcome is unknown. */
+  const boundTo = new Map<number, KnownNode>();
   let lastSeq = 0;
   let closed = false;
-  let trouble: string | undefined;
-  /** What the node says first that is being connected to. */
-  let greeted: NodeHello | undefined;
-  /** The addresses that refused this client for what it is: when all did, waiting is of no use. */
+  let connectionError: string | undefined;
+  /** The hello of the node to which the client is connecting. */
+  let lastHello: NodeHello | undefined;
+  /** The addresses that refused this client permanently. If all did, waiting is pointless. */
   const refusals = new Map<string, string>();
 
-  /** The number of this connection, and how many requests were sent on it and are not answered. */
-  let [connections, asking] = [0, 0];
-  /** Whether there is one among those under way that a node refuses, so that each is asked alone. */
-  let isCareful = false;
+  /** The number of the current connection, and the unanswered requests that were sent on it. */
+  let [connectionId, inFlight] = [0, 0];
+  /** Whether requests go one at a time, to find the one that a node rejected as malformed. */
+  let isIsolating = false;
 
-  /** Those under way that wait for another node than who is connected. */
-  const apart = new Set<PendingRequest<P["result"]>>();
+  /** The requests that are held back until the client has connected to another node. */
+  const heldBack = new Set<PendingRequest<P["result"]>>();
 
-  const ask = (request: PendingRequest<P["result"]>): void => {
-    if (!up || !met) return;
+  const send = (request: PendingRequest<P["result"]>): void => {
+    if (!current || !currentNode) return;
     if (request.isBound) {
-      const first = asked.get(request.seq) ?? met;
-      // What is new is not asked here while something has to be asked elsewhere: this node might never be done.
-      if (first.node !== met.node || (apart.size > 0 && !asked.has(request.seq)))
-        return void apart.add(request);
-      if (first.incarnation !== met.incarnation)
-        return request.fail(`${first.node} has lost its memory since it was asked`);
-      asked.set(request.seq, first);
+      const first = boundTo.get(request.seq) ?? currentNode;
+      // Hold new requests back while others wait for another node, or those could starve.
+      if (first.node !== currentNode.node || (heldBack.size > 0 && !boundTo.has(request.seq)))
+        return void heldBack.add(request);
+      if (first.incarnation !== currentNode.incarnation)
+        return request.fail(`${first.node} has lost its state since it received the request`);
+      boundTo.set(request.seq, first);
     }
-    if (isCareful && asking > 0) return;
+    if (isIsolating && inFlight > 0) return;
     request.sent = true;
-    if (request.sentOn !== connections) asking++;
-    request.sentOn = connections;
-    up.write(request.frame);
+    if (request.sentOn !== connectionId) inFlight++;
+    request.sentOn = connectionId;
+    current.write(request.frame);
   };
 
-  /** The node could make nothing of a request. Which one shows when they are asked one by one. */
-  const refused = ({ why }: Refusal): void => {
+  /** A node rejected some request as malformed. If only one was in flight, that one fails. */
+  const onMalformed = ({ why }: Refusal): void => {
     const [suspect, ...others] = [...pending.values()].filter(
-      ({ sentOn }) => sentOn === connections,
+      ({ sentOn }) => sentOn === connectionId,
     );
-    isCareful = others.length > 0;
-    if (suspect && !isCareful) suspect.fail(`refused: ${why}`, "refused");
+    isIsolating = others.length > 0;
+    if (suspect && !isIsolating) suspect.fail(`refused: ${why}`, "refused");
   };
 
-  const askNext = (): void => {
-    for (const request of pending.values()) if (request.sentOn !== connections) ask(request);
-    isCareful = pending.size > asking;
+  const sendUnsent = (): void => {
+    for (const request of pending.values()) if (request.sentOn !== connectionId) send(request);
+    isIsolating = pending.size > inFlight;
   };
 
-  /** The nodes that requests under way belong to, that of the oldest first. */
-  const owed = (): KnownNode[] => [...pending.values()].flatMap(({ seq }) => asked.get(seq) ?? []);
+  /** The nodes to which pending requests are bound, that of the oldest request first. */
+  const boundNodes = (): KnownNode[] =>
+    [...pending.values()].flatMap(({ seq }) => boundTo.get(seq) ?? []);
 
-  /** On to the next node, once nothing is under way that this one alone can answer. */
-  const goOn = (): void => {
-    if (!up || apart.size === 0) return;
-    const all = owed();
-    const others = all.filter(({ node }) => node !== met?.node);
-    const isLeft =
+  /** Moves to the node that held-back requests need, once none depends on the current node. */
+  const switchNodeIfNeeded = (): void => {
+    if (!current || heldBack.size === 0) return;
+    const all = boundNodes();
+    const others = all.filter(({ node }) => node !== currentNode?.node);
+    const needsCurrentNode =
       others.length < all.length || [...pending.values()].some(({ once, sent }) => once && sent);
-    if (others.length > 0 && isLeft) return;
-    const waiting = [...apart];
-    apart.clear();
-    if (others.length === 0) return waiting.forEach(ask);
-    up = undefined;
-    dialled.again(`a request belongs to ${others[0].node}`);
+    if (others.length > 0 && needsCurrentNode) return;
+    const waiting = [...heldBack];
+    heldBack.clear();
+    if (others.length === 0) return waiting.forEach(send);
+    current = undefined;
+    dialer.again(`a request must be retried at ${others[0].node}`);
   };
 
-  const answer = ({ type, payload }: Frame): void => {
+  const onReply = ({ type, payload }: Frame): void => {
     if (type !== "reply") throw new Malformed(`a ${type} to a client`);
     const { seq, value } = parseNumbered(decodePayload(payload));
     const request = pending.get(seq);
     if (!request) return;
     if (options.isResult(value)) request.resolve(value);
-    else request.fail(`the answer is no result of ${protocol}`);
+    else request.fail(`the answer is not a valid result of ${protocol}`);
   };
 
   const failed = (failure: DialFailure): void => {
-    trouble = formatDialFailure(failure);
-    const passes = failure.refusal?.code === "busy" || failure.refusal?.code === "late";
+    connectionError = formatDialFailure(failure);
+    const isTemporary = failure.refusal?.code === "busy" || failure.refusal?.code === "late";
     const where = `${failure.address.host}:${failure.address.port}`;
-    if (failure.refusal && !passes) refusals.set(where, trouble);
+    if (failure.refusal && !isTemporary) refusals.set(where, connectionError);
     else refusals.delete(where);
     if (refusals.size < new Set(addresses.map(({ host, port }) => `${host}:${port}`)).size) return;
-    for (const request of [...pending.values()]) request.fail("every node refuses this client");
+    for (const request of [...pending.values()]) request.fail("every node refused this client");
   };
 
-  const dialled = startDialer(
+  const dialer = startDialer(
     {
       addresses: () => {
-        const [first] = owed();
+        const [first] = boundNodes();
         return first ? [first.address] : addresses;
       },
       security: options.security,
       hello: { role: "client", session, cluster, protocol, version },
       check: (hello) => {
-        greeted = hello;
+        lastHello = hello;
         return checkHello(hello, { cluster, protocol, version });
       },
       opened: (connection, address) => {
-        [up, trouble] = [connection, undefined];
-        met = greeted && { node: greeted.node, incarnation: greeted.incarnation, address };
+        [current, connectionError] = [connection, undefined];
+        currentNode = lastHello && {
+          node: lastHello.node,
+          incarnation: lastHello.incarnation,
+          address,
+        };
         refusals.clear();
-        apart.clear();
-        [connections, asking] = [connections + 1, 0];
-        for (const request of pending.values()) ask(request);
+        heldBack.clear();
+        [connectionId, inFlight] = [connectionId + 1, 0];
+        for (const request of pending.values()) send(request);
       },
-      frame: answer,
+      frame: onReply,
       lost: (why, refusal) => {
-        [up, trouble] = [undefined, why];
-        if (refusal?.code === "malformed") refused(refusal);
+        [current, connectionError] = [undefined, why];
+        if (refusal?.code === "malformed") onMalformed(refusal);
         for (const request of [...pending.values()])
           if (request.once && request.sent)
-            request.fail("the connection was lost before the answer");
+            request.fail("the connection was lost before the answer arrived");
       },
       failed,
     },
     limits,
   );
 
-  const ends: RequestOwner<P["result"]> = {
+  const owner: RequestOwner<P["result"]> = {
     settled: (request, isAnswered) => {
       pending.delete(request.seq);
-      if (apart.size > 0) apart.delete(request);
-      if (request.sentOn === connections) asking--;
+      if (heldBack.size > 0) heldBack.delete(request);
+      if (request.sentOn === connectionId) inFlight--;
       request.sentOn = -1;
       if (!closed) {
-        if (isCareful) askNext();
-        goOn();
+        if (isIsolating) sendUnsent();
+        switchNodeIfNeeded();
       }
-      if (isAnswered && asked.size > 0) asked.delete(request.seq);
+      if (isAnswered && boundTo.size > 0) boundTo.delete(request.seq);
     },
-    trouble: () => trouble,
+    trouble: () => connectionError,
   };
 
-  const request = (command: P["command"], wanted: RequestOptions = {}): Promise<P["result"]> =>
+  const request = (
+    command: P["command"],
+    requestOptions: RequestOptions = {},
+  ): Promise<P["result"]> =>
     new Promise((resolve, reject) => {
-      const seq = wanted.seq ?? lastSeq + 1;
-      const wasAsked = wanted.seq !== undefined;
+      const seq = requestOptions.seq ?? lastSeq + 1;
+      const wasAsked = requestOptions.seq !== undefined;
       if (typeof command !== "object" || command === null)
-        throw new Error(`a command is an object with a type, not ${JSON.stringify(command)}`);
+        throw new Error(`a command must be an object with a type, not ${JSON.stringify(command)}`);
       const isBound = options.isBound?.(command) ?? false;
       if (closed)
         throw new RequestFailed(seq, wasAsked ? "unknown" : "not-sent", "the client was closed");
-      if (pending.get(seq)) throw new Error(`request ${seq} of this session is under way already`);
+      if (pending.get(seq)) throw new Error(`request ${seq} of this session is already pending`);
       lastSeq = Math.max(lastSeq, seq);
       const frame = encodePayload(
         [seq, command],
@@ -330,18 +345,18 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
       );
       const bytes = frame.length - HEADER_BYTES;
       if (bytes > limits.requestBytes)
-        throw new Error(`the request has ${bytes} bytes; the most is ${limits.requestBytes}`);
-      const limit = Math.min(wanted.timeoutMs ?? timeoutMs, MAX_TIMEOUT_MS);
-      const once = wanted.once ?? false;
+        throw new Error(`the request has ${bytes} bytes, but the limit is ${limits.requestBytes}`);
+      const limit = Math.min(requestOptions.timeoutMs ?? timeoutMs, MAX_TIMEOUT_MS);
+      const once = requestOptions.once ?? false;
       const entry = new PendingRequest(
-        { seq, frame, once, isBound, wasAsked, limit, deadline: clock.after(limit) },
-        ends,
+        { seq, frame, once, isBound, wasAsked, limit, deadline: deadlines.after(limit) },
+        owner,
         resolve,
         reject,
       );
       pending.add(seq, entry);
-      ask(entry);
-      goOn();
+      send(entry);
+      switchNodeIfNeeded();
     });
 
   return {
@@ -349,9 +364,9 @@ export const connect = <P extends Protocol>(options: ClientOptions<P>): Client<P
     request,
     close: async () => {
       closed = true;
-      clock.cancel();
+      deadlines.cancel();
       for (const entry of [...pending.values()]) entry.fail("the client was closed");
-      await dialled.close();
+      await dialer.close();
     },
   };
 };

@@ -1,47 +1,48 @@
+// One socket as a stream of frames, for either end of it. This layer batches writes, sends
+// heartbeats, and enforces the timeouts.
 import type { Socket } from "node:net";
 import { createFrameDecoder, encodeFrame, type Frame, Malformed } from "./frame.ts";
 import type { Limits } from "./limits.ts";
 import { encodeRefusal, type Refusal, type RefusalCode } from "./refusal.ts";
 import { describeSocketError } from "./tls.ts";
 
-/** Frames over one socket, for either side of it. */
 export interface Connection {
-  /** False when the socket's buffer is full: `drained` follows. */
+  /** Returns false if the socket's buffer is full. The `drained` event follows later. */
   write(frame: Buffer): boolean;
-  /** The hello is accepted: from now on payloads may be as long as this, and silence counts. */
+  /** Ends the hello phase: raises the payload limit, and starts the timeout for silence. */
   greeted(payloadBytes: number): void;
-  /** Tells the other side why, and closes. */
+  /** Sends the refusal and closes. */
   refuse(refusal: Refusal): void;
-  /** What was written still leaves; nothing more is read. */
+  /** Stops reading and closes. Frames that were already written are still sent. */
   close(why: string): void;
   /** Reads nothing until `resume`. */
   pause(): void;
   resume(): void;
-  /** Bytes that were written and have not left. */
+  /** The number of bytes that are written but not yet sent. */
   readonly unsent: number;
   readonly remote: string;
-  /** When the last bytes came, by `performance.now`. */
+  /** The `performance.now` time at which the last bytes arrived. */
   readonly heardAt: number;
 }
 
 export interface ConnectionEvents {
-  /** It may throw `Malformed`, by which the connection is refused. */
+  /** Receives each frame except heartbeats. Throwing `Malformed` refuses the connection. */
   frame(frame: Frame): void;
   drained?(): void;
-  /** A beat that says more than that the other side lives. */
+  /** Receives a heartbeat that has a payload. */
   beat?(payload: Uint8Array): void;
-  /** Once, at the very end. */
+  /** Called once, as the last event. */
   closed(why: string): void;
 }
 
 const HEARTBEAT = encodeFrame("beat", new Uint8Array());
 
-/** Bytes that leave without waiting for the end of the turn, so that the other side can begin meanwhile. */
+/** Output of this size is flushed before the turn ends, so the other side can start on it. */
 const FLUSH_BUFFERED_BYTES = 2 ** 14;
-/** So does one frame of this length, ahead of this node's own write to its disk. */
+/** A single frame of this size is flushed at once too, ahead of this node's own disk write. */
 const FLUSH_FRAME_BYTES = 2 ** 12;
 
-/** The hello counts from now. */
+/** The timeout for the hello starts now. */
 export const createConnection = (
   socket: Socket,
   limits: Limits,
@@ -52,27 +53,27 @@ export const createConnection = (
   let phase: "hello" | "open" | "closing" = "hello";
   let reason: string | undefined;
   let [paused, wrote] = [false, false];
-  // What is written in one turn of the event loop, whichever sockets it answers, leaves by one call.
-  let gathered: Buffer[] = [];
-  let gatheredBytes = 0;
-  // Beats since the connection began, since the last byte, and since a frame began that has not ended.
-  let [age, silent, unfinished] = [0, 0, 0];
+  // All frames written in one turn of the event loop go out in one system call.
+  let buffered: Buffer[] = [];
+  let bufferedBytes = 0;
+  // Counted in beats: the connection's age, the silence, and the age of an incomplete frame.
+  let [ageBeats, silentBeats, partialBeats] = [0, 0, 0];
   let heardAt = performance.now();
 
   const write = (frame: Buffer): boolean => {
     if (phase === "closing") return false;
     wrote = true;
-    if (gathered.push(frame) === 1) setImmediate(flush);
-    gatheredBytes += frame.length;
-    if (gatheredBytes >= FLUSH_BUFFERED_BYTES || frame.length >= FLUSH_FRAME_BYTES) flush();
+    if (buffered.push(frame) === 1) setImmediate(flush);
+    bufferedBytes += frame.length;
+    if (bufferedBytes >= FLUSH_BUFFERED_BYTES || frame.length >= FLUSH_FRAME_BYTES) flush();
     return !socket.writableNeedDrain;
   };
 
   const flush = (): void => {
-    if (gathered.length === 0) return;
-    const bytes = gathered.length === 1 ? gathered[0] : Buffer.concat(gathered, gatheredBytes);
-    gathered = [];
-    gatheredBytes = 0;
+    if (buffered.length === 0) return;
+    const bytes = buffered.length === 1 ? buffered[0] : Buffer.concat(buffered, bufferedBytes);
+    buffered = [];
+    bufferedBytes = 0;
     if (socket.writable) socket.write(bytes);
   };
 
@@ -81,7 +82,8 @@ export const createConnection = (
     if (phase === "closing") return;
     phase = "closing";
     reason ??= why;
-    // A socket that is closed with bytes unread resets the connection, and the other side may never see what was written last.
+    // Keep draining. Closing with unread bytes resets the connection, which can lose the last
+    // frames.
     socket.resume();
     flush();
     socket.end();
@@ -96,12 +98,12 @@ export const createConnection = (
 
   const receive = (chunk: Buffer): void => {
     if (phase === "closing") return;
-    silent = 0;
+    silentBeats = 0;
     heardAt = performance.now();
     try {
       decoder.push(chunk);
       for (let frame = decoder.next(); frame; frame = isOpen() ? decoder.next() : undefined) {
-        unfinished = 0;
+        partialBeats = 0;
         if (frame.type !== "beat") events.frame(frame);
         else if (frame.payload.length > 0) events.beat?.(frame.payload);
       }
@@ -114,22 +116,22 @@ export const createConnection = (
 
   const beat = (): void => {
     if (phase === "closing") return;
-    age++;
+    ageBeats++;
     if (phase === "open" && !wrote && socket.writableLength === 0) write(HEARTBEAT);
     wrote = false;
     if (paused) return;
-    silent++;
-    unfinished = decoder.partial ? unfinished + 1 : 0;
-    if (phase === "hello" && age >= limits.helloBeats)
+    silentBeats++;
+    partialBeats = decoder.partial ? partialBeats + 1 : 0;
+    if (phase === "hello" && ageBeats >= limits.helloBeats)
       refuseAs("late", `no hello within ${limits.helloBeats * limits.beatMs} ms`);
-    else if (unfinished > limits.frameBeats)
+    else if (partialBeats > limits.frameBeats)
       refuseAs("late", `a frame took longer than ${limits.frameBeats * limits.beatMs} ms`);
-    else if (phase === "open" && silent > limits.silentBeats) {
+    else if (phase === "open" && silentBeats > limits.silentBeats) {
       reason = `silent for ${limits.silentBeats * limits.beatMs} ms`;
       socket.destroy();
     }
   };
-  const beats = setInterval(beat, limits.beatMs);
+  const beatTimer = setInterval(beat, limits.beatMs);
 
   socket.setNoDelay(true);
   socket.on("data", receive);
@@ -144,7 +146,7 @@ export const createConnection = (
   });
   socket.on("close", () => {
     phase = "closing";
-    clearInterval(beats);
+    clearInterval(beatTimer);
     clearTimeout(linger);
     events.closed(reason ?? "closed");
   });
@@ -168,7 +170,7 @@ export const createConnection = (
       socket.resume();
     },
     get unsent() {
-      return socket.writableLength + gatheredBytes;
+      return socket.writableLength + bufferedBytes;
     },
     remote,
     get heardAt() {

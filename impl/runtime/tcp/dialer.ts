@@ -1,3 +1,5 @@
+// Keeps one outgoing connection open. It tries addresses in turn, exchanges hellos, and reconnects
+// with exponential backoff. Peer links and clients both use it.
 import { type Address, formatAddress } from "./address.ts";
 import { type Connection, createConnection } from "./connection.ts";
 import { encodeFrame, type Frame, Malformed } from "./frame.ts";
@@ -6,12 +8,13 @@ import type { Limits } from "./limits.ts";
 import { decodeRefusal, type Refusal } from "./refusal.ts";
 import { openSocket, type TlsCredentials } from "./tls.ts";
 
-/** What Node gives each address of a name before it tries the next one. */
+/** The time that Node.js by default gives each IP address of a host name. */
 const MIN_ATTEMPT_TIMEOUT_MS = 250;
 
 /**
- * How long one address of a name that has several may take to be reached, in milliseconds: longer after each failure, so that a slow
- * peer is reached in the end, and at most half of the time for a hello, so that the next address gets its turn.
+ * Returns the connect timeout for each IP address of a host name. It grows with each failure, so
+ * that a slow peer is reached eventually. It stays within half of the hello timeout, so that the
+ * next address gets a turn.
  */
 export const attemptTimeoutMs = (
   failures: number,
@@ -23,64 +26,63 @@ export const attemptTimeoutMs = (
   );
 
 /**
- * Milliseconds to wait before attempt number `attempt`, from 1: twice as long after each failure up to a limit, and half of it by
- * chance, so that nodes that failed together do not come back together.
+ * Returns the delay before an attempt, counted from 1. The mean doubles with each failure, up to a
+ * limit. A jitter of 50 % keeps nodes that failed together from retrying together.
  */
 export const backoffDelayMs = (
   attempt: number,
-  [least, most]: readonly [least: number, most: number],
+  [minMs, maxMs]: readonly [min: number, max: number],
   random: () => number = Math.random,
 ): number => {
-  const mean = Math.min(most, least * 2 ** Math.min(attempt - 1, 30));
+  const mean = Math.min(maxMs, minMs * 2 ** Math.min(attempt - 1, 30));
   return mean * (0.5 + random());
 };
 
-/** An attempt that came to nothing; with the refusal, if either side refused the other. */
+/** A failed attempt to connect. `refusal` is set if either side refused the other. */
 export interface DialFailure {
   readonly address: Address;
   readonly why: string;
   readonly refusal?: Refusal;
-  /** How many came to nothing in a row, this one included. */
+  /** The number of consecutive failures, including this one. */
   readonly attempt: number;
 }
 
 export interface DialerOptions {
-  /** Tried in turn; asked for before each attempt. */
+  /** Returns the addresses to try in turn. It is called before each attempt. */
   addresses(): readonly Address[];
   readonly hello: Hello;
-  /** Without it, connections are plain. */
+  /** Without this, connections do not use TLS. */
   readonly security?: TlsCredentials | undefined;
-  /** What is wrong with the hello of who answers. It does not reject. */
+  /** Returns a refusal if the answering node's hello is unacceptable. It must not reject. */
   check(answer: NodeHello): Refusal | undefined | Promise<Refusal | undefined>;
   opened(connection: Connection, address: Address): void;
   frame(frame: Frame): void;
   drained?(): void;
-  /** An open connection is gone; with the refusal, if the other side could make nothing of what it was sent. */
+  /** An established connection closed. `refusal` is set if the other side sent one. */
   lost(why: string, refusal?: Refusal): void;
   failed(failure: DialFailure): void;
 }
 
 export interface Dialer {
-  /** Lets go of the connection that is there, if any, and connects to the addresses as they are now. */
+  /** Closes the current connection, if any, and reconnects using the current addresses. */
   again(why: string): void;
-  /** The other side is there: what is not connected waits no longer for its next attempt. */
+  /** Retries at once if disconnected, because the other side is known to be up. */
   soon(): void;
   close(): Promise<void>;
 }
 
-/** Keeps one connection open, and connects again whenever it is gone. */
-export const startDialer = (dialling: DialerOptions, limits: Limits): Dialer => {
+export const startDialer = (options: DialerOptions, limits: Limits): Dialer => {
   let failures = 0;
-  let turn = 0;
+  let addressIndex = 0;
   let timer: NodeJS.Timeout | undefined;
   let current: Connection | undefined;
-  let stopped: (() => void) | undefined;
+  let onStopped: (() => void) | undefined;
   let closing: Promise<void> | undefined;
 
   const attempt = (): void => {
-    const addresses = dialling.addresses();
-    const address = addresses[turn++ % addresses.length];
-    let said = false;
+    const addresses = options.addresses();
+    const address = addresses[addressIndex++ % addresses.length];
+    let hasHello = false;
     let openedAt: number | undefined;
     let refusal: Refusal | undefined;
     const family = {
@@ -88,27 +90,27 @@ export const startDialer = (dialling: DialerOptions, limits: Limits): Dialer => 
       autoSelectFamilyAttemptTimeout: attemptTimeoutMs(failures, limits),
     };
 
-    const greet = (answer: NodeHello): void => {
-      const checked = dialling.check(answer);
-      // What can be said at once is: a reply may follow the hello in the same packet.
+    const checkAnswer = (answer: NodeHello): void => {
+      const checked = options.check(answer);
+      // Stay synchronous if possible, because a reply may follow the hello in the same packet.
       if (checked instanceof Promise) void checked.then(admit);
       else admit(checked);
     };
 
-    const admit = (found: Refusal | undefined): void => {
+    const admit = (problem: Refusal | undefined): void => {
       if (current !== connection) return;
-      if (found) {
-        // What the other side has forgotten is not said of this one.
-        refusal = { code: found.code, why: found.why };
-        return connection.refuse(found);
+      if (problem) {
+        // Omit `forgot`: it describes the other side, and this node would take it to mean itself.
+        refusal = { code: problem.code, why: problem.why };
+        return connection.refuse(problem);
       }
       openedAt = performance.now();
       connection.greeted(limits.frameBytes);
-      dialling.opened(connection, address);
+      options.opened(connection, address);
     };
 
     const connection = createConnection(
-      openSocket({ ...address, ...family }, dialling.security),
+      openSocket({ ...address, ...family }, options.security),
       limits,
       {
         frame: (frame) => {
@@ -116,60 +118,62 @@ export const startDialer = (dialling: DialerOptions, limits: Limits): Dialer => 
             refusal = decodeRefusal(frame.payload);
             connection.close(`refused: ${refusal.why}`);
           } else if (frame.type === "hello") {
-            if (said) throw new Malformed("a second hello");
-            said = true;
-            greet(decodeNodeHello(frame.payload));
+            if (hasHello) throw new Malformed("a second hello");
+            hasHello = true;
+            checkAnswer(decodeNodeHello(frame.payload));
           } else if (openedAt === undefined)
             throw new Malformed(`a ${frame.type} before the hello`);
-          else dialling.frame(frame);
+          else options.frame(frame);
         },
-        drained: () => dialling.drained?.(),
+        drained: () => options.drained?.(),
         closed: (why) => {
           current = undefined;
-          // A connection that lasted shows that all is well again; one that did not may be refused at once every time.
+          // Only a connection that lasted resets the backoff. A short one may be refused again at
+          // once.
           if (openedAt !== undefined && performance.now() - openedAt > limits.backoffMs[1])
             failures = 0;
           failures++;
-          if (openedAt !== undefined) dialling.lost(why, refusal);
-          // An attempt that this side gave up says nothing about the other.
-          else if (!stopped)
-            dialling.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
-          next(addresses.length, refusal !== undefined && refusal.code !== "late");
+          if (openedAt !== undefined) options.lost(why, refusal);
+          // An attempt that this side abandoned is not a failure of the other side.
+          else if (!onStopped)
+            options.failed({ address, why, attempt: failures, ...(refusal && { refusal }) });
+          scheduleAttempt(addresses.length, refusal !== undefined && refusal.code !== "late");
         },
       },
     );
     current = connection;
-    connection.write(encodeFrame("hello", encodeHello(dialling.hello)));
+    connection.write(encodeFrame("hello", encodeHello(options.hello)));
   };
 
-  /** Every address gets its turn before the time between two turns grows. */
-  const next = (addresses: number, isRefused: boolean): void => {
-    if (stopped) return stopped();
-    const [least, most] = limits.backoffMs;
-    // A link may be mended at any moment, and nobody tells: a long wait would keep a majority apart. A refusal lasts.
-    const longest = isRefused ? most : Math.min(most, 2 * least);
-    timer = setTimeout(attempt, backoffDelayMs(Math.ceil(failures / addresses), [least, longest]));
+  /** The delay grows only after every address has been tried. */
+  const scheduleAttempt = (addresses: number, isRefused: boolean): void => {
+    if (onStopped) return onStopped();
+    const [minMs, maxMs] = limits.backoffMs;
+    // A broken link can recover at any moment without notice, and a long wait would keep a majority
+    // apart. A refusal is likely to persist, so only then does the delay grow further.
+    const capMs = isRefused ? maxMs : Math.min(maxMs, 2 * minMs);
+    timer = setTimeout(attempt, backoffDelayMs(Math.ceil(failures / addresses), [minMs, capMs]));
   };
 
   const stop = (): Promise<void> =>
     new Promise((resolve) => {
-      stopped = resolve;
+      onStopped = resolve;
       clearTimeout(timer);
-      if (current) current.close("this side stops");
+      if (current) current.close("closed by this side");
       else resolve();
     });
 
   timer = setTimeout(attempt, 0);
   return {
     again: (why) => {
-      if (stopped) return;
+      if (onStopped) return;
       failures = 0;
       if (current) return current.close(why);
       clearTimeout(timer);
       timer = setTimeout(attempt, 0);
     },
     soon: () => {
-      if (stopped || current) return;
+      if (onStopped || current) return;
       clearTimeout(timer);
       timer = setTimeout(attempt, 0);
     },
@@ -180,6 +184,5 @@ export const startDialer = (dialling: DialerOptions, limits: Limits): Dialer => 
   };
 };
 
-/** Where an attempt failed and why, in a line. */
 export const formatDialFailure = ({ address, why }: DialFailure): string =>
   `${formatAddress(address)}: ${why}`;

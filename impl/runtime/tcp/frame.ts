@@ -1,13 +1,19 @@
-// One frame: u32be length | u32be crc32c | u8 version | u8 type | payload. Length and checksum cover what follows both of them.
+// The framing of the wire protocol. A frame is:
+//
+//
+//   u32be length | u32be crc32c | u8 version | u8 type | payload
+//
+// The length and the checksum cover everything after the checksum. A message that is too long for
+// one frame is sent as `part` frames, followed by a final `message` frame.
 import { crc32c, toDataView } from "../crc32c.ts";
 import type { HeaderWriter } from "../msgpack.ts";
 
-/** What came over a wire is not what it must be. The connection that it came by is closed; nothing else is touched. */
+/** Data on a connection is invalid. That connection is closed, and nothing else is affected. */
 export class Malformed extends Error {
   override readonly name = "Malformed";
 }
 
-/** Of the framing, not of a protocol's messages. */
+/** The version of the framing, which is independent of a protocol's version. */
 export const FRAME_VERSION = 1;
 
 const TYPE_CODES = {
@@ -23,7 +29,7 @@ const TYPE_CODES = {
 export type FrameType = keyof typeof TYPE_CODES;
 
 const TYPES_BY_CODE = new Map<number, FrameType>(
-  Object.entries(TYPE_CODES).map(([type, number]) => [number, type as FrameType]),
+  Object.entries(TYPE_CODES).map(([type, code]) => [code, type as FrameType]),
 );
 
 export interface Frame {
@@ -31,9 +37,9 @@ export interface Frame {
   readonly payload: Uint8Array;
 }
 
-/** Bytes of length and checksum, which neither of them covers. */
+/** The size of the length and checksum fields. */
 export const PREFIX_BYTES = 8;
-/** Bytes of version and type. */
+/** The size of the version and type fields. */
 export const TAG_BYTES = 2;
 
 export const HEADER_BYTES: number = PREFIX_BYTES + TAG_BYTES;
@@ -44,7 +50,7 @@ export const encodeFrame = (type: FrameType, payload: Uint8Array): Buffer => {
   return writeFrameHeader(type, frame);
 };
 
-/** Fills in the header of a frame whose payload is in its place. */
+/** Returns a function that writes the header in front of a payload that is already in place. */
 export const createHeaderWriter = (type: FrameType): HeaderWriter => {
   const tag = (FRAME_VERSION << 8) | TYPE_CODES[type];
   return (view, start, end) => {
@@ -59,95 +65,95 @@ export const writeFrameHeader = (type: FrameType, frame: Buffer): Buffer => {
   return frame;
 };
 
-/** The frame that these bytes are, from its length to its end. The payload is a view of them. */
+/** Decodes the one frame between `start` and `end`. Its payload is a view of `bytes`. */
 export const decodeFrame = (
   bytes: Buffer,
   start = 0,
   end: number = bytes.length,
   view: DataView = toDataView(bytes),
 ): Frame => {
-  const said = view.getInt32(start + 4);
+  const declared = view.getInt32(start + 4);
   const payload = bytes.subarray(start + HEADER_BYTES, end);
-  const found = crc32c(view, start + PREFIX_BYTES, end);
-  if (said !== found)
+  const actual = crc32c(view, start + PREFIX_BYTES, end);
+  if (declared !== actual)
     throw new Malformed(
-      `a frame's checksum is ${formatHex(said)}, that of its bytes ${formatHex(found)}`,
+      `a frame's checksum is ${formatHex(declared)}, that of its bytes ${formatHex(actual)}`,
     );
-  const number = bytes[start + PREFIX_BYTES + 1];
-  const type = TYPES_BY_CODE.get(number);
+  const code = bytes[start + PREFIX_BYTES + 1];
+  const type = TYPES_BY_CODE.get(code);
   if (!type)
     throw new Malformed(
-      `a frame has type ${number}; there are ${[...TYPES_BY_CODE.keys()].join(", ")}`,
+      `a frame has type ${code}; there are ${[...TYPES_BY_CODE.keys()].join(", ")}`,
     );
   return { type, payload };
 };
 
 const formatHex = (sum: number): string => (sum >>> 0).toString(16).padStart(8, "0");
 
-/** Cuts a stream of bytes into frames, however they were split or joined on their way. */
+/** Splits a byte stream into frames, regardless of how the bytes were chunked. */
 export interface FrameDecoder {
   push(chunk: Uint8Array): void;
   /**
-   * The next whole frame, if it is there; its payload is good until the next `push`. Throws `Malformed` for what can never
-   * become a frame, and is of no use after that.
+   * Returns the next complete frame, if any. Its payload is valid until the next `push`. Throws
+   * `Malformed` for invalid data, after which the decoder is unusable.
    */
   next(): Frame | undefined;
-  /** How long a payload may be from now on, in bytes. */
+  /** Sets the maximum payload size for the following frames. */
   allow(payloadBytes: number): void;
-  /** Whether a frame has begun that has not ended. */
+  /** Whether an incomplete frame is buffered. */
   readonly partial: boolean;
 }
 
 const MIN_BUFFER_BYTES = 1024;
 const MAX_REUSED_BUFFER_BYTES = 2 ** 17;
 
-/** Holds what was received, never what a length only promises: the bytes of one frame, and of what came with its end. */
+/** The buffer grows with the bytes received, never with the length that a header declares. */
 export const createFrameDecoder = (payloadBytes: number): FrameDecoder => {
-  let most = payloadBytes;
-  let room: Buffer = Buffer.alloc(0);
-  let view = toDataView(room);
+  let maxPayloadBytes = payloadBytes;
+  let buffer: Buffer = Buffer.alloc(0);
+  let view = toDataView(buffer);
   let [start, end] = [0, 0];
-  const held = () => end - start;
+  const bufferedBytes = () => end - start;
 
   const push = (chunk: Uint8Array): void => {
-    // Memory outside the heap is slow to get, so a small room is used again.
-    if (held() === 0 && room.length <= MAX_REUSED_BUFFER_BYTES) [start, end] = [0, 0];
-    if (end + chunk.length > room.length) {
-      const needed = held() + chunk.length;
-      // Doubling keeps the copies linear in the bytes, however small the chunks are.
-      const wider = Buffer.allocUnsafe(Math.max(needed, 2 * held(), MIN_BUFFER_BYTES));
-      room.copy(wider, 0, start, end);
-      [room, start, end] = [wider, 0, held()];
-      view = toDataView(room);
+    // Off-heap memory is slow to allocate, so a small buffer is reused.
+    if (bufferedBytes() === 0 && buffer.length <= MAX_REUSED_BUFFER_BYTES) [start, end] = [0, 0];
+    if (end + chunk.length > buffer.length) {
+      const needed = bufferedBytes() + chunk.length;
+      // Doubling keeps the total copying linear, however small the chunks are.
+      const larger = Buffer.allocUnsafe(Math.max(needed, 2 * bufferedBytes(), MIN_BUFFER_BYTES));
+      buffer.copy(larger, 0, start, end);
+      [buffer, start, end] = [larger, 0, bufferedBytes()];
+      view = toDataView(buffer);
     }
-    room.set(chunk, end);
+    buffer.set(chunk, end);
     end += chunk.length;
   };
 
   const next = (): Frame | undefined => {
-    if (held() < 4) return undefined;
+    if (bufferedBytes() < 4) return undefined;
     const length = view.getUint32(start);
     if (length < TAG_BYTES)
       throw new Malformed(`a frame has length ${length}; the least is ${TAG_BYTES}`);
-    if (length - TAG_BYTES > most)
+    if (length - TAG_BYTES > maxPayloadBytes)
       throw new Malformed(
-        `a frame has a payload of ${length - TAG_BYTES} bytes; here the most is ${most}`,
+        `a frame has a payload of ${length - TAG_BYTES} bytes; here the most is ${maxPayloadBytes}`,
       );
-    if (held() > PREFIX_BYTES) requireFrameVersion(view.getUint8(start + PREFIX_BYTES));
-    if (held() < PREFIX_BYTES + length) return undefined;
+    if (bufferedBytes() > PREFIX_BYTES) requireFrameVersion(view.getUint8(start + PREFIX_BYTES));
+    if (bufferedBytes() < PREFIX_BYTES + length) return undefined;
     const first = start;
     start += PREFIX_BYTES + length;
-    return decodeFrame(room, first, start, view);
+    return decodeFrame(buffer, first, start, view);
   };
 
   return {
     push,
     next,
     allow: (bytes) => {
-      most = bytes;
+      maxPayloadBytes = bytes;
     },
     get partial() {
-      return held() > 0;
+      return bufferedBytes() > 0;
     },
   };
 };
@@ -157,9 +163,9 @@ const requireFrameVersion = (version: number): void => {
     throw new Malformed(`a frame has version ${version}; this side knows ${FRAME_VERSION}`);
 };
 
-// A message that is too long for a frame goes as frames of type `part`, and a last one of type `message`.
-
-/** The frames in one buffer: they are queued, sent or lost together. */
+/**
+ * Returns all frames of a long message in one buffer, so that they are queued or dropped together.
+ */
 export const encodeMultipart = (payload: Uint8Array, frameBytes: number): Buffer => {
   const frames: Buffer[] = [];
   for (let at = 0; at < payload.length; at += frameBytes)
@@ -172,32 +178,34 @@ export const encodeMultipart = (payload: Uint8Array, frameBytes: number): Buffer
   return Buffer.concat(frames);
 };
 
-/** What one connection has received of a message. */
+/** Collects the `part` frames of one connection into a message. */
 export class MultipartAssembler {
-  readonly #most: number;
-  #room = Buffer.alloc(0);
+  readonly #maxBytes: number;
+  #buffer = Buffer.alloc(0);
   #bytes = 0;
 
-  constructor(mostBytes: number) {
-    this.#most = mostBytes;
+  constructor(maxBytes: number) {
+    this.#maxBytes = maxBytes;
   }
 
   add(part: Uint8Array): void {
     const bytes = this.#bytes + part.length;
-    if (bytes > this.#most)
-      throw new Malformed(`a message has ${bytes} bytes or more; here the most is ${this.#most}`);
-    if (bytes > this.#room.length)
-      this.#room = Buffer.concat([this.#room], Math.min(2 * bytes, this.#most));
-    this.#room.set(part, this.#bytes);
+    if (bytes > this.#maxBytes)
+      throw new Malformed(
+        `a message has ${bytes} bytes or more; here the most is ${this.#maxBytes}`,
+      );
+    if (bytes > this.#buffer.length)
+      this.#buffer = Buffer.concat([this.#buffer], Math.min(2 * bytes, this.#maxBytes));
+    this.#buffer.set(part, this.#bytes);
     this.#bytes = bytes;
   }
 
-  /** The whole payload, of which this is the end. */
+  /** Adds the final frame, and returns the whole payload. */
   end(last: Uint8Array): Uint8Array {
     if (this.#bytes === 0) return last;
     this.add(last);
-    const whole = this.#room.subarray(0, this.#bytes);
-    [this.#room, this.#bytes] = [Buffer.alloc(0), 0];
+    const whole = this.#buffer.subarray(0, this.#bytes);
+    [this.#buffer, this.#bytes] = [Buffer.alloc(0), 0];
     return whole;
   }
 }

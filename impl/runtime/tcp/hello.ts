@@ -1,24 +1,27 @@
-// What each side of a connection says first. Nothing here is secret or signed: it keeps mistakes out, not attackers.
+// The hello, which is the first frame that each side of a connection sends. It is neither secret
+// nor signed, so it guards against misconfiguration and not against attackers.
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
 import { isRunHistory, type RunHistory } from "../run-history.ts";
 import { Malformed } from "./frame.ts";
 import { decodePayload, encodePayload } from "./payload.ts";
 
-/** What both sides must agree upon. */
+/** Identifies a cluster. Both sides of a connection must agree on all of it. */
 export interface ClusterIdentity {
+  /** The name of the cluster. */
   readonly cluster: string;
-  /** The name and version of the protocol's core: nodes of different versions do not talk to one another. */
+  /** The name of the protocol. */
   readonly protocol: string;
+  /** The version of the protocol. Nodes of different versions refuse to connect. */
   readonly version: number;
 }
 
-/** A node, and which life of its disk: a disk that was wiped has forgotten what the node promised. */
+/** The hello of a node. Its incarnation reveals whether its disk was wiped. */
 export interface NodeHello extends ClusterIdentity {
   readonly role: "node";
   readonly node: NodeId;
   readonly incarnation: string;
-  /** How far its log is on disk. Older versions do not say. */
+  /** How far its log is durable. Earlier releases omit this. */
   readonly lsn?: Lsn | undefined;
   readonly starts?: RunHistory | undefined;
 }
@@ -55,15 +58,15 @@ const isHello = isMatching(
 
 export const encodeHello = (hello: Hello): Uint8Array => encodePayload({ magic: MAGIC, ...hello });
 
-/** Of an operator, who belongs to no cluster: the node says how it is, and no more. */
+/** The hello of an operator, who needs no cluster name. The node sends its status and closes. */
 export const STATUS_REQUEST: Uint8Array = encodePayload({ magic: MAGIC, role: "operator" });
 const isOperator = isMatching({ magic: MAGIC, role: "operator" } as const);
 export const isStatusRequest = (payload: Uint8Array): boolean => isOperator(decodePayload(payload));
 
 export const decodeHello = (payload: Uint8Array): Hello => {
-  const said = decodePayload(payload);
-  if (!isHello(said)) throw new Malformed("the hello is not one of Quorate's");
-  const { magic: _, ...hello } = said;
+  const value = decodePayload(payload);
+  if (!isHello(value)) throw new Malformed("the hello is not one of Quorate's");
+  const { magic: _, ...hello } = value;
   return hello;
 };
 

@@ -1,36 +1,43 @@
-/** A limit on everything that another side could make grow or wait. */
+// The transport's limits and timeouts, and their defaults.
+
+/** Bounds on all the memory and time that a remote side could make a node spend. */
 export interface Limits {
-  /** The longest payload of a frame, in bytes. */
+  /** The maximum payload of one frame. */
   readonly frameBytes: number;
-  /** The same of a message to a peer, which may take several frames: that of one frame, unless told. */
+  /** The maximum size of a message to a peer, which may span frames. Default: `frameBytes`. */
   readonly messageBytes?: number;
-  /** The same of what a client sends, which a protocol still has to wrap in messages and records. */
+  /** The maximum size of a client's request. A protocol still has to wrap it in messages. */
   readonly requestBytes: number;
-  /** The same before a hello is accepted. */
+  /** The maximum payload before the hello is accepted. */
   readonly helloBytes: number;
   /**
-   * Milliseconds between two beats of a connection. A side that has written nothing since the last beat writes one. All waiting
-   * is counted in beats: a process that was stopped for an hour has missed one, and does not blame its peers.
+   * The heartbeat interval, called a beat. A side that wrote nothing during a beat sends a
+   * heartbeat. Timeouts count beats, so a process that was suspended for an hour misses only one,
+   * and does not blame its peers.
    */
   readonly beatMs: number;
-  /** Beats within which the other side must have been reached and have said its hello. */
+  /** The beats allowed for connecting and receiving the hello. */
   readonly helloBeats: number;
-  /** Beats without a byte after which the other side counts as gone. */
+  /** The beats of silence after which the other side is presumed dead. */
   readonly silentBeats: number;
-  /** Beats that a frame may take from its first byte to its last. */
+  /** The beats allowed between the first and the last byte of a frame. */
   readonly frameBeats: number;
-  /** Frames, and their bytes, that wait for one peer; the oldest are dropped for newer ones. */
+  /** The maximum number of frames queued for one peer. The oldest are dropped first. */
   readonly queueFrames: number;
+  /** The maximum total size of the frames queued for one peer. */
   readonly queueBytes: number;
-  /** Bytes of replies that wait for a client that does not read them; more, and it is disconnected. */
+  /** A client is disconnected if its unread replies exceed this size. */
   readonly replyBytes: number;
-  /** Connections accepted that have not said their hello; for one more, the one that has waited longest is closed. */
+  /** The maximum number of connections that await a hello. The oldest is closed to make room. */
   readonly strangers: number;
-  /** Connections of clients. */
+  /** The maximum number of connected clients. */
   readonly clients: number;
-  /** The shortest and the longest mean time between two attempts to connect, in milliseconds. Only refusals take it past twice the shortest. */
-  readonly backoffMs: readonly [least: number, most: number];
-  /** Milliseconds that a closed connection has for its last frames. */
+  /**
+   * The range of the mean delay between attempts to connect. The delay exceeds twice the minimum
+   * only after refusals.
+   */
+  readonly backoffMs: readonly [min: number, max: number];
+  /** The time that a closing connection has to send its last frames. */
   readonly lingerMs: number;
 }
 
@@ -53,13 +60,13 @@ export const DEFAULT_LIMITS: Limits = {
   lingerMs: 500,
 };
 
-/** For nodes that send their whole state. What is received must fit a record of the log, which has 256 MiB. */
+/** For nodes that send their whole state. It must fit in a log record, which is at most 256 MiB. */
 export const LONG_MESSAGES: Partial<Limits> = { messageBytes: 250 * MiB };
 
-/** Of UTF-8, at most. */
+/** One UTF-16 unit takes at most this many bytes in UTF-8. */
 const MAX_BYTES_PER_UNIT = 3;
 
-/** So that a request can hold so many UTF-16 units of text. */
+/** Returns a request limit that fits `units` UTF-16 units of text, up to the size of one frame. */
 export const limitsForText = (units: number): Pick<Limits, "requestBytes"> => ({
   requestBytes: Math.min(
     DEFAULT_LIMITS.frameBytes,

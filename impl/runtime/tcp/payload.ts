@@ -1,24 +1,25 @@
+// Encodes and decodes the payloads of frames, which are plain JSON values in MessagePack.
 import { DecodeError, EncodeError, type HeaderWriter, pack, unpack } from "../msgpack.ts";
 import { Malformed } from "./frame.ts";
 
 /**
- * How deep lists and maps may nest. What a client asks for is wrapped in messages and in records, and a log takes records 64
- * deep: nobody outside can make a node write what its log refuses.
+ * The maximum nesting of arrays and maps. A request gets wrapped in messages and records, and the
+ * log accepts 64 levels. The margins ensure that no outside input makes the log reject a record.
  */
 export const MAX_DEPTH = { request: 16, message: 48 } as const;
 
 /**
- * A value of plain JSON as MessagePack, after `spare` bytes; a field that is undefined is left out. Throws for what the other side would
- * refuse.
+ * Encodes a value after `headerBytes` reserved bytes, omitting undefined fields.
+ * @throws Malformed for a value that the receiver would reject.
  */
 export const encodePayload = (
   value: unknown,
   depth: number = MAX_DEPTH.message,
-  spare = 0,
-  seal?: HeaderWriter,
+  headerBytes = 0,
+  fillHeader?: HeaderWriter,
 ): Buffer => {
   try {
-    return pack(value, depth, spare, seal);
+    return pack(value, depth, headerBytes, fillHeader);
   } catch (error) {
     throw error instanceof EncodeError
       ? new Malformed(`the payload${error.where} ${error.message}`)
@@ -26,7 +27,7 @@ export const encodePayload = (
   }
 };
 
-/** The value back. Throws `Malformed` for anything that is not one whole value of plain JSON. */
+/** @throws Malformed unless the bytes are exactly one plain JSON value. */
 export const decodePayload = (bytes: Uint8Array, depth: number = MAX_DEPTH.message): unknown => {
   try {
     return unpack(bytes, depth);
@@ -35,11 +36,18 @@ export const decodePayload = (bytes: Uint8Array, depth: number = MAX_DEPTH.messa
   }
 };
 
-/** A client's request or its reply as it is sent: `[seq, command]` or `[seq, result]`. */
-export const parseNumbered = (said: unknown): { readonly seq: number; readonly value: unknown } => {
-  if (!Array.isArray(said) || said.length !== 2 || !Number.isSafeInteger(said[0]) || said[0] < 0)
+/** Parses the payload of a request, `[seq, command]`, or of a reply, `[seq, result]`. */
+export const parseNumbered = (
+  payload: unknown,
+): { readonly seq: number; readonly value: unknown } => {
+  if (
+    !Array.isArray(payload) ||
+    payload.length !== 2 ||
+    !Number.isSafeInteger(payload[0]) ||
+    payload[0] < 0
+  )
     throw new Malformed("a request or reply is not a number and what goes with it");
-  return { seq: said[0] as number, value: said[1] as unknown };
+  return { seq: payload[0] as number, value: payload[1] as unknown };
 };
 
 /** Throws `Malformed` unless the bytes are one value of plain JSON as MessagePack. */

@@ -1,3 +1,5 @@
+// The outgoing link to one peer: a connection that is redialed when it breaks, and a bounded queue
+// of frames. Each link is one-way, so two nodes have two connections between them.
 import type { NodeId } from "../core.ts";
 import { type Address, formatAddress } from "./address.ts";
 import type { Connection } from "./connection.ts";
@@ -10,15 +12,15 @@ import type { Refusal } from "./refusal.ts";
 import type { TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
-/** Frames that wait for a peer. A protocol bears lost messages, and newer ones serve it better: the oldest give way. */
+/** A queue that drops its oldest frames when full. Protocols tolerate loss and prefer new data. */
 export interface FrameQueue {
-  /** The number of frames dropped to make room; the frame itself is one of them if it is longer than the queue. */
+  /** Returns how many frames were dropped. That includes this one if it alone exceeds the limit. */
   push(frame: Buffer): number;
   shift(): Buffer | undefined;
   readonly length: number;
 }
 
-export const createFrameQueue = (mostFrames: number, mostBytes: number): FrameQueue => {
+export const createFrameQueue = (maxFrames: number, maxBytes: number): FrameQueue => {
   let frames: (Buffer | undefined)[] = [];
   let [first, bytes] = [0, 0];
 
@@ -27,7 +29,7 @@ export const createFrameQueue = (mostFrames: number, mostBytes: number): FrameQu
     if (!frame) return undefined;
     frames[first++] = undefined;
     bytes -= frame.length;
-    // The front is cut off when it is half of the list, so that each frame is moved once on average.
+    // Compact once half of the array is consumed, so that each frame moves once on average.
     if (first * 2 >= frames.length) [frames, first] = [frames.slice(first), 0];
     return frame;
   };
@@ -36,7 +38,7 @@ export const createFrameQueue = (mostFrames: number, mostBytes: number): FrameQu
     frames.push(frame);
     bytes += frame.length;
     let dropped = 0;
-    while (frames.length - first > mostFrames || bytes > mostBytes) {
+    while (frames.length - first > maxFrames || bytes > maxBytes) {
       shift();
       dropped++;
     }
@@ -52,78 +54,79 @@ export const createFrameQueue = (mostFrames: number, mostBytes: number): FrameQu
   };
 };
 
-/** What a node sends to one of its peers: over a connection of its own, on which nothing but heartbeats comes back. */
+/** Sends frames to one peer. Only heartbeats come back on this connection. */
 export interface PeerLink {
   send(frame: Buffer): void;
-  /** The peer listens elsewhere. */
+  /** Reconnects to a new address. */
   moved(address: Address): void;
-  /** It has been heard of: it is worth another attempt at once. */
+  /** Retries at once if disconnected, because the peer is known to be up. */
   heard(): void;
   close(): Promise<void>;
-  /** Frames dropped because too many waited. */
+  /** The number of frames dropped because the queue was full. */
   readonly dropped: number;
-  /** Frames that wait. */
+  /** The number of queued frames. */
   readonly waiting: number;
   readonly address: Address;
   readonly isUp: boolean;
-  /** Since its last heartbeat, or since this link was made. */
+  /** The time since the peer's last heartbeat, or since this link was created. */
   readonly silentMs: number;
 }
 
-/** What a node says in a beat after it has given up messages, so that the other one can catch up. */
+/** A node sends this in a heartbeat after dropping messages, so that the peer can catch up. */
 export const DROPPED_NOTICE = "dropped";
 const DROPPED_FRAME = encodeFrame("beat", encodePayload(DROPPED_NOTICE));
 
 export const openPeerLink = (
   peer: NodeId,
-  at: Address,
+  initialAddress: Address,
   hello: NodeHello,
   check: (answer: NodeHello) => Promise<Refusal | undefined>,
   limits: Limits,
-  event: (event: TransportEvent) => void,
+  emit: (emit: TransportEvent) => void,
   security?: TlsCredentials,
 ): PeerLink => {
   const queue = createFrameQueue(limits.queueFrames, limits.queueBytes);
-  let address = at;
-  let up: Connection | undefined;
-  let last: Pick<Connection, "heardAt"> = { heardAt: performance.now() };
+  let address = initialAddress;
+  let current: Connection | undefined;
+  let lastConnection: Pick<Connection, "heardAt"> = { heardAt: performance.now() };
   let writable = false;
   let dropped = 0;
-  /** Since when drops are not told of: once in a row of them is enough. */
+  /** Whether frames were dropped since the queue was last empty. Only the first is reported. */
   let dropping = false;
 
-  const pump = (): void => {
-    while (up && writable && queue.length > 0) writable = up.write(queue.shift() as Buffer);
+  const drainQueue = (): void => {
+    while (current && writable && queue.length > 0)
+      writable = current.write(queue.shift() as Buffer);
     if (queue.length > 0 || !dropping) return;
     dropping = false;
-    if (up) writable = up.write(DROPPED_FRAME);
+    if (current) writable = current.write(DROPPED_FRAME);
   };
 
-  const dialled = startDialer(
+  const dialer = startDialer(
     {
       addresses: () => [address],
       hello,
       security,
       check,
       opened: (connection, reached) => {
-        [up, last, writable] = [connection, connection, true];
-        event({ kind: "connected", peer, address: formatAddress(reached) });
-        pump();
+        [current, lastConnection, writable] = [connection, connection, true];
+        emit({ kind: "connected", peer, address: formatAddress(reached) });
+        drainQueue();
       },
       drained: () => {
         writable = true;
-        pump();
+        drainQueue();
       },
       frame: ({ type }) => {
         throw new Malformed(`a ${type} from node ${JSON.stringify(peer)} on the way to it`);
       },
       lost: (why) => {
-        up = undefined;
-        event({ kind: "disconnected", peer, why });
+        current = undefined;
+        emit({ kind: "disconnected", peer, why });
       },
       failed: (failure) => {
         const { why, refusal, attempt } = failure;
-        event({
+        emit({
           kind: "unreachable",
           peer,
           address: formatAddress(failure.address),
@@ -138,22 +141,22 @@ export const openPeerLink = (
 
   return {
     send: (frame) => {
-      if (up && writable && queue.length === 0) {
-        writable = up.write(frame);
+      if (current && writable && queue.length === 0) {
+        writable = current.write(frame);
         return;
       }
       const lost = queue.push(frame);
       dropped += lost;
-      if (lost > 0 && !dropping) event({ kind: "dropping", peer, waiting: queue.length, dropped });
+      if (lost > 0 && !dropping) emit({ kind: "dropping", peer, waiting: queue.length, dropped });
       dropping ||= lost > 0;
-      pump();
+      drainQueue();
     },
     moved: (to) => {
       address = to;
-      dialled.again(`${peer} moved to ${formatAddress(to)}`);
+      dialer.again(`${peer} moved to ${formatAddress(to)}`);
     },
-    heard: dialled.soon,
-    close: () => dialled.close(),
+    heard: dialer.soon,
+    close: () => dialer.close(),
     get dropped() {
       return dropped;
     },
@@ -164,19 +167,21 @@ export const openPeerLink = (
       return address;
     },
     get silentMs() {
-      return performance.now() - last.heardAt;
+      return performance.now() - lastConnection.heardAt;
     },
     get isUp() {
-      return up !== undefined;
+      return current !== undefined;
     },
   };
 };
 
-// Protocols send again what is not answered soon. A whole state takes so long to encode and store that a node would do nothing else.
-
-/** After a long message, those of its type to that peer are lost for a second for each so many bytes. */
+/** A message above this size suppresses its type for one second per this many bytes. */
 const THROTTLE_BYTES_PER_SECOND = 2 ** 24;
 
+/**
+ * Drops repeats of a very long message for a while. Protocols resend what is not answered soon, and
+ * a whole state takes so long to encode and store that a node would do nothing else.
+ */
 export class LongMessageThrottle {
   readonly #last = new Map<NodeId, { readonly type: string; readonly until: number }>();
 
@@ -189,7 +194,11 @@ export class LongMessageThrottle {
   }
 
   isUnderWay(to: NodeId, type: string): boolean {
-    const last = this.#last.get(to);
-    return last !== undefined && last.type === type && performance.now() < last.until;
+    const lastConnection = this.#last.get(to);
+    return (
+      lastConnection !== undefined &&
+      lastConnection.type === type &&
+      performance.now() < lastConnection.until
+    );
   }
 }

@@ -1,3 +1,4 @@
+// Decides whether to accept a hello, and defines the refusal that tells the other side why not.
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
 import { supersedes } from "../incarnation.ts";
@@ -6,7 +7,7 @@ import { Malformed } from "./frame.ts";
 import type { ClusterIdentity, Hello, NodeHello } from "./hello.ts";
 import { decodePayload, encodePayload } from "./payload.ts";
 
-/** `busy` and `late` pass with time, the others when somebody changes something. */
+/** `busy` and `late` are temporary. The others persist until an operator changes something. */
 const REFUSAL_CODES = [
   "malformed",
   "cluster",
@@ -23,13 +24,13 @@ const REFUSAL_CODES = [
 
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
 
-/** Why a side closes a connection, as the other one is told. */
+/** The reason for closing a connection, as it is sent to the other side. */
 export interface Refusal {
   readonly code: RefusalCode;
   readonly why: string;
-  /** Who is refused has forgotten what it promised, and must not count anywhere. */
+  /** The refused node has lost promises that it made, and must not count in any quorum. */
   readonly forgot?: true;
-  /** Its folder is an older copy of the one that is known, and no node runs on that one. */
+  /** Its folder is an older copy of a known log, and the original is not connected. */
   readonly isOlder?: true;
 }
 
@@ -43,23 +44,23 @@ const isRefusal = isMatching({
 export const encodeRefusal = (refusal: Refusal): Uint8Array => encodePayload(refusal);
 
 export const decodeRefusal = (payload: Uint8Array): Refusal => {
-  const said = decodePayload(payload);
-  if (!isRefusal(said)) throw new Malformed("a refusal does not say why");
-  const { code, why, forgot, isOlder } = said;
+  const value = decodePayload(payload);
+  if (!isRefusal(value)) throw new Malformed("a refusal does not say why");
+  const { code, why, forgot, isOlder } = value;
   return { code, why, ...(forgot && { forgot }), ...(isOlder && { isOlder }) };
 };
 
-/** What a side of a connection holds the other's hello against. */
+/** The facts against which the other side's hello is checked. */
 export interface HelloExpectations extends ClusterIdentity {
-  /** This side, if it is a node. */
+  /** This side's own hello, if it is a node. */
   readonly self?: NodeHello;
-  /** Who belongs to the cluster, if this side knows. */
+  /** Whether a node belongs to the cluster. Clients do not know, and omit this. */
   isMember?(node: NodeId): boolean;
-  /** The life in which a node was met before. */
+  /** Returns the incarnation that a node had when it was last seen. */
   incarnationOf?(node: NodeId): string | undefined;
 }
 
-/** Why this hello is not accepted, if it is not. */
+/** Returns a refusal, or undefined if the hello is acceptable. */
 export const checkHello = (hello: Hello, expected: HelloExpectations): Refusal | undefined =>
   checkCluster(hello, expected) ??
   (hello.role === "node" ? checkNodeIdentity(hello, expected) : undefined);
@@ -98,10 +99,10 @@ const checkNodeIdentity = (
         : `two nodes call themselves ${quote(node)}: give each a name of its own`,
     );
   if (isMember && !isMember(node)) return unknownNodeRefusal(node);
-  const before = incarnationOf?.(node);
-  if (before !== undefined && before !== incarnation && !supersedes(incarnation, before))
+  const previous = incarnationOf?.(node);
+  if (previous !== undefined && previous !== incarnation && !supersedes(incarnation, previous))
     return lostStateRefusal(
-      `node ${quote(node)} was known as incarnation ${before} and comes as ${incarnation}: its disk is another one, which does not ` +
+      `node ${quote(node)} was known as incarnation ${previous} and comes as ${incarnation}: its disk is another one, which does not ` +
         "know what the node promised; bring the old one back, or start it on an empty folder with --replace, if its protocol can catch up",
     );
   return undefined;
@@ -110,20 +111,24 @@ const checkNodeIdentity = (
 export const unknownNodeRefusal = (node: NodeId): Refusal =>
   createRefusal("unknown-node", `node ${quote(node)} is no member of the cluster`);
 
-/** A disk that was restored from a copy, or whose log was cut, has forgotten what the node did since. */
+/**
+ * Refuses a node whose log was truncated or restored from a backup. Its log is known to have
+ * reached record `known`, which the run `writer` wrote.
+ */
 export const checkLogProgress = (
   { node, lsn = 0, starts }: NodeHello,
   known: Lsn,
   writer?: string,
 ): Refusal | undefined => {
-  const isOther = writer !== undefined && (findWritingRun(starts, known) ?? writer) !== writer;
-  if (lsn >= known && !isOther) return undefined;
-  const sign =
+  const hasOtherWriter =
+    writer !== undefined && (findWritingRun(starts, known) ?? writer) !== writer;
+  if (lsn >= known && !hasOtherWriter) return undefined;
+  const evidence =
     lsn < known
       ? `has a log up to record ${lsn}, and had one up to ${known}`
       : `has another record ${known} than it had`;
   return lostStateRefusal(
-    `node ${quote(node)} ${sign}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
+    `node ${quote(node)} ${evidence}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
       "folder with --replace, if its protocol can catch up",
   );
 };

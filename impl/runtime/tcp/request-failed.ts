@@ -1,16 +1,20 @@
+// The error with which clients reject a request that got no result.
+
 const OUTCOME_TEXT = {
   unknown: "whether it was done is unknown",
   "not-sent": "it was not sent, so it was not done",
   refused: "it was not done",
 } as const;
 
-/**
- * A request has no result. `unknown`: it may have been done, or be done yet. `not-sent`: it was not done, since it reached nobody, or
- * no node can make anything of it.
- */
+/** A request got no result. Check `outcome` before retrying it. */
 export class RequestFailed extends Error {
   override readonly name = "RequestFailed";
+  /** The sequence number of the request within its session. */
   readonly seq: number;
+  /**
+   * - `unknown`: the command may have taken effect, or may still do so.
+   * - `not-sent`: it did not take effect, because it reached no node or was rejected as invalid.
+   */
   readonly outcome: "unknown" | "not-sent";
 
   constructor(seq: number, outcome: keyof typeof OUTCOME_TEXT, why: string) {

@@ -1,4 +1,4 @@
-// Asks a node how it is, whatever protocol and cluster it belongs to.
+// Fetches the status of a node. This works without knowing its cluster or protocol.
 import type { NodeStatus } from "../status.ts";
 import { type Address, formatAddress } from "./address.ts";
 import { createConnection } from "./connection.ts";
@@ -9,7 +9,7 @@ import { decodePayload } from "./payload.ts";
 import { decodeRefusal } from "./refusal.ts";
 import { openSocket, type TlsCredentials } from "./tls.ts";
 
-/** Rejects with the reason when there is no answer. */
+/** Rejects with the reason if the node does not answer. */
 export const requestStatus = (
   address: Address,
   timeoutMs = 10_000,
@@ -26,7 +26,7 @@ export const requestStatus = (
       frame: ({ type, payload }) => {
         if (type === "reply") resolve(decodePayload(payload) as NodeStatus);
         else if (type === "refusal")
-          failure = `it refuses to tell: ${decodeRefusal(payload).why}; earlier releases have no status`;
+          failure = `the node refused to report its status: ${decodeRefusal(payload).why}; earlier releases do not support this`;
         connection.close("done");
       },
       closed: (why) => {

@@ -1,8 +1,9 @@
-// A TLS server hands out a socket only after its handshake. Until then, Node.js neither closes it nor limits how many there are.
+// Creates sockets and servers, with or without mutual TLS. With TLS, each side presents a
+// certificate from an authority that all nodes and clients of the cluster trust.
 import { readFileSync } from "node:fs";
 import {
   createServer,
-  connect as plainly,
+  connect as connectTcp,
   type Server,
   type Socket,
   type TcpNetConnectOpts,
@@ -10,21 +11,21 @@ import {
 import {
   createSecureContext,
   createServer as createSecureServer,
-  connect as securely,
+  connect as connectTls,
 } from "node:tls";
 import type { Limits } from "./limits.ts";
 
-// Mutual TLS: each side shows a certificate of an authority that all nodes and clients of a cluster share.
-
-/** Names of PEM files, or what is in them. */
+/** The credentials for mutual TLS. Each is the path of a PEM file, or PEM text. */
 export interface TlsOptions {
+  /** This side's certificate. */
   readonly cert: string;
+  /** The private key of that certificate. */
   readonly key: string;
-  /** Certificates of the authorities that are trusted, and no others are. */
+  /** The certificates of the trusted authorities. No others are trusted. */
   readonly ca: string;
 }
 
-/** As Node.js takes it. */
+/** The same credentials as PEM text, in the form that Node.js accepts. */
 export interface TlsCredentials {
   readonly cert: string;
   readonly key: string;
@@ -32,20 +33,21 @@ export interface TlsCredentials {
 }
 
 /**
- * Throws a RangeError that names the file which cannot be used. `names` are what the caller calls the three. The error never repeats
- * PEM text, not even that of a certificate: it may have been swapped with the key, or contain it.
+ * Reads and validates the credentials. `names` are the caller's names for the three options.
+ * @throws RangeError naming the unusable one. It never quotes PEM text, not even a certificate,
+ * which may contain the key or have been swapped with it.
  */
 export const loadTlsCredentials = (
-  given: TlsOptions,
+  options: TlsOptions,
   names: TlsOptions = { cert: "tls.cert", key: "tls.key", ca: "tls.ca" },
 ): TlsCredentials => {
   const read = (part: keyof TlsOptions): string => {
-    const text = given[part];
+    const text = options[part];
     if (isPem(text)) return text;
     try {
       return readFileSync(text, "utf8");
     } catch (error) {
-      // The system's message repeats the name, which may be a key in another encoding.
+      // The system's message quotes the path, which may really be a key in another encoding.
       const { code } = error as NodeJS.ErrnoException;
       if (looksLikePath(text)) throw new RangeError(`${names[part]}: cannot read ${text}: ${code}`);
       throw new RangeError(
@@ -54,10 +56,10 @@ export const loadTlsCredentials = (
     }
   };
   const describe = (part: keyof TlsOptions): string =>
-    isPem(given[part]) ? "(PEM text)" : given[part];
+    isPem(options[part]) ? "(PEM text)" : options[part];
   const security = { cert: read("cert"), key: read("key"), ca: read("ca") };
-  requireUsable(`${names.ca}: ${describe("ca")} has no certificate in PEM`, { ca: security.ca });
-  requireUsable(`${names.cert}: ${describe("cert")} has no certificate in PEM`, {
+  requireUsable(`${names.ca}: ${describe("ca")} contains no PEM certificate`, { ca: security.ca });
+  requireUsable(`${names.cert}: ${describe("cert")} contains no PEM certificate`, {
     cert: security.cert,
   });
   requireUsable(
@@ -69,27 +71,27 @@ export const loadTlsCredentials = (
 
 const isPem = (text: string): boolean => text.includes("-----BEGIN");
 
-/** One line that ends in a file extension, which base64, hexadecimal and JSON never do. */
+/** A path is one line that ends in a file extension, which base64, hex and JSON never do. */
 const looksLikePath = (text: string): boolean =>
   typeof text === "string" && /^.{0,255}\.\w{1,5}$/.test(text);
 
-const requireUsable = (what: string, parts: Partial<TlsCredentials>): void => {
+const requireUsable = (problem: string, parts: Partial<TlsCredentials>): void => {
   try {
     if (Object.values(parts).some((text) => !isPem(text))) throw new Error("there is no PEM block");
     createSecureContext(parts);
   } catch (error) {
-    throw new RangeError(`${what}: ${(error as Error).message}`);
+    throw new RangeError(`${problem}: ${(error as Error).message}`);
   }
 };
 
 export const openSocket = (to: TcpNetConnectOpts, security: TlsCredentials | undefined): Socket =>
-  security === undefined ? plainly(to) : securely({ ...to, ...security });
+  security === undefined ? connectTcp(to) : connectTls({ ...to, ...security });
 
 export interface SocketHandlers {
   accept(socket: Socket): void;
-  /** Its certificate is not trusted, or it has none. Nothing that it says counts. */
+  /** The caller has no trusted certificate. Its data must be ignored. */
   distrust(socket: Socket, why: string): void;
-  /** It never got so far. */
+  /** The TLS handshake failed. */
   failed(remote: string, why: string): void;
 }
 
@@ -98,11 +100,11 @@ export const createListener = (
   security: TlsCredentials | undefined,
 ): Server => {
   if (security === undefined) return createServer(accept);
-  // Whoever is turned away by TLS itself is not told why.
+  // Finish the handshake for untrusted callers too, because TLS itself would not tell them why.
   const server = createSecureServer(
     { ...security, requestCert: true, rejectUnauthorized: false },
     (socket) => {
-      // Of a session that is taken up again Node.js may say so though there never was a certificate.
+      // Node.js may report a resumed session as authorized though it never had a certificate.
       if (socket.authorized && !socket.isSessionReused()) accept(socket);
       else distrust(socket, describeUntrusted(socket.authorizationError));
     },
@@ -117,7 +119,7 @@ export const createListener = (
   return server;
 };
 
-/** Node.js gives the code of the error, though its types say otherwise. */
+/** `authorizationError` is an error code at run time, though its type says Error. */
 const describeUntrusted = (error: unknown): string => {
   if (!error) return "a session cannot be taken up again; connect anew";
   const code = error instanceof Error ? error.message : String(error);
@@ -126,12 +128,12 @@ const describeUntrusted = (error: unknown): string => {
   return `the certificate of who connected is not trusted: ${why}`;
 };
 
-/** Why a socket failed, as an operator understands it. */
+/** Describes a socket error to an operator. */
 export const describeSocketError = (error: NodeJS.ErrnoException): string => {
   const { code = "", syscall, message } = error;
   const known = Object.entries(SOCKET_ERROR_TEXT).find(([part]) => code.includes(part));
   if (known) return known[1];
-  // Errors of the system are known by their codes, those of certificates are not.
+  // A system error is best known by its code, and a certificate error by its message.
   return syscall === undefined && message !== "" ? message : code || message;
 };
 
@@ -149,7 +151,10 @@ export interface Handshakes {
   abortAll(): void;
 }
 
-/** Gives each handshake as long as a hello has. `failed` is told why a socket was closed here. */
+/**
+ * Bounds the number and the duration of TLS handshakes, which Node.js does not: it hands out a
+ * socket only afterward. Each may take as long as a hello. `failed` is told of each one closed.
+ */
 export const limitHandshakes = (
   server: Server,
   limits: Limits,
@@ -174,7 +179,7 @@ export const limitHandshakes = (
 
   server.on("connection", (socket: Socket) => {
     const key = endpointsOf(socket);
-    // An earlier connection between the same endpoints has ended, though it may not have been reported yet.
+    // An earlier connection between the same endpoints has ended, but may not be reported yet.
     abort(key);
     pending.set(key, {
       socket,
@@ -195,6 +200,6 @@ export const limitHandshakes = (
   };
 };
 
-/** The only public link between a TLS socket and the TCP socket under it. */
+/** The endpoints are the only public link between a TLS socket and the TCP socket under it. */
 const endpointsOf = ({ localAddress, remoteAddress, remotePort }: Socket): string =>
   `${localAddress} ${remoteAddress} ${remotePort}`;

@@ -1,14 +1,15 @@
+// The events that the transport reports. server/node-event.ts turns them into log lines.
 import type { NodeId } from "../core.ts";
 import type { Refusal } from "./refusal.ts";
 
-/** What is worth a line in a log. */
+/** A change in a node's connections, or a message that could not be delivered. */
 export type TransportEvent =
   | { readonly kind: "listening"; readonly address: string }
-  /** It listens beyond this machine without TLS. */
+  /** The node is reachable from other machines and does not use TLS. */
   | { readonly kind: "unprotected"; readonly address: string }
   | { readonly kind: "connected"; readonly peer: NodeId; readonly address: string }
   | { readonly kind: "disconnected"; readonly peer: NodeId; readonly why: string }
-  /** `attempt` counts those that failed in a row. */
+  /** An attempt to connect failed. `attempt` counts consecutive failures. */
   | {
       readonly kind: "unreachable";
       readonly peer: NodeId;
@@ -17,7 +18,7 @@ export type TransportEvent =
       readonly attempt: number;
       readonly refusal?: Refusal;
     }
-  /** Too much waits for a peer; said once until it has caught up. */
+  /** A peer's queue overflowed. This is reported once until the queue has drained. */
   | {
       readonly kind: "dropping";
       readonly peer: NodeId;
@@ -26,16 +27,16 @@ export type TransportEvent =
     }
   /** A peer has dropped messages for this node. */
   | { readonly kind: "missed"; readonly from: NodeId }
-  /** A message or a result that cannot be put into a frame. */
+  /** A message or a result could not be encoded. */
   | { readonly kind: "unsendable"; readonly to: string; readonly why: string }
-  /** Who connected: a node's name, or a client's session. */
+  /** An incoming connection was accepted. `from` is a node's name or a client's session. */
   | {
       readonly kind: "accepted";
       readonly from: string;
       readonly role: "node" | "client";
       readonly remote: string;
     }
-  /** A connection from elsewhere ended; `from` is missing if it never said an acceptable hello. */
+  /** An incoming connection ended. `from` is missing if its hello was never accepted. */
   | {
       readonly kind: "closed";
       readonly from?: string;

@@ -1,5 +1,10 @@
-// A node among its peers and clients: TCP, frames, hellos and queues. Messages may be lost, repeated by nobody, and overtake one
-// another only across a reconnection: a protocol expects less than that.
+// Connects a node to its peers and clients over TCP. Messages can be lost. They are never
+// duplicated, and are reordered only across a reconnection. Protocols assume less than that.
+//
+// A node sends through one link per peer (peer-link.ts, dialer.ts), and receives through the
+// acceptor (acceptor.ts). client.ts is the other end for clients. Each connection (connection.ts)
+// carries frames (frame.ts, payload.ts), optionally over TLS (tls.ts). It starts with an exchange
+// of hellos (hello.ts), which either side may refuse (refusal.ts).
 import type { Lsn, NodeId, Protocol } from "../core.ts";
 import { findWritingRun, type RunHistory } from "../run-history.ts";
 import type { PeerStatus } from "../status.ts";
@@ -20,69 +25,84 @@ import { checkHello, checkLogProgress, type Refusal, unknownNodeRefusal } from "
 import type { TlsCredentials } from "./tls.ts";
 import type { TransportEvent } from "./transport-event.ts";
 
+/** The options of `openTransport`. */
 export interface TransportOptions<P extends Protocol> extends ClusterIdentity {
+  /** The name of this node. */
   readonly self: NodeId;
-  /** Which life of this node's disk: the same after every restart, another one after the disk was wiped. */
+  /** Identifies this node's disk. It must survive restarts, and change if the disk is wiped. */
   readonly incarnation: string;
-  /** Port 0 lets the system choose. */
+  /** The address to listen at. Port 0 lets the system choose a port. */
   readonly listen: Address;
   /** The other nodes of the cluster. */
   readonly peers: Readonly<Record<NodeId, Address>>;
-  /** Lets only messages that the core understands reach it; the connection of any other is closed. */
+  /** Validates an incoming message. If it fails, the connection is closed. */
   isMessage(value: unknown): value is P["message"];
+  /** Validates an incoming command. If it fails, the connection is closed. */
   isCommand(value: unknown): value is P["command"];
-  /** With the bytes that it came in. */
+  /** Receives a message from a peer, with its encoded size. */
   message(from: NodeId, message: P["message"], bytes: number): void;
+  /** Receives a client's request, with its encoded size. Answer it with `Transport.reply`. */
   request(session: string, seq: number, command: P["command"], bytes: number): void;
+  /** Receives events about connections, for logging. */
   event?(event: TransportEvent): void;
-  /** How this node is, for an operator who asks. */
+  /** Returns the status that an operator gets on request. */
   status?(): Promise<object>;
-  /** The incarnations in which other nodes were met before this start. */
+  /** The incarnations that peers had before this start. */
   readonly met?: ReadonlyMap<NodeId, string>;
-  /** A node is met for the first time: it is talked to when this is written down, and refused if this rejects. */
+  /** Stores a peer's new incarnation. The peer is accepted once this resolves, or else refused. */
   meets?(node: NodeId, incarnation: string): Promise<void>;
-  /** How far this node's log is on disk, and that of others is known to have been, by incarnation. */
+  /** Tracks how far each log is durable, so that a node with a stale log is refused. */
   readonly progress?: {
+    /** Returns how far this node's log is durable. */
     own(): Lsn;
+    /** Returns how far an incarnation's log is known to have been durable. */
     of(incarnation: string): Lsn;
+    /** Stores the progress that a peer reported. */
     note(node: NodeId, incarnation: string, lsn: Lsn, writer?: string): void;
-    /** This node's runs, and the run of another that wrote its last known record. */
+    /** This node's run history. */
     readonly starts?: RunHistory | undefined;
+    /** Returns the run that wrote an incarnation's last known record. */
     writer?(incarnation: string): string | undefined;
   };
+  /** Overrides the default limits and timeouts. */
   readonly limits?: Partial<Limits>;
-  /** Without it nothing is encrypted or signed: for loopback, or a network that is private. */
+  /** Mutual TLS. Without it nothing is encrypted or authenticated, so use a private network. */
   readonly security?: TlsCredentials | undefined;
 }
 
+/** A node's connections to its peers and clients. */
 export interface Transport<P extends Protocol> {
-  /** With the port that the system chose. */
+  /** The address that it listens at, including the port that the system chose. */
   readonly address: Address;
-  /** Never waits: what cannot be sent now is queued, and the oldest of a full queue is lost. */
+  /** Sends or queues a message without blocking. A full queue drops its oldest messages. */
   send(to: NodeId, message: P["message"]): void;
-  /** Lost if the session has no connection: its client asks again when it has one. */
+  /** Sends a reply. It is lost if the session is disconnected, and the client then retries. */
   reply(session: string, seq: number, result: P["result"]): void;
-  /** Tells all that are connected how far this node's log is on disk. */
+  /** Tells all connected peers how far this node's log is durable. */
   tell(lsn: Lsn): void;
-  /** A peer listens elsewhere than `peers` says. */
+  /** Updates the address of a peer. */
   moved(peer: NodeId, address: Address): void;
-  /** Belongs to the cluster from now on, and listens there. */
+  /** Adds a peer, or updates its address. */
   joined(peer: NodeId, address: Address): void;
-  /** Does not belong to it any more. If it comes back, it may be another incarnation. */
+  /** Removes a peer. If it joins again, it may have another incarnation. */
   left(peer: NodeId): void;
-  /** Clients have to ask another node, because of this, until it is called without. */
-  turnAway(because?: Refusal): void;
+  /** Refuses all clients with this reason. Call it without a reason to accept them again. */
+  turnAway(reason?: Refusal): void;
+  /** Whether a node is currently one of the peers. */
   isPeer(node: NodeId): boolean;
-  /** Takes no messages and requests until `resume`, so that senders are slowed down instead of queued here. */
+  /** Stops reading messages and requests until `resume`, which slows the senders down. */
   pause(): void;
+  /** Starts reading again. */
   resume(): void;
-  /** Frames dropped for each peer because too many waited. */
+  /** Returns, for each peer, the number of frames dropped because its queue was full. */
   dropped(): Readonly<Record<NodeId, number>>;
+  /** The number of connected clients. */
   readonly clients: number;
+  /** Returns the status of the link to each peer. */
   peers(): Readonly<Record<NodeId, PeerStatus>>;
-  /** Peers that this node can send to at the moment. */
+  /** Returns the peers that this node can send to now. */
   connected(): readonly NodeId[];
-  /** Accepts nothing more, lets out what was sent, closes everything. */
+  /** Stops accepting, flushes what was written, and closes all connections. */
   close(): Promise<void>;
 }
 
@@ -91,71 +111,88 @@ const HEADER_WRITERS = {
   reply: createHeaderWriter("reply"),
 };
 
-/** Rejects when the address cannot be listened at. */
+/** Starts listening, and connects to the peers. Rejects if the address cannot be bound. */
 export const openTransport = async <P extends Protocol>(
   options: TransportOptions<P>,
 ): Promise<Transport<P>> => {
   const limits = { ...DEFAULT_LIMITS, ...options.limits };
   const { self, incarnation, cluster, protocol, version, progress } = options;
   const event = options.event ?? (() => undefined);
-  const name: NodeHello = { role: "node", node: self, incarnation, cluster, protocol, version };
-  const helloWith = (lsn: () => Lsn | undefined): NodeHello =>
+  const baseHello: NodeHello = {
+    role: "node",
+    node: self,
+    incarnation,
+    cluster,
+    protocol,
+    version,
+  };
+  const createHello = (lsn: () => Lsn | undefined): NodeHello =>
     progress
       ? {
-          ...name,
+          ...baseHello,
           starts: progress.starts,
           get lsn() {
             return lsn();
           },
         }
-      : name;
-  const hello = helloWith(() => progress?.own());
-  const atStart = progress?.own();
-  /** Peers that have taken this node since it started. */
-  const convinced = new Set<NodeId>();
-  const met = new Map(options.met);
+      : baseHello;
+  const hello = createHello(() => progress?.own());
+  const lsnAtStart = progress?.own();
+  /** The peers that have accepted this node's hello since it started. */
+  const acceptedBy = new Set<NodeId>();
+  const incarnations = new Map(options.met);
   const peers = new Map(Object.entries(options.peers).filter(([node]) => node !== self));
 
-  let turnedAway: Refusal | undefined;
-  const meetings = new Map<NodeId, Promise<Refusal | undefined>>();
+  let clientRefusal: Refusal | undefined;
+  const incarnationWrites = new Map<NodeId, Promise<Refusal | undefined>>();
 
   const check = async (other: Hello): Promise<Refusal | undefined> => {
     const refusal = checkHello(other, {
-      ...{ cluster, protocol, version, self: hello },
+      cluster,
+      protocol,
+      version,
+      self: hello,
       isMember: (node) => peers.has(node),
-      incarnationOf: (node) => met.get(node),
+      incarnationOf: (node) => incarnations.get(node),
     });
-    return refusal ?? (other.role === "node" ? meet(other) : undefined);
+    return refusal ?? (other.role === "node" ? recordIncarnation(other) : undefined);
   };
 
-  /** At once if it was met before this start; else it takes until that is written down, for all its connections. */
-  const meet = ({ node, incarnation }: NodeHello): Promise<Refusal | undefined> | undefined => {
-    const before = met.get(node);
-    if (before === incarnation) return meetings.get(node);
-    met.set(node, incarnation);
-    const meeting = Promise.resolve(options.meets?.(node, incarnation)).then(
+  /** Stores a new incarnation. All connections of that peer wait until the write has finished. */
+  const recordIncarnation = ({
+    node,
+    incarnation,
+  }: NodeHello): Promise<Refusal | undefined> | undefined => {
+    const before = incarnations.get(node);
+    if (before === incarnation) return incarnationWrites.get(node);
+    incarnations.set(node, incarnation);
+    const write = Promise.resolve(options.meets?.(node, incarnation)).then(
       () => undefined,
       (error: unknown): Refusal => {
-        if (before === undefined) met.delete(node);
-        else met.set(node, before);
+        if (before === undefined) incarnations.delete(node);
+        else incarnations.set(node, before);
         return { code: "incarnation", why: error instanceof Error ? error.message : String(error) };
       },
     );
-    meetings.set(node, meeting);
-    return meeting;
+    incarnationWrites.set(node, write);
+    return write;
   };
 
-  /** Only who connects is asked how far its log is: of who answers, more may have been heard in the meantime. */
+  /**
+   * Only a caller's log is checked for staleness. The hello of a node that answers may already be
+   * older than the progress that has arrived on its other connection.
+   */
   const checkCaller = async (other: Hello): Promise<Refusal | undefined> => {
-    if (other.role === "client" && turnedAway) return turnedAway;
+    if (other.role === "client" && clientRefusal) return clientRefusal;
     if (other.role !== "node" || other.lsn === undefined) return check(other);
-    const older = checkLogProgress(
+    const staleRefusal = checkLogProgress(
       other,
       progress?.of(other.incarnation) ?? 0,
       progress?.writer?.(other.incarnation),
     );
-    // A copy that is started beside its original must not take the original's place.
-    if (older) return accepted.isConnected(other.node) ? older : { ...older, isOlder: true };
+    // A copy that runs beside its original must not replace it, so `isOlder` is omitted then.
+    if (staleRefusal)
+      return acceptor.isConnected(other.node) ? staleRefusal : { ...staleRefusal, isOlder: true };
     const refusal = await check(other);
     if (!refusal)
       progress?.note(
@@ -178,23 +215,22 @@ export const openTransport = async <P extends Protocol>(
           };
 
   const links = new Map<NodeId, PeerLink>();
-  const accepted = await startAcceptor(
+  const acceptor = await startAcceptor(
     options.listen,
     {
       hello,
       check: checkCaller,
       beat: ({ node, incarnation, starts }, payload) => {
-        const said = decodePayload(payload);
-        if (typeof said === "number")
-          progress?.note(node, incarnation, said, findWritingRun(starts, said));
-        else if (said === DROPPED_NOTICE) event({ kind: "missed", from: node });
+        const value = decodePayload(payload);
+        if (typeof value === "number")
+          progress?.note(node, incarnation, value, findWritingRun(starts, value));
+        else if (value === DROPPED_NOTICE) event({ kind: "missed", from: node });
       },
       status: async () => options.status?.() ?? hello,
-      event: (happened) => {
-        event(happened);
-        // Whoever was down for long has to be answered now, not at the end of a long wait.
-        if (happened.kind === "accepted" && happened.role === "node")
-          links.get(happened.from)?.heard();
+      event: (report) => {
+        event(report);
+        // A peer that was down for long must be dialed now, not at the end of a long backoff.
+        if (report.kind === "accepted" && report.role === "node") links.get(report.from)?.heard();
       },
       message: (from, payload) => {
         const message = decodePayload(payload);
@@ -215,27 +251,28 @@ export const openTransport = async <P extends Protocol>(
 
   const link = (peer: NodeId, address: Address): void => {
     peers.set(peer, address);
-    // An older copy that has grown since the start must not pass for the log that the peer knew.
-    const own = helloWith(() => (convinced.has(peer) ? hello.lsn : atStart));
-    const happened: typeof event = (what) => {
-      if (what.kind === "connected" && !convinced.has(peer)) {
-        convinced.add(peer);
-        if (hello.lsn !== atStart)
+    // Until the peer accepts this node, report the log as it was at the start. Otherwise a stale
+    // copy that has grown since could pass for the log that the peer knew.
+    const linkHello = createHello(() => (acceptedBy.has(peer) ? hello.lsn : lsnAtStart));
+    const report: typeof event = (linkEvent) => {
+      if (linkEvent.kind === "connected" && !acceptedBy.has(peer)) {
+        acceptedBy.add(peer);
+        if (hello.lsn !== lsnAtStart)
           links.get(peer)?.send(encodeFrame("beat", encodePayload(hello.lsn)));
       }
-      event(what);
+      event(linkEvent);
     };
     links.set(
       peer,
-      openPeerLink(peer, address, own, checkPeer(peer), limits, happened, options.security),
+      openPeerLink(peer, address, linkHello, checkPeer(peer), limits, report, options.security),
     );
   };
   for (const [peer, address] of peers) link(peer, address);
 
-  const long = new LongMessageThrottle();
+  const throttle = new LongMessageThrottle();
 
-  /** The frame, or nothing if there is none for this value: too long, too deep, or not plain. */
-  const framed = (
+  /** Returns undefined, and reports why, if the value is too long, too deep or not plain JSON. */
+  const tryEncode = (
     type: keyof typeof HEADER_WRITERS,
     value: unknown,
     to: string,
@@ -244,10 +281,15 @@ export const openTransport = async <P extends Protocol>(
       const frame = encodePayload(value, MAX_DEPTH.message, HEADER_BYTES, HEADER_WRITERS[type]);
       const bytes = frame.length - HEADER_BYTES;
       if (bytes <= limits.frameBytes) return frame;
-      if (type === "message") long.encoded(to, (value as P["message"]).type, bytes);
-      const most = (type === "message" ? limits.messageBytes : undefined) ?? limits.frameBytes;
-      if (bytes <= most) return encodeMultipart(frame.subarray(HEADER_BYTES), limits.frameBytes);
-      event({ kind: "unsendable", to, why: `a payload of ${bytes} bytes; the most is ${most}` });
+      if (type === "message") throttle.encoded(to, (value as P["message"]).type, bytes);
+      const maxBytes = (type === "message" ? limits.messageBytes : undefined) ?? limits.frameBytes;
+      if (bytes <= maxBytes)
+        return encodeMultipart(frame.subarray(HEADER_BYTES), limits.frameBytes);
+      event({
+        kind: "unsendable",
+        to,
+        why: `the payload has ${bytes} bytes, but the limit is ${maxBytes}`,
+      });
     } catch (error) {
       event({
         kind: "unsendable",
@@ -259,30 +301,31 @@ export const openTransport = async <P extends Protocol>(
   };
 
   /** A frozen message never changes, so it is encoded once for all peers. */
-  let last: { readonly message: P["message"]; readonly frame: Buffer } | undefined;
+  let lastEncoded: { readonly message: P["message"]; readonly frame: Buffer } | undefined;
 
   const linkTo = (peer: NodeId): PeerLink => {
     const link = links.get(peer);
     if (!link)
       throw new Error(
-        `there is no peer ${JSON.stringify(peer)}; there are ${[...links.keys()].join(", ") || "none"}`,
+        `unknown peer ${JSON.stringify(peer)}; the peers are ${[...links.keys()].join(", ") || "none"}`,
       );
     return link;
   };
 
   return {
-    address: accepted.address,
+    address: acceptor.address,
     send: (to, message) => {
       const link = linkTo(to);
-      if (long.isUnderWay(to, message.type)) return;
-      const frame = last?.message === message ? last.frame : framed("message", message, to);
+      if (throttle.isUnderWay(to, message.type)) return;
+      const frame =
+        lastEncoded?.message === message ? lastEncoded.frame : tryEncode("message", message, to);
       if (!frame) return;
-      if (Object.isFrozen(message)) last = { message, frame };
+      if (Object.isFrozen(message)) lastEncoded = { message, frame };
       link.send(frame);
     },
     reply: (session, seq, result) => {
-      const frame = framed("reply", [seq, result], session);
-      if (frame) accepted.reply(session, frame);
+      const frame = tryEncode("reply", [seq, result], session);
+      if (frame) acceptor.reply(session, frame);
     },
     tell: (lsn) => {
       const frame = encodeFrame("beat", encodePayload(lsn));
@@ -297,19 +340,19 @@ export const openTransport = async <P extends Protocol>(
     },
     left: (peer) => {
       void links.get(peer)?.close();
-      for (const known of [peers, links, met, meetings]) known.delete(peer);
-      accepted.dismiss(peer, unknownNodeRefusal(peer));
+      for (const known of [peers, links, incarnations, incarnationWrites]) known.delete(peer);
+      acceptor.dismiss(peer, unknownNodeRefusal(peer));
     },
-    turnAway: (because) => {
-      if (because && !turnedAway) accepted.dismissClients(because);
-      turnedAway = because;
+    turnAway: (reason) => {
+      if (reason && !clientRefusal) acceptor.dismissClients(reason);
+      clientRefusal = reason;
     },
     isPeer: (node) => peers.has(node),
-    pause: accepted.pause,
-    resume: accepted.resume,
+    pause: acceptor.pause,
+    resume: acceptor.resume,
     dropped: () => Object.fromEntries([...links].map(([peer, link]) => [peer, link.dropped])),
     get clients() {
-      return accepted.clients;
+      return acceptor.clients;
     },
     peers: () =>
       Object.fromEntries(
@@ -326,7 +369,7 @@ export const openTransport = async <P extends Protocol>(
       ),
     connected: () => [...links].filter(([, link]) => link.isUp).map(([peer]) => peer),
     close: async () => {
-      await Promise.all([accepted.close(), ...[...links.values()].map((link) => link.close())]);
+      await Promise.all([acceptor.close(), ...[...links.values()].map((link) => link.close())]);
     },
   };
 };

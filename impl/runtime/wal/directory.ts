@@ -1,3 +1,4 @@
+// Lists, checks and initialises the directory of a log.
 import { join } from "node:path";
 import { type Files, UNFINISHED_SUFFIX } from "./files.ts";
 import { LogError } from "./log-error.ts";
@@ -13,19 +14,20 @@ import {
 } from "./metadata.ts";
 import { createSegment, parseSegmentName, readSegmentHeader, type Segment } from "./segment.ts";
 
-/** Of the folder in which processes agree who has the log open. */
+/** The subfolder that holds the lock's links and sockets (see lock.ts). */
 export const LOCK_FOLDER = "lock";
 
-/** What is in a log's directory, by name. */
+/** The files of a log's directory, by kind. */
 export interface DirectoryListing {
   /** Oldest first. */
   readonly segments: readonly Segment[];
   /** Paths of files that were being written when a process stopped. */
   readonly unfinished: readonly string[];
+  /** Names of files that do not belong to a log. */
   readonly foreign: readonly string[];
 }
 
-/** Nothing if there is no such directory. What starts with a dot, and a file system's lost+found, belongs to others and is let be. */
+/** Returns undefined if the directory does not exist. Dotfiles and lost+found are ignored. */
 export const listDirectory = async (
   files: Files,
   directory: string,
@@ -44,14 +46,14 @@ export const listDirectory = async (
   return { segments, unfinished, foreign };
 };
 
-/** Refuses a directory in which there is something that no log puts there: it may be another's, or a segment renamed by hand. */
+/** An unknown file may mean that this is the wrong directory, or that a segment was renamed. */
 export const rejectForeignFiles = (directory: string, { foreign }: DirectoryListing): void => {
   if (foreign.length === 0) return;
   const more = foreign.length > 3 ? ` and ${foreign.length - 3} more` : "";
   throw new LogError(
     "foreign",
-    `${directory} holds what is not of a log: ${foreign.slice(0, 3).join(", ")}${more}. A log has its directory to itself. ` +
-      "Move these elsewhere, or name another directory.",
+    `${directory} contains files that do not belong to a log: ${foreign.slice(0, 3).join(", ")}${more}. ` +
+      "A log needs a directory of its own. Move them elsewhere, or choose another directory.",
     { file: join(directory, foreign[0]) },
   );
 };
@@ -68,8 +70,8 @@ const isUnfinished = (name: string): boolean => {
 };
 
 /**
- * Makes the directory that of a new incarnation, with an empty log. The identity comes last: with it, a directory that has lost
- * its segments cannot be taken for one that never had any, and without it, initialising starts over.
+ * Creates an empty log with a new incarnation. The identity is written last. If it exists, missing
+ * segments are therefore a loss. If it does not, initialisation can start over.
  */
 export const initialiseDirectory = async (
   files: Files,
@@ -86,7 +88,7 @@ export const initialiseDirectory = async (
   return identity;
 };
 
-/** An interrupted attempt leaves one segment without a record; the new one replaces it. */
+/** An interrupted initialisation leaves one segment without records, which may be replaced. */
 const requireEmptySegment = async (
   files: Files,
   directory: string,
@@ -103,8 +105,8 @@ const requireEmptySegment = async (
     return;
   throw new LogError(
     "corrupt",
-    `${directory} cannot be initialised: ${path} holds records of a log whose ${IDENTITY_FILE} is gone. Bring ` +
-      `${join(directory, IDENTITY_FILE)} back, or name another directory.`,
+    `${directory} cannot be initialised: ${path} holds records of a log whose ${IDENTITY_FILE} is missing. ` +
+      `Restore ${join(directory, IDENTITY_FILE)}, or choose another directory.`,
     { file: path },
   );
 };

@@ -1,37 +1,41 @@
-// What the log asks of a file system. Tests put one under it that loses, tears and reorders what was not yet synced.
+// The file system operations that the log needs. Tests substitute a file system that loses, tears
+// and reorders unsynced writes.
 
 import { join } from "node:path";
 
 export interface Files {
-  /** The names in a folder; nothing if there is no such folder. */
+  /** Returns the names in a folder, or undefined if it does not exist. */
   list(folder: string): Promise<readonly string[] | undefined>;
-  /** A whole file; nothing if there is none. */
+  /** Returns the contents of a file, or undefined if it does not exist. */
   read(path: string): Promise<Uint8Array | undefined>;
-  /** To write: a new file, empty even if there was one before, or one that exists. */
+  /** Opens a file for writing. `new` creates it, or empties it if it exists. */
   open(path: string, how: "new" | "existing"): Promise<OpenFile>;
-  /** Atomic: whoever looks sees the old file or the new one. Durable once the folder is synced. */
+  /** Renames atomically. The change is durable once the folder is synced. */
   rename(from: string, to: string): Promise<void>;
   /** Durable once the folder is synced. */
   remove(path: string): Promise<void>;
-  /** What was created, renamed and removed in the folder is on disk. */
+  /** Makes all creations, renames and removals in the folder durable. */
   syncFolder(folder: string): Promise<void>;
-  /** With the folders above it, on disk when done, also where it exists: who made it may have been interrupted. */
+  /**
+   * Creates a folder and its parents durably. It syncs an existing one too, whose creator may have
+   * been interrupted.
+   */
   makeFolder(folder: string): Promise<void>;
 }
 
 export interface OpenFile {
-  /** All of the bytes, from this offset on, growing the file if need be. Not on disk before `sync`. */
+  /** Writes all the bytes, extending the file if needed. They are not durable before `sync`. */
   write(bytes: Uint8Array, offset: number): Promise<void>;
   truncate(size: number): Promise<void>;
-  /** What was written to the file, and its size, are on disk: fdatasync. After an error they may never be. */
+  /** Makes the data and the size durable (fdatasync). After an error, they may never become so. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
-/** Of a file that is not finished: whoever opens the log removes it. */
+/** Marks a file that is still being written. Opening the log deletes such files. */
 export const UNFINISHED_SUFFIX = ".unfinished";
 
-/** The file has these bytes when done, on disk. Whenever it is interrupted, it has either its old bytes or all of these. */
+/** Replaces a file atomically and durably. After a crash it has either the old or the new bytes. */
 export const replaceFile = async (
   files: Files,
   directory: string,

@@ -1,9 +1,13 @@
-// One frame holds the records of one batch, which becomes durable by one fdatasync:
-//   u32 length of the records | u32 how many | u64 number of the first | u32 checksum of the frame before
-//   | u32 checksum of the records | u32 checksum of all that so far | the records, each as MessagePack
-// The last checksum is the frame's: it is what the next frame names, so that frames are chained. Checksums start from the
-// segment's salt, a random number that no client ever sees: what a client had written into a record cannot pass for a frame, nor
-// can a block of a file that was deleted.
+// The on-disk format of a frame. A frame holds one batch of records, and takes one fdatasync:
+//
+//
+//   u32 length of the records | u32 count | u64 LSN of the first record
+//   | u32 checksum of the previous frame | u32 checksum of the records
+//   | u32 checksum of the fields so far | the records, each in MessagePack
+//
+// The last checksum identifies the frame. The next frame repeats it, which chains the frames.
+// Checksums are seeded with the segment's salt, a random number that no client sees. So neither
+// data that a client put into a record nor a block of a deleted file can pass for a frame.
 import type { Lsn } from "../core.ts";
 import { checksum } from "../crc32c.ts";
 import { EncodeError, pack, unpackAll } from "../msgpack.ts";
@@ -11,21 +15,21 @@ import { LogError } from "./log-error.ts";
 
 export const FRAME_HEADER_BYTES = 28;
 
-/** The upper half of a record's number, which is a safe integer. */
+/** The largest upper 32 bits that an LSN can have as a safe integer. */
 const MAX_LSN_HIGH_WORD = 0x1fffff;
 
 export interface FrameHeader {
-  /** Bytes of its records. */
+  /** The total size of the records, in bytes. */
   readonly length: number;
   readonly count: number;
   readonly firstLsn: Lsn;
-  /** The checksum of the frame before it, in whichever segment that is; 0 before the first. */
+  /** The checksum of the previous frame, which may be in an earlier segment. 0 for the first. */
   readonly previous: number;
   readonly recordsSum: number;
   readonly sum: number;
 }
 
-/** A frame, and its checksum. */
+/** Returns the bytes of a frame, and its checksum. */
 export const encodeLogFrame = (
   records: readonly Uint8Array[],
   firstLsn: Lsn,
@@ -43,47 +47,47 @@ export const encodeLogFrame = (
   return { bytes, sum };
 };
 
-/** The header that starts here; nothing if these bytes are none. Zeros are none, since a frame holds a record. */
+/** Returns the header at this offset if it is valid. Zeros never are, as a frame is not empty. */
 export const readFrameHeader = (
   bytes: Buffer,
-  at: number,
+  offset: number,
   salt: number,
 ): FrameHeader | undefined => {
-  if (at + FRAME_HEADER_BYTES > bytes.length) return undefined;
-  const length = bytes.readUInt32BE(at);
-  const count = bytes.readUInt32BE(at + 4);
-  if (count === 0 || count > length || bytes.readUInt32BE(at + 8) > MAX_LSN_HIGH_WORD)
+  if (offset + FRAME_HEADER_BYTES > bytes.length) return undefined;
+  const length = bytes.readUInt32BE(offset);
+  const count = bytes.readUInt32BE(offset + 4);
+  if (count === 0 || count > length || bytes.readUInt32BE(offset + 8) > MAX_LSN_HIGH_WORD)
     return undefined;
-  const sum = bytes.readUInt32BE(at + 24);
-  if (sum !== checksum(bytes.subarray(at, at + 24), salt)) return undefined;
-  const firstLsn = Number(bytes.readBigUInt64BE(at + 8));
+  const sum = bytes.readUInt32BE(offset + 24);
+  if (sum !== checksum(bytes.subarray(offset, offset + 24), salt)) return undefined;
+  const firstLsn = Number(bytes.readBigUInt64BE(offset + 8));
   return {
     length,
     count,
     firstLsn,
-    previous: bytes.readUInt32BE(at + 16),
-    recordsSum: bytes.readUInt32BE(at + 20),
+    previous: bytes.readUInt32BE(offset + 16),
+    recordsSum: bytes.readUInt32BE(offset + 20),
     sum,
   };
 };
 
-/** The bytes of its records; nothing if they are not whole. */
+/** Returns the bytes of a frame's records, or undefined if they are truncated or damaged. */
 export const readFramePayload = (
   bytes: Buffer,
-  at: number,
+  offset: number,
   header: FrameHeader,
   salt: number,
 ): Buffer | undefined => {
-  const start = at + FRAME_HEADER_BYTES;
+  const start = offset + FRAME_HEADER_BYTES;
   if (start + header.length > bytes.length) return undefined;
   const records = bytes.subarray(start, start + header.length);
   return checksum(records, salt) === header.recordsSum ? records : undefined;
 };
 
-/** Of lists and objects in one another. */
+/** The maximum nesting of arrays and objects in a record. */
 const MAX_RECORD_DEPTH = 64;
 
-/** The bytes of a record. What would come back as something else is refused: a log that returns what was not written is worse than none. */
+/** Encodes a record. It rejects any value that would be read back as something else. */
 export const encodeRecord = (record: unknown): Uint8Array => {
   try {
     return pack(record, MAX_RECORD_DEPTH);
@@ -94,8 +98,8 @@ export const encodeRecord = (record: unknown): Uint8Array => {
   }
 };
 
-/** The records of a frame. Throws if the bytes are none, which a right checksum makes impossible but for a mistake in here. */
+/** Decodes a frame's records. With a valid checksum, only a bug here can make this throw. */
 export const decodeRecords = (bytes: Uint8Array): unknown[] => unpackAll(bytes, MAX_RECORD_DEPTH);
 
 const PLAIN_JSON_ADVICE =
-  "A record is plain JSON: null, booleans, finite numbers, text, lists and objects of these.";
+  "A record must be plain JSON: null, booleans, finite numbers, strings, arrays and objects.";

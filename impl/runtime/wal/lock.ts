@@ -1,15 +1,19 @@
-// One process has a log open. Node has no flock, and a lock file with a process number in it lies when the number is used again,
-// after a restart, and from container to container. So the holder listens on a Unix socket in the directory: whether it lives
-// is asked of the kernel, by connecting, which closes the socket however the process ends, `kill -9` included.
+// Ensures that only one process has a log open.
 //
-// Who holds it is said by symbolic links in the lock folder, named 1, 2, 3, ..., each pointing to the socket of a process that held
-// or holds the lock. Making a link is atomic and fails if the name is taken. The highest link's process holds the lock, if it lives.
-// To take over, a process makes the next link. Of two that see the same dead holder, only one can make it. One that was so slow
-// that the link it makes has been passed meanwhile sees a higher one, and withdraws. A dead socket never comes back to life, since
-// its name is random. A link is removed only by the holder of a higher one, so numbers are not used twice.
+// Node.js has no flock, and a file with a process id is unreliable: ids are reused after a restart,
+// and differ between containers. So the holder listens on a Unix socket in the directory, and
+// others test whether it is alive by connecting. The kernel closes the socket however the process
+// ends, even by `kill -9`.
 //
-// Limits: all processes must run on one kernel (not on two machines that share a network file system), and the file system must
-// have sockets and symbolic links. Linux and macOS; not Windows.
+// The lock folder holds symbolic links named 1, 2, 3, ..., each pointing to the socket of a past or
+// present holder. The process behind the highest link holds the lock while it lives. To take over,
+// a process creates the next link. That is atomic and fails if the name exists, so only one of two
+// contenders wins. A slow contender whose number has been passed meanwhile sees the higher link and
+// withdraws. A dead socket never revives, because its name is random. Only the holder of a higher
+// link removes a link, so no number is used twice.
+//
+// Limits: all processes must share one kernel, so this does not work across a network file system.
+// The file system must support sockets and symbolic links: Linux and macOS, not Windows.
 import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import {
@@ -32,8 +36,8 @@ import { LogError } from "./log-error.ts";
 const CLOCK_TOLERANCE_MS = 5_000;
 
 /**
- * Whether the process that had this id at `timeMs` may still run. A process that started later has only reused the id.
- * If `ps` cannot tell, the answer is true.
+ * Whether the process that had this id at `timeMs` may still be running. A process that started
+ * later has only reused the id. If `ps` cannot tell, the answer is true.
  */
 export const mayStillRun = async (pid: number, timeMs: number): Promise<boolean> => {
   if (!processExists(pid)) return false;
@@ -65,18 +69,18 @@ const processExists = (pid: number): boolean => {
 /** A socket that a process listens on until it ends. */
 export interface LockSocket {
   readonly name: string;
-  /** A path of the folder that is short enough to connect through. */
+  /** A path to the folder that is short enough for a socket address. */
   readonly reach: string;
   close(): Promise<void>;
 }
 
-/** What a socket's path may have: 103 bytes on macOS, 107 on Linux. */
+/** A socket's path may have 103 bytes on macOS, and 107 on Linux. */
 const MAX_SOCKET_PATH_BYTES = 103;
 
 export const openLockSocket = async (folder: string, name: string): Promise<LockSocket> => {
   const handle = await openIfPathTooLong(folder, name);
   const reach = handle ? `/proc/self/fd/${handle.fd}` : folder;
-  // Whoever connects wants to know only whether it can.
+  // A caller only tests whether it can connect.
   const server = createServer((socket) => socket.on("error", () => {}).destroy());
   try {
     await listenAt(server, join(reach, name));
@@ -93,7 +97,7 @@ export const openLockSocket = async (folder: string, name: string): Promise<Lock
   return { name, reach, close };
 };
 
-/** Whether a process listens on this socket. The kernel knows, even if that process is stopped or busy. */
+/** Whether a process listens on this socket. This works even if it is suspended or busy. */
 export const isListening = (path: string): Promise<boolean> =>
   new Promise((resolve, reject) => {
     const socket = connect(path);
@@ -105,15 +109,16 @@ export const isListening = (path: string): Promise<boolean> =>
       if (error.code === "ENOENT") resolve(false);
       else if (error.code === "ECONNREFUSED")
         resolve(process.platform !== "linux" && ownerMayRun(path));
-      // Too many connect at once.
+      // The backlog is full, so the socket is alive.
       else if (error.code === "EAGAIN") resolve(true);
       else reject(error);
     });
   });
 
 /**
- * On macOS, a socket whose backlog is full refuses a connection just as a dead one does, so a paused holder would look dead after
- * enough attempts. The socket's name starts with the id of its process, which can be asked for instead.
+ * On macOS, a socket with a full backlog refuses connections just as a dead one does, so a paused
+ * holder would look dead after enough attempts. The socket's name starts with its process id, so
+ * this checks that process instead.
  */
 const ownerMayRun = async (path: string): Promise<boolean> => {
   try {
@@ -125,15 +130,15 @@ const ownerMayRun = async (path: string): Promise<boolean> => {
   }
 };
 
-/** On Linux, a folder that is open has a short path, however long its own is. */
+/** On Linux, an open folder has a short path under /proc/self/fd, however long its own is. */
 const openIfPathTooLong = async (folder: string, name: string): Promise<FileHandle | undefined> => {
   const bytes = Buffer.byteLength(join(folder, name));
   if (bytes <= MAX_SOCKET_PATH_BYTES) return undefined;
   if (process.platform === "linux") return open(folder, "r");
   throw new LogError(
     "misuse",
-    `${folder} has too long a path: with a socket's name in it, it has ${bytes} bytes, and a socket's may have ${MAX_SOCKET_PATH_BYTES}. Name ` +
-      "a directory with a shorter path, or one relative to where the process runs.",
+    `The path ${folder} is too long: its lock socket would need ${bytes} bytes, but the limit is ${MAX_SOCKET_PATH_BYTES}. ` +
+      "Choose a directory with a shorter path, or use a path relative to the working directory.",
     { file: folder },
   );
 };
@@ -141,7 +146,8 @@ const openIfPathTooLong = async (folder: string, name: string): Promise<FileHand
 const listenAt = (server: Server, path: string): Promise<void> =>
   new Promise((resolve, reject) => {
     server.once("error", reject);
-    // Otherwise the primary of node:cluster would listen for its worker, with its own /proc/self and its own lifetime.
+    // Without `exclusive`, the primary of node:cluster would listen for its worker, with another
+    // /proc/self and another lifetime.
     server.listen({ path, exclusive: true }, () => {
       server.off("error", reject).on("error", () => {});
       resolve();
@@ -152,7 +158,7 @@ export interface Lock {
   release(): Promise<void>;
 }
 
-/** Takes the lock of a log's directory, or throws a `LogError` that names the process that holds it. */
+/** Locks a log's directory. @throws LogError naming the holder, if it is already locked. */
 export const lockDirectory = async (directory: string): Promise<Lock> => {
   const folder = join(directory, LOCK_FOLDER);
   await mkdir(folder, { recursive: true });
@@ -163,7 +169,7 @@ export const lockDirectory = async (directory: string): Promise<Lock> => {
     await listener.close();
     throw error;
   }
-  // The link stays, so that the next number is a higher one.
+  // The link stays after release, so that the next holder takes a higher number.
   return { release: listener.close };
 };
 
@@ -187,16 +193,16 @@ const acquire = async (
 
 interface Link {
   readonly number: number;
-  /** The name of the socket it points to: the process number, and chance. */
+  /** The name of the socket that it points to: a process id and a random suffix. */
   readonly socket: string;
 }
 
-/** In the order of their numbers. */
+/** Returns the links in ascending order. */
 const readLinks = async (folder: string): Promise<Link[]> => {
   const links: Link[] = [];
   for (const entry of await readdir(folder)) {
     if (!/^[1-9]\d*$/.test(entry)) continue;
-    // One that is gone by now was removed by the holder of a higher one.
+    // A link that has just vanished was removed by the holder of a higher one.
     const socket = await readlink(join(folder, entry)).catch(ignoreMissing);
     if (socket !== undefined) links.push({ number: Number(entry), socket });
   }
@@ -228,7 +234,7 @@ const lockedError = (directory: string, socket: string): LogError => {
   const pid = socket.split("-")[0];
   return new LogError(
     "locked",
-    `Process ${pid} has the log in ${directory} open. Stop it first, or name another directory: two processes would destroy the log.`,
+    `Process ${pid} has the log in ${directory} open. Stop it first, or choose another directory: two processes would corrupt the log.`,
     { file: directory },
   );
 };

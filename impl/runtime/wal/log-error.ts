@@ -1,37 +1,39 @@
-/** Why a log cannot be opened or used any more. */
+// The error that the write-ahead log throws, and its codes.
+
+/** The reason why a log cannot be opened or used. */
 export type LogErrorCode =
-  /** The directory holds no log, and it was not asked for that one be made. */
+  /** The directory holds no log, and `initialise` was not set. */
   | "not-initialised"
-  /** It was asked for that a log be made where there is one. */
+  /** `initialise` was set, but the directory already holds a log. */
   | "already-initialised"
-  /** Another cluster's, node's, protocol's or version's. */
+  /** The log belongs to another cluster, node, protocol or version. */
   | "other-identity"
-  /** Written by another version of this library. */
+  /** The log is in a format that this version of the library does not know. */
   | "other-format"
-  /** Something in the directory is not of a log. */
+  /** The directory contains files that do not belong to a log. */
   | "foreign"
-  /** What was on disk is not there any more, or not as it was written. */
+  /** Data that was durable is missing or has changed. */
   | "corrupt"
-  /** Another process has it open. */
+  /** Another process has the log open. */
   | "locked"
-  /** A peer came back as another than the one that is known. */
+  /** A known peer came back with another incarnation. */
   | "peer-replaced"
-  /** What was asked for makes no sense; the log is as it was. */
+  /** The call was invalid. The log is unchanged. */
   | "misuse"
   | "closed"
-  /** The disk is full. What was not yet durable is in doubt, and the log stays failed. */
+  /** The disk is full. Unsynced records may be lost, and the log stays failed. */
   | "disk-full"
-  /** The file system reported an error. What was not yet durable is in doubt, and the log stays failed. */
+  /** The file system reported an error. Unsynced records may be lost, and the log stays failed. */
   | "input-output";
 
 export interface LogErrorDetails {
   readonly file?: string;
-  /** In bytes from the start of the file. */
+  /** The position in the file, in bytes. */
   readonly offset?: number;
   readonly cause?: unknown;
 }
 
-/** Its message says what is wrong, where, what was expected, and what to do. */
+/** An error of the write-ahead log. Programs should test `code`, and not the message. */
 export class LogError extends Error {
   override readonly name = "LogError";
   readonly code: LogErrorCode;
@@ -46,15 +48,17 @@ export class LogError extends Error {
   }
 }
 
-/** What a file system's error means to whoever has the log open; an error of the log stays what it is. */
-export const asLogError = (error: unknown, doing: string, advice: string): LogError => {
+/** Wraps a file system error with context and advice. A `LogError` passes through unchanged. */
+export const asLogError = (error: unknown, context: string, advice: string): LogError => {
   if (error instanceof LogError) return error;
-  const said = error instanceof Error ? error.message : String(error);
+  const detail = error instanceof Error ? error.message : String(error);
   const isFull = ["ENOSPC", "EDQUOT"].includes(
     (error as NodeJS.ErrnoException | undefined)?.code ?? "",
   );
-  const what = isFull
-    ? `${doing}: the disk is full (${said}). Free some space.`
-    : `${doing}: ${said}.`;
-  return new LogError(isFull ? "disk-full" : "input-output", `${what} ${advice}`, { cause: error });
+  const problem = isFull
+    ? `${context}: the disk is full (${detail}). Free some space.`
+    : `${context}: ${detail}.`;
+  return new LogError(isFull ? "disk-full" : "input-output", `${problem} ${advice}`, {
+    cause: error,
+  });
 };

@@ -1,5 +1,6 @@
-// A log that is open. All that touches the disk runs in one line, one thing after the other: a batch of records, a discard, a
-// change of the peers. While a batch is being synced, records gather for the next, so that many share one fdatasync.
+// An open write-ahead log. Its disk operations (writing a batch, discarding, updating the peers)
+// run strictly one at a time. Records that are appended during a sync form the next batch, so many
+// of them share one fdatasync.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
 import { encodeRecord } from "./frame.ts";
 import type { Lock } from "./lock.ts";
@@ -13,12 +14,12 @@ import {
 } from "./metadata.ts";
 import type { SegmentWriter, WriterOptions } from "./writer.ts";
 
-/** Records that wait to be written. */
+/** Encoded records that are waiting to be written. */
 export interface RecordQueue {
   /** The number of the last record that was added. */
   readonly lsn: Lsn;
   add(records: readonly Uint8Array[]): void;
-  /** The oldest, as many as fit into this many bytes, and at least one; none if none waits. */
+  /** Removes the oldest records that fit into `bytes`, and at least one if there is any. */
   take(bytes: number): readonly Uint8Array[];
 }
 
@@ -49,37 +50,48 @@ export const createRecordQueue = (durable: Lsn): RecordQueue => {
 };
 
 /**
- * After an error of the file system the log has failed for good: every call that waits, and every later one, ends with that
- * error, and the process must stop. Opening the log again finds everything that was durable.
+ * An open write-ahead log. A file system error fails it permanently: all pending and later calls
+ * end with that error, and the process must stop. Reopening the log recovers all durable records.
  */
 export interface Log<P extends Protocol> {
   readonly identity: LogIdentity;
-  /** The last record that was appended. */
+  /** The number of the last appended record. */
   readonly lsn: Lsn;
+  /** The number of the last record that is on disk. */
   readonly durableLsn: Lsn;
-  /** Batches that were written since it was opened, each with one fdatasync. */
+  /** The number of batches written since the log was opened, each with one fdatasync. */
   readonly syncs: number;
-  /** Which incarnation of each peer this node has met. */
+  /** The known incarnation of each peer. */
   readonly peers: PeerIncarnations;
+  /** The error that failed the log, if any. */
   readonly failure: LogError | undefined;
-  /** Returns the number of the last record. They are in memory alone until `sync`. Either all of them are appended, or it throws. */
+  /** Appends all of the records or throws. Returns the last number. Call `sync` to persist them. */
   append(records: readonly P["record"][]): Lsn;
-  /** Everything appended so far is on disk when done: returns up to which record the log is durable. */
+  /**
+   * Makes everything appended so far durable, and returns the number of the last durable record.
+   */
   sync(): Promise<Lsn>;
   /**
-   * Records up to `upTo` are not needed any more once the log is durable up to `after`, which this waits for. Files that hold
-   * nothing else are deleted; the rest of these records comes back when the log is opened again. Nobody has to wait for it.
+   * Waits until the log is durable up to `after`, and then deletes the segments that hold only
+   * records up to `upTo`. Such records in other segments reappear when the log is reopened. Callers
+   * need not await this.
    */
   discard(upTo: Lsn, after?: Lsn): Promise<void>;
-  /** On disk when done. Refuses, with code `peer-replaced`, a peer that is known as another incarnation; the log does not fail. */
+  /**
+   * Stores a peer's incarnation durably. If it conflicts with the known one, this rejects with the
+   * code `peer-replaced`, and the log stays usable.
+   */
   rememberPeer(node: NodeId, incarnation: string): Promise<void>;
-  /** What an operator decides who replaced a node on purpose. */
+  /** Forgets a peer's incarnation, for when the node was removed or replaced on purpose. */
   forgetPeer(node: NodeId): Promise<void>;
-  /** Makes everything durable, and lets another process have the directory. A log that has failed says so, and is closed as well. */
+  /** Syncs and releases the directory. A failed log is closed too, and rejects with its error. */
   close(): Promise<void>;
 }
 
-/** Something to be done when the log is durable up to `after`: returns why it was refused, if it was, and throws if the disk failed. */
+/**
+ * Work that runs once the log is durable up to `after`. `run` returns an error that concerns only
+ * this job, and throws if the disk failed.
+ */
 interface Job {
   readonly after: Lsn;
   run(): Promise<LogError | undefined>;
@@ -89,31 +101,27 @@ interface Job {
 const MAX_RECORD_BYTES = 1 << 28;
 
 export const createLog = <P extends Protocol>(
-  place: WriterOptions,
+  options: WriterOptions,
   writer: SegmentWriter,
   durable: Lsn,
-  known: PeerIncarnations,
+  knownPeers: PeerIncarnations,
   lock: Lock,
 ): Log<P> => {
-  const { files, directory, identity, segmentBytes } = place;
-  const batches = createRecordQueue(durable);
+  const { files, directory, identity, segmentBytes } = options;
+  const queue = createRecordQueue(durable);
   let durableLsn = durable;
   let syncs = 0;
-  let peers = known;
+  let peers = knownPeers;
   let failure: LogError | undefined;
-  /** What is waited for: everything up to here is to be written. */
-  let wanted = durable;
+  /** The highest record for which a sync was requested. */
+  let requestedLsn = durable;
   let jobs: Job[] = [];
-  let working: Promise<void> | undefined;
+  let worker: Promise<void> | undefined;
   let closing: Promise<void> | undefined;
 
   const requireUsable = (): void => {
     if (failure) throw failure;
-    if (closing !== undefined)
-      throw new LogError(
-        "closed",
-        `The log in ${directory} is closed: nothing can be done with it any more.`,
-      );
+    if (closing !== undefined) throw new LogError("closed", `The log in ${directory} is closed.`);
   };
 
   const fail = (error: unknown): void => {
@@ -122,38 +130,38 @@ export const createLog = <P extends Protocol>(
     jobs = [];
   };
 
-  const work = async (): Promise<void> => {
+  const runJobs = async (): Promise<void> => {
     try {
       for (;;) {
         const due = new Set(jobs.filter(({ after }) => after <= durableLsn));
         if (due.size > 0) {
           for (const job of due) job.done(await job.run());
           jobs = jobs.filter((job) => !due.has(job));
-        } else if (wanted > durableLsn) {
-          durableLsn = await writer.write(batches.take(segmentBytes));
+        } else if (requestedLsn > durableLsn) {
+          durableLsn = await writer.write(queue.take(segmentBytes));
           syncs++;
         } else break;
       }
     } catch (error) {
       fail(error);
     }
-    working = undefined;
+    worker = undefined;
   };
 
-  const start = (): void => {
-    // A moment later, so that what is appended and synced in this turn of the event loop goes into one batch.
-    working ??= Promise.resolve().then(work);
+  const ensureRunning = (): void => {
+    // Start in a microtask, so that all records that the caller is about to append share a batch.
+    worker ??= Promise.resolve().then(runJobs);
   };
 
   const enqueue = (after: Lsn, run: Job["run"]): Promise<void> => {
-    start();
+    ensureRunning();
     return new Promise((resolve, reject) => {
       jobs.push({ after, run, done: (error) => (error ? reject(error) : resolve()) });
     });
   };
 
   const syncUpTo = async (lsn: Lsn): Promise<Lsn> => {
-    wanted = Math.max(wanted, lsn);
+    requestedLsn = Math.max(requestedLsn, lsn);
     await enqueue(lsn, async () => undefined);
     return durableLsn;
   };
@@ -168,8 +176,8 @@ export const createLog = <P extends Protocol>(
     });
 
   const close = async (): Promise<void> => {
-    if (!failure) await syncUpTo(batches.lsn).catch(() => {});
-    await working;
+    if (!failure) await syncUpTo(queue.lsn).catch(() => {});
+    await worker;
     if (!failure) await writer.trim?.().catch(fail);
     await writer.close().catch(() => {});
     await lock.release();
@@ -179,7 +187,7 @@ export const createLog = <P extends Protocol>(
   return {
     identity,
     get lsn() {
-      return batches.lsn;
+      return queue.lsn;
     },
     get durableLsn() {
       return durableLsn;
@@ -195,21 +203,22 @@ export const createLog = <P extends Protocol>(
     },
     append: (records) => {
       requireUsable();
-      batches.add(records.map(encodeWithinLimit));
-      return batches.lsn;
+      queue.add(records.map(encodeWithinLimit));
+      return queue.lsn;
     },
     sync: async () => {
       requireUsable();
-      return syncUpTo(batches.lsn);
+      return syncUpTo(queue.lsn);
     },
     discard: (upTo, after = upTo) => {
       requireUsable();
-      requireAppended(Math.max(upTo, after), batches.lsn);
+      requireAppended(Math.max(upTo, after), queue.lsn);
       const done = enqueue(Math.max(upTo, after), async () => {
         await writer.discard(upTo);
         return undefined;
       });
-      // Whoever does not wait hears of a failure by the next call: Node must not end the process for it.
+      // Avoid an unhandled rejection. A caller that does not wait sees the failure on its next
+      // call.
       done.catch(() => {});
       return done;
     },
@@ -226,15 +235,15 @@ export const createLog = <P extends Protocol>(
 };
 
 const RESTART_ADVICE =
-  "The process must stop, and start again once the cause is gone. What was durable is still there; what was not is in doubt, and " +
-  "trying again here could report it durable though the disk never got it.";
+  "Stop the process, fix the cause, and start it again. Synced records are safe, but unsynced ones may be lost. " +
+  "Retrying without a restart could report a record as durable that never reached the disk.";
 
 const encodeWithinLimit = (record: unknown): Uint8Array => {
   const bytes = encodeRecord(record);
   if (bytes.length <= MAX_RECORD_BYTES) return bytes;
   throw new LogError(
     "misuse",
-    `A record has ${bytes.length} bytes; ${MAX_RECORD_BYTES} are allowed. Split it.`,
+    `A record has ${bytes.length} bytes, but the limit is ${MAX_RECORD_BYTES}. Split it.`,
   );
 };
 
@@ -242,7 +251,7 @@ const requireAppended = (upTo: Lsn, last: Lsn): void => {
   if (Number.isSafeInteger(upTo) && upTo <= last) return;
   throw new LogError(
     "misuse",
-    `A discard names record ${upTo}, but the last one is ${last}. Append what replaces them first.`,
+    `Cannot discard with record ${upTo}: the last appended record is ${last}. Append the records that replace the discarded ones first.`,
   );
 };
 

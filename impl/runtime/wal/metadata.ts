@@ -1,5 +1,15 @@
-// Up to where the log may have forgotten its records. A first segment that somebody deleted to free the disk would else look like
-// one that was discarded, and the node would start without what it promised there.
+// The three JSON files beside a log's segments.
+//
+// identity.json says whose log this is. The operator supplies the cluster, node and protocol. The
+// incarnation is drawn once, when the directory is initialised.
+//
+// peers.json holds the incarnation of each peer. A node whose disk was wiped has forgotten its
+// promises, and its peers recognize and refuse it by its new incarnation (see Vanlightly's account
+// of Raft with a wiped disk).
+//
+// discarded.json says up to which record segments were deleted on purpose. Without it, a first
+// segment that someone deleted to free space would look discarded, and the node would start without
+// the promises in it.
 import { join } from "node:path";
 import type { Lsn, NodeId } from "../core.ts";
 import { checksum, formatChecksum } from "../crc32c.ts";
@@ -7,18 +17,17 @@ import { createIncarnation, supersedes } from "../incarnation.ts";
 import { type Files, replaceFile } from "./files.ts";
 import { LogError } from "./log-error.ts";
 
-// Whose log it is. The cluster, the node and the protocol are what the operator says; the incarnation is drawn once, when the
-// directory is made, and never again. So a node whose disk was wiped is another incarnation, and its peers, which remember the
-// one they knew, refuse it: it would have forgotten its promises (Vanlightly's account of Raft with a wiped disk).
-
-/** What whoever opens a log says it must be. */
+/** The node that a log must belong to. */
 export interface LogOwner {
+  /** The name of the cluster. */
   readonly cluster: string;
+  /** The name of the node. */
   readonly node: NodeId;
+  /** The name of the protocol. */
   readonly protocol: string;
-  /** Of the protocol's messages and records. */
+  /** The version of the protocol's messages and records. */
   readonly version: number;
-  /** Earlier versions whose records it understands. */
+  /** Earlier versions whose logs may be opened too. */
   readonly opens?: readonly number[] | undefined;
 }
 
@@ -53,7 +62,7 @@ export const writeIdentity = (
     Buffer.from(`${JSON.stringify({ format: IDENTITY_FORMAT, ...identity }, null, 2)}\n`),
   );
 
-/** Nothing if the directory was never made a log's, or not to the end. */
+/** Returns undefined if the directory was never initialised, or not completely. */
 export const readIdentity = async (
   files: Files,
   directory: string,
@@ -61,19 +70,19 @@ export const readIdentity = async (
   const file = join(directory, IDENTITY_FILE);
   const bytes = await files.read(file);
   if (!bytes) return undefined;
-  const said = parseIdentityJson(bytes);
-  if (said?.format !== IDENTITY_FORMAT || !isIdentity(said))
+  const json = parseIdentityJson(bytes);
+  if (json?.format !== IDENTITY_FORMAT || !isIdentity(json))
     throw new LogError(
       "corrupt",
-      `${file} does not say whose log this is. It must hold an object with format ${IDENTITY_FORMAT}, cluster, node, protocol, version and ` +
-        "incarnation, as it was written when the directory was initialised; each segment of the log says the same, if it is lost.",
+      `${file} is damaged. It must hold an object with format ${IDENTITY_FORMAT}, cluster, node, protocol, version and ` +
+        "incarnation. Restore it, or rebuild it from the header of any segment, which holds the same values.",
       { file },
     );
-  const { cluster, node, protocol, version, incarnation } = said;
+  const { cluster, node, protocol, version, incarnation } = json;
   return { cluster, node, protocol, version, incarnation };
 };
 
-/** Refuses a log that is not the one asked for. */
+/** @throws LogError if the log belongs to another cluster, node, protocol or version. */
 export const requireOwner = (directory: string, identity: LogIdentity, owner: LogOwner): void => {
   for (const field of ["cluster", "node", "protocol", "version"] as const)
     if (
@@ -84,7 +93,7 @@ export const requireOwner = (directory: string, identity: LogIdentity, owner: Lo
         "other-identity",
         `${directory} holds the log of another ${field}: ${JSON.stringify(identity[field])}, not ${JSON.stringify(owner[field])}. ` +
           `It belongs to node ${identity.node} of cluster ${identity.cluster}, protocol ${identity.protocol} version ` +
-          `${identity.version}. Name the directory of the node you mean to start, or start the node that this one belongs to.`,
+          `${identity.version}. Choose the directory of the node that you want to start, or start the node that owns this one.`,
         { file: join(directory, IDENTITY_FILE) },
       );
 };
@@ -100,11 +109,11 @@ const parseIdentityJson = (bytes: Uint8Array): IdentityJson | undefined => {
   }
 };
 
-const isIdentity = (said: IdentityJson): said is LogIdentity & IdentityJson =>
-  [said.cluster, said.node, said.protocol].every((name) => typeof name === "string") &&
-  Number.isSafeInteger(said.version) &&
-  typeof said.incarnation === "string" &&
-  /^[0-9a-f]{32}$/.test(said.incarnation);
+const isIdentity = (json: IdentityJson): json is LogIdentity & IdentityJson =>
+  [json.cluster, json.node, json.protocol].every((name) => typeof name === "string") &&
+  Number.isSafeInteger(json.version) &&
+  typeof json.incarnation === "string" &&
+  /^[0-9a-f]{32}$/.test(json.incarnation);
 
 export const PEERS_FILE = "peers.json";
 const PEERS_FORMAT = 1;
@@ -112,7 +121,7 @@ const PEERS_FORMAT = 1;
 const peersChecksum = (peers: readonly unknown[]): string =>
   formatChecksum(checksum(Buffer.from(JSON.stringify(peers))));
 
-/** Which incarnation of each peer this node has met. */
+/** The known incarnation of each peer. */
 export type PeerIncarnations = ReadonlyMap<NodeId, string>;
 
 export const writePeers = (
@@ -135,15 +144,17 @@ export const readPeers = async (files: Files, directory: string): Promise<PeerIn
   if (!peers)
     throw new LogError(
       "corrupt",
-      `${file} ${bytes ? "does not say" : "is missing: nothing says"} which incarnations of its peers this node has met. It must ` +
-        'hold {"format": 1, "peers": [[node, incarnation], ...]}. The other nodes of the cluster know the same: write it anew ' +
-        "from the identity.json of each.",
+      `${file} is ${bytes ? "damaged" : "missing"}. It must list the incarnations of this node's peers, as ` +
+        '{"format": 1, "peers": [[node, incarnation], ...]}. Rewrite it from the identity.json of each peer.',
       { file },
     );
   return peers;
 };
 
-/** The peers with this one; the same ones if it was known. Refuses one that is known as another. */
+/**
+ * Returns the map with this peer, or the same map if nothing changes.
+ * @throws LogError if the peer is known under an incarnation that this one does not supersede.
+ */
 export const withPeer = (
   directory: string,
   peers: PeerIncarnations,
@@ -172,18 +183,18 @@ export const withoutPeer = (peers: PeerIncarnations, node: NodeId): PeerIncarnat
 
 const parsePeers = (bytes: Uint8Array): PeerIncarnations | undefined => {
   try {
-    const said: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
-    if (typeof said !== "object" || said === null || !("format" in said) || !("peers" in said))
+    const json: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
+    if (typeof json !== "object" || json === null || !("format" in json) || !("peers" in json))
       return undefined;
     if (
-      said.format !== PEERS_FORMAT ||
-      !Array.isArray(said.peers) ||
-      !said.peers.every(isPeerEntry)
+      json.format !== PEERS_FORMAT ||
+      !Array.isArray(json.peers) ||
+      !json.peers.every(isPeerEntry)
     )
       return undefined;
-    // Whoever writes it by hand leaves the checksum out.
-    if ("checksum" in said && said.checksum !== peersChecksum(said.peers)) return undefined;
-    return new Map(said.peers);
+    // The checksum is optional, so that an operator can write the file by hand.
+    if ("checksum" in json && json.checksum !== peersChecksum(json.peers)) return undefined;
+    return new Map(json.peers);
   } catch {
     return undefined;
   }
@@ -198,7 +209,7 @@ const DISCARDED_FORMAT = 1;
 const discardedChecksum = (upTo: unknown): string =>
   formatChecksum(checksum(Buffer.from(JSON.stringify({ upTo }))));
 
-/** On disk when done: records after this one must be there when the log is opened again. */
+/** Durably records that all records after `upTo` must exist when the log is next opened. */
 export const writeDiscarded = (files: Files, directory: string, upTo: Lsn): Promise<void> =>
   replaceFile(
     files,
@@ -209,7 +220,7 @@ export const writeDiscarded = (files: Files, directory: string, upTo: Lsn): Prom
     ),
   );
 
-/** A log that never discarded anything has no such file. */
+/** Returns 0 if the file does not exist, which means that nothing was ever discarded. */
 export const readDiscarded = async (files: Files, directory: string): Promise<Lsn> => {
   const file = join(directory, DISCARDED_FILE);
   const bytes = await files.read(file);
@@ -218,8 +229,8 @@ export const readDiscarded = async (files: Files, directory: string): Promise<Ls
   if (upTo === undefined)
     throw new LogError(
       "corrupt",
-      `${file} does not say up to where the log was discarded. It was written before the first segment that is not needed any more ` +
-        `was deleted, as {"format": ${DISCARDED_FORMAT}, "upTo": number, "checksum": text}. Bring it back as it was.`,
+      `${file} is damaged. It records how much of the log was deleted on purpose, as ` +
+        `{"format": ${DISCARDED_FORMAT}, "upTo": number, "checksum": text}. Restore the file.`,
       { file },
     );
   return upTo;
@@ -227,17 +238,17 @@ export const readDiscarded = async (files: Files, directory: string): Promise<Ls
 
 const parseDiscarded = (bytes: Uint8Array): Lsn | undefined => {
   try {
-    const said: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
+    const json: unknown = JSON.parse(Buffer.from(bytes).toString("utf8"));
     if (
-      typeof said !== "object" ||
-      said === null ||
-      !("format" in said) ||
-      !("upTo" in said) ||
-      !("checksum" in said)
+      typeof json !== "object" ||
+      json === null ||
+      !("format" in json) ||
+      !("upTo" in json) ||
+      !("checksum" in json)
     )
       return undefined;
-    return said.format === DISCARDED_FORMAT && said.checksum === discardedChecksum(said.upTo)
-      ? (said.upTo as Lsn)
+    return json.format === DISCARDED_FORMAT && json.checksum === discardedChecksum(json.upTo)
+      ? (json.upTo as Lsn)
       : undefined;
   } catch {
     return undefined;

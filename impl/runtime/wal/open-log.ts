@@ -1,3 +1,10 @@
+// Opens a node's write-ahead log.
+//
+// A log is a directory (directory.ts) of segment files (segment.ts) and a few JSON files
+// (metadata.ts). A segment is a sequence of checksummed frames (frame.ts). Opening takes the lock
+// (lock.ts), reads the segments and repairs a torn tail (recover.ts, read-segment.ts). It returns a
+// `Log` (log.ts), which batches records for the segment writer (writer.ts). Apart from the lock,
+// all I/O goes through the interface in files.ts.
 import type { Durable, Lsn, Protocol } from "../core.ts";
 import { requireSupportedPlatform } from "../platform.ts";
 import {
@@ -21,34 +28,40 @@ import { realFiles } from "./real-files.ts";
 import { recover, type TornTail } from "./recover.ts";
 import { createSegmentWriter } from "./writer.ts";
 
+/** The options of `openLog`. */
 export interface LogOptions extends LogOwner {
   /**
-   * Makes the directory that of a new node, with a new incarnation; refused if it has been. Without it, a directory without a log
-   * is refused: its node may have run before and lost its disk, and would break promises that it cannot remember.
+   * Creates a log with a new incarnation, and fails if one exists. Without this option, a directory
+   * that has no log is refused: its node may have lost its disk, and would then break promises that
+   * it no longer remembers.
    */
   readonly initialise?: boolean;
-  /** With `initialise`: the node had another directory before, which was lost, and its peers are to know this one as the later. */
+  /** With `initialise`: marks the log as the replacement of a lost one, so peers accept it. */
   readonly replace?: boolean;
-  /** How far the log of an incarnation is known to have been on disk. One that ends before that is refused. */
+  /**
+   * Returns how far an incarnation's log is known to have been durable. A shorter log is refused.
+   */
   reached?(incarnation: string): Lsn;
-  /** A file that would become longer than this is followed by another: 16 MiB, unless told. */
+  /** The size at which a new segment file is started. Default: 16 MiB. */
   readonly segmentBytes?: number;
   /**
-   * Up to so many bytes of zeros are written behind the last frame; none, unless told. A sync of bytes that the file has already is
-   * faster, since the file system need not commit a new length to its journal.
+   * Preallocates up to this many zero bytes after the last frame. Syncing bytes that a file already
+   * has is faster, because the file system need not journal a new length. Default: 0.
    */
   readonly aheadBytes?: number;
 }
 
+/** The result of `openLog`. */
 export interface OpenedLog<P extends Protocol> {
+  /** The open log, ready for appending. */
   readonly log: Log<P>;
-  /** What the node's core is to boot from. */
+  /** The records that the log holds, from which the node boots. */
   readonly durable: Durable<P>;
-  /** What was cut off the end, if anything was. Nobody had been told that it was durable. */
+  /** The interrupted write that was removed from the end, if any. It was never acknowledged. */
   readonly torn?: TornTail;
 }
 
-/** What the log stands on: tests exchange it. */
+/** The file system and the lock that a log uses. Tests replace them. */
 export interface LogEnvironment {
   readonly files: Files;
   lock(directory: string): Promise<Lock>;
@@ -56,20 +69,23 @@ export interface LogEnvironment {
 
 export const realEnvironment: LogEnvironment = { files: realFiles, lock: lockDirectory };
 
-/** Opens the log in a directory of its own. Throws `LogError`, or an Error on an unsupported platform; nothing is then left open. */
+/**
+ * Opens the write-ahead log in a directory that holds nothing else, and recovers its records.
+ * @throws LogError, or an Error on an unsupported platform. Nothing is left open in that case.
+ */
 export const openLog = async <P extends Protocol>(
   directory: string,
   options: LogOptions,
-  ground: LogEnvironment = realEnvironment,
+  environment: LogEnvironment = realEnvironment,
 ): Promise<OpenedLog<P>> => {
-  if (ground === realEnvironment) requireSupportedPlatform("A node");
+  if (environment === realEnvironment) requireSupportedPlatform("A node");
   try {
-    return await lockAndOpen(directory, options, ground);
+    return await lockAndOpen(directory, options, environment);
   } catch (error) {
     throw asLogError(
       error,
       `The log in ${directory} cannot be opened`,
-      "See to the disk and to the rights on the directory.",
+      "Check the disk and the permissions of the directory.",
     );
   }
 };
@@ -80,14 +96,14 @@ const lockAndOpen = async <P extends Protocol>(
   { files, lock }: LogEnvironment,
 ): Promise<OpenedLog<P>> => {
   validateOptions(options);
-  // Looked at first, so that nothing is written where no log is wanted, and again under the lock.
+  // Check before locking, which writes to the directory. The check is repeated under the lock.
   await inspectDirectory(files, directory, options);
   if (options.initialise) await files.makeFolder(directory);
-  const held = await lock(directory);
+  const heldLock = await lock(directory);
   try {
-    return await openLocked(directory, options, files, held);
+    return await openLocked(directory, options, files, heldLock);
   } catch (error) {
-    await held.release().catch(() => {});
+    await heldLock.release().catch(() => {});
     throw error;
   }
 };
@@ -114,25 +130,32 @@ const openLocked = async <P extends Protocol>(
     options.reached?.(identity.incarnation),
   );
   const { aheadBytes = 0 } = options;
-  const place = {
+  const writerOptions = {
     files,
     directory,
     identity,
     aheadBytes,
     segmentBytes: Math.min(options.segmentBytes ?? DEFAULT_SEGMENT_BYTES, MAX_SEGMENT_BYTES),
   };
-  const log = createLog<P>(place, createSegmentWriter(place, sealed, tail), tail.lsn, peers, lock);
+  const log = createLog<P>(
+    writerOptions,
+    createSegmentWriter(writerOptions, sealed, tail),
+    tail.lsn,
+    peers,
+    lock,
+  );
   const durable: Durable<P> = { lsn: tail.lsn, records: records as readonly P["record"][] };
+  // Preallocated zeros are expected at the end, so they are not reported as a torn write.
   return torn && !(endsInZeros && aheadBytes > 0) ? { log, durable, torn } : { log, durable };
 };
 
 const DEFAULT_SEGMENT_BYTES = 1 << 24;
-/** A segment is read as a whole, and no buffer of Node 20 is longer than 4 GiB. */
+/** A segment is read into one buffer, and Node.js 20 limits a buffer to 4 GiB. */
 const MAX_SEGMENT_BYTES = 2 ** 31;
 
 interface DirectoryState {
   readonly listing: DirectoryListing;
-  /** None in a directory that is to be initialised. */
+  /** Missing if the directory is about to be initialised. */
   readonly identity?: LogIdentity;
 }
 
@@ -161,8 +184,8 @@ const alreadyInitialisedError = (
 ): LogError =>
   new LogError(
     "already-initialised",
-    `${directory} already is that of node ${node} of cluster ${cluster}, incarnation ${incarnation}. Open it without asking for it ` +
-      "to be initialised: a service that always asks for that could not notice that it lost its disk.",
+    `${directory} is already initialised, for node ${node} of cluster ${cluster}, incarnation ${incarnation}. ` +
+      "Start without initialising: a service that always initialises cannot notice a lost disk.",
     { file: directory },
   );
 
@@ -174,12 +197,11 @@ const notInitialisedError = (
   new LogError(
     "not-initialised",
     segments.length === 0
-      ? `${directory} holds no log. If node ${node} of cluster ${cluster} never ran before, have the directory initialised. If it ` +
-          "did, its disk was lost or another one is mounted: bring the directory back. An empty disk must not " +
-          "take the node's place just so, since it has forgotten what the node promised; with --replace it catches up first, if the " +
-          "node's protocol can."
-      : `${directory} holds segments of a log, but no identity.json. If it was being initialised and that was interrupted, have it ` +
-          "initialised again. Otherwise somebody removed that file: bring it back.",
+      ? `${directory} holds no log. If node ${node} of cluster ${cluster} has never run, initialise the directory. ` +
+          "If it has run, its disk is lost or not mounted: restore the directory. The node must not simply start empty, " +
+          "because it would forget its promises. If its protocol supports it, --replace makes it catch up first."
+      : `${directory} holds segments of a log, but no identity.json. If its initialisation was interrupted, ` +
+          "initialise it again. Otherwise the file was deleted: restore it.",
     { file: directory },
   );
 
@@ -197,11 +219,11 @@ const validateOptions = ({
       "A log needs the names of its cluster, its node and its protocol.",
     );
   if (!Number.isSafeInteger(version))
-    throw new LogError("misuse", `A protocol's version is a whole number, not ${version}.`);
+    throw new LogError("misuse", `version is ${version}; expected a whole number.`);
   if (!Number.isSafeInteger(segmentBytes) || segmentBytes < 1)
     throw new LogError(
       "misuse",
-      `The bytes of a segment are a whole number from 1, not ${segmentBytes}.`,
+      `segmentBytes is ${segmentBytes}; expected a whole number from 1.`,
     );
   if (!Number.isSafeInteger(aheadBytes) || aheadBytes < 0)
     throw new LogError("misuse", `aheadBytes is ${aheadBytes}; expected a whole number from 0.`);

@@ -1,15 +1,17 @@
-// What one segment holds, and how it ends.
+// Reads the frames of one segment, and decides whether a bad frame is torn or corrupt.
 //
-// A frame that cannot be read is either torn (its batch was being written when the machine stopped, and nobody was told that it
-// was durable) or corrupt (it was on disk, and is not any more). It is corrupt if anything valid follows it, and this is how
-// that is decided: a frame is written only after the one before it was synced, and one at a time, so the header of a later frame
-// proves that this one was on disk. A header is looked for at every byte after the start of the bad frame, whose own length
-// cannot be trusted. It needs no chain to be believed: its checksum starts from the segment's salt. The header is enough; its
-// records may be torn themselves. And however the pages of one batch were reordered on their way to the disk, no page of a later
-// one can be there, so a crash never looks like corruption. A tail of zeros, which a file system leaves that grew the file
-// before it wrote the data, has no header in it, and is torn.
+// A torn frame was being written when the machine stopped, and was never acknowledged. A corrupt
+// frame was durable and has been damaged since. Frames are written one at a time, each after the
+// previous one was synced. So a valid header anywhere after a bad frame proves that the bad frame
+// was durable, and is corrupt. However the pages of one batch were reordered on their way to the
+// disk, no page of a later batch can be there, so a crash never looks like corruption.
 //
-// What this cannot tell: the last frame of all may have been durable and have rotted since. That looks torn.
+// The search tries every offset, because the bad frame's length cannot be trusted. A header needs
+// no chain to be believed, since its checksum is seeded with the segment's salt, and its own
+// records may be torn. A tail of zeros, left by a file system that grew the file before it wrote
+// the data, contains no header and counts as torn.
+//
+// Limit: if the very last frame was durable and has decayed since, it looks torn.
 import type { Lsn } from "../core.ts";
 import { formatChecksum } from "../crc32c.ts";
 import { decodeRecords, FRAME_HEADER_BYTES, readFrameHeader, readFramePayload } from "./frame.ts";
@@ -21,11 +23,11 @@ export interface SegmentContents {
   readonly lastLsn: Lsn;
   /** The checksum of the last frame, in this segment or before it. */
   readonly sum: number;
-  /** Where the last frame starts; nothing if there is none. */
+  /** The offset of the last frame, if there is any. */
   readonly lastFrame?: number;
-  /** Where the last frame ends; that of the header if there is none. */
+  /** The offset after the last valid frame, or after the header if there is none. */
   readonly end: number;
-  /** Why there is more in the file than that. */
+  /** Describes what follows `end`. `whole` means that nothing does. */
   readonly ending: SegmentEnding;
 }
 
@@ -34,7 +36,7 @@ export type SegmentEnding =
   | { readonly kind: "torn"; readonly why: string }
   | { readonly kind: "corrupt"; readonly why: string };
 
-/** Reads the frames of a segment up to the first that is not as it must be. */
+/** Reads the frames of a segment, up to the first invalid one. */
 export const readSegment = (
   bytes: Buffer,
   { firstLsn, previous, salt, size }: SegmentHeader,
@@ -73,14 +75,14 @@ type FrameResult =
 
 const readFrame = (
   bytes: Buffer,
-  at: number,
+  offset: number,
   salt: number,
   lsn: Lsn,
   previous: number,
 ): FrameResult => {
-  const header = readFrameHeader(bytes, at, salt);
-  if (!header) return classifyBadFrame(bytes, at, salt, "no valid header of a frame");
-  // A valid frame in the wrong place was never left there by a crash.
+  const header = readFrameHeader(bytes, offset, salt);
+  if (!header) return classifyBadFrame(bytes, offset, salt, "no valid frame header");
+  // A crash cannot leave a valid frame in the wrong position.
   if (header.firstLsn !== lsn)
     return { kind: "corrupt", why: `a frame that starts with record ${header.firstLsn}` };
   if (header.previous !== previous)
@@ -88,22 +90,32 @@ const readFrame = (
       kind: "corrupt",
       why: `a frame that followed one with checksum ${formatChecksum(header.previous)}`,
     };
-  const payload = readFramePayload(bytes, at, header, salt);
+  const payload = readFramePayload(bytes, offset, header, salt);
   if (!payload)
     return classifyBadFrame(
       bytes,
-      at,
+      offset,
       salt,
-      "records whose checksum is wrong, or that the file ends within",
+      "records that are truncated or have a wrong checksum",
     );
   const records = tryDecodeRecords(payload);
   if (records?.length !== header.count)
-    return { kind: "corrupt", why: "a right checksum over bytes that are not its records" };
-  return { kind: "frame", records, sum: header.sum, end: at + FRAME_HEADER_BYTES + header.length };
+    return { kind: "corrupt", why: "a frame with a valid checksum but invalid records" };
+  return {
+    kind: "frame",
+    records,
+    sum: header.sum,
+    end: offset + FRAME_HEADER_BYTES + header.length,
+  };
 };
 
-const classifyBadFrame = (bytes: Buffer, at: number, salt: number, why: string): SegmentEnding => {
-  for (let later = at + 1; later + FRAME_HEADER_BYTES <= bytes.length; later++)
+const classifyBadFrame = (
+  bytes: Buffer,
+  offset: number,
+  salt: number,
+  why: string,
+): SegmentEnding => {
+  for (let later = offset + 1; later + FRAME_HEADER_BYTES <= bytes.length; later++)
     if (readFrameHeader(bytes, later, salt))
       return {
         kind: "corrupt",

@@ -1,32 +1,33 @@
+// Implements the log's `Files` interface on the real file system.
 import { constants, write } from "node:fs";
 import { type FileHandle, mkdir, open, readdir, rename, stat, unlink } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
 import { promisify } from "node:util";
 import type { Files, OpenFile } from "./files.ts";
 
-/** What it takes: of a file system, or of a test. */
+/** The operations that `makeFolder` needs. Tests replace them. */
 export interface FolderOperations {
   exists(folder: string): Promise<boolean>;
   make(folder: string): Promise<void>;
-  /** May be refused with EACCES or EPERM where whoever made the folder lets others only pass through. */
+  /** May fail with EACCES or EPERM on a folder that this process can only pass through. */
   sync(folder: string): Promise<void>;
 }
 
 /**
- * The folder is there when done, with those above it, and on disk. Each is on disk before the next is made in it: so an attempt that
- * was interrupted leaves at most the lowest that is there not on disk, and the next attempt sees to that.
+ * Creates a folder and its parents durably. Each is synced before the next is created in it. So an
+ * interrupted attempt leaves at most the deepest folder unsynced, and the next attempt syncs it.
  */
 export const makeFolder = async (folder: string, folders: FolderOperations): Promise<void> => {
   const path = resolve(folder);
-  const above = dirname(path);
-  if (above === path) return;
+  const parent = dirname(path);
+  if (parent === path) return;
   const isNew = !(await folders.exists(path));
   if (isNew) {
-    await makeFolder(above, folders);
+    await makeFolder(parent, folders);
     await folders.make(path);
   }
-  // A folder is an entry in the one above it, which is what has to reach the disk.
-  await folders.sync(above).catch((error: NodeJS.ErrnoException) => {
+  // A folder is an entry in its parent, so the parent is what must be synced.
+  await folders.sync(parent).catch((error: NodeJS.ErrnoException) => {
     if (isNew || !["EACCES", "EPERM"].includes(error.code ?? "")) throw error;
   });
 };
@@ -35,8 +36,8 @@ const { O_CREAT, O_DSYNC, O_RDWR, O_TRUNC, O_WRONLY } = constants;
 const FLAGS = { new: O_WRONLY | O_CREAT | O_TRUNC, existing: O_RDWR };
 
 /**
- * On Linux a write to a file opened with O_DSYNC is a write and an fdatasync in one call (open(2)), which saves a trip to the thread pool.
- * On macOS it stops short of the disk.
+ * On Linux, a write with O_DSYNC includes an fdatasync (see open(2)), which saves a trip to the
+ * thread pool. On macOS, O_DSYNC does not flush the drive's cache.
  */
 const WRITES_SYNC = process.platform === "linux";
 const writeAt = promisify(write);
@@ -59,21 +60,21 @@ export const realFiles: Files = {
   makeFolder: (folder) =>
     makeFolder(folder, {
       exists: async (path) => (await undefinedIfMissing(stat(path))) !== undefined,
-      // Another process may make it at the same time.
+      // `recursive` tolerates another process that creates the folder at the same time.
       make: async (path) => void (await mkdir(path, { recursive: true })),
       sync: realFiles.syncFolder,
     }),
 };
 
-/** In pieces, since Node reads at most 2 GiB at a time. */
-export const readWhole = async (path: string, mostBytes = 2 ** 30): Promise<Uint8Array> => {
+/** Reads a file in chunks, because Node.js reads at most 2 GiB in one call. */
+export const readWhole = async (path: string, chunkBytes = 2 ** 30): Promise<Uint8Array> => {
   const handle = await open(path, "r");
   try {
     const { size } = await handle.stat();
     const bytes = Buffer.allocUnsafeSlow(size);
     let done = 0;
     while (done < size) {
-      const { bytesRead } = await handle.read(bytes, done, Math.min(size - done, mostBytes), done);
+      const { bytesRead } = await handle.read(bytes, done, Math.min(size - done, chunkBytes), done);
       if (bytesRead === 0) break;
       done += bytesRead;
     }
@@ -83,7 +84,7 @@ export const readWhole = async (path: string, mostBytes = 2 ** 30): Promise<Uint
   }
 };
 
-/** One call may write only a part, for example when the disk is nearly full. Then the next call reports why. */
+/** Repeats short writes, as on a nearly full disk, so that the next call reports the cause. */
 export const writeFully = async (
   handle: FileHandle,
   bytes: Uint8Array,
@@ -99,14 +100,14 @@ export const writeFully = async (
     );
     if (bytesWritten === 0)
       throw new Error(
-        `nothing of ${bytes.length - done} bytes could be written at byte ${offset + done}`,
+        `could not write any of ${bytes.length - done} bytes at offset ${offset + done}`,
       );
     done += bytesWritten;
   }
 };
 
 const wrapHandle = (handle: FileHandle): OpenFile => {
-  /** At first the file may hold what another process wrote and never synced. */
+  /** False at first, because the file may hold another process's unsynced writes. */
   let isSynced = false;
   return {
     write: async (bytes, offset) => {
@@ -117,7 +118,7 @@ const wrapHandle = (handle: FileHandle): OpenFile => {
       isSynced = false;
       return handle.truncate(size);
     },
-    // On macOS libuv asks for F_FULLFSYNC here, since fdatasync there stops short of the disk.
+    // On macOS, libuv uses F_FULLFSYNC here, because fdatasync does not flush the drive's cache.
     sync: async () => {
       if (!isSynced) await handle.datasync();
       isSynced = true;
@@ -126,8 +127,8 @@ const wrapHandle = (handle: FileHandle): OpenFile => {
   };
 };
 
-const undefinedIfMissing = <T>(found: Promise<T>): Promise<T | undefined> =>
-  found.catch((error: NodeJS.ErrnoException) => {
+const undefinedIfMissing = <T>(operation: Promise<T>): Promise<T | undefined> =>
+  operation.catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return undefined;
     throw error;
   });

@@ -1,5 +1,5 @@
-// What a directory holds when a process starts: the records of its segments, one after the other, and a tail that can be written
-// to. Anything that a crash can leave behind is repaired; anything else is refused.
+// Recovers a log at startup: reads all segments in order, and opens the last one for writing.
+// Anything that a crash can leave behind is repaired. Any other damage is an error.
 import type { Lsn } from "../core.ts";
 import { formatChecksum } from "../crc32c.ts";
 import type { DirectoryListing } from "./directory.ts";
@@ -11,27 +11,28 @@ import { readSegment, type SegmentContents } from "./read-segment.ts";
 import type { Segment, TailSegment } from "./segment.ts";
 import { readSegmentHeader, type SegmentHeader } from "./segment.ts";
 
-/** What was cut off the end of the log: a batch that was being written when the process or the machine stopped. */
+/** A batch that was being written when the process or machine stopped, and has been removed. */
 export interface TornTail {
   readonly file: string;
-  /** In bytes: the file now ends here. */
+  /** The byte offset at which the file now ends. */
   readonly offset: number;
-  /** How many went. */
+  /** The number of bytes removed. */
   readonly bytes: number;
-  /** What was found there. */
+  /** Describes what was found at that offset. */
   readonly why: string;
 }
 
 export interface RecoveredLog {
   readonly records: readonly unknown[];
-  /** Those before the tail, oldest first. */
+  /** The segments before the tail, oldest first. */
   readonly sealed: readonly Segment[];
   readonly tail: TailSegment;
   readonly torn?: TornTail;
-  /** Whether all that was cut off was zeros. */
+  /** Whether the removed bytes were all zeros. */
   readonly endsInZeros?: boolean;
 }
 
+/** `reached` is the record up to which this log is known to have been durable. */
 export const recover = async (
   files: Files,
   directory: string,
@@ -44,31 +45,31 @@ export const recover = async (
   if (!last)
     throw new LogError(
       "corrupt",
-      `${directory} holds no segment of the log it says it holds. ${REPLACE_ADVICE}`,
+      `${directory} was initialised, but holds no segment. ${REPLACE_ADVICE}`,
       { file: directory },
     );
   const next = (await readDiscarded(files, directory)) + 1;
   const [{ path, firstLsn }] = listing.segments;
   if (firstLsn > next) throw missingRecordsError(path, next, firstLsn - 1);
-  // A name that can be seen need not be on disk yet.
+  // A directory entry that is visible may not be durable yet.
   await files.syncFolder(directory);
   const records: unknown[] = [];
-  let before: SegmentContents | undefined;
+  let previous: SegmentContents | undefined;
   for (const segment of sealed) {
-    const { contents } = await loadSegment(files, segment, identity, before);
+    const { contents } = await loadSegment(files, segment, identity, previous);
     if (contents.ending.kind !== "whole")
       throw damagedFrameError(segment, contents, contents.ending.why);
     for (const record of contents.records) records.push(record);
-    before = contents;
+    previous = contents;
   }
-  const { bytes, header, contents } = await loadSegment(files, last, identity, before);
+  const { bytes, header, contents } = await loadSegment(files, last, identity, previous);
   if (contents.ending.kind === "corrupt")
     throw damagedFrameError(last, contents, contents.ending.why);
   if (contents.lastLsn < reached)
     throw new LogError(
       "corrupt",
-      `${last.path} ends with record ${contents.lastLsn}, though records up to ${reached} were on disk: it was cut, or is an older ` +
-        `copy. ${REPLACE_ADVICE}`,
+      `${last.path} ends with record ${contents.lastLsn}, though records up to ${reached} were on disk: it was truncated, ` +
+        `or is an older copy. ${REPLACE_ADVICE}`,
       { file: last.path, offset: contents.end },
     );
   for (const record of contents.records) records.push(record);
@@ -99,7 +100,7 @@ const loadSegment = async (
   files: Files,
   segment: Segment,
   identity: LogIdentity,
-  before: SegmentContents | undefined,
+  previous: SegmentContents | undefined,
 ): Promise<LoadedSegment> => {
   const found = await files.read(segment.path);
   if (!found)
@@ -117,7 +118,7 @@ const loadSegment = async (
     );
   if ("format" in header) throw unknownFormatError(segment, header.format);
   requireMatchingHeader(segment, header, identity);
-  requireContiguous(segment, header, before);
+  requireContiguous(segment, header, previous);
   return { bytes, header, contents: readSegment(bytes, header) };
 };
 
@@ -127,12 +128,12 @@ const requireMatchingHeader = (
   identity: LogIdentity,
 ): void => {
   for (const field of ["cluster", "node", "protocol", "version", "incarnation"] as const) {
-    const said = header.identity[field];
-    if (said !== identity[field])
+    const actual = header.identity[field];
+    if (actual !== identity[field])
       throw new LogError(
         "other-identity",
-        `${path} is a segment of another ${field}: ${JSON.stringify(said)}, not ${JSON.stringify(identity[field])}, which the ` +
-          "directory belongs to. Somebody put it there: move it to where it belongs, and bring this directory's own segments back.",
+        `${path} is a segment of another ${field}: ${JSON.stringify(actual)}, but this directory belongs to ` +
+          `${JSON.stringify(identity[field])}. Move the segment to where it belongs, and restore this directory's own segments.`,
         { file: path, offset: 0 },
       );
   }
@@ -140,7 +141,7 @@ const requireMatchingHeader = (
     throw corruptionError(
       path,
       0,
-      `a header that says record ${firstLsn}, as the file's name does`,
+      `a header for record ${firstLsn}, to match the file name`,
       `record ${header.firstLsn}`,
     );
 };
@@ -148,10 +149,10 @@ const requireMatchingHeader = (
 const requireContiguous = (
   { path }: Segment,
   header: SegmentHeader,
-  before: SegmentContents | undefined,
+  previous: SegmentContents | undefined,
 ): void => {
-  if (!before) return;
-  const next = before.lastLsn + 1;
+  if (!previous) return;
+  const next = previous.lastLsn + 1;
   if (header.firstLsn > next) throw missingRecordsError(path, next, header.firstLsn - 1);
   if (header.firstLsn < next)
     throw corruptionError(
@@ -160,19 +161,20 @@ const requireContiguous = (
       `a segment that starts with record ${next}`,
       `record ${header.firstLsn}`,
     );
-  if (header.previous !== before.sum)
+  if (header.previous !== previous.sum)
     throw corruptionError(
       path,
       0,
-      `a segment after a frame with checksum ${formatChecksum(before.sum)}`,
+      `a segment after a frame with checksum ${formatChecksum(previous.sum)}`,
       `one that followed ${formatChecksum(header.previous)}`,
     );
 };
 
 /**
- * Cuts off what is torn, and writes the last frame once more where it is. Its process may have had an error from fdatasync and
- * stopped: then the file system shows the frame, out of its cache, but counts it as written, and another fdatasync would do
- * nothing (Rebello et al., "Can Applications Recover from fsync Failures?", 2020). Frames before it were synced without error.
+ * Truncates a torn tail, and rewrites the last frame in place. The previous process may have
+ * stopped on an fdatasync error. The file system then serves that frame from its cache but marks it
+ * clean, so another fdatasync would do nothing (Rebello et al., "Can Applications Recover from
+ * fsync Failures?", 2020). All earlier frames were synced without error.
  */
 const openTail = async (
   files: Files,
@@ -203,9 +205,9 @@ const openTail = async (
 };
 
 const REPLACE_ADVICE =
-  "What this node had on disk is lost, so it must not start from what is left: it would break the promises it made. Keep the " +
-  "directory as it is to look into it, and start the node on an empty one with --replace, if its protocol can catch up. Do not put an older copy in " +
-  "its place: that has forgotten what the node did since.";
+  "This node has lost data and must not start from what is left, because it could break promises that it made. " +
+  "Keep the directory for investigation. If the protocol supports it, start the node on an empty directory with --replace. " +
+  "Do not restore an older copy, which lacks what the node did since.";
 
 const damagedFrameError = (
   { path }: Segment,
@@ -239,6 +241,6 @@ const unknownFormatError = ({ path }: Segment, format: number): LogError =>
 const missingRecordsError = (file: string, from: Lsn, to: Lsn): LogError =>
   new LogError(
     "corrupt",
-    `Records ${from} to ${to} are missing: a segment before ${file} is gone, or lost its end. ${REPLACE_ADVICE}`,
+    `Records ${from} to ${to} are missing: a segment before ${file} was deleted or truncated. ${REPLACE_ADVICE}`,
     { file },
   );

@@ -1,3 +1,9 @@
+// A segment is one file of the log. Its frames follow this header:
+//
+//
+//   8 bytes "quorate\n" | u32 format | u32 length of the identity | u32 salt
+//   | u64 LSN of the first record | u32 checksum of the previous frame
+//   | the identity in MessagePack | u32 checksum of all the above
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import type { Lsn } from "../core.ts";
@@ -5,10 +11,6 @@ import { checksum, formatChecksum } from "../crc32c.ts";
 import { pack, unpack } from "../msgpack.ts";
 import { type Files, type OpenFile, UNFINISHED_SUFFIX } from "./files.ts";
 import type { LogIdentity } from "./metadata.ts";
-
-// A segment is one file of the log. It starts with
-//   8 bytes "quorate\n" | u32 format | u32 length of the identity | u32 salt | u64 number of the first record
-//   | u32 checksum of the frame before | the identity as MessagePack | u32 checksum of all that
 
 const MAGIC = Buffer.from("quorate\n");
 const FORMAT = 1;
@@ -21,7 +23,7 @@ export interface SegmentHeader {
   /** The checksum of the last frame before this segment; 0 if there was none. */
   readonly previous: number;
   readonly salt: number;
-  /** In bytes: here the first frame starts. */
+  /** The size of the header in bytes, which is the offset of the first frame. */
   readonly size: number;
 }
 
@@ -44,22 +46,24 @@ export const createSegmentHeader = (
   return [{ identity, firstLsn, previous, salt, size: bytes.length }, bytes];
 };
 
-/** A whole header of a format that this version of the library does not know. */
+/** An intact header in a format that this version of the library does not know. */
 export interface UnknownFormat {
   readonly format: number;
 }
 
-/** The header of a segment, or what is wrong with it. In every format it starts and ends alike. */
+/**
+ * Returns the header, or a string that describes the damage. All formats share the magic bytes, the
+ * length field and the final checksum, so an unknown format can be told from damage.
+ */
 export const readSegmentHeader = (bytes: Buffer): SegmentHeader | UnknownFormat | string => {
-  if (bytes.length < FIXED_HEADER_BYTES + 4)
-    return `${bytes.length} bytes, fewer than a header has`;
-  if (!bytes.subarray(0, MAGIC.length).equals(MAGIC)) return "other first bytes";
+  if (bytes.length < FIXED_HEADER_BYTES + 4) return `${bytes.length} bytes, too few for a header`;
+  if (!bytes.subarray(0, MAGIC.length).equals(MAGIC)) return "a file that is not a segment";
   const end = FIXED_HEADER_BYTES + bytes.readUInt32BE(12);
-  if (end + 4 > bytes.length) return "a header that the file ends within";
-  const said = bytes.readUInt32BE(end);
-  const found = checksum(bytes.subarray(0, end));
-  if (said !== found)
-    return `a header with checksum ${formatChecksum(said)}, whose bytes have ${formatChecksum(found)}`;
+  if (end + 4 > bytes.length) return "a truncated header";
+  const declared = bytes.readUInt32BE(end);
+  const actual = checksum(bytes.subarray(0, end));
+  if (declared !== actual)
+    return `a header with checksum ${formatChecksum(declared)}, but its bytes give ${formatChecksum(actual)}`;
   const format = bytes.readUInt32BE(8);
   if (format !== FORMAT) return { format };
   return {
@@ -77,11 +81,11 @@ export interface Segment {
   readonly firstLsn: Lsn;
 }
 
-/** The last segment, which is written to. */
+/** The last segment, to which frames are appended. */
 export interface TailSegment extends Segment {
   readonly file: OpenFile;
   readonly salt: number;
-  /** In bytes: the next frame goes here. */
+  /** The offset of the next frame. */
   readonly size: number;
   /** Whether it holds a frame. */
   readonly used: boolean;
@@ -95,15 +99,15 @@ const SEGMENT_NAME = /^segment-(\d{16})\.wal$/;
 
 const segmentName = (firstLsn: Lsn): string => `segment-${String(firstLsn).padStart(16, "0")}.wal`;
 
-/** The number of the first record of the segment with this name; nothing if it is no segment's name. */
+/** Returns the LSN in a segment's file name, or undefined for any other name. */
 export const parseSegmentName = (name: string): Lsn | undefined => {
   const digits = SEGMENT_NAME.exec(name)?.[1];
   return digits === undefined ? undefined : Number(digits);
 };
 
 /**
- * A new segment, on disk when done. It gets its name only once its header is on disk, so a segment whose header cannot be read was
- * not left by a crash.
+ * Durably creates the segment that follows record `lsn`. The file gets its final name only after
+ * its header is synced, so a crash never leaves a segment with an unreadable header.
  */
 export const createSegment = async (
   files: Files,

@@ -1,5 +1,7 @@
-// Moves a log into a folder inside its directory, which may be a mount point, and begins one that takes its place. Nothing is deleted.
-// The folder gets its final name last, so that the next start finishes what a crash has interrupted.
+// Moves a stale log aside, and starts a replacement log in its directory. Nothing is deleted.
+//
+// The old files go into a subfolder, because the directory itself may be a mount point. That
+// subfolder gets its final name last, so the next start can finish an interrupted move.
 import { basename, join } from "node:path";
 import { type DirectoryListing, initialiseDirectory, listDirectory } from "./directory.ts";
 import type { Files } from "./files.ts";
@@ -16,27 +18,27 @@ import type { LogEnvironment } from "./open-log.ts";
 
 const STAGING_FOLDER = ".old-unfinished";
 
-/** What is wrong with the directory is for the log to say. */
+/** Whether a crash interrupted `setAside`. Errors are left for `openLog` to report. */
 export const isSetAsideUnfinished = async (
   directory: string,
   { files }: LogEnvironment,
 ): Promise<boolean> =>
   (await files.list(directory).catch(() => undefined))?.includes(STAGING_FOLDER) ?? false;
 
-/** Gives the folder that holds the old log. Throws `LogError`. */
+/** Returns the folder that now holds the old log. @throws LogError */
 export const setAside = async (
   directory: string,
   owner: LogOwner,
   { files, lock }: LogEnvironment,
 ): Promise<string> => {
   try {
-    const held = await lock(directory);
-    return await moveAndReinitialise(files, directory, owner).finally(() => held.release());
+    const heldLock = await lock(directory);
+    return await moveAndReinitialise(files, directory, owner).finally(() => heldLock.release());
   } catch (error) {
     throw asLogError(
       error,
       `The log in ${directory} cannot be set aside`,
-      "See to the disk, and start the node again.",
+      "Check the disk, and start the node again.",
     );
   }
 };
@@ -46,37 +48,37 @@ const moveAndReinitialise = async (
   directory: string,
   owner: LogOwner,
 ): Promise<string> => {
-  const moving = join(directory, STAGING_FOLDER);
-  const listed = async () => (await listDirectory(files, directory)) as DirectoryListing;
+  const staging = join(directory, STAGING_FOLDER);
+  const list = async () => (await listDirectory(files, directory)) as DirectoryListing;
   const move = async (names: readonly string[]): Promise<void> => {
     for (const name of (await files.list(directory)) ?? [])
-      if (names.includes(name)) await files.rename(join(directory, name), join(moving, name));
-    await files.syncFolder(moving);
+      if (names.includes(name)) await files.rename(join(directory, name), join(staging, name));
+    await files.syncFolder(staging);
     await files.syncFolder(directory);
   };
 
-  const moved = await readIdentity(files, moving);
-  const old = moved ?? (await readIdentity(files, directory));
+  const stagedIdentity = await readIdentity(files, staging);
+  const old = stagedIdentity ?? (await readIdentity(files, directory));
   if (!old)
     throw new LogError(
       "corrupt",
-      `Neither ${directory} nor ${moving} holds ${IDENTITY_FILE}. Bring it back.`,
+      `Neither ${directory} nor ${staging} holds ${IDENTITY_FILE}. Restore that file.`,
     );
   requireOwner(directory, old, owner);
-  await files.makeFolder(moving);
-  // The identity goes last: once it has gone, what the directory holds belongs to the new log.
-  if (!moved)
+  await files.makeFolder(staging);
+  // The identity moves last. From then on, any file in the directory belongs to the new log.
+  if (!stagedIdentity)
     await move([
       PEERS_FILE,
       DISCARDED_FILE,
-      ...(await listed()).segments.map(({ path }) => basename(path)),
+      ...(await list()).segments.map(({ path }) => basename(path)),
     ]);
-  await move(moved ? [] : [IDENTITY_FILE]);
+  await move(stagedIdentity ? [] : [IDENTITY_FILE]);
   const next =
     (await readIdentity(files, directory)) ??
-    (await initialiseDirectory(files, directory, { ...owner, replace: true }, await listed()));
+    (await initialiseDirectory(files, directory, { ...owner, replace: true }, await list()));
   const folder = join(directory, `.old-before-${next.incarnation}`);
-  await files.rename(moving, folder);
+  await files.rename(staging, folder);
   await files.syncFolder(directory);
   return folder;
 };

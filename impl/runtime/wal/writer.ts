@@ -1,3 +1,5 @@
+// Appends frames to the last segment, starts a new segment when that is full, and deletes discarded
+// segments.
 import type { Lsn } from "../core.ts";
 import type { Files } from "./files.ts";
 import { encodeLogFrame, FRAME_HEADER_BYTES } from "./frame.ts";
@@ -5,13 +7,13 @@ import type { LogIdentity } from "./metadata.ts";
 import { writeDiscarded } from "./metadata.ts";
 import { createSegment, type Segment, type TailSegment } from "./segment.ts";
 
-/** Writes to the segments of a log: one call at a time, and none after one that failed. */
+/** Calls must not overlap, and none may follow one that failed. */
 export interface SegmentWriter {
-  /** One frame of these records, on disk when done: returns the number of the last. */
+  /** Writes the records as one frame and syncs it. Returns the number of the last record. */
   write(records: readonly Uint8Array[]): Promise<Lsn>;
-  /** Deletes the segments that hold no record after this one; never the last segment. */
+  /** Deletes the segments that hold no record after `upTo`, except the last segment. */
   discard(upTo: Lsn): Promise<void>;
-  /** Cuts off the zeros that were written ahead. */
+  /** Removes the preallocated zeros. */
   trim?(): Promise<void>;
   close(): Promise<void>;
 }
@@ -20,24 +22,26 @@ export interface WriterOptions {
   readonly files: Files;
   readonly directory: string;
   readonly identity: LogIdentity;
-  /** A segment that would become longer than this is followed by another. */
+  /** The size at which a new segment is started. */
   readonly segmentBytes: number;
   /** See `LogOptions`. */
   readonly aheadBytes?: number;
 }
 
-/** Zeros are written for so many more frames of the same length, and not if there is room for only a few. */
-const [MAX_PREALLOCATED_FRAMES, MIN_PREALLOCATED_FRAMES] = [256, 4];
+/** Zeros are preallocated for up to this many more frames of the current size. */
+const MAX_PREALLOCATED_FRAMES = 256;
+/** Nothing is preallocated if fewer frames than this would fit. */
+const MIN_PREALLOCATED_FRAMES = 4;
 
 export const createSegmentWriter = (
-  place: WriterOptions,
+  options: WriterOptions,
   sealed: readonly Segment[],
   last: TailSegment,
 ): SegmentWriter => {
-  const { files, directory, identity, segmentBytes, aheadBytes = 0 } = place;
-  const before = [...sealed];
+  const { files, directory, identity, segmentBytes, aheadBytes = 0 } = options;
+  const older = [...sealed];
   let tail = last;
-  /** Bytes of zeros behind the last frame. */
+  /** The number of preallocated bytes after the last frame. */
   let zeros = 0;
 
   const withZeros = (frame: Buffer): Buffer => {
@@ -61,10 +65,10 @@ export const createSegmentWriter = (
 
   const roll = async (): Promise<void> => {
     await trim();
-    // All of the old one is on disk, since every frame is synced: so no segment but the last can have a torn tail.
+    // Every frame of the old segment is synced, so only the last segment can have a torn tail.
     const next = await createSegment(files, directory, identity, tail.lsn, tail.sum);
     await tail.file.close();
-    before.push({ path: tail.path, firstLsn: tail.firstLsn });
+    older.push({ path: tail.path, firstLsn: tail.firstLsn });
     tail = next;
   };
 
@@ -89,15 +93,15 @@ export const createSegmentWriter = (
       return tail.lsn;
     },
     discard: async (upTo) => {
-      const all = [...before, tail];
-      const kept = all.findLastIndex(({ firstLsn }) => firstLsn <= upTo + 1);
-      if (kept < 1) return;
-      await writeDiscarded(files, directory, all[kept].firstLsn - 1);
-      for (const { path } of all.slice(0, kept)) {
+      const all = [...older, tail];
+      const firstKept = all.findLastIndex(({ firstLsn }) => firstLsn <= upTo + 1);
+      if (firstKept < 1) return;
+      await writeDiscarded(files, directory, all[firstKept].firstLsn - 1);
+      for (const { path } of all.slice(0, firstKept)) {
         await files.remove(path);
-        // Before the next one goes: were they to vanish in another order, a gap would be left in the middle.
+        // Sync each removal. If they reached the disk out of order, a crash could leave a gap.
         await files.syncFolder(directory);
-        before.shift();
+        older.shift();
       }
     },
     trim,
