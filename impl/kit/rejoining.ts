@@ -19,7 +19,7 @@ export interface Keyed {
 
 /**
  * Returns the messages, records and timers that `rejoining` needs in a protocol's schema. `key` is
- * the type of a key, and `register` that of one register as it is sent.
+ * the type of a key, and `register` that of one register in a message.
  */
 export const rejoiningWords = <T extends Keyed>(key: z.ZodString, register: z.ZodType<T>) => ({
   messages: {

@@ -1,5 +1,5 @@
 // Runs a protocol's handlers on one input, and enforces the rules that all protocols share:
-// - A record is applied to the state as soon as it is appended.
+// - A record is applied to the state when it is appended.
 // - A message or reply waits until the records before it are on disk.
 // - A repeated request is served only once.
 // - A log that grows too long is compacted into a checkpoint.

@@ -82,8 +82,8 @@ type MachineDeclaration<Q extends Variants, A extends Variants, S> = Omit<
   Partial<Pick<StateMachine<Q, A, S>, "reads">>;
 
 /**
- * Declares a state machine. `raft(replicated({ … }))` runs it on several nodes. If its state is not
- * plain data (a Map, for example), pass `snapshot` to convert it.
+ * Declares a state machine. `raft(replicated({ … }))` runs it on several nodes. If its state is
+ * not plain data (a Map, for example), pass `snapshot` to convert it.
  */
 export const replicated = <const Q extends Variants, const A extends Variants, S, Saved = never>({
   snapshot,

@@ -19,7 +19,7 @@ type IntervalMs = readonly [min: number, max: number];
 
 const DEFAULT_RETRY_MS: IntervalMs = [500, 1_000];
 
-/** What a node needs in order to forward requests. */
+/** The members that a node needs in order to forward requests. */
 export interface ForwardingNode {
   readonly state: {
     /** Null while no leader is known. */

@@ -5,7 +5,7 @@
 // once, forwarding.ts sends requests to the leader, cluster-commands.ts declares the membership
 // commands, and prototypes.ts repairs a loaded snapshot.
 
-import type { NodeId, Member as ClusterMember } from "../../runtime/core.ts";
+import type { Member as ClusterMember, NodeId } from "../../runtime/core.ts";
 import type { RequestId } from "../protocol.ts";
 import type { Tagged } from "../schema.ts";
 import { estimateSize } from "../values.ts";

@@ -32,13 +32,13 @@ export class Scheduler {
     if (heap.length === 0 || heap[0].at > until) return false;
     const [task] = heap;
     const last = heap.pop() as ScheduledTask;
-    if (heap.length > 0) this.siftDown(last);
+    if (heap.length > 0) this.moveDown(last);
     this.now = task.at;
     task.run();
     return true;
   }
 
-  private siftDown(task: ScheduledTask): void {
+  private moveDown(task: ScheduledTask): void {
     const { heap } = this;
     let i = 0;
     for (let child = 1; child < heap.length; child = 2 * i + 1) {

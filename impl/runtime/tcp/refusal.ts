@@ -24,7 +24,7 @@ const REFUSAL_CODES = [
 
 export type RefusalCode = (typeof REFUSAL_CODES)[number];
 
-/** The reason for closing a connection, as it is sent to the other side. */
+/** Tells the other side why its connection is being closed. */
 export interface Refusal {
   readonly code: RefusalCode;
   readonly why: string;

@@ -2,16 +2,16 @@
 // certificate from an authority that all nodes and clients of the cluster trust.
 import { readFileSync } from "node:fs";
 import {
-  createServer,
   connect as connectTcp,
+  createServer,
   type Server,
   type Socket,
   type TcpNetConnectOpts,
 } from "node:net";
 import {
+  connect as connectTls,
   createSecureContext,
   createServer as createSecureServer,
-  connect as connectTls,
 } from "node:tls";
 import type { Limits } from "./limits.ts";
 

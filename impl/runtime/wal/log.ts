@@ -1,6 +1,6 @@
 // An open write-ahead log. Its disk operations (writing a batch, discarding, updating the peers)
-// run strictly one at a time. Records that are appended during a sync form the next batch, so many
-// of them share one fdatasync.
+// run strictly one at a time. Records that are appended during a sync form the next batch, and
+// share one fdatasync.
 import type { Lsn, NodeId, Protocol } from "../core.ts";
 import { encodeRecord } from "./frame.ts";
 import type { Lock } from "./lock.ts";
