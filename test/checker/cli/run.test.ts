@@ -195,7 +195,7 @@ describe("a node's life", () => {
     ]);
     expect(await refusal(data, "--peers", "a=7001,b=7002")).toEqual([
       2,
-      expect.stringContaining("ran with a before, not with a,b"),
+      expect.stringContaining("was previously started with a, not with a,b"),
     ]);
     expect(await refusal(join(home, "b"), "--initialise", "--listen", address)).toEqual([
       2,

@@ -40,8 +40,8 @@ describe("who belongs to a cluster", () => {
       '--peers: "127.0.0.1:7001" is not a node; expected a list of id=host:port',
     ],
     [{ id: "a", peers: "a=7001," }, '--peers: "" is not a node'],
-    [{ id: "a", peers: "a=host" }, '--peers: a: "host" is no address; one is host:port'],
-    [{ id: "a", peers: "a=70001" }, '--peers: a: "70001" is no address'],
+    [{ id: "a", peers: "a=host" }, '--peers: a: "host" is not an address; use host:port'],
+    [{ id: "a", peers: "a=70001" }, '--peers: a: "70001" is not an address'],
     [{ id: "a", peers: "a=7001,a=7002" }, "--peers: a is listed twice"],
     [
       { id: "a", peers: "a=7001,b=127.0.0.1:7001" },
@@ -52,7 +52,7 @@ describe("who belongs to a cluster", () => {
       "--peers: the port of a is 0, which no other node can reach; port 0 is only for --listen",
     ],
     [{ id: "a", peers: "__proto__=7001" }, '--peers: "__proto__" is not a node name'],
-    [{ id: "a", listen: "nowhere" }, '--listen: "nowhere" is no address'],
+    [{ id: "a", listen: "nowhere" }, '--listen: "nowhere" is not an address'],
   ];
   for (const [flags, error] of wrong)
     test(error, () => expect(() => parseMembers(flags)).toThrow(error));

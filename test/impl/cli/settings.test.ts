@@ -19,7 +19,7 @@ test("what a node was first started with it must be started with again", () => {
   checkFixedSettings(data, presumed("abort"));
   saveSettings(data, presumed("abort"));
   checkFixedSettings(data, presumed("abort"));
-  const error = `--presumed: the node in ${data} ran with abort before, not with commit. It matters. Start it as before.`;
+  const error = `--presumed: the node in ${data} was previously started with abort, not with commit. It matters. Start it with the previous value.`;
   expect(() => checkFixedSettings(data, presumed("commit"))).toThrow(error);
   saveSettings(data, presumed("commit"));
   expect(() => checkFixedSettings(data, presumed("commit"))).toThrow(error);
@@ -38,7 +38,7 @@ test("what is kept is out of the log's way, and refused when it is spoilt", () =
   for (const spoilt of ["", "[", "[]", '{"--presumed":1}']) {
     writeFileSync(join(data, file), spoilt);
     expect(() => checkFixedSettings(data, presumed("abort")), spoilt).toThrow(
-      `${join(data, file)} does not say`,
+      `${join(data, file)} is damaged`,
     );
   }
 });

@@ -70,11 +70,13 @@ test("a node is not started among others than before", async () => {
   await node.close();
   const [a, b] = [await findFreeAddress(), await findFreeAddress()];
   await expect(start(casPaxos, { data, id: "a", peers: { a, b } })).rejects.toThrow(
-    `peers: the node in ${data} ran with a before, not with a,b. What a majority of those has stored need not be known`,
+    `peers: the node in ${data} was previously started with a, not with a,b. A majority of the new nodes might not have`,
   );
 });
 
 test("a name that is none of the nodes", async () => {
   const wrong = start(casPaxos, { id: "d", peers: { a: "127.0.0.1:1" }, data: "unused" });
-  await expect(wrong).rejects.toThrow("id: d is none of the nodes in `peers`: a");
+  await expect(wrong).rejects.toThrow(
+    "id: d is unknown; it must be one of the nodes in `peers`: a",
+  );
 });

@@ -20,17 +20,17 @@ describe("a core that is no function of its arguments is found out", () => {
     [
       "it edits its state",
       withStep((s) => ({ state: push(s, "x"), effects: [] })),
-      "changes what it was given",
+      "modified its arguments",
     ],
     [
       "it edits a message",
       withStep((s, i) => ({ state: rename(i, s), effects: [] })),
-      "changes what it was given",
+      "modified its arguments",
     ],
     [
       "it keeps a Map",
       withStep((s) => ({ state: { ...s, map: new Map() }, effects: [] })),
-      "state.map is a Map, which is no plain data",
+      "state.map is a Map, which is not plain data",
     ],
     [
       "it keeps a function",

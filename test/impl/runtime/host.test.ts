@@ -101,7 +101,7 @@ describe("what was discarded", () => {
     const down = crashHost(syncHost(driver, "a", request(booted, "write").host, 3).host, 3);
     expect(bootHost(driver, "a", down.disk, forgotten).host.core.seen).toEqual(records);
     expect(() => bootHost(driver, "a", down.disk, 3)).toThrow(
-      "Records up to 3 are not all discarded: 2 is the last.",
+      "Cannot boot without the records up to 3: only those up to 2 were discarded.",
     );
   });
 });
@@ -118,7 +118,7 @@ test("timers are armed, set anew, cancelled, and gone when they have fired", () 
   const fired = handleInput(driver, "a", booted.host, { kind: "timer", timer: "second" });
   expect(fired.host.timers).toEqual({ first: [10, 30] });
   expect(() => handleInput(driver, "a", fired.host, { kind: "timer", timer: "second" })).toThrow(
-    'Node a has no timer "second"; armed are: first.',
+    'Node a has no timer "second". Armed timers: first.',
   );
   expect(request(fired, "stop").host.timers).toEqual({});
 });
@@ -130,17 +130,17 @@ test("a choice is answered before anything else happens", () => {
   const { host } = request(booted, "toss");
   expect(host.choice).toEqual({ label: "coin", of: 2 });
   expect(() => handleInput(driver, "a", host, { kind: "request", ...ask("toss") })).toThrow(
-    'waits for the choice "coin" of 2',
+    'is waiting for the choice "coin" among 2',
   );
-  expect(() => syncHost(driver, "a", host, 1)).toThrow('waits for the choice "coin"');
+  expect(() => syncHost(driver, "a", host, 1)).toThrow('is waiting for the choice "coin"');
   expect(() => handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow(
-    "waits for the choice",
+    "is waiting for the choice",
   );
   const chosen = handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 1 });
   expect(chosen.host).toMatchObject({ choice: undefined, core: { seen: ["do toss", "choice 1"] } });
   expect(() =>
     handleInput(driver, "a", chosen.host, { kind: "choice", label: "coin", index: 1 }),
-  ).toThrow("asked for no choice");
+  ).toThrow("but did not request one");
 });
 
 describe("effects that make no sense", () => {
@@ -148,12 +148,12 @@ describe("effects that make no sense", () => {
     [
       "a gap in the log",
       [append(2, "x")],
-      "`append` numbers its records from 2, but the log goes on at 1.",
+      "`append` numbers its records from 2, but the next record of the log is 1.",
     ],
     [
       "the same number twice",
       [append(1, "x"), append(1, "y")],
-      "numbers its records from 1, but the log goes on at 2.",
+      "numbers its records from 1, but the next record of the log is 2.",
     ],
     ["nothing to append", [append(1)], "`append` appends no record; leave the effect out."],
     [
@@ -167,11 +167,15 @@ describe("effects that make no sense", () => {
       "`reply` waits for record 1, but the last one appended before it is 0.",
     ],
     ["no position at all", [reply("x", Number.NaN)], "waits for record NaN"],
-    ["a stranger", [send("c", "x", 0)], '`send` goes to "c", who is none of the nodes a, b.'],
+    [
+      "a stranger",
+      [send("c", "x", 0)],
+      '`send` is addressed to unknown node "c"; the nodes are a, b.',
+    ],
     [
       "discarding too much",
       [append(1, "x"), { kind: "discard", upTo: 2, after: 1 }],
-      "discards up to 2, beyond its `after` 1",
+      "discards records up to 2, but `upTo` must not exceed `after`, which is 1",
     ],
     [
       "a strange interval",
@@ -187,7 +191,7 @@ describe("effects that make no sense", () => {
       ],
       'comes before the choice "a"',
     ],
-    ["no known kind", [{ kind: "wish" }], "`wish` is of no known kind"],
+    ["no known kind", [{ kind: "wish" }], "`wish` is not a known kind of effect"],
   ];
 
   test.each(impossible)("%s", (_, effects, message) => {
@@ -200,9 +204,11 @@ describe("effects that make no sense", () => {
     const { driver, booted, request } = node({ "do write": [append(1, "x")] });
     const { host } = request(booted, "write");
     expect(() => syncHost(driver, "a", host, 2)).toThrow(
-      "Node a cannot sync up to 2: pending are 1 to 1.",
+      "Node a cannot sync up to 2: the pending records are 1 to 1.",
     );
-    expect(() => crashHost(syncHost(driver, "a", host, 1).host, 0)).toThrow("not up to 0");
+    expect(() => crashHost(syncHost(driver, "a", host, 1).host, 0)).toThrow(
+      "cannot keep the log up to 0",
+    );
     expect(() => crashHost(crashHost(host, 0), 0)).toThrow("A node that is down cannot crash.");
   });
 });

@@ -168,7 +168,7 @@ describe("clients", () => {
 
   test("an answer to what nobody asked is a mistake of the core", () => {
     expect(() => walk(alone({ "do it": [answer(7)] }), "request")).toThrow(
-      'scripted, node a: the effect `reply` answers request 7 of session "s", which nobody made.',
+      'scripted, node a: the effect `reply` answers request 7 of session "s", but no client made that request.',
     );
   });
 });
@@ -252,7 +252,7 @@ test.each([
   ],
   [
     { requests: [1, 2].map(() => ({ ...ask("it"), to: "a" })) },
-    'Request 1 of session "s" is there twice.',
+    'Request 1 of session "s" is listed twice.',
   ],
 ])("bounds that make no sense: %o", (options: Partial<SystemOptions<Scripted>>, message) => {
   expect(() => createSystem(alone({}, options))).toThrow(new RangeError(message));

@@ -234,14 +234,14 @@ describe("failures", () => {
     [
       "numbers a record wrongly",
       [note(7, "x")],
-      "numbers its records from 7, but the log goes on at 1",
+      "numbers its records from 7, but the next record of the log is 1",
     ],
     [
       "waits for a record that is not there",
       [answer("x", 1)],
       "waits for record 1, but the last one appended before it is 0",
     ],
-    ["sends to nobody", [say("c", "x")], 'goes to "c", who is none of the nodes a, b'],
+    ["sends to nobody", [say("c", "x")], 'is addressed to unknown node "c"; the nodes are a, b'],
   ])("of a core that %s: told once, and nothing of it is done", async (_, effects, why) => {
     const { want, log } = stage();
     want(say("b", "first"), ...effects);

@@ -26,7 +26,7 @@ describe("a process that runs a node", () => {
     expect(await first.ended).toEqual({ status: 0, signal: null });
     const lines = linesOf(first).filter((line) => !/attempt ([2-9]|\d\d)/.test(line));
     expect(lines).toEqual([
-      "TIME a new, as incarnation INCARNATION",
+      "TIME a created a new log, incarnation INCARNATION",
       "TIME a listening at ADDRESS",
       "TIME a cannot reach b at 127.0.0.1:9: ECONNREFUSED (attempt 1)",
       "TIME a stopping",
@@ -36,7 +36,9 @@ describe("a process that runs a node", () => {
     await second.address;
     second.child.kill("SIGINT");
     expect(await second.ended).toEqual({ status: 0, signal: null });
-    expect(linesOf(second)[0]).toBe("TIME a incarnation INCARNATION, log up to 0, 0 records");
+    expect(linesOf(second)[0]).toBe(
+      "TIME a opened the log of incarnation INCARNATION: 0 records, up to record 0",
+    );
   });
 
   test("leaves at once at the second signal, if its disk hangs", async () => {
@@ -61,7 +63,7 @@ describe("a process that runs a node", () => {
     });
     expect(await process.ended).toEqual({ status: 1, signal: null });
     expect(linesOf(process).find((line) => line.includes("failed"))).toMatch(
-      /^TIME a failed: The log in .* has failed: EIO: i\/o error, fdatasync\. The process must/,
+      /^TIME a failed: The log in .* has failed: EIO: i\/o error, fdatasync\. Stop the process/,
     );
   });
 
@@ -70,7 +72,7 @@ describe("a process that runs a node", () => {
     expect(await process.ended).toEqual({ status: 2, signal: null });
     expect(linesOf(process)).toEqual([
       expect.stringMatching(
-        /^TIME a cannot start: .* holds no log\. If node a of cluster two never/,
+        /^TIME a cannot start: .* holds no log\. If node a of cluster two has never run/,
       ),
     ]);
   });

@@ -137,7 +137,7 @@ describe("a node that cannot start says why, and leaves nothing open", () => {
   test("without an address", async () => {
     const { listen: _, ...options } = optionsOf("a", folder());
     await expect(startNode({ ...options, peers: { b: nowhere } })).rejects.toThrow(
-      'node "a" needs an address',
+      'node "a" has no address to listen at',
     );
   });
 
@@ -209,7 +209,7 @@ describe("a disk", () => {
     const { size } = statSync(file);
     await expect(startAdder("b", join(data, "b"))).rejects.toMatchObject({
       code: "corrupt",
-      message: expect.stringContaining("it was cut, or is an older copy"),
+      message: expect.stringContaining("it was truncated, or is an older copy"),
     });
     expect(statSync(file).size).toBe(size);
   });
@@ -233,7 +233,7 @@ describe("a disk", () => {
     const error = await c.node.ended;
     expect(error).toMatchObject({
       code: "input-output",
-      message: expect.stringContaining("The process must stop"),
+      message: expect.stringContaining("Stop the process"),
     });
     expect(kindsOf(c.events).filter((kind) => kind === "failed" || kind === "stopped")).toEqual([
       "failed",

@@ -28,8 +28,8 @@ test.each([
   [{ loss: 1.5 }, 'The fault "loss" is 1.5; it must be from 0 to 1.'],
   [{ skew: 0 }, 'The fault "skew" is 0; it must be from 1 to'],
   [{ crashes: Number.NaN }, 'The fault "crashes" is NaN; it must be from 0 to 1000.'],
-  [{ loss: 0.5, duplication: 0.5 }, "together they must be 1 at most"],
-  [{ rain: 1 }, 'There is no fault "rain"; there are loss, duplication, delay'],
+  [{ loss: 0.5, duplication: 0.5 }, "their sum must be at most 1"],
+  [{ rain: 1 }, 'Unknown fault "rain"; the faults are loss, duplication, delay'],
 ])("%o is refused", (faults: object, message) => {
   expect(() => resolveFaults(faults)).toThrow(message);
 });

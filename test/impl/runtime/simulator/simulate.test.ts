@@ -119,7 +119,7 @@ describe("a healed cluster", () => {
     const stuck = failures.filter((failure) => failure?.kind === "no progress");
     expect(stuck.length).toBeGreaterThan(5);
     expect(stuck[0]?.what).toMatch(
-      /^A healed cluster got nowhere in 60000 virtual milliseconds: session "c\d" waits for the answer to request \d+, last asked of p/,
+      /^The cluster made no progress within 60000 virtual milliseconds after the faults ended: session "c\d" is waiting for the reply to request \d+, last sent to p/,
     );
     expect(stuck[0]?.stuck?.length).toBeGreaterThan(0);
   });
@@ -194,13 +194,13 @@ describe("a mistake", () => {
     const { failure } = simulate(one({ "do it": [append(2, "x")] }), { tape: [] });
     expect(failure).toMatchObject({ kind: "contract", event: 0 });
     expect(failure?.what).toBe(
-      "scripted, node a: the effect `append` numbers its records from 2, but the log goes on at 1.",
+      "scripted, node a: the effect `append` numbers its records from 2, but the next record of the log is 1.",
     );
     expect(
       simulate(one({ "do it": [reply("it", 0), { ...reply("it", 0), seq: 9 } as never] }), {
         tape: [],
       }).failure?.what,
-    ).toContain("which nobody made");
+    ).toContain("but no client made that request");
   });
 
   test("that throws is a failure, too; one of the observer is not", () => {
@@ -267,6 +267,6 @@ test("a workload that asks a stranger is told so", () => {
     workload: { ...workload, next: () => ({ to: "q", command: { type: "count" } as const }) },
   };
   expect(() => simulate(run, { seed: 1 })).toThrow(
-    'The workload\'s `next` asks "q"; the nodes are p, b.',
+    'The workload\'s `next` returned unknown node "q"; the nodes are p, b.',
   );
 });

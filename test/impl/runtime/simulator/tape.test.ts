@@ -73,7 +73,7 @@ describe("chances are what they say", () => {
 
   test("a choice among none is refused", () => {
     expect(() => new Tape({ seed: 1 }).choose(0)).toThrow(
-      "A choice among 0 possibilities is none; at least one is needed.",
+      "Cannot choose among 0 possibilities; at least one is needed.",
     );
   });
 });

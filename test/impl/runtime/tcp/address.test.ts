@@ -16,7 +16,7 @@ test.each(["", "host", "host:", "host:70000", "::1:7001", "host:-1", "host:1:2",
   "%j is no address",
   (text) => {
     expect(() => parseAddress(text)).toThrow(
-      `${JSON.stringify(text)} is no address; one is host:port`,
+      `${JSON.stringify(text)} is not an address; use host:port`,
     );
   },
 );

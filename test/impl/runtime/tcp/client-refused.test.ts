@@ -30,7 +30,7 @@ describe("a request that no node can make anything of", () => {
   test("is refused here if it is no object, and leaves nothing behind", async () => {
     const asking = client([nowhere], { isBound: ({ type }) => type === "Say", timeoutMs: 1 });
     await expect(asking.request(null as unknown as ReturnType<typeof say>)).rejects.toThrow(
-      "a command is an object",
+      "a command must be an object",
     );
     // A timer that had been left behind would end the process by now.
     expect(await failure(asking.request(say("a")))).toMatchObject({ outcome: "not-sent" });

@@ -133,7 +133,8 @@ describe("when a connection is lost", () => {
       await parrot("ann", { listen: ann.transport.address, incarnation: "another disk" });
       expect(await answer).toMatchObject({
         outcome: "unknown",
-        message: "ann has lost its memory since it was asked: whether it was done is unknown",
+        message:
+          "ann has lost its state since it received the request: whether it was done is unknown",
       });
     });
   });
@@ -234,7 +235,7 @@ describe("a client that no node wants", () => {
     const error = await failure(asking.request(say("hello"), { timeoutMs: 60_000 }));
     expect(error.outcome).toBe("not-sent");
     expect(error.message).toMatch(
-      /^every node refuses this client \(127.0.0.1:\d+: refused: cluster "zoo" met cluster "aviary"\)/,
+      /^every node refused this client \(127.0.0.1:\d+: refused: cluster "zoo" met cluster "aviary"\)/,
     );
   });
 
@@ -270,14 +271,14 @@ test("a result that the client does not understand is no result", async () => {
   });
   expect(await failure(asking.request(say("hello")))).toMatchObject({
     outcome: "unknown",
-    message: "the answer is no result of parrot: whether it was done is unknown",
+    message: "the answer is not a valid result of parrot: whether it was done is unknown",
   });
 });
 
 describe("mistakes of the caller", () => {
   test.each([
-    ["too long", "x".repeat(2 ** 20), "the most is 1048576"],
-    ["not Unicode", "\ud800", "no Unicode text"],
+    ["too long", "x".repeat(2 ** 20), "the limit is 1048576"],
+    ["not Unicode", "\ud800", "not valid Unicode"],
   ])("a command that is %s", async (_, text, why) => {
     const ann = await parrot("ann");
     await expect(client([ann.transport.address]).request(say(text))).rejects.toThrow(why);
@@ -287,7 +288,7 @@ describe("mistakes of the caller", () => {
     const asking = client([nowhere]);
     const first = failure(asking.request(say("hello")));
     await expect(asking.request(say("hello"), { seq: 1 })).rejects.toThrow(
-      "request 1 of this session is under way already",
+      "request 1 of this session is already pending",
     );
     await asking.close();
     expect((await first).message).toMatch(/^the client was closed/);

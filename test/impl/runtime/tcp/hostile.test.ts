@@ -180,7 +180,7 @@ describe("after a hello", () => {
       await sleep(1);
     }
     await until("it is closed", closed);
-    expect(closed()).toMatchObject({ why: "the client does not read its replies" });
+    expect(closed()).toMatchObject({ why: "the client is not reading its replies" });
     await goesOn();
   });
 });

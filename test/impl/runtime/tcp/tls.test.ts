@@ -102,7 +102,7 @@ test("whoever has no certificate gets none by taking up a session again", async 
 
 test("a node that others can reach says that it uses no TLS", () => {
   expect(formatNodeEvent({ kind: "unprotected", address: "0.0.0.0:7001" })).toBe(
-    "WARNING: 0.0.0.0:7001 can be reached from other machines, and uses no TLS: whoever reaches it can read and change everything",
+    "WARNING: 0.0.0.0:7001 can be reached from other machines and does not use TLS, so anyone who can connect can read and change all data",
   );
 });
 
@@ -115,7 +115,9 @@ test("files that cannot be used are named", () => {
   expect(() => loadTlsCredentials({ ...one, key: other.key })).toThrow(
     `tls.key: ${other.key} is not the key of the certificate ${one.cert}`,
   );
-  expect(() => loadTlsCredentials({ ...one, ca: __filename })).toThrow("has no certificate in PEM");
+  expect(() => loadTlsCredentials({ ...one, ca: __filename })).toThrow(
+    "contains no PEM certificate",
+  );
 });
 
 test.each([

@@ -58,7 +58,7 @@ test("messages of several frames arrive whole and in order, up to their own limi
   await until("all have come", () => bob.heard.length === sent.length);
   expect(texts(bob.heard)).toEqual(sent);
   expect(ann.events.filter(({ kind }) => kind === "unsendable")).toMatchObject([
-    { why: expect.stringContaining("most is 500") },
+    { why: expect.stringContaining("limit is 500") },
   ]);
 });
 
@@ -89,7 +89,7 @@ test("no more parts are kept than a message may have", () => {
 test("to send to nobody's name is a mistake of the caller", async () => {
   const ann = await parrot("ann");
   expect(() => ann.transport.send("eve", heard("psst"))).toThrow(
-    'there is no peer "eve"; there are bob',
+    'unknown peer "eve"; the peers are bob',
   );
 });
 

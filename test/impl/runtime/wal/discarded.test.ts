@@ -64,7 +64,7 @@ test("one bit of any byte of the file is flipped, or it is gone: refused, unless
       return bytes;
     });
     const found = await opened(disk);
-    if (typeof found === "string") expect(found).toMatch(`corrupt: ${FILE} does not say`);
+    if (typeof found === "string") expect(found).toMatch(`corrupt: ${FILE} is damaged`);
     else expect(found).toEqual([3, 4, 5]);
   }
   const disk = await discardedUpTo(2);

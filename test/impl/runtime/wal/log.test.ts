@@ -205,8 +205,8 @@ describe("an error of the disk", () => {
     log.append([line(1)]);
     expect(String(await refusal(() => log.sync()))).toBe(
       "LogError: The log in data has failed: the disk is full (ENOSPC: made up, write 'data/segment-0000000000000001.wal'). Free some " +
-        "space. The process must stop, and start again once the cause is gone. What was durable is still there; what was not is in " +
-        "doubt, and trying again here could report it durable though the disk never got it.",
+        "space. Stop the process, fix the cause, and start it again. Synced records are safe, but unsynced ones may be lost. " +
+        "Retrying without a restart could report a record as durable that never reached the disk.",
     );
   });
 

@@ -45,7 +45,7 @@ describe("what comes back as it was", () => {
 
 describe("what would come back as something else is refused, and where it is is said", () => {
   const values: [unknown, RegExp][] = [
-    [{ locks: new Map() }, /^the record\.locks is a Map\. A record is plain JSON/],
+    [{ locks: new Map() }, /^the record\.locks is a Map\. A record must be plain JSON/],
     [[new Set()], /^the record\[0\] is a Set/],
     [{ at: new Date() }, /^the record\.at is a Date/],
     [new Uint8Array(3), /^the record is a Uint8Array/],
@@ -57,9 +57,9 @@ describe("what would come back as something else is refused, and where it is is 
     [{ a: [Number.NaN] }, /^the record\.a\[0\] is NaN/],
     [Number.POSITIVE_INFINITY, /^the record is Infinity/],
     [JSON.parse('{"a": {"__proto__": 1}}'), /^the record\.a has a key __proto__/],
-    ["\ud800", /^the record is no Unicode text/],
-    ["a\udc00", /^the record is no Unicode text/],
-    [{ "\ud800": 1 }, /^the record has a key, "\\ud800", that is no Unicode text/],
+    ["\ud800", /^the record is not valid Unicode/],
+    ["a\udc00", /^the record is not valid Unicode/],
+    [{ "\ud800": 1 }, /^the record has a key, "\\ud800", that is not valid Unicode/],
     [nested(65), /is nested deeper than 64/],
   ];
   for (const [value, message] of values)

@@ -60,7 +60,7 @@ test.each(["serializable", "snapshot"] as const)(
     );
     await other.close();
     await expect(startDatabase({ data, shards: 1 })).rejects.toThrow(
-      "the log has a shard 1, and fewer are configured",
+      "the log contains shard 1, but fewer are configured",
     );
   },
 );
