@@ -36,7 +36,7 @@ const looks = (
 const around = ({ spec, address }: Instance<AnySpec>) => ({
   ...EMPTY_CONFORMANCE_CONTEXT,
   spec,
-  original: createOriginalTextFinder(address?.module),
+  findOriginal: createOriginalTextFinder(address?.module),
 });
 
 /** The script against the spec, as its transcript; what it says of the divergence. */

@@ -10,7 +10,7 @@ const three = instancesOf(new URL("lock.ts", import.meta.url).href)(lock, { clie
 const around = {
   ...EMPTY_CONFORMANCE_CONTEXT,
   spec: three.spec,
-  original: createOriginalTextFinder(three.address?.module),
+  findOriginal: createOriginalTextFinder(three.address?.module),
 };
 
 for (const [name, bug] of [
