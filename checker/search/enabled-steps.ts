@@ -1,27 +1,28 @@
-// What can be done in a state, and what refuses the rest: what somebody who steps through a spec by hand is offered.
+// Lists the enabled steps of a state, and explains why the others are disabled. It serves users
+// who step through a spec by hand.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction, Parameter } from "../model/definition/model.ts";
 import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import { applyAction, findFailedCondition, listArguments } from "../model/semantics/step.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 
-/** A step that can be taken now. */
+/** A step that can be taken, with the state that it leads to. */
 export interface EnabledStep {
   readonly action: ModelAction;
   readonly args: Arguments;
   readonly after: PlainState;
 }
 
-/** A step that cannot be taken now, and why. */
+/** A step that cannot be taken, with the reason. */
 export interface DisabledStep {
   readonly action: ModelAction;
-  /** Absent where there are no arguments to choose from. */
+  /** Absent if the action is disabled as a whole, for example if no arguments are available. */
   readonly args?: Arguments;
-  /** The named condition of the guard that is false. */
+  /** The name of the guard's condition that is false, if it has one. */
   readonly condition?: string;
-  /** The source of that condition, as compiled. */
+  /** The source text of that condition, after compilation to JavaScript. */
   readonly text?: string;
-  /** In words, to follow the action's name: `everyonePrepared does not hold`. */
+  /** A phrase to print after the action's name, such as `everyonePrepared does not hold`. */
   readonly reason: string;
 }
 
@@ -30,29 +31,29 @@ export interface StepOptions {
   readonly refused: readonly DisabledStep[];
 }
 
-/** Takes each step with each choice of arguments, in declared order. Bounds of the instance refuse steps, too. */
+/** Tries each action with all its arguments, in declared order. Bounds also disable steps. */
 export const listSteps = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   state: PlainState,
   actions = model.actions,
 ): StepOptions => {
-  const outside = judge.findFailedWithin(state);
+  const outside = evaluator.findFailedWithin(state);
   if (outside !== undefined) {
-    const reason = `the state is outside the bound ${outside}, where nothing is explored`;
+    const reason = `the state is outside the bound ${outside}, so it is not explored further`;
     return { possible: [], refused: actions.map((action) => ({ action, reason })) };
   }
   const possible: EnabledStep[] = [];
   const refused: DisabledStep[] = [];
   for (const action of actions) {
     try {
-      const offered = listArguments(model, action, state);
-      if (offered.length === 0)
+      const argumentChoices = listArguments(model, action, state);
+      if (argumentChoices.length === 0)
         refused.push({ action, reason: explainNoArguments(model, action, state) });
-      for (const args of offered) {
-        const found = tryStep(model, judge, state, action, args);
-        if ("after" in found) possible.push(found);
-        else refused.push(found);
+      for (const args of argumentChoices) {
+        const step = tryStep(model, evaluator, state, action, args);
+        if ("after" in step) possible.push(step);
+        else refused.push(step);
       }
     } catch (error) {
       refused.push({ action, reason: specErrorMessage(error) });
@@ -63,7 +64,7 @@ export const listSteps = (
 
 const tryStep = (
   model: Model,
-  judge: PropertyEvaluator,
+  evaluator: PropertyEvaluator,
   state: PlainState,
   action: ModelAction,
   args: Arguments,
@@ -82,7 +83,7 @@ const tryStep = (
       };
     }
     const after = applyAction(model, action, state, args);
-    const bound = judge.findFailedAllow(state, after, { name: action.name, args });
+    const bound = evaluator.findFailedAllow(state, after, { name: action.name, args });
     return bound === undefined
       ? { action, args, after }
       : { action, args, reason: `the bound ${bound} does not allow it` };
@@ -91,24 +92,24 @@ const tryStep = (
   }
 };
 
-/** A mistake of the spec is one more reason why a step cannot be taken. */
+/** An error in the spec is reported as the reason why a step is disabled. Others are rethrown. */
 const specErrorMessage = (error: unknown): string => {
   if (error instanceof SpecError) return error.message;
   throw error;
 };
 
-/** Which parameter has no value: the first that has none, given what those before it can be. */
+/** Names the first parameter that has no possible value, given the parameters before it. */
 const explainNoArguments = (model: Model, action: ModelAction, state: PlainState): string => {
   const { parameters } = action;
-  const at = parameters.findIndex(
+  const emptyIndex = parameters.findIndex(
     (_, i) =>
       listArguments(model, { ...action, parameters: parameters.slice(0, i + 1) }, state).length ===
       0,
   );
-  return describeEmptyParameter(parameters[at]);
+  return describeEmptyParameter(parameters[emptyIndex]);
 };
 
 const describeEmptyParameter = ({ name, source }: Parameter): string =>
   source.kind === "drawn"
     ? `${source.variable} holds no ${source.tag ?? "message"} to receive`
-    : `there is nothing to choose for ${name}`;
+    : `no value is available for ${name}`;

@@ -1,37 +1,56 @@
+// A simple breadth-first search of any transition system. It needs no spec, so it can explore an
+// implementation directly.
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Transition, TransitionSystem } from "../model/semantics/transition-system.ts";
 import { VisitedStates } from "./visited-states.ts";
 
+/** Limits and checks for `explore`. */
 export interface ExploreOptions<State, Args> {
-  /** At most so many states are stored. */
+  /** The maximum number of states to store. */
   readonly states?: number;
-  /** States of this depth are not expanded; an initial state has depth 1. */
+  /** The depth at which states are no longer expanded. An initial state has depth 1. */
   readonly depth?: number;
+  /** Stops the exploration when it is aborted. */
   readonly signal?: AbortSignal;
-  /** What is wrong with a state, when it is first reached; nothing when it is as it should be. */
+  /** Checks each new state. Return a description of the violation, or undefined if it is fine. */
   readonly wrongState?: (state: State) => string | undefined;
-  /** What is wrong with a step, each time that it is found. */
+  /** Checks each step, even one to a known state. Return a description of the violation, if any. */
   readonly wrongStep?: (before: State, step: Transition<State, Args>) => string | undefined;
 }
 
-/** What was found wrong, and a shortest run to it: an initial state, and the steps from there. */
+/** A violation that `explore` found, with a shortest trace to it. */
 export interface Wrong<State, Args> {
+  /** The description that `wrongState` or `wrongStep` returned. */
   readonly what: string;
+  /** The initial state of the trace. */
   readonly initial: State;
+  /** The steps from the initial state to the violation. */
   readonly steps: readonly Transition<State, Args>[];
 }
 
+/** The result of `explore`. */
 export interface Exploration<State, Args> {
-  /** `bounded` when a limit or the signal left states unexpanded: no proof of anything. */
+  /**
+   * `exhausted` if all states were explored, and `wrong` if a violation was found. `bounded` means
+   * that a limit or the signal left some states unexpanded, so the result proves nothing.
+   */
   readonly ended: "exhausted" | "wrong" | "bounded";
+  /** The number of distinct states. */
   readonly states: number;
+  /** The number of states generated, including duplicates. */
   readonly generated: number;
+  /** The greatest depth reached. An initial state has depth 1. */
   readonly depth: number;
+  /** The first violation, if one was found. */
   readonly wrong: Wrong<State, Args> | undefined;
+  /** All distinct states, in order of discovery. */
   readonly reached: Iterable<State>;
 }
 
-/** Explores a transition system breadth first, until all states are visited, a limit is reached or an error is found. */
+/**
+ * Explores a transition system breadth first, until all states are visited, a limit is reached or
+ * a violation is found.
+ */
 export const explore = <State, Args>(
   system: TransitionSystem<State, Args>,
   options: ExploreOptions<State, Args> = {},
@@ -47,6 +66,7 @@ class Explorer<State, Args> {
   generated = 0;
   wrong: Wrong<State, Args> | undefined;
   private full = false;
+  /** The step that first led to each state. */
   private readonly steps: (Transition<State, Args> | undefined)[] = [];
   private readonly system: TransitionSystem<State, Args>;
   private readonly options: ExploreOptions<State, Args>;
@@ -75,7 +95,7 @@ class Explorer<State, Args> {
       if (this.wrong || this.full) return;
       requireSync(step, "the function that computes a step of the system");
       const what = requireSync(this.options.wrongStep?.(before, step), "wrongStep");
-      if (what !== undefined) this.complain(what, at, step);
+      if (what !== undefined) this.recordViolation(what, at, step);
       this.reach(step.state, at, step);
     }
   }
@@ -92,10 +112,10 @@ class Explorer<State, Args> {
     const index = this.reached.add(state, key, parent);
     this.steps.push(step);
     const what = requireSync(this.options.wrongState?.(state), "wrongState");
-    if (what !== undefined) this.complain(what, index);
+    if (what !== undefined) this.recordViolation(what, index);
   }
 
-  private complain(what: string, at: number, step?: Transition<State, Args>): void {
+  private recordViolation(what: string, at: number, step?: Transition<State, Args>): void {
     const path = this.reached.pathTo(at);
     const steps = path.slice(1).map((index) => this.steps[index] as Transition<State, Args>);
     this.wrong ??= {

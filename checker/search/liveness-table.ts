@@ -1,3 +1,4 @@
+// The values of the liveness predicates in every state, which an engine records for liveness/.
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { callSpec } from "../model/call-spec.ts";
@@ -11,16 +12,21 @@ export const LIVENESS_KINDS = [
   "eventuallyAlways",
 ] as const;
 
-/** What a property says of each state. */
+/** The values of one liveness property's predicates, indexed by state. */
 export interface LivenessTable {
   readonly kind: (typeof LIVENESS_KINDS)[number];
+  /** 1 where the premise holds: `p` in `leadsTo(p, q)`. */
   readonly raised: Uint8Array;
+  /** 1 where the goal holds: `q` in `leadsTo(p, q)`, and the only predicate of the other kinds. */
   readonly met: Uint8Array;
-  /** Steps that keep the promise if they are taken again and again. Only for `infinitelyOften` and `eventuallyAlways`. */
+  /**
+   * Selects steps that satisfy the property if they are taken infinitely often. It applies only to
+   * `infinitelyOften` and `eventuallyAlways`.
+   */
   readonly isMetByStep?: (from: number, to: number) => boolean;
 }
 
-/** Writes down what each state says of each liveness property. */
+/** Fills one table for each liveness property. */
 export class LivenessRecorder {
   readonly tables: readonly { -readonly [K in keyof LivenessTable]: LivenessTable[K] }[];
   readonly #liveness: readonly LivenessProperty[];
@@ -34,36 +40,36 @@ export class LivenessRecorder {
     }));
   }
 
-  /** States come in their order. */
+  /** Evaluates all properties in one state. Call it in the order of the states' indexes. */
   record(index: number, state: unknown): void {
     this.#liveness.forEach(({ name, of }, i) => {
-      const promised = this.tables[i];
-      const asked = index === 0 ? undefined : promised.kind;
+      const table = this.tables[i];
+      const expectedKind = index === 0 ? undefined : table.kind;
       const { kind, raised, met } = callSpec(
         () => `liveness property ${name}`,
         "predicate",
-        () => validateObligation(of(state), asked),
+        () => validateObligation(of(state), expectedKind),
         [state],
       );
-      promised.kind = kind;
-      promised.raised[index] = Number(raised);
-      promised.met[index] = Number(met);
+      table.kind = kind;
+      table.raised[index] = Number(raised);
+      table.met[index] = Number(met);
     });
   }
 }
 
-/** A promise is about whole runs, so that it cannot be one in some states and another in others. */
+/** A liveness property describes whole runs, so it must be of the same kind in every state. */
 const validateObligation = (
-  said: Obligation,
-  asked: LivenessTable["kind"] | undefined,
+  obligation: Obligation,
+  expectedKind: LivenessTable["kind"] | undefined,
 ): Obligation => {
-  if (!LIVENESS_KINDS.includes(said?.kind))
+  if (!LIVENESS_KINDS.includes(obligation?.kind))
     throw new SpecError(
-      `it returned ${formatUnknown(said)}. Liveness is promised by eventually(p), leadsTo(p, q), infinitelyOften(p) or eventuallyAlways(p).`,
+      `it returned ${formatUnknown(obligation)}. A liveness property must return eventually(p), leadsTo(p, q), infinitelyOften(p) or eventuallyAlways(p).`,
     );
-  if (asked !== undefined && said.kind !== asked)
+  if (expectedKind !== undefined && obligation.kind !== expectedKind)
     throw new SpecError(
-      `it is ${asked} in some states and ${said.kind} in others. A promise is about whole runs: give each of the two a name of its own.`,
+      `it returns ${expectedKind} in some states and ${obligation.kind} in others. A liveness property must use the same operator in every state. Split it into two properties.`,
     );
-  return said;
+  return obligation;
 };

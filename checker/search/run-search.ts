@@ -1,3 +1,5 @@
+// Drives a search, and then its liveness check, in short slices. Between slices the event loop
+// runs, limits and the abort signal are checked, and progress is reported.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { hasLiveness } from "../model/definition/model.ts";
@@ -5,60 +7,57 @@ import type { CheckOptions, Progress, Stop } from "../result.ts";
 import type { Finding, Search, SearchSummary } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
-/** How a search ended: by itself, by a limit, or with an error that it threw. */
+/** How a search ended: it completed, found a violation, reached a limit or threw an error. */
 export type SearchOutcome = "exhausted" | "violated" | Stop | { readonly thrown: unknown };
 
 export const SLICE_MS = 50;
 const PROGRESS_INTERVAL_MS = 100;
 export const MEBIBYTE = 2 ** 20;
 
-/**
- * Runs a search to its end in slices. Between them whoever waits for an event gets its turn, and limits, the signal and
- * progress have theirs. The seconds are those of the slices alone.
- */
+/** Runs a search to its end. The returned time counts only the slices, not the pauses. */
 export const runSearch = async (
   search: Search,
   options: CheckOptions,
-  patience = WATCHDOG_MS,
+  watchdogMs = WATCHDOG_MS,
   betweenSlices: () => void = () => {},
 ): Promise<{ readonly ending: SearchOutcome; readonly seconds: number }> => {
   const {
     states = Number.POSITIVE_INFINITY,
     memory = Number.POSITIVE_INFINITY,
-    seconds: most = Number.POSITIVE_INFINITY,
+    seconds: maxSeconds = Number.POSITIVE_INFINITY,
     keepGoing,
     signal,
     onProgress,
   } = options;
   const limits = { states, bytes: memory * MEBIBYTE };
-  let spent = 0;
-  let told = performance.now();
-  const ended = (ending: SearchOutcome) => ({ ending, seconds: spent / 1_000 });
+  let elapsedMs = 0;
+  let lastProgressAt = performance.now();
+  const finish = (ending: SearchOutcome) => ({ ending, seconds: elapsedMs / 1_000 });
   for (;;) {
-    if (signal?.aborted) return ended("interrupted");
-    if (spent >= most * 1_000) return ended("time");
+    if (signal?.aborted) return finish("interrupted");
+    if (elapsedMs >= maxSeconds * 1_000) return finish("time");
     const start = performance.now();
     try {
-      const slice = Math.min(SLICE_MS, most * 1_000 - spent);
-      const came = runWithWatchdog(() => search.advance(slice, limits), patience);
-      spent += performance.now() - start;
-      if (came === "violated" && keepGoing) search.continueAfterViolation();
-      // To store many millions of states again takes longer than a slice may.
-      else if (came === "broken") search.recover();
-      else if (came !== "more") return ended(came);
+      const slice = Math.min(SLICE_MS, maxSeconds * 1_000 - elapsedMs);
+      const status = runWithWatchdog(() => search.advance(slice, limits), watchdogMs);
+      elapsedMs += performance.now() - start;
+      if (status === "violated" && keepGoing) search.continueAfterViolation();
+      // Recovery happens outside the watchdog, because storing millions of states again is slow.
+      else if (status === "broken") search.recover();
+      else if (status !== "more") return finish(status);
     } catch (thrown) {
       if (thrown instanceof Suspended) {
         search.recover();
         continue;
       }
-      spent += performance.now() - start;
-      return ended({
+      elapsedMs += performance.now() - start;
+      return finish({
         thrown: thrown instanceof WatchdogTimeout ? search.explainTimeout(thrown) : thrown,
       });
     }
-    if (onProgress && performance.now() - told >= PROGRESS_INTERVAL_MS) {
-      told = performance.now();
-      onProgress(buildProgress(search, spent / 1_000));
+    if (onProgress && performance.now() - lastProgressAt >= PROGRESS_INTERVAL_MS) {
+      lastProgressAt = performance.now();
+      onProgress(buildProgress(search, elapsedMs / 1_000));
     }
     betweenSlices();
     await new Promise((resolve) => setImmediate(resolve));
@@ -77,12 +76,12 @@ export const buildProgress = (
   seconds,
 });
 
-/** What came of the liveness properties; a limit or an error may have come first. */
+/** The outcome of the liveness check, which a limit or an error may have cut short. */
 export interface LivenessOutcome {
   readonly findings: readonly Finding[];
-  /** Of what `leadsTo` something else: what held in no state. */
+  /** The `leadsTo` properties whose premise held in no state. */
   readonly premisesNeverHeld: readonly string[];
-  /** Whether all are decided. */
+  /** Whether every liveness property was checked. */
   readonly isComplete: boolean;
   readonly ending: SearchOutcome;
   readonly seconds: number;
@@ -97,47 +96,52 @@ export const LIVENESS_NOT_CHECKED: LivenessOutcome = {
 };
 
 /**
- * Decides the liveness of a search that is exhausted, in slices, as the search was run itself. What is found broken before a
- * limit comes stands.
+ * Checks the liveness properties of an exhausted search. Violations that were found before a limit
+ * was reached are still reported.
  */
 export const runLiveness = async (
   model: Model,
   search: Search,
-  spentBefore: number,
+  searchSeconds: number,
   options: CheckOptions,
-  patience = WATCHDOG_MS,
+  watchdogMs = WATCHDOG_MS,
 ): Promise<LivenessOutcome> => {
   if (!hasLiveness(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
-  const { checkLiveness: decideLiveness } = await import("./liveness/check-liveness.ts");
-  let deciding = decideLiveness(model, search);
-  let spent = 0;
+  const { checkLiveness } = await import("./liveness/check-liveness.ts");
+  let checking = checkLiveness(model, search);
+  let elapsedMs = 0;
   let findings: readonly Finding[] = [];
-  const ended = (ending: SearchOutcome): LivenessOutcome => ({
+  const finish = (ending: SearchOutcome): LivenessOutcome => ({
     ...LIVENESS_NOT_CHECKED,
     findings,
     ending,
-    seconds: spent / 1_000,
+    seconds: elapsedMs / 1_000,
   });
   for (;;) {
     const start = performance.now();
     try {
       const { done, value } = runWithWatchdog(
-        () => advanceUntil(deciding, start + SLICE_MS),
-        patience,
+        () => advanceUntil(checking, start + SLICE_MS),
+        watchdogMs,
       );
-      spent += performance.now() - start;
-      if (done) return { ...value, isComplete: true, ending: "exhausted", seconds: spent / 1_000 };
+      elapsedMs += performance.now() - start;
+      if (done)
+        return { ...value, isComplete: true, ending: "exhausted", seconds: elapsedMs / 1_000 };
       findings = value.findings ?? [];
-      const stop = findStopReason(options, spentBefore + spent / 1_000, search.bytes + value.bytes);
-      if (stop) return ended(stop);
+      const stop = findStopReason(
+        options,
+        searchSeconds + elapsedMs / 1_000,
+        search.bytes + value.bytes,
+      );
+      if (stop) return finish(stop);
     } catch (thrown) {
       if (thrown instanceof Suspended) {
         search.recover();
-        deciding = decideLiveness(model, search);
+        checking = checkLiveness(model, search);
         continue;
       }
-      spent += performance.now() - start;
-      return ended({
+      elapsedMs += performance.now() - start;
+      return finish({
         thrown: thrown instanceof WatchdogTimeout ? createTimeoutError(model, thrown) : thrown,
       });
     }
@@ -146,7 +150,7 @@ export const runLiveness = async (
 };
 
 const createTimeoutError = ({ spec }: Model, { message }: Error): SpecError =>
-  new SpecError(`${spec.name}: what is promised ${message}`);
+  new SpecError(`${spec.name}: a liveness property ${message}`);
 
 const advanceUntil = <T, R>(work: Generator<T, R>, until: number): IteratorResult<T, R> => {
   for (;;) {
@@ -157,10 +161,10 @@ const advanceUntil = <T, R>(work: Generator<T, R>, until: number): IteratorResul
 
 const findStopReason = (
   { signal, seconds, memory }: CheckOptions,
-  spent: number,
+  elapsedSeconds: number,
   bytes: number,
 ): Stop | undefined => {
   if (signal?.aborted) return "interrupted";
-  if (seconds !== undefined && spent >= seconds) return "time";
+  if (seconds !== undefined && elapsedSeconds >= seconds) return "time";
   return memory !== undefined && bytes > memory * MEBIBYTE ? "memory" : undefined;
 };

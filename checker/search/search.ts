@@ -1,4 +1,14 @@
-// What a search is to whoever runs it, whichever engine does the work.
+// The interface between a search engine and the code that runs it and reports its result.
+//
+// How this folder fits together:
+// - An engine (see ../engines/) implements `Search`: a breadth-first search that advances in short
+//   slices of time.
+// - run-search.ts calls it slice by slice, under the watchdog of watchdog.ts, and enforces limits.
+// - checkpoint/ saves the search to disk between slices, and resumes it.
+// - When all states are found, the engine provides a state graph (state-graph.ts) and the values of
+//   the liveness predicates (liveness-table.ts). liveness/ looks for a counterexample in them.
+// - explore.ts is a separate, simple search of any transition system, and enabled-steps.ts lists
+//   the steps of one state for interactive use.
 
 import type { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments } from "../model/definition/model.ts";
@@ -7,29 +17,32 @@ import type { PropertyKind, SingleThreadReason, Why } from "../result.ts";
 import type { LivenessTable } from "./liveness-table.ts";
 import type { GraphBuilder } from "./state-graph.ts";
 
-/** A violation as it was found: the states on a shortest run to it, from an initial state on. */
+/** A violation of a property, with a shortest trace that leads to it. */
 export interface Finding {
   readonly kind: PropertyKind;
   readonly property: string;
-  /** States on the run. */
+  /** The number of states in the trace. */
   readonly depth: number;
-  /** The run; of a step's violation its last two states are the step; a lasso comes back to where its loop begins. */
+  /**
+   * Builds the trace. For a step property, the last two states are the violating step. For a lasso,
+   * the last state is the one at which the loop starts.
+   */
   run(): PlainState[];
-  /** Of a liveness property: the state from which on the run goes round, for ever; the last one where it stays. */
+  /** Liveness only: the index at which the loop starts, or the last index if the run stutters. */
   readonly loop?: number;
-  /** Of a liveness property: whether this may be the action that leads to the state of that number on the run. */
+  /** Liveness only: whether this action may be reported as leading to the state at index `step`. */
   readonly isTaken?: (step: number, action: number, args: Arguments) => boolean;
-  /** Of a liveness property made by `forEach`: the values for which it is broken. */
+  /** For a liveness property made with `forEach`: the values for which it is violated. */
   readonly choice?: NonNullable<Why["choice"]>;
-  /** Of a refinement that is broken by an infinite run: the fairness of the abstract spec that the run lacks. */
+  /** For a refinement violated by an infinite run: the abstract fairness that the run lacks. */
   readonly abstractFairness?: NonNullable<Why["abstractFairness"]>;
-  /** Of a liveness property: each would rule out all such runs. */
+  /** Liveness only: fairness assumptions, any one of which would make the property hold. */
   readonly sufficient?: NonNullable<Why["sufficient"]>;
-  /** Where none does: these would together. */
+  /** If no single assumption is enough: a set of assumptions that is enough together. */
   readonly together?: NonNullable<Why["together"]>;
 }
 
-/** What was never exercised, so far. */
+/** The parts of the spec that the search has not exercised so far. */
 export interface SearchCoverage {
   readonly guardsAlwaysTrue: readonly string[];
   readonly variablesNeverChanged: readonly string[];
@@ -38,84 +51,98 @@ export interface SearchCoverage {
   readonly premisesNeverHeld: readonly string[];
 }
 
-/** What an action or a property took, and in how many ways it was learnt to behave. */
+/** The profile of one action or property. */
 export interface Cost {
+  /** The name of the action or property. */
   readonly of: string;
   readonly milliseconds: number;
+  /** The number of paths that memoization recorded for it. */
   readonly learnt: number;
-  /** Whether what it did was remembered throughout. */
+  /** Whether it stayed memoized during the whole search. */
   readonly isRemembered: boolean;
 }
 
-/** As what fairness sees a step of an action, given by its index. */
+/** Maps a step (an action's index and its arguments) to its edge label in the state graph. */
 export type StepLabeler = (action: number, args: Arguments) => number;
 
 /**
- * A breadth-first search that runs in slices. After a violation it finishes the depth being expanded and stops. It throws a
- * SpecError when the spec is wrong; its counts then still stand.
+ * A breadth-first search that runs in slices. After a violation it finishes the current depth and
+ * stops. It throws a SpecError if the spec itself is faulty; its counts remain valid after that.
  */
 export interface Search {
   readonly engine: "compiled" | "reference";
-  /** Goes on for about so many milliseconds; at most `states` are stored. After "broken" it must be resumed. */
+  /**
+   * Searches for about `milliseconds`. "states" and "memory" name the limit that was reached.
+   * "broken" means that a worker thread got stuck, and the caller must call `recover`.
+   */
   advance(
     milliseconds: number,
     limits: { readonly states: number; readonly bytes: number },
   ): "more" | "exhausted" | "violated" | "states" | "memory" | "broken";
-  /** After a violation: goes on with the next depth, until another property is violated. */
+  /** Lets the search continue with the next depth, until another property is violated. */
   continueAfterViolation(): void;
+  /** The number of distinct states stored. */
   readonly states: number;
+  /** The number of states generated, including duplicates. */
   readonly generated: number;
-  /** States on the longest shortest run so far. */
+  /** The greatest depth reached so far. An initial state has depth 1. */
   readonly depth: number;
+  /** The number of states that wait to be expanded. */
   readonly queue: number;
   readonly bytes: number;
+  /** How often each bound cut off a state or a step. */
   readonly cut: Readonly<Record<string, number>>;
+  /** How often each action was taken. */
   readonly taken: Readonly<Record<string, number>>;
-  /** In the order of the contract: by depth, then as declared. */
+  /** The violations, ordered by depth and then by declaration. Every engine must use this order. */
   readonly findings: readonly Finding[];
-  /** States on the shortest run to each witness that was reached, and that run. */
+  /** A shortest trace to each witness that was reached. */
   readonly witnessed: ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }>;
-  /** Where it threw: a run to the state that was being expanded, or to the initial state that was refused. */
+  /** After an error: a trace to the state being expanded, or the initial state that failed. */
   readonly failure?: { run(): PlainState[] } | undefined;
-  /** Of a search up to symmetry: the microseconds that it takes to find the representative of a state. */
+  /** With symmetry: the microseconds needed to canonicalize one state. */
   readonly perRepresentative?: number | undefined;
-  /** Of a search up to symmetry: properties and actions that were seen to treat ids alike on samples only; of all others it is certain. */
+  /** With symmetry: the actions and properties whose symmetry was only sampled, not proved. */
   readonly sampled?: readonly string[];
-  /** Of a search that was given other threads: how many have searched, and why it was this one alone. */
+  /** With a worker pool: how many threads searched, and the reason if it was only one. */
   readonly threads?: { readonly threads: number; readonly alone?: SingleThreadReason } | undefined;
-  /** Goes on from where the last slice began, which was ended in its midst. */
+  /** Rolls back to the start of the last slice, after that slice was terminated midway. */
   recover(): void;
-  /** What to say when it did not come back from a slice; it is over then, and `failure` leads to where it was. */
+  /** Builds the error for a watchdog timeout and sets `failure`. The search cannot continue. */
   explainTimeout(error: Error): SpecError;
-  /** How many times as many states the depth at hand has as the one before. */
+  /** The number of states at the current depth, divided by the number at the previous depth. */
   readonly growth?: number | undefined;
-  /** Between two slices: what another process needs to go on from here, once there is something. */
+  /** Captures the search between two slices. Returns undefined if there is nothing to save yet. */
   checkpoint?(): Checkpoint | undefined;
-  /** Names a difference that shows the checkpoint to be of another search. Finding none does not prove the spec unchanged. */
+  /**
+   * Names a part of the model that differs from the one that wrote the checkpoint. Finding no
+   * difference does not prove that the spec is unchanged.
+   */
   findDifference?(checkpoint: Checkpoint): string | undefined;
   /** Before the first slice: resumes from a checkpoint of the same search. */
   restoreCheckpoint?(checkpoint: Checkpoint): void;
-  /** What the actions and properties took in this thread, where that is known. */
+  /** The profile of each action and property, measured in this thread only. */
   costs?(): readonly Cost[];
+  /** The size in bytes of a packed state, and of each variable in it. */
   width?(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> };
   /** How many states this thread has expanded in WebAssembly. */
   batched?(): number;
   coverage(): SearchCoverage;
-  /** Every state that was stored. */
+  /** All stored states. */
   stored(): Iterable<PlainState>;
   /**
-   * Of a search that is exhausted and has cut nothing: puts all states into the graph, each with its steps, and pauses now and
-   * then. States go by their place among those stored.
+   * Builds the state graph, yielding regularly so that the caller can enforce limits. The search
+   * must be exhausted, and no bound may have cut it. States are numbered in the order of storage.
    */
   buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder>;
-  /** What each stored state says of each liveness property. */
+  /** Evaluates each liveness property in each stored state. */
   evaluateLiveness(): readonly LivenessTable[];
   stateAt(index: number): PlainState;
-  /** Lets go of other threads, if there are any. The search is then over. */
+  /** Stops the worker threads, if there are any. The search cannot continue afterwards. */
   end?(): Promise<void>;
 }
 
-/** What a verdict is made of. A search whose states are not in memory can tell this, too. */
+/** The part of a search that a result needs. A cluster, whose states are on disk, has it too. */
 export interface SearchSummary
   extends Pick<
       Search,
@@ -129,15 +156,15 @@ export interface SearchSummary
   stateAt(first: 0): PlainState;
 }
 
-/** What another process needs to go on with a search: the stored states in their order, and how far it was. */
+/** Everything that another process needs to resume a search. */
 export interface Checkpoint {
   readonly states: number;
-  /** The place of a state's parent, or -1, and the state's words: so many integers for each. */
+  /** The number of integers per row: the parent's index (or -1), then the packed state. */
   readonly width: number;
-  /** Of the states from one place on, before another. */
+  /** Returns the rows of the states with indexes from `from` up to, but excluding, `to`. */
   rows(from: number, to: number): Int32Array;
-  /** What it is a search of, by what each part is called. */
+  /** A hash of each part of the model, by the part's name. It identifies the search. */
   readonly of: Readonly<Record<string, string>>;
-  /** The rest; can be written as JSON. */
+  /** The engine's remaining state, such as counters and findings. It must be valid JSON. */
   readonly progress: unknown;
 }

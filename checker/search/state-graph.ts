@@ -1,17 +1,20 @@
+// The explicit state graph that an engine builds for the liveness check.
+
 /**
- * The reachable states and the steps between different ones, in rows: the steps from state `s` are those numbered from
- * `offsets[s]` to `offsets[s + 1]`. A step that changes nothing is none here: a run may stay in any state as long as it likes.
+ * The reachable states and their edges, in compressed sparse row form: the edges of state `s` are
+ * numbered from `offsets[s]` up to `offsets[s + 1]`. Self-loops are omitted, because a run may
+ * stutter in any state anyway.
  */
 export interface StateGraph {
   readonly states: number;
   readonly initial: readonly number[];
   readonly offsets: Float64Array;
   readonly targets: Int32Array;
-  /** What is done, as far as fairness tells it apart. */
+  /** The label of each edge, which determines the fairness constraints that it falls under. */
   readonly labels: Int32Array;
 }
 
-/** Collects a graph state by state, in their order. */
+/** Builds a graph one state at a time, in the order of the states' indexes. */
 export class GraphBuilder {
   readonly #initial: readonly number[];
   #offsets = new Float64Array(1 << 10);
@@ -24,7 +27,7 @@ export class GraphBuilder {
     this.#initial = initial;
   }
 
-  /** A step from the state that `end` comes for next. */
+  /** Adds an edge from the current state. */
   addEdge(target: number, label: number): void {
     if (target === this.#states) return;
     if (this.#edges === this.#targets.length) {
@@ -35,7 +38,7 @@ export class GraphBuilder {
     this.#labels[this.#edges++] = label;
   }
 
-  /** All steps from the state are known. */
+  /** Finishes the current state and moves on to the next. */
   endState(): void {
     if (this.#states + 2 > this.#offsets.length)
       this.#offsets = copyInto(this.#offsets, new Float64Array(2 * this.#offsets.length));
@@ -57,28 +60,28 @@ export class GraphBuilder {
   }
 }
 
-/** The same states with fewer steps. */
+/** Returns a copy of the graph without the edges that `isRemoved` selects. */
 export const removeEdges = (
   graph: StateGraph,
-  isLeftOut: (from: number, to: number) => boolean,
+  isRemoved: (from: number, to: number) => boolean,
 ): StateGraph => {
   const offsets = new Float64Array(graph.offsets.length);
   const targets = new Int32Array(graph.targets.length);
   const labels = new Int32Array(graph.labels.length);
-  let kept = 0;
+  let edgeCount = 0;
   for (let state = 0; state < graph.states; state++) {
     for (let edge = graph.offsets[state]; edge < graph.offsets[state + 1]; edge++) {
-      if (isLeftOut(state, graph.targets[edge])) continue;
-      targets[kept] = graph.targets[edge];
-      labels[kept++] = graph.labels[edge];
+      if (isRemoved(state, graph.targets[edge])) continue;
+      targets[edgeCount] = graph.targets[edge];
+      labels[edgeCount++] = graph.labels[edge];
     }
-    offsets[state + 1] = kept;
+    offsets[state + 1] = edgeCount;
   }
   return {
     ...graph,
     offsets,
-    targets: targets.subarray(0, kept),
-    labels: labels.subarray(0, kept),
+    targets: targets.subarray(0, edgeCount),
+    labels: labels.subarray(0, edgeCount),
   };
 };
 

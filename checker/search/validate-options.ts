@@ -1,8 +1,9 @@
+// Validates the options of `check` before any search starts.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { CheckOptions } from "../result.ts";
 
-/** The state table is divided into so many parts. */
+/** Each thread owns at least one region of the state table's index, which has this many. */
 export const MAX_WORKERS = 16;
 
 const OPTIONS = listMembers<CheckOptions>({
@@ -25,7 +26,7 @@ const OPTIONS = listMembers<CheckOptions>({
   onProgress: true,
 });
 
-/** Refuses options that there are not and limits that mean nothing, before a search is begun. */
+/** Throws a SpecError for an unknown option, an invalid value or an unsupported combination. */
 export const validateOptions = (options: CheckOptions): void => {
   rejectUnknownMembers("the options of check", options, OPTIONS);
   const { states, memory, seconds, workers, engine, properties, checkpoint } = options;
@@ -37,20 +38,18 @@ export const validateOptions = (options: CheckOptions): void => {
     !(Number.isInteger(workers) && workers >= 1 && workers <= MAX_WORKERS)
   )
     throw new SpecError(
-      `workers is ${formatOptionValue(workers)}. Give a whole number from 1 to ${MAX_WORKERS}, or leave it out.`,
+      `the option workers must be an integer from 1 to ${MAX_WORKERS}, but it is ${formatOptionValue(workers)}.`,
     );
   if (options.compress && ((workers ?? 1) > 1 || engine === "reference"))
     throw new SpecError(
-      "compress does not work with several workers or with the reference engine. Leave one of them out.",
+      "compress does not work with several workers or with the reference engine. Remove one of these options.",
     );
   if (checkpoint !== undefined && (typeof checkpoint !== "string" || checkpoint === ""))
     throw new SpecError(
-      `checkpoint is ${formatOptionValue(checkpoint)}. Give the path of a folder, or leave it out.`,
+      `the option checkpoint must be the path of a folder, but it is ${formatOptionValue(checkpoint)}.`,
     );
   if (engine !== undefined && engine !== "compiled" && engine !== "reference") {
-    throw new SpecError(
-      `there is no engine "${String(engine)}"; there are compiled and reference.`,
-    );
+    throw new SpecError(`unknown engine "${String(engine)}". Use "compiled" or "reference".`);
   }
 };
 
@@ -63,7 +62,7 @@ const validateReductionOptions = ({
   hash,
   profile,
 }: CheckOptions): void => {
-  const others = {
+  const conflicting = {
     workers: workers > 1,
     "the reference engine": engine === "reference",
     checkpoint,
@@ -72,30 +71,31 @@ const validateReductionOptions = ({
     hash,
     profile,
   };
-  for (const [name, isGiven] of Object.entries(others))
-    if (isGiven)
+  for (const [name, isSet] of Object.entries(conflicting))
+    if (isSet)
       throw new SpecError(
-        `partial order reduction cannot be combined with ${name}. Leave out one of them.`,
+        `partial order reduction cannot be combined with ${name}. Remove one of these options.`,
       );
 };
 
+/** Throws a SpecError unless every limit is absent or a positive number. */
 export const validateLimits = (limits: Readonly<Record<string, unknown>>): void => {
   for (const [name, limit] of Object.entries(limits)) {
     if (limit === undefined || (typeof limit === "number" && limit > 0)) continue;
     throw new SpecError(
-      `the limit ${name} is ${formatOptionValue(limit)}. Give a positive number, or leave it out.`,
+      `the limit ${name} must be a positive number, but it is ${formatOptionValue(limit)}.`,
     );
   }
 };
 
-/** A text is a list of letters to whoever goes through it. */
+/** Requires an array. A single string would otherwise be iterated as a list of letters. */
 export const validatePropertyNames = (properties: readonly string[] | undefined): void => {
   if (properties !== undefined && !Array.isArray(properties))
     throw new SpecError(
-      `properties is ${JSON.stringify(properties)}. Give a list of names, or leave it out for all.`,
+      `the option properties must be an array of names, but it is ${JSON.stringify(properties)}. Omit it to check all properties.`,
     );
 };
 
-/** As it was written: a text is not taken for the number that it reads like. */
+/** Quotes strings, so that "3" and 3 look different in an error message. */
 export const formatOptionValue = (value: unknown): string =>
   typeof value === "string" ? JSON.stringify(value) : String(value);

@@ -1,33 +1,38 @@
-/** The states that a search has reached, in the order in which it did: store and queue in one, with a way back from each. */
+// The in-memory state store of the searches that keep states as ordinary objects.
+
+/**
+ * The visited states in order of discovery, each with its parent. Because of that order, the list
+ * also serves as the queue of a breadth-first search.
+ */
 export class VisitedStates<State> {
   private readonly states: State[] = [];
   private readonly parents: number[] = [];
   private readonly depths: number[] = [];
   private readonly indices = new Map<string, number>();
-  private keyUnits = 0;
+  private totalKeyLength = 0;
 
   get size(): number {
     return this.states.length;
   }
-  /** States on the longest shortest run. */
+  /** The greatest depth of any state. An initial state has depth 1. */
   get depth(): number {
     return this.depths.at(-1) ?? 0;
   }
-  /** A rough estimate: JavaScript does not tell. */
+  /** A rough estimate, because JavaScript does not report the size of objects. */
   get bytes(): number {
-    return 2 * this.keyUnits + 500 * this.size;
+    return 2 * this.totalKeyLength + 500 * this.size;
   }
 
-  /** Adds a state that is not there yet, found from another one or, where `parent` is -1, an initial one. */
+  /** Adds a new state and returns its index. `parent` is -1 for an initial state. */
   add(state: State, key: string, parent: number): number {
     this.indices.set(key, this.size);
-    this.keyUnits += key.length;
+    this.totalKeyLength += key.length;
     this.parents.push(parent);
     this.depths.push(parent < 0 ? 1 : this.depths[parent] + 1);
     return this.states.push(state) - 1;
   }
 
-  /** Forgets all but the first states. */
+  /** Keeps only the first `size` states. */
   truncate(size: number): void {
     this.states.length = this.parents.length = this.depths.length = size;
     for (const [key, index] of this.indices) if (index >= size) this.indices.delete(key);
@@ -42,12 +47,12 @@ export class VisitedStates<State> {
   at(index: number): State {
     return this.states[index];
   }
-  /** States on a shortest run to this one, itself included. */
+  /** The number of states in a shortest trace to this one, including itself. */
   depthOf(index: number): number {
     return index < 0 ? 0 : this.depths[index];
   }
 
-  /** The indices on the way to this one, from an initial state on. */
+  /** The indexes of the states in a shortest trace, from an initial state to this one. */
   pathTo(index: number): number[] {
     const path: number[] = [];
     for (let at = index; at >= 0; at = this.parents[at]) path.push(at);

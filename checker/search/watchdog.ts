@@ -1,31 +1,41 @@
-// A guard, an effect or a property that goes round for ever holds the thread: no limit on time, and no Ctrl-C, would end it.
+// A watchdog for synchronous code. A guard, effect or property with an endless loop blocks the
+// thread, so neither a time limit nor Ctrl-C could stop it. Only a `node:vm` timeout can.
 import { url } from "node:inspector";
 import { Script } from "node:vm";
 
-/** What is waited for takes some milliseconds; making room for many millions of states, or collecting garbage, some seconds. */
+/**
+ * The default timeout. Watched work normally takes milliseconds, but growing a table of many
+ * millions of states, or a garbage collection, can take several seconds.
+ */
 export const WATCHDOG_MS = 60_000;
 
-/** It was ended where it was: no `finally` was run. */
+/**
+ * The task ran too long and was terminated without running its `finally` blocks. The message lacks
+ * a subject: the caller prepends the name of the action or property.
+ */
 export class WatchdogTimeout extends Error {
   override name = "NeverCameBack";
 
-  constructor(patience: number) {
+  constructor(timeoutMs: number) {
     super(
-      `has run for ${patience / 1_000} seconds without returning. Does it contain an endless loop?`,
+      `has run for ${timeoutMs / 1_000} seconds without returning. Does it contain an endless loop?`,
     );
   }
 }
 
-/** It was ended where it was, too, though it had hardly run: the process was suspended, or others had the processors. */
+/**
+ * The task was terminated like a `WatchdogTimeout`, but it had hardly used any CPU time: the
+ * process was suspended, or the machine was overloaded. The caller should retry.
+ */
 export class Suspended extends Error {
   override name = "Suspended";
 }
 
-/** Whoever ran for less of the time than this has not had its time. */
+/** A task that got less than this share of its timeout as CPU time counts as suspended. */
 const MIN_CPU_SHARE = 0.05;
 
-const TASK_KEY = Symbol.for("quorate: what is waited for");
-/** The script's own: a test runner may have given this module another. */
+const TASK_KEY = Symbol.for("quorate.watchdog.task");
+/** The global object that the script sees. A test runner may give this module a different one. */
 const scriptGlobal = new Script("globalThis").runInThisContext() as Record<
   symbol,
   (() => unknown) | undefined
@@ -33,24 +43,24 @@ const scriptGlobal = new Script("globalThis").runInThisContext() as Record<
 const callTask = new Script(`globalThis[Symbol.for(${JSON.stringify(Symbol.keyFor(TASK_KEY))})]()`);
 
 /**
- * Runs it, and throws NeverCameBack when that takes so many milliseconds, or Suspended when the process did not run meanwhile;
- * for as long as it takes where someone may be debugging.
+ * Runs `run` and returns its result. After `timeoutMs` it throws `WatchdogTimeout`, or `Suspended`
+ * if the process was hardly running. There is no timeout while a debugger may be attached.
  */
-export const runWithWatchdog = <T>(run: () => T, patience = WATCHDOG_MS): T => {
+export const runWithWatchdog = <T>(run: () => T, timeoutMs = WATCHDOG_MS): T => {
   if (url() !== undefined) return run();
-  const outer = scriptGlobal[TASK_KEY];
+  const outerTask = scriptGlobal[TASK_KEY];
   scriptGlobal[TASK_KEY] = run;
-  const before = process.cpuUsage();
+  const cpuBefore = process.cpuUsage();
   try {
-    return callTask.runInThisContext({ timeout: patience }) as T;
+    return callTask.runInThisContext({ timeout: timeoutMs }) as T;
   } catch (error) {
     if (!isTimeout(error)) throw error;
-    const { user, system } = process.cpuUsage(before);
-    throw (user + system) / 1_000 < MIN_CPU_SHARE * patience
+    const { user, system } = process.cpuUsage(cpuBefore);
+    throw (user + system) / 1_000 < MIN_CPU_SHARE * timeoutMs
       ? new Suspended()
-      : new WatchdogTimeout(patience);
+      : new WatchdogTimeout(timeoutMs);
   } finally {
-    scriptGlobal[TASK_KEY] = outer;
+    scriptGlobal[TASK_KEY] = outerTask;
   }
 };
 

@@ -1,4 +1,4 @@
-// A thread that expands the batches of one search of a cluster.
+// The entry point of the thread that expands batches for one search. See expander-thread.ts.
 import { parentPort, workerData } from "node:worker_threads";
 import { Expander } from "./expander.ts";
 import type { StateBatch } from "./jobs.ts";

@@ -1,4 +1,5 @@
-// The coordinator's breadth-first search: for each depth a round of jobs that expand, and a round of jobs that merge.
+// The coordinator's breadth-first search. Each depth takes two rounds of jobs: expand jobs write
+// the successors of the frontier, and merge jobs remove duplicates and states that are known.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
@@ -12,36 +13,36 @@ import type { BatchReport, Dispatch, ExpandResult, TraceEnd } from "./jobs.ts";
 import type { ParquetStore } from "./store.ts";
 
 /**
- * What no batch has exercised. A batch sees both ends of its steps, and one batch sees all initial states: so what changes within
- * no batch never changes.
+ * Combines the coverage of all batches. Each batch sees both ends of its steps, and one batch sees
+ * all initial states. So a variable that changes within no batch never changes at all.
  */
 export class JointCoverage {
-  readonly #held = new Set<string>();
+  readonly #alwaysTrue = new Set<string>();
   readonly #falsified = new Set<string>();
-  #never: Omit<SearchCoverage, "guardsAlwaysTrue"> | undefined;
+  #unexercised: Omit<SearchCoverage, "guardsAlwaysTrue"> | undefined;
 
   add({ coverage, falsified }: BatchReport): void {
     if (coverage === undefined) return;
-    for (const name of coverage.guardsAlwaysTrue) this.#held.add(name);
+    for (const name of coverage.guardsAlwaysTrue) this.#alwaysTrue.add(name);
     for (const name of falsified) this.#falsified.add(name);
-    const before = this.#never ?? coverage;
-    const both = (what: keyof typeof before) =>
-      before[what].filter((name) => coverage[what].includes(name));
-    this.#never = {
-      variablesNeverChanged: both("variablesNeverChanged"),
-      valuesNeverSeen: both("valuesNeverSeen"),
-      premisesNeverHeld: both("premisesNeverHeld"),
-      mappingsNeverChanged: both("mappingsNeverChanged"),
+    const before = this.#unexercised ?? coverage;
+    const intersect = (key: keyof typeof before) =>
+      before[key].filter((name) => coverage[key].includes(name));
+    this.#unexercised = {
+      variablesNeverChanged: intersect("variablesNeverChanged"),
+      valuesNeverSeen: intersect("valuesNeverSeen"),
+      premisesNeverHeld: intersect("premisesNeverHeld"),
+      mappingsNeverChanged: intersect("mappingsNeverChanged"),
     };
   }
 
-  /** Once there is a state. */
+  /** Requires at least one report with coverage, which exists as soon as there is a state. */
   build(conditions: readonly string[]): SearchCoverage {
     return {
       guardsAlwaysTrue: conditions.filter(
-        (name) => this.#held.has(name) && !this.#falsified.has(name),
+        (name) => this.#alwaysTrue.has(name) && !this.#falsified.has(name),
       ),
-      ...this.#never!,
+      ...this.#unexercised!,
     };
   }
 }
@@ -61,13 +62,13 @@ export class ClusterSearch implements SearchSummary {
   readonly #coverage = new JointCoverage();
   #initial: Int32Array = new Int32Array(0);
 
-  constructor(expander: Expander, store: ParquetStore, batch: number) {
+  constructor(expander: Expander, store: ParquetStore, batchSize: number) {
     this.#expander = expander;
     this.#store = store;
-    this.#depths = new DepthIndex(batch);
+    this.#depths = new DepthIndex(batchSize);
   }
 
-  /** What was counted and found stands when this throws. */
+  /** Runs the search. If it throws, the counts and findings so far remain valid. */
   async run(
     dispatch: Dispatch,
     { keepGoing, states = Number.POSITIVE_INFINITY }: CheckOptions,
@@ -79,9 +80,9 @@ export class ClusterSearch implements SearchSummary {
       );
       const expanded =
         depth === 1
-          ? [await this.#begin()]
+          ? [await this.#writeInitialStates()]
           : await dispatch(this.#depths.planExpansions(witnessed));
-      for (const { report } of expanded) await this.#hear(report);
+      for (const { report } of expanded) await this.#applyReport(report);
       this.#depths.add(await dispatch(this.#depths.planMerges(expanded)));
       await this.#store.endDepth(depth);
       if (this.findings.length > 0 && !keepGoing) return "violated";
@@ -90,18 +91,18 @@ export class ClusterSearch implements SearchSummary {
     }
   }
 
-  async #begin(): Promise<ExpandResult> {
+  async #writeInitialStates(): Promise<ExpandResult> {
     const initial = this.#expander.initialStates();
     this.#initial = initial.words;
     return { ...(await this.#store.write(1, 0, initial)), report: initial.report };
   }
 
-  /** Reports come in the order of their states, so the first violation of a property is the one that a single thread finds. */
-  async #hear(report: BatchReport): Promise<void> {
+  /** Reports arrive in search order, so each property's first violation matches a local search. */
+  async #applyReport(report: BatchReport): Promise<void> {
     this.generated += report.generated;
-    for (const what of ["cut", "taken"] as const) {
-      const counts = this[what];
-      for (const [name, n] of Object.entries(report[what]))
+    for (const key of ["cut", "taken"] as const) {
+      const counts = this[key];
+      for (const [name, n] of Object.entries(report[key]))
         counts[name] = n + (Object.hasOwn(counts, name) ? counts[name] : 0);
     }
     this.sampled = [...new Set([...this.sampled, ...report.sampled])];
@@ -112,7 +113,7 @@ export class ClusterSearch implements SearchSummary {
         this.findings.some((known) => known.property === property)
       )
         continue;
-      const run = await this.#runTo(end, kind === "step" ? property : undefined);
+      const run = await this.#readTrace(end, kind === "step" ? property : undefined);
       const isRefinement = this.#expander.stepper.model.steps.some(
         ({ name, refines }) => refines && name === property,
       );
@@ -121,11 +122,15 @@ export class ClusterSearch implements SearchSummary {
     }
     this.findings.sort((one, other) => one.depth - other.depth);
     if (report.failure === undefined) return;
-    this.failure = await this.#runTo(report.failure);
+    this.failure = await this.#readTrace(report.failure);
     throw new SpecError(report.failure.message);
   }
 
-  async #runTo({ id, last }: TraceEnd, violated?: string): Promise<Pick<Finding, "depth" | "run">> {
+  /** Reads a trace from the store by following parent ids back through the depths. */
+  async #readTrace(
+    { id, last }: TraceEnd,
+    violated?: string,
+  ): Promise<Pick<Finding, "depth" | "run">> {
     const states: Int32Array[] = last === undefined ? [] : [Int32Array.from(last)];
     for (let depth = this.#depths.sizes.length, at = id; depth > 0; depth--) {
       const { words, parents } = await this.#store.read(
@@ -151,7 +156,7 @@ export class ClusterSearch implements SearchSummary {
     const before = this.#depths.sizes.at(-2);
     return before === undefined ? undefined : this.queue / before;
   }
-  /** On disk. */
+  /** The size of the stored states on disk. */
   get bytes(): number {
     return this.#depths.bytes;
   }

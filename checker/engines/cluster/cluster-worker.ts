@@ -1,4 +1,5 @@
-// A worker: does one job after another, of any search in its store. It keeps nothing that another worker could not make again.
+// The process behind `quorate worker`. It runs jobs one at a time, for any search in its store. It
+// keeps nothing that another worker could not rebuild, so workers can come and go.
 
 import { hostname } from "node:os";
 import { resolve } from "node:path";
@@ -17,7 +18,7 @@ interface BatchExpander {
   ): SuccessorBatch | Promise<SuccessorBatch>;
 }
 
-/** The states that a job writes depend on the job alone, and not on who does it or what they did before. */
+/** Runs one job. The states that it writes depend only on the job, so any worker can repeat it. */
 export const runJob = async (
   job: Job,
   store: ParquetStore,
@@ -28,80 +29,80 @@ export const runJob = async (
   return { ...(await store.write(job.depth, job.batch, successors)), report: successors.report };
 };
 
-/** The job of a dead worker is handed out again when its lock has run out. One that kills every worker fails in the end. */
+/** A dead worker's job is retried when its lock expires. A job that kills every worker fails. */
 const LOCK_OPTIONS = { lockDuration: 10_000, stalledInterval: 2_500, maxStalledCount: 10 };
-/** So many searches keep their threads. */
+/** The number of searches whose expander threads a worker keeps running. */
 const MAX_OPEN_SEARCHES = 2;
 
 export interface ClusterWorkerOptions {
   readonly redis: string;
   readonly store: string;
-  /** MiB for DuckDB. */
+  /** DuckDB's memory limit in MiB. */
   readonly memory: number | undefined;
   log(line: string): void;
 }
 
-/** Gives what ends the worker, after the job at hand. */
+/** Starts a worker. Returns a function that stops it after its current job. */
 export const startClusterWorker = async ({
   redis,
   store,
   memory,
-  log: say,
+  log,
 }: ClusterWorkerOptions): Promise<() => Promise<void>> => {
   const { Worker } = await importBullMq();
   const database = await Database.open(memory);
-  const connection = await connectToRedis(redis, say);
+  const connection = await connectToRedis(redis, log);
   const searches = new Map<
     string,
     { readonly files: ParquetStore; readonly thread: ExpanderThread }
   >();
 
-  const leave = async (search: string): Promise<void> => {
+  const closeSearch = async (search: string): Promise<void> => {
     await searches.get(search)?.thread.end();
     searches.delete(search);
   };
 
-  const join = async (search: string): Promise<void> => {
+  const openSearch = async (search: string): Promise<void> => {
     if (!/^search-[\da-f-]+$/.test(search))
-      throw new Error(`${JSON.stringify(search)} is no name of a search`);
+      throw new Error(`${JSON.stringify(search)} is not a valid name for a search`);
     const folder = resolve(store, search);
     const plan = await readPlan(folder);
-    if (searches.size >= MAX_OPEN_SEARCHES) await leave([...searches.keys()][0]);
+    if (searches.size >= MAX_OPEN_SEARCHES) await closeSearch([...searches.keys()][0]);
     searches.set(search, {
       files: new ParquetStore(database, folder, plan.width),
       thread: await ExpanderThread.start(plan),
     });
-    say(`working on ${plan.where.target}`);
+    log(`working on ${plan.where.target}`);
   };
 
-  const take = async ({ search, job }: QueuedJob): Promise<JobResult<Job>> => {
+  const handleJob = async ({ search, job }: QueuedJob): Promise<JobResult<Job>> => {
     try {
-      if (!searches.has(search)) await join(search);
+      if (!searches.has(search)) await openSearch(search);
       const { files, thread } = searches.get(search)!;
-      const answer = await runJob(job, files, thread);
-      if ("report" in answer && answer.report.failure !== undefined) await leave(search);
-      return answer;
+      const result = await runJob(job, files, thread);
+      if ("report" in result && result.report.failure !== undefined) await closeSearch(search);
+      return result;
     } catch (error) {
-      await leave(search);
+      await closeSearch(search);
       const message = `worker ${process.pid} on ${hostname()}: ${error instanceof Error ? error.message : String(error)}`;
-      say(message);
+      log(message);
       throw new Error(message);
     }
   };
 
-  const worker = new Worker<QueuedJob>(QUEUE_NAME, ({ data }) => take(data), {
+  const worker = new Worker<QueuedJob>(QUEUE_NAME, ({ data }) => handleJob(data), {
     connection,
     ...LOCK_OPTIONS,
   });
   worker.on("error", (error) => {
-    if (connection.status === "ready") say(redactRedisError(error, redis).message);
+    if (connection.status === "ready") log(redactRedisError(error, redis).message);
   });
   await worker.waitUntilReady().catch((error) => {
     throw redactRedisError(error, redis);
   });
   return async () => {
     await worker.close();
-    for (const search of searches.keys()) await leave(search);
+    for (const search of searches.keys()) await closeSearch(search);
     connection.disconnect();
     database.close();
   };

@@ -1,4 +1,11 @@
-// One check on a cluster, from the first refusal to the removal of its folder.
+// Runs one check on a cluster: validates the options, sets up the shared folder and the job queue,
+// runs the search, and cleans up.
+//
+// The coordinator and the workers share a Redis queue for jobs (jobs.ts, job-queue.ts, redis.ts)
+// and a folder for states, which are Parquet files queried with DuckDB (store.ts, database.ts).
+// plan.ts tells the workers which spec to load. cluster-search.ts runs the search depth by depth,
+// with jobs that depth-index.ts plans. A worker (cluster-worker.ts) expands states with the
+// compiled engine (expander.ts) in a separate thread (expander-thread.ts).
 
 import { randomUUID } from "node:crypto";
 import { mkdir, rm } from "node:fs/promises";
@@ -20,7 +27,7 @@ import { ParquetStore } from "./store.ts";
 
 const CLUSTER_OPTIONS = listMembers<ClusterOptions>({ redis: true, store: true, onNotice: true });
 
-/** Refuses what a cluster cannot do, before anything is started. */
+/** Throws a SpecError for options and properties that a cluster does not support. */
 export const validateClusterOptions = (
   model: Model,
   cluster: ClusterOptions,
@@ -28,29 +35,31 @@ export const validateClusterOptions = (
 ): void => {
   if ([cluster?.redis, cluster?.store].some((text) => typeof text !== "string" || text === ""))
     throw new SpecError(
-      'a cluster needs an address and a folder: { redis: "redis://HOST:PORT", store: "DIR" }.',
+      'a cluster needs a Redis address and a shared folder: { redis: "redis://HOST:PORT", store: "DIR" }.',
     );
   rejectUnknownMembers("the options of a cluster", cluster, CLUSTER_OPTIONS);
   const { engine, workers = 1, memory } = options;
   if (engine === "reference")
-    throw new SpecError("a cluster cannot use the reference engine. Leave out the engine.");
+    throw new SpecError("a cluster cannot use the reference engine. Remove the engine option.");
   if (workers > 1)
     throw new SpecError(
-      "a cluster cannot be combined with workers. Start quorate worker once for each core.",
+      "a cluster cannot be combined with workers. Instead, start `quorate worker` once for each core.",
     );
   if (memory !== undefined)
     throw new SpecError(
-      "a cluster cannot be combined with memory. Give --memory to quorate worker.",
+      "a cluster cannot be combined with memory. Instead, pass --memory to `quorate worker`.",
     );
   for (const option of ["checkpoint", "compress", "hash", "profile"] as const)
     if (options[option])
-      throw new SpecError(`a cluster cannot be combined with ${option}. Leave out one of them.`);
+      throw new SpecError(
+        `a cluster cannot be combined with ${option}. Remove one of these options.`,
+      );
   if (hasLiveness(model)) throw createLivenessError(model);
 };
 
 const createLivenessError = (model: Model): SpecError => {
   const { target, invariants, steps, refinements, fairRefinements, witnesses, deadlock } = model;
-  const refused = listLivenessNames(model).join(", ");
+  const livenessNames = listLivenessNames(model).join(", ");
   const safetyOnly = refinements.filter((refinement) => !fairRefinements.includes(refinement));
   const others = [
     ...invariants,
@@ -62,13 +71,13 @@ const createLivenessError = (model: Model): SpecError => {
   const advice =
     others.length === 0
       ? ""
-      : `, and the rest with ${others.map(({ name }) => `--property ${name}`).join(" ")}`;
+      : `, and check the rest on the cluster with ${others.map(({ name }) => `--property ${name}`).join(" ")}`;
   return new SpecError(
-    `a cluster cannot decide liveness: ${refused} of ${target}. Check that on one machine${advice}`,
+    `a cluster cannot check liveness: ${livenessNames} of ${target}. Check liveness on one machine${advice}`,
   );
 };
 
-/** A batch has at most so many states, and so many words. */
+/** A batch is limited both in states and in total words. */
 const MAX_BATCH_STATES = 2 ** 17;
 const MAX_BATCH_WORDS = 2 ** 20;
 const POLL_INTERVAL_MS = 100;
@@ -90,41 +99,41 @@ export const runClusterCheck = async (
   const name = `search-${randomUUID()}`;
   const folder = resolve(store, name);
   const stop = new AbortController();
-  const undo: (() => unknown)[] = [];
+  const cleanups: (() => unknown)[] = [];
   try {
     const database = await Database.open();
-    undo.push(() => database.close());
+    cleanups.push(() => database.close());
     await mkdir(folder, { recursive: true }).catch(({ code }: NodeJS.ErrnoException) => {
       throw new SpecError(
-        `cannot write into the store ${store} (${code}). Name a folder that all machines can write.`,
+        `cannot write to the store ${store} (${code}). Choose a folder that all machines can write to.`,
       );
     });
-    undo.push(() =>
+    cleanups.push(() =>
       rm(folder, { recursive: true, force: true, maxRetries: 3 }).catch(() =>
         onNotice(`cannot remove ${folder}`),
       ),
     );
     await writePlan(folder, plan);
     const queue = await openQueue(redis, name, stop.signal, onNotice);
-    undo.push(queue.close);
+    cleanups.push(queue.close);
 
-    const batch = Math.min(MAX_BATCH_STATES, Math.ceil(MAX_BATCH_WORDS / plan.width));
+    const batchSize = Math.min(MAX_BATCH_STATES, Math.ceil(MAX_BATCH_WORDS / plan.width));
     const search = new ClusterSearch(
       new Expander(model),
       new ParquetStore(database, folder, plan.width),
-      batch,
+      batchSize,
     );
-    const began = performance.now();
-    const seconds = () => (performance.now() - began) / 1_000;
-    const look = () => {
+    const start = performance.now();
+    const seconds = () => (performance.now() - start) / 1_000;
+    const poll = () => {
       if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
       if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY))
         stop.abort("time" satisfies Stop);
       options.onProgress?.(buildProgress(search, seconds()));
     };
-    const timer = setInterval(look, POLL_INTERVAL_MS);
-    undo.push(() => clearInterval(timer));
-    look();
+    const timer = setInterval(poll, POLL_INTERVAL_MS);
+    cleanups.push(() => clearInterval(timer));
+    poll();
     const ending = await search
       .run(queue.dispatch, options)
       .catch(
@@ -133,6 +142,6 @@ export const runClusterCheck = async (
       );
     return { search, ending, seconds: seconds() };
   } finally {
-    for (const step of undo.reverse()) await step();
+    for (const cleanUp of cleanups.reverse()) await cleanUp();
   }
 };

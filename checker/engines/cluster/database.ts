@@ -1,4 +1,5 @@
-// A DuckDB in memory, for one caller at a time. No result is streamed: a stream ends silently when its connection runs anything else.
+// An in-memory DuckDB for one caller at a time. Results are never streamed, because a stream ends
+// silently as soon as its connection runs another query.
 import { randomUUID } from "node:crypto";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,12 +25,15 @@ export class Database {
     this.#connection = connection;
   }
 
-  /** Past so many MiB it uses the folder for temporary files. It has one thread, since there is a worker for each core. */
-  static async open(memory: number = DEFAULT_MEMORY_MIB): Promise<Database> {
+  /**
+   * Opens a database that spills to the temporary folder beyond `memoryMiB`. It uses one thread,
+   * because each core has its own worker.
+   */
+  static async open(memoryMiB: number = DEFAULT_MEMORY_MIB): Promise<Database> {
     const api = await importDuckDb();
     const instance = await api.DuckDBInstance.create(":memory:", {
       threads: "1",
-      memory_limit: `${Math.ceil(memory)}MiB`,
+      memory_limit: `${Math.ceil(memoryMiB)}MiB`,
       temp_directory: join(tmpdir(), `quorate-spill-${randomUUID()}`),
       autoinstall_known_extensions: "false",
       enable_external_file_cache: "false",
@@ -41,7 +45,7 @@ export class Database {
     (await this.#connection.run(sql)).closeSync();
   }
 
-  /** The columns of a result, which must all be INTEGER or DOUBLE. */
+  /** Runs a query and returns its columns, which must all be INTEGER or DOUBLE. */
   async queryColumns(sql: string): Promise<Float64Array[]> {
     const result = await this.#connection.run(sql);
     const columns = Array.from(
@@ -61,7 +65,7 @@ export class Database {
     return columns;
   }
 
-  /** Makes a table, in place of any of that name. */
+  /** Creates and fills a table, replacing any table of the same name. */
   async replaceTable(table: string, columns: readonly Column[], rows: number): Promise<void> {
     await this.run(
       `CREATE OR REPLACE TABLE ${table} (${columns.map(({ name, type }) => `${name} ${type}`).join(", ")})`,

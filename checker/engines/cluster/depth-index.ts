@@ -1,4 +1,4 @@
-// Which files hold the states of each depth, and how the next depth is divided into jobs.
+// Tracks which files hold the states of each depth, and divides the next depth into jobs.
 import {
   BUCKETS,
   type ExpandJob,
@@ -9,15 +9,16 @@ import {
   type WrittenFile,
 } from "./jobs.ts";
 
-/** A merge takes about so many batches of successors, or compares them with so many batches of known states. */
+/** A merge job handles about this many batches of successors, or of known states. */
 const SUCCESSORS_PER_MERGE = 4;
 const KNOWN_PER_MERGE = 64;
+/** New states are counted in blocks of ids, from which batches of even size are assembled. */
 const BLOCKS_PER_BATCH = 4;
 
-const sumRows = (counted: WrittenFile["buckets"]): number =>
-  counted.reduce((sum, [, rows]) => sum + rows, 0);
+const sumRows = (counts: WrittenFile["buckets"]): number =>
+  counts.reduce((sum, [, rows]) => sum + rows, 0);
 
-/** For each of so many equal ranges of buckets, the files that have rows in it. */
+/** Splits the buckets into `parts` equal ranges, and returns the files and row count of each. */
 const partitionByBucket = (written: readonly WrittenFile[], parts: number): JobInput[] => {
   const inputs = Array.from({ length: parts }, () => ({ files: [] as string[], rows: 0 }));
   for (const { file, buckets } of written) {
@@ -31,25 +32,25 @@ const partitionByBucket = (written: readonly WrittenFile[], parts: number): JobI
 };
 
 export class DepthIndex {
-  readonly #batch: number;
-  readonly #block: number;
-  readonly #written: (readonly WrittenFile[])[] = [];
-  /** Of the last depth: how many states each block of ids has, in order. */
+  readonly #batchSize: number;
+  readonly #blockSize: number;
+  readonly #filesByDepth: (readonly WrittenFile[])[] = [];
+  /** The number of states in each block of ids at the last depth, in order. */
   #blocks: MergeResult["blocks"] = [];
-  /** States of each depth. The last is 0 when the search is exhausted. */
+  /** The number of states at each depth. The last entry is 0 once the search is exhausted. */
   readonly sizes: number[] = [];
   states = 0;
   bytes = 0;
 
-  /** A job expands about so many states. */
-  constructor(batch: number) {
-    this.#batch = batch;
-    this.#block = Math.ceil(batch / BLOCKS_PER_BATCH);
+  /** `batchSize` is the approximate number of states per expand job. */
+  constructor(batchSize: number) {
+    this.#batchSize = batchSize;
+    this.#blockSize = Math.ceil(batchSize / BLOCKS_PER_BATCH);
   }
 
-  /** The initial states have depth 1. */
+  /** Returns the files of one depth. The initial states have depth 1. */
   filesAt(depth: number): string[] {
-    return this.#written[depth - 1].map(({ file }) => file);
+    return this.#filesByDepth[depth - 1].map(({ file }) => file);
   }
 
   planExpansions(witnessed: readonly boolean[]): ExpandJob[] {
@@ -59,8 +60,8 @@ export class DepthIndex {
     let [from, rows] = [0, 0];
     this.#blocks.forEach(([block, states], i) => {
       rows += states;
-      if (rows < this.#batch && i < this.#blocks.length - 1) return;
-      const to = (block + 1) * this.#block;
+      if (rows < this.#batchSize && i < this.#blocks.length - 1) return;
+      const to = (block + 1) * this.#blockSize;
       jobs.push({
         kind: "expand",
         depth,
@@ -76,10 +77,10 @@ export class DepthIndex {
 
   planMerges(written: readonly WrittenFile[]): MergeJob[] {
     const [{ rows }] = partitionByBucket(written, 1);
-    const wanted =
-      Math.max(rows / SUCCESSORS_PER_MERGE, this.states / KNOWN_PER_MERGE) / this.#batch;
-    const parts = Math.min(BUCKETS, 2 ** Math.ceil(Math.log2(Math.max(1, wanted))));
-    const known = partitionByBucket(this.#written.flat(), parts);
+    const idealParts =
+      Math.max(rows / SUCCESSORS_PER_MERGE, this.states / KNOWN_PER_MERGE) / this.#batchSize;
+    const parts = Math.min(BUCKETS, 2 ** Math.ceil(Math.log2(Math.max(1, idealParts))));
+    const known = partitionByBucket(this.#filesByDepth.flat(), parts);
     return partitionByBucket(written, parts)
       .map((successors, i): MergeJob => {
         const buckets: HalfOpenRange = [(i * BUCKETS) / parts, ((i + 1) * BUCKETS) / parts];
@@ -89,12 +90,13 @@ export class DepthIndex {
           buckets,
           successors,
           known: known[i],
-          block: this.#block,
+          block: this.#blockSize,
         };
       })
       .filter(({ successors }) => successors.rows > 0);
   }
 
+  /** Records the next depth from the results of its merge jobs. */
   add(merged: readonly MergeResult[]): void {
     const blocks = new Map<number, number>();
     for (const one of merged) {
@@ -102,7 +104,7 @@ export class DepthIndex {
       this.bytes += one.bytes;
     }
     this.#blocks = [...blocks].sort(([one], [other]) => one - other);
-    this.#written.push(
+    this.#filesByDepth.push(
       merged.flatMap(({ file, buckets }) => (buckets.length === 0 ? [] : [{ file, buckets }])),
     );
     this.sizes.push(sumRows(this.#blocks));

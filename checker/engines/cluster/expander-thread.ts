@@ -1,4 +1,5 @@
-// Each search has a thread of its own in a worker. It imports the spec anew, and leaves the main thread free to renew the job's lock.
+// Runs an `Expander` in its own thread, one per search. The thread imports the spec afresh, and it
+// leaves the worker's main thread free to renew the lock on the job.
 import type { Worker } from "node:worker_threads";
 import { startWorker } from "../../loader/start-worker.ts";
 import type { StateBatch, SuccessorBatch } from "./jobs.ts";
@@ -6,23 +7,23 @@ import type { ClusterPlan } from "./plan.ts";
 
 export class ExpanderThread {
   readonly #thread: Worker;
-  #waiting: { resolve(answer: unknown): void; reject(error: Error): void } | undefined;
+  #pending: { resolve(reply: unknown): void; reject(error: Error): void } | undefined;
   #failure: Error | undefined;
 
   private constructor(plan: ClusterPlan) {
     const fail = (error: Error) => {
       this.#failure ??= error;
-      this.#waiting?.reject(this.#failure);
+      this.#pending?.reject(this.#failure);
     };
     this.#thread = startWorker(new URL("./batch-worker.ts", import.meta.url), {
       workerData: { task: plan },
     })
-      .on("message", (answer) => this.#waiting?.resolve(answer))
+      .on("message", (reply) => this.#pending?.resolve(reply))
       .on("error", fail)
       .on("exit", () =>
         fail(
           new Error(
-            `${plan.path} ended its thread. It must not exit, or await a check at its top level.`,
+            `${plan.path} ended the thread that imported it. The module must not exit, or await a check at its top level.`,
           ),
         ),
       );
@@ -30,14 +31,14 @@ export class ExpanderThread {
 
   static async start(plan: ClusterPlan): Promise<ExpanderThread> {
     const thread = new ExpanderThread(plan);
-    await thread.#answer();
+    await thread.#waitForReply();
     return thread;
   }
 
-  #answer(): Promise<unknown> {
+  #waitForReply(): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#failure !== undefined) reject(this.#failure);
-      this.#waiting = { resolve, reject };
+      this.#pending = { resolve, reject };
     });
   }
 
@@ -46,7 +47,7 @@ export class ExpanderThread {
       words.buffer as ArrayBuffer,
       ids.buffer as ArrayBuffer,
     ]);
-    return this.#answer() as Promise<SuccessorBatch>;
+    return this.#waitForReply() as Promise<SuccessorBatch>;
   }
 
   async end(): Promise<void> {

@@ -1,4 +1,5 @@
-// The compiled engine, one batch at a time. Between batches it forgets all states, and keeps what it has learnt of the recipes.
+// Runs the compiled engine on one batch of states at a time. Between batches it discards all
+// states, but keeps the memoized actions.
 
 import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
@@ -22,26 +23,30 @@ import type { BatchReport, StateBatch, SuccessorBatch, TraceEnd } from "./jobs.t
 
 export class Expander {
   readonly stepper: Stepper;
-  readonly #runs: TraceReader;
+  readonly #traces: TraceReader;
   readonly #refined: readonly RefinedStep[];
   readonly #findings = new Findings(() => []);
   readonly #witnessed = new Map<string, number>();
-  /** Of the batch at hand, whose states are the first in the kernel. */
+  /** The ids of the current batch, whose states are the first ones in the kernel. */
   #ids: Float64Array = new Float64Array(0);
 
-  constructor(declared: Model, pace: Tuning = DEFAULT_TUNING) {
+  constructor(declared: Model, tuning: Tuning = DEFAULT_TUNING) {
     const model = convertRefinementsToSteps(declared);
-    const heard = { found: this.#found, findings: this.#findings, witnessed: this.#witnessed };
+    const context = {
+      found: this.#onViolation,
+      findings: this.#findings,
+      witnessed: this.#witnessed,
+    };
     this.stepper = new Stepper(
       model,
-      pace,
-      createListener(model, { ...heard, kernel: () => this.stepper.kernel, level: () => 0 }),
+      tuning,
+      createListener(model, { ...context, kernel: () => this.stepper.kernel, level: () => 0 }),
     );
-    this.#runs = new TraceReader(this.stepper.kernel, this.stepper.layout, this.stepper.symmetry);
+    this.#traces = new TraceReader(this.stepper.kernel, this.stepper.layout, this.stepper.symmetry);
     this.#refined = RefinedStep.among(model.steps);
   }
 
-  readonly #found: ViolationHandler = (kind, property, place, state, ordinal, last) =>
+  readonly #onViolation: ViolationHandler = (kind, property, place, state, ordinal, last) =>
     this.#findings.add({
       kind,
       property,
@@ -51,16 +56,16 @@ export class Expander {
       last,
     });
 
-  /** The initial states. Only before any batch. */
+  /** Returns the initial states. Call it only before the first batch. */
   initialStates(): SuccessorBatch {
-    const beginning = new InitialStates(this.stepper.model, this.#found);
-    const failure = this.#failureOf(() =>
-      runWithWatchdog(() => beginning.addAll(this.stepper, this.#refined)),
+    const initialStates = new InitialStates(this.stepper.model, this.#onViolation);
+    const failure = this.#catchFailure(() =>
+      runWithWatchdog(() => initialStates.addAll(this.stepper, this.#refined)),
     );
-    return this.#successors(this.#report(beginning, failure));
+    return this.#collectSuccessors(this.#buildReport(initialStates, failure));
   }
 
-  /** After a failure the expander must not be used again. */
+  /** Expands a batch. If the report has a failure, this expander must not be used again. */
   expand({ words, ids }: StateBatch, witnessed: readonly boolean[]): SuccessorBatch {
     const { kernel, layout, model } = this.stepper;
     const width = layout.words;
@@ -68,33 +73,35 @@ export class Expander {
     kernel.clear(witnessed);
     for (let state = 0; state < ids.length; state++) {
       for (let word = 0; word < width; word++) CURRENT[word] = words[state * width + word];
-      if (!kernel.addInitial().isNew) throw new Error("a state is twice in one depth");
+      if (!kernel.addInitial().isNew)
+        throw new Error("the store holds the same state twice at one depth");
     }
-    // What these states violate was reported when they were found.
+    // Violations in these states were already reported by the batch that found them.
     this.#findings.restore({ told: 0, found: [] });
     this.#witnessed.clear();
-    const slice = () => {
-      const until = performance.now() + SLICE_MS;
+    const runSlice = () => {
+      const deadline = performance.now() + SLICE_MS;
       do this.stepper.expand(ids.length);
-      while (kernel.head < ids.length && performance.now() < until);
+      while (kernel.head < ids.length && performance.now() < deadline);
     };
-    const failure = this.#failureOf(() => {
-      while (kernel.head < ids.length) runWithWatchdog(slice);
+    const failure = this.#catchFailure(() => {
+      while (kernel.head < ids.length) runWithWatchdog(runSlice);
     });
-    return this.#successors(
-      this.#report({ processed: 0, cut: model.within.map(() => 0) }, failure),
+    return this.#collectSuccessors(
+      this.#buildReport({ processed: 0, cut: model.within.map(() => 0) }, failure),
     );
   }
 
-  /** The run along these states. Its last step violates the step property, if one is named. */
+  /** Decodes a trace. If `violated` names a step property, the last step violates it. */
   decodeTrace(states: readonly Int32Array[], violated?: string): PlainState[] {
     return (
       this.stepper.symmetry?.concretize(states, violated) ??
-      states.map((words) => this.#runs.decode(words))
+      states.map((words) => this.#traces.decode(words))
     );
   }
 
-  #failureOf(work: () => void): BatchReport["failure"] {
+  /** Runs `work`, and returns a description of the spec's error if it throws one. */
+  #catchFailure(work: () => void): BatchReport["failure"] {
     try {
       work();
       return undefined;
@@ -102,35 +109,40 @@ export class Expander {
       discardArrays();
       if (error instanceof Suspended) throw error;
       const { model, kernel } = this.stepper;
-      const isExpanded = this.#ids.length > 0;
-      const end = isExpanded
+      const isExpanding = this.#ids.length > 0;
+      const end = isExpanding
         ? { id: this.#ids[kernel.head] }
         : { id: -1, last: [...kernel.words()] };
-      const { name: place, state } = locateFailure(model, kernel, this.#runs, isExpanded);
+      const { name: place, state } = locateFailure(model, kernel, this.#traces, isExpanding);
       if (error instanceof WatchdogTimeout) return { ...end, message: `${place} ${error.message}` };
-      return { ...end, message: explainError(error, model, place, state(), isExpanded).message };
+      return { ...end, message: explainError(error, model, place, state(), isExpanding).message };
     }
   }
 
-  #endAt(state: number, last?: readonly number[]): TraceEnd {
+  /** Describes where a trace ends in terms of ids, which the coordinator can look up. */
+  #toTraceEnd(state: number, last?: readonly number[]): TraceEnd {
     const { kernel } = this.stepper;
     if (state < this.#ids.length) return { id: this.#ids[state] ?? -1, ...(last && { last }) };
     kernel.load(state);
     return { last: [...kernel.words()], id: this.#ids[kernel.parentOf(state)] ?? -1 };
   }
 
-  #report(
+  #buildReport(
     initial: Pick<InitialStates, "processed" | "cut">,
     failure: BatchReport["failure"],
   ): BatchReport {
     const { model, layout, kernel, view, sampled } = this.stepper;
     const violations = [...this.#findings.save(Number.POSITIVE_INFINITY).found]
       .sort(({ order: a }, { order: b }) => a[0] - b[0] || a[1] - b[1] || a[2] - b[2])
-      .map(({ kind, property, state, last }) => ({ kind, property, ...this.#endAt(state, last) }));
+      .map(({ kind, property, state, last }) => ({
+        kind,
+        property,
+        ...this.#toTraceEnd(state, last),
+      }));
     const witnesses = [...this.#witnessed].map(([property, at]) => ({
       kind: "witness" as const,
       property,
-      ...this.#endAt(at),
+      ...this.#toTraceEnd(at),
     }));
     const report = {
       generated: [...kernel.taken, ...kernel.allowCut].reduce(
@@ -152,7 +164,7 @@ export class Expander {
     };
   }
 
-  #successors(report: BatchReport): SuccessorBatch {
+  #collectSuccessors(report: BatchReport): SuccessorBatch {
     const { kernel, layout } = this.stepper;
     const [first, width] = [this.#ids.length, layout.words];
     const parents = new Float64Array(kernel.count - first);
@@ -166,7 +178,7 @@ export class Expander {
   }
 }
 
-/** `action` or `action.condition`, in declared order. */
+/** Lists all guard conditions as `action` or `action.condition`, in declared order. */
 export const listConditions = ({ actions }: Model): string[] =>
   actions.flatMap(({ name, conditions }) =>
     conditions.map((one) => (one.name === undefined ? name : `${name}.${one.name}`)),

@@ -1,77 +1,78 @@
-// What the coordinator and the workers tell each other through Redis. All of it is JSON; states travel through the store.
+// The jobs and results that the coordinator and the workers exchange through Redis, as JSON. The
+// states themselves travel through the store.
 
 import type { PropertyKind } from "../../result.ts";
 import type { SearchCoverage } from "../../search/search.ts";
 
 /**
- * The id of a state is the number of the batch that found it first, times this, plus its place among that batch's successors.
- * So the ids of one depth are in the order in which a single thread finds the states.
+ * A state's id is `batch * IDS_PER_BATCH + position`, for the first batch that has it as a
+ * successor. The ids of one depth are therefore in the order of a single-threaded search.
  */
 export const IDS_PER_BATCH = 2 ** 32;
 
-/** States are divided into so many buckets by a hash. Equal states are in the same bucket. */
+/** States are hashed into this many buckets, so that equal states meet in the same merge job. */
 export const BUCKETS = 1_024;
 
-/** From the first number up to, and without, the second. */
+/** Includes `from` and excludes `to`. */
 export type HalfOpenRange = readonly [from: number, to: number];
 
-/** Parquet files in the folder of a search, and how many rows a job must find in them. */
+/** Parquet files in a search's folder, and the number of rows that a job must find in them. */
 export interface JobInput {
   readonly files: readonly string[];
   readonly rows: number;
 }
 
-/** Takes all steps from a batch of states of one depth, and writes down their successors. */
+/** Expands a batch of states of one depth, and writes their successors to the store. */
 export interface ExpandJob {
   readonly kind: "expand";
   readonly depth: number;
   readonly batch: number;
   readonly states: JobInput;
   readonly ids: HalfOpenRange;
-  /** Of each witness, whether an earlier depth has reached it. */
+  /** For each witness, whether it was reached at an earlier depth. */
   readonly witnessed: readonly boolean[];
 }
 
-/** Keeps those successors in some buckets that no earlier depth has. */
+/** For a range of buckets, keeps the distinct successors that occur at no earlier depth. */
 export interface MergeJob {
   readonly kind: "merge";
   readonly depth: number;
   readonly buckets: HalfOpenRange;
   readonly successors: JobInput;
   readonly known: JobInput;
-  /** The new states are counted in blocks of so many ids. */
+  /** The new states are counted in blocks of this many ids. */
   readonly block: number;
 }
 
 export type Job = ExpandJob | MergeJob;
 
-/** The end of a run: the id of a state that was expanded, or -1, and the words of one more state, if there is one. */
+/** The end of a trace: the id of an expanded state (or -1), and optionally one more state. */
 export interface TraceEnd {
   readonly id: number;
   readonly last?: readonly number[];
 }
 
-/** What a batch has counted and found. */
+/** The counts and findings of one batch. */
 export interface BatchReport {
   readonly generated: number;
   readonly taken: Readonly<Record<string, number>>;
   readonly cut: Readonly<Record<string, number>>;
-  /** The first violation of each property, in the order in which they are told; and the first state of each witness. */
+  /** The first violation of each property, in search order, then the first of each witness. */
   readonly found: readonly (TraceEnd & {
     readonly kind: PropertyKind;
     readonly property: string;
   })[];
   readonly coverage?: SearchCoverage;
-  /** Guards and conditions that were false somewhere. */
+  /** The guard conditions that were false in some state. */
   readonly falsified: readonly string[];
   readonly sampled: readonly string[];
-  /** The spec is wrong. The batch ended there. */
+  /** An error in the spec, at which the batch stopped. */
   readonly failure?: TraceEnd & { readonly message: string };
 }
 
 export interface WrittenFile {
   readonly file: string;
-  /** Rows in each bucket that has any. */
+  /** The number of rows in each bucket that is not empty. */
   readonly buckets: readonly (readonly [bucket: number, rows: number])[];
 }
 
@@ -86,10 +87,10 @@ export interface MergeResult extends WrittenFile {
 
 export type JobResult<J extends Job> = J extends ExpandJob ? ExpandResult : MergeResult;
 
-/** Has jobs done, each at least once, and gives one answer for each, in their order. */
+/** Runs each job at least once, and returns one result per job, in the same order. */
 export type Dispatch = <J extends Job>(jobs: readonly J[]) => Promise<JobResult<J>[]>;
 
-/** States in memory: their words, one state behind the other, and an id for each. */
+/** Packed states in memory, back to back, with the id of each. */
 export interface StateBatch {
   readonly words: Int32Array;
   readonly ids: Float64Array;

@@ -1,4 +1,4 @@
-// The packages that only a cluster needs: optional peer dependencies.
+// Loads the optional peer dependencies that only a cluster needs.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 
 export type { DuckDBConnection, DuckDBInstance } from "@duckdb/node-api";
@@ -6,15 +6,16 @@ export type { Redis, RedisOptions } from "ioredis";
 
 export type DuckDb = typeof import("@duckdb/node-api");
 
+/** Imports a package, or throws a SpecError that says how to install it. */
 export const importPeer = async <T>(name: string, load: () => Promise<T>): Promise<T> => {
   try {
     return await load();
   } catch (cause) {
     const { code, message } = cause as NodeJS.ErrnoException;
-    const wrong =
+    const problem =
       code === "ERR_MODULE_NOT_FOUND" ? "is not installed" : `cannot be loaded (${message})`;
     throw new SpecError(
-      `${name} ${wrong}. A cluster needs three packages: npm install bullmq ioredis @duckdb/node-api`,
+      `${name} ${problem}. A cluster needs three packages: npm install bullmq ioredis @duckdb/node-api`,
       {
         cause,
       },

@@ -1,4 +1,5 @@
-// What a search is about. It is in the store and not in Redis, since it names a module that workers will run.
+// The plan tells workers which spec to load, and lets them verify that they have the same one as
+// the coordinator. It lives in the store, not in Redis, because it names code that workers run.
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
@@ -22,18 +23,18 @@ import { computeFingerprint } from "../compiled/state/fingerprint.ts";
 
 export interface ClusterPlan {
   readonly where: InstanceLocator;
-  /** The module, from the coordinator's working folder. */
+  /** The path of the spec's module, relative to the coordinator's working directory. */
   readonly path: string;
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
-  /** Words in a state. */
+  /** The number of words in a packed state. */
   readonly width: number;
   readonly digest: string;
-  /** Covers what the text of the files does not: packages, import aliases and environment variables. */
+  /** Covers what the digest does not: packages, import aliases and environment variables. */
   readonly stamp: SpecStamp | undefined;
 }
 
-/** Of the model's outline, and of the text of its module and of the engine, with what these import by relative paths. */
+/** Hashes the model's fingerprint, and the spec's and engine's sources with relative imports. */
 const computeDigest = (model: Model, module: string): string => {
   const hash = createHash("sha256").update(computeFingerprint(model, buildLayout(model.variables)));
   const engine = import.meta.url.replace(/plan(\.\w+)$/, "cluster-search$1");
@@ -46,7 +47,7 @@ export const createPlan = (model: Model, { properties, symmetry }: CheckOptions)
   const where = createLocator(model.instance);
   if (where === undefined)
     throw new SpecError(
-      `${model.target} has no address that workers could import. Make it with instancesOf(import.meta.url), and export it.`,
+      `${model.target} cannot be imported by workers, because its module is unknown. Create it with instancesOf(import.meta.url), and export it.`,
     );
   if (!isCloneable(where))
     throw new SpecError(
@@ -66,7 +67,7 @@ export const createPlan = (model: Model, { properties, symmetry }: CheckOptions)
   };
 };
 
-/** The model of a plan, from this machine's files. Throws if these are not the coordinator's. */
+/** Loads a plan's model from this machine's files. Throws if they differ from the coordinator's. */
 export const loadPlannedModel = async ({
   where,
   path,
@@ -80,23 +81,23 @@ export const loadPlannedModel = async ({
   const difference = compareWithStamp(model, stamp);
   if (computeDigest(model, module) !== digest)
     throw new Error(
-      `its ${path}, a file that this imports, or its Quorate differs from the coordinator's. Give every machine the same files.`,
+      `this worker's copy of ${path}, of a file that it imports, or of Quorate differs from the coordinator's. Give every machine the same files.`,
     );
   if (difference !== undefined)
     throw new Error(
-      `its spec differs from the coordinator's: ${difference}. Give every machine the same packages and environment variables.`,
+      `this worker's spec differs from the coordinator's: ${difference}. Give every machine the same packages and environment variables.`,
     );
   return model;
 };
 
-/** Not as JSON, which would change constants such as Infinity. */
+/** Uses V8's serialization, because JSON would change constants such as Infinity. */
 export const writePlan = (folder: string, plan: ClusterPlan): Promise<void> =>
   writeFile(join(folder, "plan"), serialize(plan));
 
 export const readPlan = async (folder: string): Promise<ClusterPlan> => {
   const bytes = await readFile(join(folder, "plan")).catch(({ code }: NodeJS.ErrnoException) => {
     throw new Error(
-      `it cannot read ${folder} (${code}). --store must be the same shared folder on every machine.`,
+      `cannot read ${folder} (${code}). --store must be the same shared folder on every machine.`,
     );
   });
   return deserialize(bytes);

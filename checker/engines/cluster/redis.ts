@@ -1,9 +1,8 @@
+// Connects to the cluster's Redis server, and keeps its password out of all messages.
 import { isIP } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Job } from "./jobs.ts";
 import { importIoRedis, type Redis, type RedisOptions } from "./peers.ts";
-
-// Reads the address of a cluster's Redis. The client gets options and not the URL, because it reads URLs by other rules.
 
 export interface RedisAddress {
   /** Host and port, which are safe to print. */
@@ -16,10 +15,14 @@ export interface RedisAddress {
 
 const DEFAULT_PORT = 6379;
 
-/** No error repeats the address, since it may hold a password. */
+/**
+ * Parses the URL into client options, because the client would parse it by different rules. Errors
+ * never repeat the address, since it may hold a password.
+ */
 export const parseRedisAddress = (address: string): RedisAddress => {
   const url = URL.canParse(address) ? new URL(address) : undefined;
-  // An unescaped `?` or `#` in a password ends the URL's host early, and the start of the password would be taken for the port.
+  // An unescaped `?` or `#` in a password ends the URL's host early, and the start of the password
+  // would be taken for the port.
   if (url === undefined || !isRedisUrl(url) || url.hash !== "" || url.search.includes("@"))
     throw createAddressError();
   const { family, db, username, password, ...others } = Object.fromEntries(url.searchParams);
@@ -38,7 +41,7 @@ export const parseRedisAddress = (address: string): RedisAddress => {
   return { label: url.host, options };
 };
 
-/** Removes the password from a message. A server that does not know AUTH or HELLO repeats their arguments, in whole or in part. */
+/** Removes the password. A server that lacks AUTH or HELLO echoes some of their arguments. */
 export const hidePassword = (message: string, address: string): string => {
   const { password } = parseRedisAddress(address).options;
   const withoutArguments = message.replace(/, with args beginning with:.*/s, "");
@@ -58,11 +61,11 @@ const percentDecode = (text: string): string => {
 
 const createAddressError = (): SpecError =>
   new SpecError(
-    "the cluster is no address of Redis. Write redis://HOST:PORT, or rediss://USER:PASSWORD@HOST:PORT/NUMBER. " +
+    "the cluster's address is not a valid Redis URL. Use redis://HOST:PORT or rediss://USER:PASSWORD@HOST:PORT/NUMBER. " +
       "Percent-encode the characters / ? # @ % in a password.",
   );
 
-/** The number is the version of the jobs and of the store. */
+/** The suffix is the version of the job format and of the store's format. */
 export const QUEUE_NAME = "quorate-1";
 
 export interface QueuedJob {
@@ -71,7 +74,7 @@ export interface QueuedJob {
   readonly job: Job;
 }
 
-/** Replaces an error of the Redis client, which may hold the password in its message or as an argument of the failed command. */
+/** Replaces a client error, which may hold the password in its message or its command. */
 export const redactRedisError = (error: unknown, address: string): SpecError =>
   error instanceof SpecError
     ? error
@@ -81,10 +84,10 @@ export const redactRedisError = (error: unknown, address: string): SpecError =>
 
 const CONNECT_TIMEOUT_SECONDS = 10;
 
-/** Throws if Redis does not answer now. Later it connects again for as long as it takes. No message has the password. */
+/** Throws if Redis does not respond now. Once connected, it reconnects indefinitely. */
 export const connectToRedis = async (
   address: string,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<Redis> => {
   const { label, options } = parseRedisAddress(address);
   const redis = new (await importIoRedis()).Redis({ ...options, maxRetriesPerRequest: null });
@@ -93,7 +96,7 @@ export const connectToRedis = async (
     await new Promise((resolve, reject) => {
       redis.once("ready", resolve).on("error", reject);
       timer = setTimeout(
-        () => reject(new Error(`no answer in ${CONNECT_TIMEOUT_SECONDS} seconds`)),
+        () => reject(new Error(`no response within ${CONNECT_TIMEOUT_SECONDS} seconds`)),
         CONNECT_TIMEOUT_SECONDS * 1_000,
       );
     });
@@ -106,7 +109,7 @@ export const connectToRedis = async (
   } finally {
     clearTimeout(timer);
   }
-  const watch = () =>
-    redis.once("reconnecting", () => say(`lost Redis at ${label}; waiting for it`));
-  return watch().on("ready", watch);
+  const logNextDisconnect = () =>
+    redis.once("reconnecting", () => log(`lost the connection to Redis at ${label}; reconnecting`));
+  return logNextDisconnect().on("ready", logNextDisconnect);
 };

@@ -1,5 +1,5 @@
-// The states of one search, as Parquet files. Every attempt at a job writes a file of its own, and only a file that an answer names is
-// read. So a job may be broken off, or done twice at once.
+// Stores the states of one search as Parquet files. Each attempt at a job writes its own file, and
+// only files named in a job's result are read. A job can thus be interrupted, or run twice at once.
 import { randomUUID } from "node:crypto";
 import { mkdir, open, rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -29,21 +29,22 @@ const sqlInRange = (column: string, [from, to]: HalfOpenRange): string =>
 export class ParquetStore {
   readonly #database: Database;
   readonly #folder: string;
-  /** A column for each word of a state. */
-  readonly #words: readonly string[];
+  /** The names of the columns that hold a state's words. */
+  readonly #wordColumns: readonly string[];
 
   constructor(database: Database, folder: string, width: number) {
     this.#database = database;
     this.#folder = folder;
-    this.#words = Array.from({ length: width }, (_, i) => `w${i}`);
+    this.#wordColumns = Array.from({ length: width }, (_, i) => `w${i}`);
   }
 
-  /** Only the coordinator makes folders, so a late worker cannot bring back a search that is over. */
+  /** Only the coordinator creates folders, so a late worker cannot recreate a finished search. */
   async beginDepth(depth: number): Promise<void> {
     for (const kind of ["states", "successors"])
       await mkdir(join(this.#folder, `${kind}-${depth}`));
   }
 
+  /** Deletes the depth's successors, which are no longer needed after merging. */
   async endDepth(depth: number): Promise<void> {
     await rm(join(this.#folder, `successors-${depth}`), {
       recursive: true,
@@ -52,65 +53,67 @@ export class ParquetStore {
     });
   }
 
-  /** In the order of their ids. */
+  /** Reads the states in a range of ids, sorted by id. */
   async read(
     { files, rows }: JobInput,
     range: HalfOpenRange,
   ): Promise<StateBatch & Pick<SuccessorBatch, "parents">> {
     const [ids, parents, buckets, ...columns] = await this.#database.queryColumns(
-      `SELECT id::DOUBLE, parent::DOUBLE, bucket, ${this.#words} FROM ${this.#scan(files)} WHERE ${sqlInRange("id", range)} ORDER BY id`,
+      `SELECT id::DOUBLE, parent::DOUBLE, bucket, ${this.#wordColumns} FROM ${this.#scan(files)} WHERE ${sqlInRange("id", range)} ORDER BY id`,
     );
-    this.#expect(rows, ids.length);
+    this.#checkRowCount(rows, ids.length);
     const words = new Int32Array(rows * columns.length);
     columns.forEach((column, word) => {
       for (let row = 0; row < rows; row++) words[row * columns.length + word] = column[row];
     });
-    if (buckets.some((bucket, row) => bucket !== this.#bucketOf(words, row)))
-      throw this.#damaged("a state does not fit its hash");
+    if (buckets.some((bucket, row) => bucket !== this.#computeBucket(words, row)))
+      throw this.#createDamageError("a state does not match its hash");
     return { words, ids, parents };
   }
 
+  /** Writes the successors of one batch. */
   async write(
     depth: number,
     batch: number,
     { words, parents }: SuccessorBatch,
   ): Promise<WrittenFile> {
-    const width = this.#words.length;
+    const width = this.#wordColumns.length;
     const columns: Column[] = [
       { name: "id", type: "DOUBLE", at: (row) => batch * IDS_PER_BATCH + row },
       { name: "parent", type: "DOUBLE", at: (row) => parents[row] },
-      { name: "bucket", type: "INTEGER", at: (row) => this.#bucketOf(words, row) },
-      ...this.#words.map(
+      { name: "bucket", type: "INTEGER", at: (row) => this.#computeBucket(words, row) },
+      ...this.#wordColumns.map(
         (name, i): Column => ({ name, type: "INTEGER", at: (row) => words[row * width + i] }),
       ),
     ];
     await this.#database.replaceTable("found", columns, parents.length);
     const { file } = await this.#save(`successors-${depth}`, "bucket");
-    return { file, buckets: await this.#counted("bucket") };
+    return { file, buckets: await this.#countBy("bucket") };
   }
 
-  /** States are compared word by word. Of equal successors the one with the least id also has the least parent. */
+  /** Compares whole states. Among duplicates, the one with the lowest id has the lowest parent. */
   async merge({ depth, buckets, successors, known, block }: MergeJob): Promise<MergeResult> {
-    const rowsOf = ({ files }: JobInput) =>
+    const selectRows = ({ files }: JobInput) =>
       `(FROM ${this.#scan(files)} WHERE ${sqlInRange("bucket", buckets)})`;
     for (const input of known.rows === 0 ? [successors] : [successors, known]) {
       const [[rows]] = await this.#database.queryColumns(
-        `SELECT count(*)::DOUBLE FROM ${rowsOf(input)}`,
+        `SELECT count(*)::DOUBLE FROM ${selectRows(input)}`,
       );
-      this.#expect(input.rows, rows);
+      this.#checkRowCount(input.rows, rows);
     }
-    const distinct = `SELECT min(id) AS id, min(parent) AS parent, bucket, ${this.#words} FROM ${rowsOf(successors)} GROUP BY ALL`;
-    const unknown = known.rows === 0 ? "" : `ANTI JOIN ${rowsOf(known)} USING (${this.#words})`;
-    await this.#database.run(`CREATE OR REPLACE TABLE found AS FROM (${distinct}) ${unknown}`);
+    const distinct = `SELECT min(id) AS id, min(parent) AS parent, bucket, ${this.#wordColumns} FROM ${selectRows(successors)} GROUP BY ALL`;
+    const excludeKnown =
+      known.rows === 0 ? "" : `ANTI JOIN ${selectRows(known)} USING (${this.#wordColumns})`;
+    await this.#database.run(`CREATE OR REPLACE TABLE found AS FROM (${distinct}) ${excludeKnown}`);
     const saved = await this.#save(`states-${depth}`, "id");
     return {
       ...saved,
-      buckets: await this.#counted("bucket"),
-      blocks: await this.#counted(`id // ${Number(block)}`),
+      buckets: await this.#countBy("bucket"),
+      blocks: await this.#countBy(`id // ${Number(block)}`),
     };
   }
 
-  async #counted(by: string): Promise<[number, number][]> {
+  async #countBy(by: string): Promise<[number, number][]> {
     const [keys, rows] = await this.#database.queryColumns(
       `SELECT (${by})::DOUBLE, count(*)::DOUBLE FROM found GROUP BY ALL`,
     );
@@ -122,11 +125,11 @@ export class ParquetStore {
     order: string,
   ): Promise<{ readonly file: string; readonly bytes: number }> {
     const file = `${folder}/${randomUUID()}.parquet`;
-    const rows = `SELECT id::BIGINT AS id, parent::BIGINT AS parent, bucket, ${this.#words} FROM found ORDER BY ${order}`;
+    const rows = `SELECT id::BIGINT AS id, parent::BIGINT AS parent, bucket, ${this.#wordColumns} FROM found ORDER BY ${order}`;
     await this.#database.run(
       `COPY (${rows}) TO ${sqlString(this.#path(file))} (${PARQUET_OPTIONS})`,
     );
-    // The machine may fail once it has answered.
+    // Sync before reporting the file, because this machine may crash right afterwards.
     const handle = await open(this.#path(file), "r+");
     try {
       await handle.sync();
@@ -136,27 +139,30 @@ export class ParquetStore {
     }
   }
 
-  /** DuckDB reads a path as a pattern, and a folder `name=value` as a column. */
+  /** Escapes the paths: DuckDB treats them as globs, and a folder `name=value` as a column. */
   #scan(files: readonly string[]): string {
     const patterns = files.map((file) => sqlString(this.#path(file).replace(/[*?[]/g, "[$&]")));
     return `read_parquet([${patterns}], hive_partitioning = false)`;
   }
 
   #path(file: string): string {
-    if (!FILE_PATTERN.test(file)) throw new Error(`${JSON.stringify(file)} is no file of a search`);
+    if (!FILE_PATTERN.test(file))
+      throw new Error(`${JSON.stringify(file)} is not a valid name for a file of a search`);
     return join(this.#folder, file);
   }
 
-  #bucketOf(words: Int32Array, row: number): number {
-    return hashWords(words, row * this.#words.length, this.#words.length) & (BUCKETS - 1);
+  #computeBucket(words: Int32Array, row: number): number {
+    return (
+      hashWords(words, row * this.#wordColumns.length, this.#wordColumns.length) & (BUCKETS - 1)
+    );
   }
 
-  #expect(written: number, read: number): void {
+  #checkRowCount(written: number, read: number): void {
     if (read !== written)
-      throw this.#damaged(`${written} states were written, and ${read} are read`);
+      throw this.#createDamageError(`${written} states were written, but ${read} were read`);
   }
 
-  #damaged(how: string): Error {
-    return new Error(`the store ${this.#folder} is damaged: ${how}`);
+  #createDamageError(reason: string): Error {
+    return new Error(`the store ${this.#folder} is damaged: ${reason}`);
   }
 }

@@ -1,4 +1,15 @@
-// The compiled engine's breadth-first search: slices, depths, findings; the work is the kernel's.
+// The compiled engine: a breadth-first search over states that are packed into 32-bit words.
+//
+// This file tracks depths, slices and findings, and delegates everything else:
+// - state/ packs states, gives specs access to them, and stores the visited ones.
+// - memo/ memoizes guards, effects and properties as decision trees, and compiles these to code.
+// - kernel/ is the generated inner loop that expands states and evaluates properties.
+// - refinement/ checks refinements as properties of steps.
+// - symmetry/ replaces each state by the representative of its orbit.
+// - cross-check/ compares samples of the engine's steps with the reference semantics.
+// - search/ assembles these parts for one thread (stepper.ts), and reads traces, coverage and
+//   checkpoints out of the kernel.
+// - threads/ spreads a large search over a pool of worker threads.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
@@ -43,86 +54,100 @@ import { MAX_POOLS, WorkerLost, type WorkerPool, WorkerStuck } from "./threads/w
 
 class CompiledSearch implements Search {
   readonly engine = "compiled";
+  /** The model as declared. In `#model`, its refinements have become step properties. */
   readonly #declared: Model;
   #model!: Model;
-  readonly #pace: Tuning;
-  readonly #stepperOf: StepperFactory;
+  readonly #tuning: Tuning;
+  readonly #stepperFactory: StepperFactory;
   #stepper!: Stepper;
   #kernel!: Kernel;
   #refined!: readonly RefinedStep[];
-  #runs!: TraceReader;
+  #traces!: TraceReader;
   readonly #findings: Findings;
+  /** The first state that satisfies each witness. */
   readonly #witnessed = new Map<string, number>();
-  readonly #beginning: InitialStates;
-  #crew: WorkerPool | undefined;
-  #together: ParallelSearch | undefined;
-  /** How many crews had a thread that did not come back; and up to where the search then goes on alone. */
-  #crewsStuck = 0;
-  #aloneUntil = 0;
+  readonly #initialStates: InitialStates;
+  #pool: WorkerPool | undefined;
+  #parallel: ParallelSearch | undefined;
+  /** How many worker pools had to be abandoned because a thread got stuck. */
+  #abandonedPools = 0;
+  /** After a pool is abandoned, this thread expands all states before this index by itself. */
+  #singleThreadUntil = 0;
+  /** The `sampled` names inherited from a checkpoint or from before a recovery. */
   #sampled: readonly string[] = [];
-  /** Where the slice at hand began. */
-  #mark: Savepoint | undefined;
+  /** The position at the start of the current slice. */
+  #savepoint: Savepoint | undefined;
   failure: Search["failure"];
-  /** The depth being expanded, 0 while there are only initial states, and where it ends. */
+  /** The depth being expanded, or 0 while the initial states are being added. */
   #level = 0;
+  /** The index after the last state of that depth. */
   #levelEnd = 0;
   #levelSize = 0;
   growth: number | undefined;
 
-  constructor(model: Model, pace: Tuning, crew: WorkerPool | undefined, stepperOf = createStepper) {
-    this.#stepperOf = stepperOf;
+  constructor(
+    model: Model,
+    tuning: Tuning,
+    pool: WorkerPool | undefined,
+    stepperFactory = createStepper,
+  ) {
+    this.#stepperFactory = stepperFactory;
     this.#declared = model;
-    this.#pace = pace;
-    this.#crew = crew;
-    this.#findings = new Findings((...found) => this.#runs.traceTo(...found));
-    this.#beginning = new InitialStates(model, this.#found);
-    this.#begin();
+    this.#tuning = tuning;
+    this.#pool = pool;
+    this.#findings = new Findings((...found) => this.#traces.traceTo(...found));
+    this.#initialStates = new InitialStates(model, this.#onViolation);
+    this.#initialize();
   }
 
-  #begin(): void {
+  /** Creates an empty kernel and everything that depends on it. */
+  #initialize(): void {
     const model = convertRefinementsToSteps(this.#declared);
     this.#model = model;
-    const listener = this.#listener();
-    this.#stepper = this.#stepperOf(model, this.#pace, listener, this.#crew !== undefined);
+    const listener = this.#createListener();
+    this.#stepper = this.#stepperFactory(model, this.#tuning, listener, this.#pool !== undefined);
     const { layout, kernel, symmetry } = this.#stepper;
     this.#kernel = kernel;
-    this.#runs = new TraceReader(kernel, layout, symmetry);
+    this.#traces = new TraceReader(kernel, layout, symmetry);
     this.#refined = RefinedStep.among(model.steps);
-    const restore = () => this.#stepper.setListener(listener);
-    this.#together = this.#crew && new ParallelSearch(this.#stepper, this.#crew, restore);
+    const restoreListener = () => this.#stepper.setListener(listener);
+    this.#parallel = this.#pool && new ParallelSearch(this.#stepper, this.#pool, restoreListener);
   }
 
   recover(): void {
     discardArrays();
-    const from = this.#kernel;
+    const oldKernel = this.#kernel;
     this.#sampled = this.sampled;
-    this.#renewCrew();
-    this.#begin();
-    if (this.#mark === undefined) return;
-    this.#place(this.#mark);
-    restoreSavepoint(this.#kernel, from, this.#mark);
+    this.#replacePool();
+    this.#initialize();
+    if (this.#savepoint === undefined) return;
+    this.#restorePosition(this.#savepoint);
+    restoreSavepoint(this.#kernel, oldKernel, this.#savepoint);
   }
 
-  /** What each thread was about is not known: this one does it again, and then goes on with others. */
-  #renewCrew(): void {
-    if (this.#crew === undefined) return;
-    void this.#crew.end();
-    this.#aloneUntil = this.#together?.windowEnd ?? 0;
-    this.#crew = ++this.#crewsStuck < MAX_POOLS ? this.#crew.createReplacement() : undefined;
+  /** The progress of the old workers is unknown, so this thread repeats their window by itself. */
+  #replacePool(): void {
+    if (this.#pool === undefined) return;
+    void this.#pool.end();
+    this.#singleThreadUntil = this.#parallel?.windowEnd ?? 0;
+    this.#pool = ++this.#abandonedPools < MAX_POOLS ? this.#pool.createReplacement() : undefined;
   }
 
-  #place({ place, initialCut }: Savepoint): void {
-    [this.#level, this.#levelEnd, this.#beginning.processed] = place;
-    this.#beginning.cut.splice(0, Number.POSITIVE_INFINITY, ...initialCut);
+  #restorePosition({ place, initialCut }: Savepoint): void {
+    [this.#level, this.#levelEnd, this.#initialStates.processed] = place;
+    this.#initialStates.cut.splice(0, Number.POSITIVE_INFINITY, ...initialCut);
     this.#kernel.window?.setWitnessed(Uint8Array.from(this.#areWitnessed, Number));
   }
 
   checkpoint(): Checkpoint | undefined {
-    this.#noteMark();
-    return createCheckpoint(this.#stepper, this.#mark!, { ...this.#heard, sampled: this.sampled });
+    this.#updateSavepoint();
+    return createCheckpoint(this.#stepper, this.#savepoint!, {
+      ...this.#discoveries,
+      sampled: this.sampled,
+    });
   }
 
-  get #heard(): Discoveries {
+  get #discoveries(): Discoveries {
     return { findings: this.#findings, witnessed: this.#witnessed };
   }
 
@@ -134,44 +159,44 @@ class CompiledSearch implements Search {
     if (part !== undefined) return part;
     return reproducesFirstStates(
       checkpoint,
-      new CompiledSearch(this.#declared, this.#pace, undefined),
+      new CompiledSearch(this.#declared, this.#tuning, undefined),
     )
       ? undefined
-      : "what its actions do";
+      : "the behavior of its actions";
   }
 
   restoreCheckpoint(checkpoint: Checkpoint): void {
-    const { mark, sampled } = loadCheckpoint(checkpoint, this.#stepper, this.#heard);
+    const { mark, sampled } = loadCheckpoint(checkpoint, this.#stepper, this.#discoveries);
     this.#sampled = sampled;
-    this.#place(mark);
-    this.#noteMark();
+    this.#restorePosition(mark);
+    this.#updateSavepoint();
   }
 
   advance(
     milliseconds: number,
     limits: { readonly states: number; readonly bytes: number },
   ): ReturnType<Search["advance"]> {
-    const began = performance.now();
-    const end = began + Math.min(milliseconds, this.#together?.maxSliceMs ?? milliseconds);
-    this.#noteMark();
+    const start = performance.now();
+    const end = start + Math.min(milliseconds, this.#parallel?.maxSliceMs ?? milliseconds);
+    this.#updateSavepoint();
     try {
       this.#stepper.maxBytes = limits.bytes;
       this.#kernel.setMaxStates(limits.states);
-      if (this.#beginning.processed < this.#model.initials.length)
-        this.#beginning.addAll(this.#stepper, this.#refined);
+      if (this.#initialStates.processed < this.#model.initials.length)
+        this.#initialStates.addAll(this.#stepper, this.#refined);
       do {
-        if (this.#isWindowOpen(end, limits)) continue;
+        if (this.#advanceInParallel(end, limits)) continue;
         if (this.#kernel.isFull) return "states";
-        if (this.#kernel.head === this.#levelEnd && !this.#nextDepth()) {
-          this.#noteMark();
+        if (this.#kernel.head === this.#levelEnd && !this.#startNextDepth()) {
+          this.#updateSavepoint();
           return this.#findings.hasNew ? "violated" : "exhausted";
         }
-        if (this.#bytesGrown > limits.bytes) return "memory";
+        if (this.#bytesAfterGrowth > limits.bytes) return "memory";
         this.#stepper.expand(this.#levelEnd);
       } while (performance.now() < end);
-      if (!this.#findings.hasNew && this.#kernel.head >= this.#aloneUntil)
-        this.#together?.update(
-          performance.now() - began,
+      if (!this.#findings.hasNew && this.#kernel.head >= this.#singleThreadUntil)
+        this.#parallel?.update(
+          performance.now() - start,
           limits.bytes - this.bytes,
           this.#areWitnessed,
         );
@@ -179,15 +204,15 @@ class CompiledSearch implements Search {
     } catch (error) {
       if (error instanceof WorkerStuck) return "broken";
       discardArrays();
-      throw error instanceof WorkerLost ? error : this.#blamed(error);
+      throw error instanceof WorkerLost ? error : this.#explainError(error);
     }
   }
 
-  /** Of a state that is half expanded only a part is counted. */
-  #noteMark(): void {
-    if (this.#kernel.isHalfExpanded && this.#mark !== undefined) return;
-    const { processed: dealt, cut } = this.#beginning;
-    this.#mark = createSavepoint(this.#kernel, [this.#level, this.#levelEnd, dealt], cut);
+  /** Keeps the previous savepoint if a state is half expanded, since its counts are incomplete. */
+  #updateSavepoint(): void {
+    if (this.#kernel.isHalfExpanded && this.#savepoint !== undefined) return;
+    const { processed, cut } = this.#initialStates;
+    this.#savepoint = createSavepoint(this.#kernel, [this.#level, this.#levelEnd, processed], cut);
   }
 
   readonly costs = () => this.#stepper.costs;
@@ -202,52 +227,55 @@ class CompiledSearch implements Search {
     return this.#model.witnesses.map(({ name }) => this.#witnessed.has(name));
   }
 
-  /** Goes on with other threads, where they are there and it is worth it; that may take longer than until then. */
-  #isWindowOpen(
-    until: number,
+  /**
+   * Advances the parallel search, and opens a window if workers are ready and enough states wait.
+   * It may overrun the deadline. Returns false if this thread should expand states by itself.
+   */
+  #advanceInParallel(
+    deadline: number,
     limits: { readonly states: number; readonly bytes: number },
   ): boolean {
-    const windows = this.#together?.windows;
+    const windows = this.#parallel?.windows;
     if (windows === undefined) return false;
     if (!windows.isOpen) {
       windows.checkErrors();
       const bytes = () => limits.bytes - this.bytes + this.#kernel.bytes();
-      const room = { states: limits.states, bytes };
-      if (this.#findings.hasNew || !windows.open(this.#levelEnd, this.#areWitnessed, room))
+      const windowLimits = { states: limits.states, bytes };
+      if (this.#findings.hasNew || !windows.open(this.#levelEnd, this.#areWitnessed, windowLimits))
         return false;
     }
-    windows.advance(until);
+    windows.advance(deadline);
     return true;
   }
 
   explainTimeout({ message }: Error): SpecError {
     discardArrays();
-    return new SpecError(`${this.#halted().name} ${message}`);
+    return new SpecError(`${this.#recordFailure().name} ${message}`);
   }
 
-  #blamed(error: unknown): SpecError {
-    const { name: place, state } = this.#halted();
-    return explainError(error, this.#model, place, state(), this.#level > 0);
+  #explainError(error: unknown): SpecError {
+    const { name, state } = this.#recordFailure();
+    return explainError(error, this.#model, name, state(), this.#level > 0);
   }
 
-  #halted(): FailureSite {
-    const halted = locateFailure(this.#model, this.#kernel, this.#runs, this.#level > 0);
-    this.failure = halted;
-    return halted;
+  #recordFailure(): FailureSite {
+    const site = locateFailure(this.#model, this.#kernel, this.#traces, this.#level > 0);
+    this.failure = site;
+    return site;
   }
 
-  /** False when nothing is left to expand, or when a violation was found at the depth just finished. */
-  #nextDepth(): boolean {
+  /** Starts the next depth, unless the queue is empty or the last depth had a new violation. */
+  #startNextDepth(): boolean {
     if (this.#kernel.head === this.#kernel.count || this.#findings.hasNew) return false;
     this.#level++;
     const { head, count } = this.#kernel;
     this.growth = this.#levelSize > 0 ? (count - head) / this.#levelSize : undefined;
     [this.#levelSize, this.#levelEnd] = [count - head, count];
-    this.#noteMark(); // A limit may end the search before the next slice.
+    this.#updateSavepoint(); // A limit may end the search before the next slice.
     return true;
   }
 
-  readonly #found: ViolationHandler = (kind, property, place, state, ordinal, last) => {
+  readonly #onViolation: ViolationHandler = (kind, property, place, state, ordinal, last) => {
     const expanded = this.#level === 0 ? -1 : this.#kernel.head;
     this.#findings.add({
       kind,
@@ -259,10 +287,10 @@ class CompiledSearch implements Search {
     });
   };
 
-  #listener(): KernelListener {
+  #createListener(): KernelListener {
     return createListener(this.#model, {
-      ...this.#heard,
-      found: this.#found,
+      ...this.#discoveries,
+      found: this.#onViolation,
       kernel: () => this.#kernel,
       level: () => this.#level,
     });
@@ -273,7 +301,7 @@ class CompiledSearch implements Search {
   }
   get generated(): number {
     const { taken, allowCut } = this.#kernel;
-    return [...taken, ...allowCut].reduce((sum, n) => sum + n, this.#beginning.processed);
+    return [...taken, ...allowCut].reduce((sum, n) => sum + n, this.#initialStates.processed);
   }
   get depth(): number {
     return this.#level + (this.#kernel.count > this.#levelEnd ? 1 : 0);
@@ -282,44 +310,47 @@ class CompiledSearch implements Search {
     return this.#kernel.count - this.#kernel.head;
   }
   get bytes(): number {
-    const beside = (this.#together?.bytes ?? 0) + this.#stepper.batching.bytes;
-    return this.#refined.reduce((sum, { bytes }) => sum + bytes, this.#kernel.bytes() + beside);
+    const otherBytes = (this.#parallel?.bytes ?? 0) + this.#stepper.batching.bytes;
+    return this.#refined.reduce((sum, { bytes }) => sum + bytes, this.#kernel.bytes() + otherBytes);
   }
-  get #bytesGrown(): number {
-    const beside = (this.#together?.bytes ?? 0) + this.#stepper.batching.bytes;
+  /** The memory that will be in use after the tables next grow. */
+  get #bytesAfterGrowth(): number {
+    const otherBytes = (this.#parallel?.bytes ?? 0) + this.#stepper.batching.bytes;
     return this.#refined.reduce(
       (sum, { bytesAfterGrowth }) => sum + bytesAfterGrowth,
-      this.#kernel.bytesAfterGrowth() + beside,
+      this.#kernel.bytesAfterGrowth() + otherBytes,
     );
   }
   get cut(): Readonly<Record<string, number>> {
-    return countCuts(this.#model, this.#kernel, this.#beginning.cut);
+    return countCuts(this.#model, this.#kernel, this.#initialStates.cut);
   }
   get taken(): Readonly<Record<string, number>> {
     return countActions(this.#model, this.#kernel);
   }
   get findings(): readonly Finding[] {
-    const stands = new Set(
+    const refinementNames = new Set(
       this.#model.steps.flatMap(({ name, refines }) => (refines ? [name] : [])),
     );
     return this.#findings
       .sorted()
-      .map((found) => (stands.has(found.property) ? { ...found, kind: "refinement" } : found));
+      .map((found) =>
+        refinementNames.has(found.property) ? { ...found, kind: "refinement" } : found,
+      );
   }
   get witnessed(): ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }> {
-    return this.#runs.tracesTo(this.#witnessed);
+    return this.#traces.tracesTo(this.#witnessed);
   }
   get perRepresentative(): number | undefined {
     return this.#stepper.symmetry?.microseconds;
   }
   get sampled(): readonly string[] {
     return [
-      ...new Set([...this.#sampled, ...this.#stepper.sampled, ...(this.#crew?.sampled() ?? [])]),
+      ...new Set([...this.#sampled, ...this.#stepper.sampled, ...(this.#pool?.sampled() ?? [])]),
     ];
   }
   get threads(): Search["threads"] {
-    const used = this.#together?.used;
-    return this.#crewsStuck > 0 && (used?.threads ?? 1) === 1
+    const used = this.#parallel?.used;
+    return this.#abandonedPools > 0 && (used?.threads ?? 1) === 1
       ? { threads: 1, alone: { why: "stuck" } }
       : used;
   }
@@ -334,29 +365,29 @@ class CompiledSearch implements Search {
       mappingsNeverChanged,
     };
   }
-  buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
-    return buildStateGraph(this.#stepper, labelOf);
+  buildGraph(labeler: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
+    return buildStateGraph(this.#stepper, labeler);
   }
   evaluateLiveness(): readonly LivenessTable[] {
     return buildLivenessTables(this.#kernel, this.#stepper.view, this.#model.liveness, (state) =>
-      this.#runs.stateAt(state),
+      this.#traces.stateAt(state),
     );
   }
   stateAt(index: number): PlainState {
-    return this.#runs.stateAt(index);
+    return this.#traces.stateAt(index);
   }
   async end(): Promise<void> {
-    await this.#crew?.end();
+    await this.#pool?.end();
   }
   stored(): Iterable<PlainState> {
-    return this.#runs.all();
+    return this.#traces.all();
   }
 }
 
-/** A search by this thread, and by a crew if there is one. */
+/** Creates a search. It runs in this thread, and also on the pool's workers if there is one. */
 export const createCompiledSearch = (
   model: Model,
-  pace = DEFAULT_TUNING,
-  crew?: WorkerPool,
-  stepperOf?: StepperFactory,
-): Search => new CompiledSearch(model, pace, crew, stepperOf);
+  tuning = DEFAULT_TUNING,
+  pool?: WorkerPool,
+  stepperFactory?: StepperFactory,
+): Search => new CompiledSearch(model, tuning, pool, stepperFactory);

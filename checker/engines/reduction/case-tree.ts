@@ -1,4 +1,5 @@
-// All that a function of the state can do: it is run on every combination of values of the cells that it reads.
+// The complete behavior of a transition or predicate, as a decision tree. The function is run on
+// every combination of known values of the cells that it reads. Each combination is one case.
 
 import type { Schema } from "../../model/schema/schema.ts";
 import { BEFORE, CURRENT } from "../compiled/state/encoding/words.ts";
@@ -8,9 +9,9 @@ import { Unproven } from "./unproven.ts";
 export type Assignment = readonly [cell: number, value: number];
 
 export interface CaseOutcome {
-  /** A step is enabled, a property is violated, a witness is reached; or there is an error. */
+  /** Whether the step is enabled, the property violated or the witness reached, or it threw. */
   readonly isActive: boolean;
-  /** In the order of the cells. */
+  /** Sorted by cell. */
   readonly writes: readonly Assignment[];
   /** The networks that drop a message because they are full. */
   readonly losses?: readonly Schema[];
@@ -20,7 +21,10 @@ export interface CaseOutcome {
 export const INACTIVE: CaseOutcome = { isActive: false, writes: [] };
 export const ACTIVE: CaseOutcome = { isActive: true, writes: [] };
 
-/** Runs on the words at hand, and leaves them as they were. The outcome depends on the cells that are read, and on no other. */
+/**
+ * Evaluates a function in the currently loaded state, and leaves that state unchanged. The outcome
+ * must depend only on the cells in `reads`.
+ */
 export type CaseEvaluation = () => {
   readonly reads: readonly number[];
   readonly outcome: CaseOutcome;
@@ -32,11 +36,11 @@ interface Branch {
 }
 type CaseNode = Branch | CaseOutcome;
 
-/** A run that reads much counts as several, so that the budget bounds memory and time. */
+/** A run with many branches or reads counts as several, so the budget bounds memory and time. */
 const BRANCHES_PER_RUN = 4;
 const READS_PER_RUN = 32;
 
-/** How many more runs a proof may take, and until when, by `performance.now`. */
+/** The number of runs that a proof has left, and its deadline on the `performance.now` clock. */
 export interface ProofBudget {
   runs: number;
   readonly until: number;
@@ -45,16 +49,16 @@ export interface ProofBudget {
 export class CaseTree {
   readonly name: string;
   readonly #cells: Cells;
-  readonly #run: CaseEvaluation;
-  #top: CaseNode | undefined;
+  readonly #evaluate: CaseEvaluation;
+  #root: CaseNode | undefined;
 
-  constructor(name: string, cells: Cells, run: CaseEvaluation) {
+  constructor(name: string, cells: Cells, evaluate: CaseEvaluation) {
     this.name = name;
     this.#cells = cells;
-    this.#run = run;
+    this.#evaluate = evaluate;
   }
 
-  /** Adds the cases of all values that are known by now. False if the budget does not suffice. */
+  /** Adds the cases for all cell values known so far. Returns false if the budget runs out. */
   complete(budget: ProofBudget): boolean {
     const { all } = this.#cells;
     const path: number[] = [];
@@ -70,15 +74,16 @@ export class CaseTree {
       path.pop();
       return node;
     };
-    this.#top = grow(this.#top);
+    this.#root = grow(this.#root);
     return budget.runs >= 0;
   }
 
+  /** Runs the function once, and returns the subtree for the cells that it read beyond `path`. */
   #learn(path: readonly number[], budget: ProofBudget): CaseNode {
     const { all } = this.#cells;
     if (performance.now() > budget.until)
       throw new Unproven("the proof needs more than half of the time limit");
-    const { reads, outcome } = this.#run();
+    const { reads, outcome } = this.#evaluate();
     const cells = [...new Set(reads)];
     budget.runs -= Math.max(
       1,
@@ -86,7 +91,7 @@ export class CaseTree {
       reads.length / READS_PER_RUN,
     );
     if (path.some((cell, i) => cells[i] !== cell))
-      throw new Unproven(`${this.name} depends on more than the state`);
+      throw new Unproven(`${this.name} depends on something other than the state`);
     return cells.slice(path.length).reduceRight<CaseNode>((below, cell) => {
       const next: CaseNode[] = [];
       next[all[cell % all.length].read(cell < all.length ? CURRENT : BEFORE)] = below;
@@ -94,9 +99,9 @@ export class CaseTree {
     }, outcome);
   }
 
-  /** The outcome where the cells have these values. The cells that decide it are added to `reads`. */
+  /** Returns the outcome for these cell values, and appends the deciding cells to `reads`. */
   at(values: Int32Array, reads?: number[]): CaseOutcome {
-    let node = this.#top!;
+    let node = this.#root!;
     while ("cell" in node) {
       reads?.push(node.cell);
       node = node.next[values[node.cell]];
@@ -104,17 +109,17 @@ export class CaseTree {
     return node;
   }
 
-  /** Shows every case: the values that are read, by cell, and the outcome. */
-  each(see: (read: ReadonlyMap<number, number>, outcome: CaseOutcome) => void): void {
+  /** Calls `onCase` for every case, with the value of each cell that it reads. */
+  each(onCase: (read: ReadonlyMap<number, number>, outcome: CaseOutcome) => void): void {
     const read = new Map<number, number>();
     const visit = (node: CaseNode): void => {
-      if (!("cell" in node)) return see(read, node);
+      if (!("cell" in node)) return onCase(read, node);
       node.next.forEach((next, value) => {
         read.set(node.cell, value);
         visit(next);
       });
       read.delete(node.cell);
     };
-    visit(this.#top!);
+    visit(this.#root!);
   }
 }

@@ -1,4 +1,5 @@
-// Recipes and predicates, run over the engine's tracing faces, with what they read and write told in cells.
+// Runs actions and predicates through the compiled engine's tracing accessors, and translates the
+// bits that they read and write into cells.
 
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { indexInDomain } from "../../model/schema/domain-index.ts";
@@ -39,13 +40,13 @@ import {
 import type { Cells } from "./cells.ts";
 import { Unproven } from "./unproven.ts";
 
-/** Whether a message that a step receives is there, and the cell that tells. */
+/** Tests whether the message that a step receives is present. `cell` holds that information. */
 export interface MessageGate {
   readonly cell: number;
   isOpen(): boolean;
 }
 
-/** An error is an outcome like any other: it counts only if the search reaches it. */
+/** Records an error as an outcome. It matters only if the search really reaches that case. */
 const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
   try {
     return runAndRethrowCaught(isActive) ? ACTIVE : INACTIVE;
@@ -53,7 +54,7 @@ const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
     discardArrays();
     UNCATCHABLE.error = undefined;
     if (error instanceof Untraceable)
-      throw new Unproven(`${name} reads a set or a network after it has changed it`);
+      throw new Unproven(`${name} reads a set or a network after changing it`);
     return { ...ACTIVE, failure: { error } };
   }
 };
@@ -61,9 +62,9 @@ const captureOutcome = (name: string, isActive: () => boolean): CaseOutcome => {
 export class CellEvaluator {
   readonly #cells: Cells;
   readonly #width: number;
-  readonly #faces: ReturnType<typeof getAccessors>;
+  readonly #accessors: ReturnType<typeof getAccessors>;
   readonly #actions: readonly ModelAction[];
-  readonly #before: unknown;
+  readonly #viewBefore: unknown;
   readonly #slots = new Map<SlotsLayout, Slots>();
 
   constructor(model: Model, layout: Layout, cells: Cells) {
@@ -71,11 +72,11 @@ export class CellEvaluator {
     this.#actions = createCheckedActions(model, layout, tracingStore);
     this.#cells = cells;
     this.#width = words;
-    this.#faces = getAccessors(root, tracingStore);
-    this.#before = getAccessors(root, tracingBeforeStore).view;
+    this.#accessors = getAccessors(root, tracingStore);
+    this.#viewBefore = getAccessors(root, tracingBeforeStore).view;
   }
 
-  /** Active where the predicate gives that answer. */
+  /** Evaluates a predicate. A case is active if the predicate returns `answer`. */
   forPredicate(
     name: string,
     answer: boolean,
@@ -85,36 +86,39 @@ export class CellEvaluator {
       const { result, reads } = runTraced(undefined, () =>
         captureOutcome(
           name,
-          () => requireBooleanResult(holds(this.#faces.view, this.#before)) === answer,
+          () => requireBooleanResult(holds(this.#accessors.view, this.#viewBefore)) === answer,
         ),
       );
       return { reads: this.#cells.findDeciding(reads, BOTH_STATES), outcome: result };
     };
   }
 
+  /** Evaluates a step. A case is active if all gates are open and the step is enabled. */
   forStep(
     action: ModelAction,
     root: ActionInstance,
     gates: readonly MessageGate[],
   ): CaseEvaluation {
-    const gated = gates.map(({ cell }) => cell);
+    const gateCells = gates.map(({ cell }) => cell);
     return () => {
       const closed = gates.findIndex((gate) => !gate.isOpen());
-      if (closed >= 0) return { reads: gated.slice(0, closed + 1), outcome: INACTIVE };
+      if (closed >= 0) return { reads: gateCells.slice(0, closed + 1), outcome: INACTIVE };
       const words = CURRENT.slice(0, this.#width);
       clearLosses();
       const trace = runTraced(root.received, () =>
-        captureOutcome(action.name, () => this.#take(this.#actions[action.index], root.step.args)),
+        captureOutcome(action.name, () =>
+          this.#runAction(this.#actions[action.index], root.step.args),
+        ),
       );
       const written = [
         ...trace.writes.flatMap(({ word, mask }) => this.#cells.at(word, mask)),
-        ...trace.operations.flatMap(({ part: place }) =>
-          place.slots.slice(0, 1).flatMap(([{ word, shift }]) => this.#cells.at(word, 1 << shift)),
+        ...trace.operations.flatMap(({ part }) =>
+          part.slots.slice(0, 1).flatMap(([{ word, shift }]) => this.#cells.at(word, 1 << shift)),
         ),
       ].sort((one, other) => one - other);
       let outcome =
         trace.result === ACTIVE
-          ? captureOutcome(action.name, () => this.#operate(trace.operations))
+          ? captureOutcome(action.name, () => this.#applyOperations(trace.operations))
           : trace.result;
       if (outcome === ACTIVE)
         outcome = {
@@ -125,23 +129,24 @@ export class CellEvaluator {
           ...(LOSSES.size === 0 ? {} : { losses: [...LOSSES] }),
         };
       CURRENT.set(words);
-      // The new value of a cell that is written in part depends on the old one.
-      const edited = written.filter((cell) => !this.#isReplaced(cell, trace.writes));
+      // A cell that is only partly overwritten also counts as read, since its old value matters.
+      const partlyWritten = written.filter((cell) => !this.#isOverwritten(cell, trace.writes));
       return {
-        reads: [...gated, ...this.#cells.findDeciding(trace.reads, words), ...edited],
+        reads: [...gateCells, ...this.#cells.findDeciding(trace.reads, words), ...partlyWritten],
         outcome,
       };
     };
   }
 
-  #isReplaced(cell: number, writes: readonly BitAccess[]): boolean {
+  #isOverwritten(cell: number, writes: readonly BitAccess[]): boolean {
     return this.#cells.all[cell].parts.every((part) =>
       writes.some(({ word, mask }) => word === part.word && (part.mask & ~mask) === 0),
     );
   }
 
-  #take({ upon, parameters, conditions, effect }: ModelAction, args: Arguments): boolean {
-    const { guardView: view, draft } = this.#faces;
+  /** Runs the guard and, if it holds, the effect. Returns whether the step was enabled. */
+  #runAction({ upon, parameters, conditions, effect }: ModelAction, args: Arguments): boolean {
+    const { guardView: view, draft } = this.#accessors;
     const earlier: Record<string, unknown> = {};
     for (const { name, source } of parameters) {
       if (source.kind === "from") {
@@ -149,7 +154,9 @@ export class CellEvaluator {
           indexInDomain(source.of, value),
         );
         if (offered.includes(-1))
-          throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
+          throw new SpecRuleError(
+            `the values for parameter ${name} include one outside its domain`,
+          );
         if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
@@ -166,13 +173,14 @@ export class CellEvaluator {
     return true;
   }
 
-  #operate(operations: readonly SlotsOperation[]): true {
-    for (const { part: place, verb, value } of operations) {
-      if (!this.#slots.has(place)) this.#slots.set(place, createSlots(place, currentStore).slots);
-      const mayLose = place.schema.kind === "network" && place.schema.whenFull === "loseNewest";
-      if (this.#slots.get(place)![verb](value) || verb === "take") continue;
+  /** Applies the operations on sets and networks, which tracing has only recorded. */
+  #applyOperations(operations: readonly SlotsOperation[]): true {
+    for (const { part, verb, value } of operations) {
+      if (!this.#slots.has(part)) this.#slots.set(part, createSlots(part, currentStore).slots);
+      const mayLose = part.schema.kind === "network" && part.schema.whenFull === "loseNewest";
+      if (this.#slots.get(part)![verb](value) || verb === "take") continue;
       if (!mayLose) throw new SpecRuleError("full");
-      LOSSES.add(place.schema);
+      LOSSES.add(part.schema);
     }
     return true;
   }

@@ -1,4 +1,5 @@
-// A state as cells, the units that are read and written: a value, a possible member of a small set, a list, a queue, a bag.
+// Divides a state into cells, the units in which reads and writes are analyzed. A cell is a single
+// value, one possible member of a small set, or a whole list, queue or bag.
 
 import type { BitField } from "../compiled/state/encoding/bit-fields.ts";
 import type { Layout, PartLayout } from "../compiled/state/encoding/layout.ts";
@@ -6,10 +7,10 @@ import { MAX_WORDS } from "../compiled/state/encoding/words.ts";
 import type { BitAccess } from "../compiled/state/tracer.ts";
 import { Unproven } from "./unproven.ts";
 
-/** Past this a proof hardly ever ends, so it is given up early. */
+/** A proof with more values per cell hardly ever finishes, so it is abandoned early. */
 const MAX_CELL_VALUES = 4_096;
 
-/** Its values are numbered in the order in which they are found. */
+/** One cell. Its values are numbered in order of discovery. */
 export class Cell {
   readonly parts: readonly Pick<BitAccess, "word" | "mask">[];
   readonly #values: (readonly number[])[] = [];
@@ -26,7 +27,7 @@ export class Cell {
     return this.#values.length;
   }
 
-  /** The number of its value in these words. A new value gets the next one. */
+  /** Returns the number of the cell's value in this state. A new value gets the next number. */
   read(words: Int32Array): number {
     const { parts } = this;
     const key =
@@ -35,7 +36,7 @@ export class Cell {
     if (known !== undefined) return known;
     if (this.size === MAX_CELL_VALUES)
       throw new Unproven(
-        `a network, a list or a value can be in more than ${MAX_CELL_VALUES} states`,
+        `a network, list or value has more than ${MAX_CELL_VALUES} possible values`,
       );
     this.#numbers.set(key, this.size);
     return this.#values.push(this.#bits(words)) - 1;
@@ -53,32 +54,30 @@ export class Cell {
   }
 }
 
-const splitIntoCells = (place: PartLayout): (readonly BitField[])[] => {
-  switch (place.kind) {
+const splitIntoCells = (part: PartLayout): (readonly BitField[])[] => {
+  switch (part.kind) {
     case "value":
-      return [place.fields];
+      return [part.fields];
     case "record":
-      return place.fields.flatMap(splitIntoCells);
+      return part.fields.flatMap(splitIntoCells);
     case "map":
-      return place.items.flatMap(splitIntoCells);
+      return part.items.flatMap(splitIntoCells);
     case "array":
-      return place.length === undefined
-        ? [...place.items]
-        : [[place.length, ...place.items.flat()]];
+      return part.length === undefined ? [...part.items] : [[part.length, ...part.items.flat()]];
     case "bits":
-      return Array.from({ length: place.size }, (_, i) => [
-        { word: (place.firstBit + i) >>> 5, shift: (place.firstBit + i) & 31, width: 1 },
+      return Array.from({ length: part.size }, (_, i) => [
+        { word: (part.firstBit + i) >>> 5, shift: (part.firstBit + i) & 31, width: 1 },
       ]);
     case "slots":
-      return [place.slots.flat()];
+      return [part.slots.flat()];
     case "queues":
-      return place.queues.map(({ length, items }) => [length, ...items.flat()]);
+      return part.queues.map(({ length, items }) => [length, ...items.flat()]);
   }
 };
 
-/** Cells go by their index. Those of the state before a step count on from the last of the state at hand. */
+/** All cells, by index. Index `all.length + i` means cell `i` in the state before a step. */
 export class Cells {
-  /** Single values come first: they tell better than a queue whether a step leads forward. */
+  /** Single values come first, because they serve the cycle proviso better than queues do. */
   readonly all: readonly Cell[];
   readonly #byWord: { readonly cell: number; readonly mask: number }[][];
 
@@ -92,26 +91,26 @@ export class Cells {
     });
   }
 
-  /** How many values are known, of all cells together. */
+  /** The total number of known values of all cells. */
   get values(): number {
     return this.all.reduce((sum, { size }) => sum + size, 0);
   }
 
-  /** The cells that have any of these bits. */
+  /** Returns the cells that overlap these bits. */
   at(word: number, mask: number): number[] {
     return (this.#byWord[word] ?? [])
       .filter((part) => (part.mask & mask) !== 0)
       .map(({ cell }) => cell);
   }
 
-  /** The cells that decide what was read in the words of both states, in the order of reading. */
+  /** Returns the cells that determine the results of these reads, in the order of reading. */
   findDeciding(reads: readonly BitAccess[], words: Int32Array): number[] {
     const cells: number[] = [];
     for (const { word, mask, isTest } of reads) {
       for (const part of this.#byWord[word % MAX_WORDS]) {
         if ((part.mask & mask) === 0) continue;
         cells.push(word < MAX_WORDS ? part.cell : part.cell + this.all.length);
-        // That not all bits are zero is decided by the first that is set.
+        // A test for "any bit is set" is decided by the first cell that has one.
         if (isTest && (words[word] & part.mask & mask) !== 0) break;
       }
     }

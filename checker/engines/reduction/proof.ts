@@ -1,7 +1,9 @@
-// What transitions and properties can read and write in any reachable state, found before the search and without it.
+// Computes, before the search, everything that transitions and properties can read and write in
+// any reachable state. The reduction's independence relation is derived from this proof.
 //
-// Each cell has a set of values, at first those of the initial states. Every transition is run on all combinations of the values that
-// it reads, and what it writes is added, until nothing is new. By induction every reachable state is such a combination.
+// Each cell has a set of possible values, which starts with those of the initial states. Every
+// transition runs on all combinations of the values that it reads, and the values that it writes
+// are added, until a fixed point. By induction, every reachable state is such a combination.
 
 import type { Model } from "../../model/definition/model.ts";
 import { encode } from "../compiled/state/encoding/encode.ts";
@@ -16,18 +18,18 @@ import { computeVisibility, type PredicateAnalyzer, type Visibility } from "./vi
 
 export interface Proof {
   readonly cells: Cells;
-  /** Without those that are never enabled. */
+  /** All transitions except those that are never enabled. */
   readonly transitions: readonly AnalyzedTransition[];
-  /** Invariants and witnesses: transitions that write nothing, and are enabled in the states that are looked for. */
+  /** Invariants and witnesses, as read-only transitions that are enabled in the sought states. */
   readonly goals: readonly CaseTree[];
   readonly visible: Visibility;
 }
 
-/** Takes its runs from the budget. Throws Unproven if that does not suffice. */
+/** Builds the proof, charging its runs to the budget. Throws `Unproven` if that is impossible. */
 export const buildProof = (model: Model, budget: ProofBudget): Proof => {
   const layout = buildLayout(model.variables);
   const cells = new Cells(layout);
-  const runs = new CellEvaluator(model, layout, cells);
+  const evaluator = new CellEvaluator(model, layout, cells);
   for (const initial of model.initials) {
     encode(layout.root, initial, CURRENT, layout.words, "init");
     for (const cell of cells.all) cell.read(CURRENT);
@@ -36,7 +38,7 @@ export const buildProof = (model: Model, budget: ProofBudget): Proof => {
 
   const complete = createCompleter(budget);
   const sources = model.actions.map((action) =>
-    createTransitionSource(action, layout, cells, runs),
+    createTransitionSource(action, layout, cells, evaluator),
   );
   let transitions: AnalyzedTransition[] = [];
   for (let known = -1; known < cells.values; ) {
@@ -46,37 +48,40 @@ export const buildProof = (model: Model, budget: ProofBudget): Proof => {
   }
   transitions = transitions.filter(({ cases }) => isEverActive(cases));
 
-  const examine: PredicateAnalyzer = (name, answer, holds) =>
-    complete(new CaseTree(name, cells, runs.forPredicate(name, answer, holds)));
+  const analyze: PredicateAnalyzer = (name, answer, holds) =>
+    complete(new CaseTree(name, cells, evaluator.forPredicate(name, answer, holds)));
   const goals = [
-    ...model.invariants.map(({ name, holds }) => examine(name, false, (state) => holds(state))),
-    ...model.witnesses.map(({ name, holds }) => examine(name, true, (state) => holds(state))),
+    ...model.invariants.map(({ name, holds }) => analyze(name, false, (state) => holds(state))),
+    ...model.witnesses.map(({ name, holds }) => analyze(name, true, (state) => holds(state))),
   ];
   return {
     cells,
     transitions,
     goals,
-    visible: computeVisibility(model, cells, transitions, examine),
+    visible: computeVisibility(model, cells, transitions, analyze),
   };
 };
 
+/** Returns a function that completes a tree. If the budget runs out, it names the costliest one. */
 const createCompleter = (budget: ProofBudget): ((cases: CaseTree) => CaseTree) => {
-  const given = budget.runs;
-  const spent = new Map<string, number>();
+  const initialRuns = budget.runs;
+  const runsByName = new Map<string, number>();
   return (cases) => {
     const before = budget.runs;
     const isComplete = cases.complete(budget);
-    spent.set(cases.name, (spent.get(cases.name) ?? 0) + before - budget.runs);
+    runsByName.set(cases.name, (runsByName.get(cases.name) ?? 0) + before - budget.runs);
     if (isComplete) return cases;
-    const [[broadest]] = [...spent].sort(([, one], [, other]) => other - one);
-    throw new Unproven(`the proof needs more than ${given} cases, the most for ${broadest}`);
+    const [[costliest]] = [...runsByName].sort(([, one], [, other]) => other - one);
+    throw new Unproven(
+      `the proof needs more than ${initialRuns} cases, and ${costliest} has the most`,
+    );
   };
 };
 
 const isEverActive = (cases: CaseTree): boolean => {
-  let isEver = false;
+  let found = false;
   cases.each((_, { isActive }) => {
-    isEver ||= isActive;
+    found ||= isActive;
   });
-  return isEver;
+  return found;
 };

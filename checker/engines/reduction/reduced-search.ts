@@ -1,3 +1,11 @@
+// Partial order reduction: a compiled search that takes only a sufficient subset of the enabled
+// steps in each state.
+//
+// Before the search, proof.ts works out what each transition (transitions.ts) can read and write.
+// It runs them (cell-evaluator.ts) on all possible values of the state's cells (cells.ts), and
+// records the results in decision trees (case-tree.ts). visibility.ts finds the steps that
+// properties can observe. During the search, stubborn-sets.ts picks the steps to take. If the proof
+// fails, the search takes every step.
 import type { Model } from "../../model/definition/model.ts";
 import { hasLiveness } from "../../model/definition/model.ts";
 import type { CheckOptions, ReductionReport } from "../../result.ts";
@@ -17,28 +25,27 @@ import { buildProof, type Proof } from "./proof.ts";
 import { StubbornSets } from "./stubborn-sets.ts";
 import { Unproven } from "./unproven.ts";
 
-// Gives the kernel only the steps that suffice. The kernel stores states, and asks properties and bounds, as in any search.
-
-/** All steps of so many states are compared with the reference engine, and then those of a sample. */
+/** This many states are cross-checked with the reference semantics, and then only a sample. */
 const FULLY_COMPARED_STATES = 100;
 
+/** Gives the kernel only the selected steps. The kernel stores and checks states as usual. */
 export class ReducedStepper extends Stepper {
   readonly #proof: Proof;
   readonly #stubborn: StubbornSets;
   readonly #differential: DifferentialCheck;
-  readonly #betweenCompared: number;
+  readonly #compareInterval: number;
   #nextCompared = 0;
-  /** Enabled steps that were not taken. */
+  /** The number of enabled steps that were not taken. */
   skipped = 0;
 
-  constructor(proof: Proof, model: Model, pace: Tuning, listener: KernelListener) {
-    super(model, pace, listener);
+  constructor(proof: Proof, model: Model, tuning: Tuning, listener: KernelListener) {
+    super(model, tuning, listener);
     this.#proof = proof;
     this.#stubborn = new StubbornSets(proof, model.deadlock);
     this.#differential = new DifferentialCheck(model, this.layout);
-    this.#betweenCompared = pace.comparedStates;
-    this.kernel.setStepFunctions(() => this.#steps());
-    // A premise may hold in a state that is left out, so none is reported as never held.
+    this.#compareInterval = tuning.comparedStates;
+    this.kernel.setStepFunctions(() => this.#takeSteps());
+    // A premise may hold only in a skipped state, so none is reported as never having held.
     this.kernel.premisesHeld.fill(1);
   }
 
@@ -46,12 +53,12 @@ export class ReducedStepper extends Stepper {
     const { head } = this.kernel;
     if (head >= this.#nextCompared) {
       this.#compare(head);
-      this.#nextCompared = head + (head < FULLY_COMPARED_STATES ? 1 : this.#betweenCompared);
+      this.#nextCompared = head + (head < FULLY_COMPARED_STATES ? 1 : this.#compareInterval);
     }
     this.kernel.run(Math.min(STATES_PER_CLOCK_CHECK, this.#nextCompared - head), end);
   }
 
-  #steps(): void {
+  #takeSteps(): void {
     const enabled = this.#stubborn.findEnabled(CURRENT);
     const taken = this.#stubborn.reduce(enabled);
     this.skipped += enabled.length - taken.length;
@@ -74,6 +81,7 @@ export class ReducedStepper extends Stepper {
     return words;
   }
 
+  /** Cross-checks all enabled steps of a state, including those that the reduction skips. */
   #compare(state: number): void {
     this.kernel.load(state);
     const words = this.kernel.words();
@@ -95,29 +103,33 @@ export class ReducedStepper extends Stepper {
 interface ReducedSearch {
   readonly search: Search;
   reduction(): ReductionReport;
+  /** The time and the memory (in MiB) that the proof used. */
   readonly ofProof: { readonly seconds: number; readonly memory: number };
 }
 
 const MAX_RUNS = 200_000;
-/** A case takes about half a kibibyte. */
+/** One case takes about half a kibibyte. */
 const RUNS_PER_MEBIBYTE = 2_000;
 
-/** A search with partial order reduction. Where that is not proven to be sound, it is a full one. The proof gets up to half of each limit. */
+/**
+ * Creates a search with partial order reduction, or a full search if the reduction cannot be proved
+ * sound. The proof may use up to half of the time limit and half of the memory limit.
+ */
 export const createReducedSearch = (
   model: Model,
   {
     seconds = Number.POSITIVE_INFINITY,
     memory = Number.POSITIVE_INFINITY,
   }: Pick<CheckOptions, "seconds" | "memory"> = {},
-  mostRuns = MAX_RUNS,
+  maxRuns = MAX_RUNS,
 ): ReducedSearch => {
-  const began = performance.now();
-  const runs = Math.min(mostRuns, Math.floor((memory / 2) * RUNS_PER_MEBIBYTE));
-  const budget = { runs, until: began + (seconds / 2) * 1_000 };
+  const start = performance.now();
+  const runs = Math.min(maxRuns, Math.floor((memory / 2) * RUNS_PER_MEBIBYTE));
+  const budget = { runs, until: start + (seconds / 2) * 1_000 };
   const proof = tryProof(model, budget);
-  // Also if it was given up: V8 is slow to give memory back.
+  // The memory counts even if the proof failed, because V8 is slow to release it.
   const ofProof = {
-    seconds: (performance.now() - began) / 1_000,
+    seconds: (performance.now() - start) / 1_000,
     memory: (runs - Math.max(0, budget.runs)) / RUNS_PER_MEBIBYTE,
   };
   if (typeof proof === "string")
@@ -131,8 +143,8 @@ export const createReducedSearch = (
     model,
     DEFAULT_TUNING,
     undefined,
-    (searched, pace, listener) => {
-      steppers.push(new ReducedStepper(proof, searched, pace, listener));
+    (searchedModel, tuning, listener) => {
+      steppers.push(new ReducedStepper(proof, searchedModel, tuning, listener));
       return steppers.at(-1)!;
     },
   );
@@ -143,14 +155,16 @@ export const createReducedSearch = (
   };
 };
 
+/** Returns the proof, or the reason why there is none. */
 const tryProof = (model: Model, budget: ProofBudget): Proof | string => {
-  if (hasLiveness(model)) return "liveness needs every step";
-  if (model.symmetric.length > 0) return "states are counted up to symmetry";
+  if (hasLiveness(model)) return "liveness properties need every step";
+  if (model.symmetric.length > 0) return "symmetry reduction is in use";
   try {
     return runWithWatchdog(() => buildProof(model, budget));
   } catch (error) {
     discardArrays();
-    // A recipe may loop in a state that is not reachable. What is wrong with an initial state the search tells better.
+    // An action may loop forever in an unreachable state, so a timeout is not an error in the spec.
+    // A faulty initial state is left to the search, which reports it better.
     if (error instanceof WatchdogTimeout || error instanceof Suspended)
       return "the proof took too long";
     if (error instanceof Unproven || error instanceof SpecRuleError || error instanceof RangeError)

@@ -1,33 +1,35 @@
-// Which steps of a state suffice: the enabled members of a stubborn set (Valmari, "Stubborn sets for reduced state space generation", 1989).
+// Selects the steps to take in a state: the enabled members of a stubborn set (Valmari, "Stubborn
+// sets for reduced state space generation", 1989).
 //
-// No run of transitions outside the set can enable a member, or fail to commute with an enabled one. So a run to something that is
-// looked for either has a member, which can be taken first, or is still possible after any member.
+// No sequence of transitions outside the set can enable a member, or fail to commute with an
+// enabled one. So a path to a sought state either contains a member, which can be taken first, or
+// is still possible after any member. A member is a transition or a goal, identified by its index.
 import type { CaseOutcome, CaseTree } from "./case-tree.ts";
 import type { Cells } from "./cells.ts";
 import type { Proof } from "./proof.ts";
 
-// Who can get into whose way, read off all cases. A member is a transition or a goal, by its index.
-
-/** Members, by cell and by its value. */
+/** Lists of members, indexed by cell and then by the cell's value. */
 type MemberTable = readonly (readonly (readonly number[])[])[];
 
-/** A member is active only while the cell has one of these values. */
+/** A necessary condition for a member to be active: the cell has one of these values. */
 export interface EnablingCondition {
   readonly cell: number;
   readonly values: ReadonlySet<number>;
-  /** Who can give the cell one of these values. */
+  /** The members that can write one of these values to the cell. */
   readonly providers: readonly number[];
 }
 
+/** Which members can interfere with each other, derived from all their cases. */
 export interface Conflicts {
-  /** Who can change the cell while it has the value. */
+  /** The members that can change a cell while it has a given value. */
   readonly changers: MemberTable;
-  /** Who can be active, and read or write the cell, while it has the value. */
+  /** The members that can be active and read or write a cell while it has a given value. */
   readonly users: MemberTable;
+  /** The enabling conditions of each member. */
   readonly needs: readonly (readonly EnablingCondition[])[];
 }
 
-/** Members are added in ascending order. */
+/** Appends without duplicates, which relies on members being added in ascending order. */
 const addMember = (members: number[], member: number): void => {
   if (members.at(-1) !== member) members.push(member);
 };
@@ -62,7 +64,7 @@ export const computeConflicts = ({ all }: Cells, members: readonly CaseTree[]): 
   return { changers, users, needs };
 };
 
-/** The cells that every active case reads, with the values that they have there. */
+/** Returns the cells that every active case reads, with their values in those cases. */
 const findRequiredValues = (cases: CaseTree): ReadonlyMap<number, ReadonlySet<number>> => {
   let needed: Map<number, Set<number>> | undefined;
   cases.each((read, { isActive }) => {
@@ -76,7 +78,7 @@ const findRequiredValues = (cases: CaseTree): ReadonlyMap<number, ReadonlySet<nu
   return needed ?? new Map();
 };
 
-/** In choosing how to keep a member disabled, an enabled member more counts as so many disabled ones. */
+/** When choosing among enabling sets, adding an enabled member costs this many disabled ones. */
 const ENABLED_COST = 100;
 
 export class StubbornSets {
@@ -84,13 +86,13 @@ export class StubbornSets {
   readonly #keepsDeadlocks: boolean;
   readonly #members: readonly CaseTree[];
   readonly #conflicts: Conflicts;
-  /** Goals that were reached. They hold nothing back any more. */
+  /** The goals that were already reached. They no longer restrict the reduction. */
   readonly #reached: Uint8Array;
-  /** Of each member, the number of the last set that it was in. */
+  /** For each member, the number of the last set that included it. */
   readonly #marks: Float64Array;
-  #set = 0;
+  #setNumber = 0;
   readonly #values: Int32Array;
-  /** Of each member, in the state that was looked at last. */
+  /** The outcome of each member in the state last passed to `findEnabled`. */
   readonly outcomes: CaseOutcome[] = [];
 
   constructor(proof: Proof, keepsDeadlocks: boolean) {
@@ -103,7 +105,7 @@ export class StubbornSets {
     this.#values = new Int32Array(proof.cells.all.length);
   }
 
-  /** Looks at a state that the search has stored, and gives its enabled transitions. */
+  /** Evaluates all members in a stored state, and returns the enabled transitions. */
   findEnabled(words: Int32Array): number[] {
     const { cells, transitions } = this.#proof;
     for (let cell = 0; cell < cells.all.length; cell++)
@@ -118,18 +120,18 @@ export class StubbornSets {
     return enabled;
   }
 
-  /** Of those, the ones that must be taken. */
+  /** Returns the subset of the result of `findEnabled` that the search must take. */
   reduce(enabled: readonly number[]): readonly number[] {
     if (enabled.some((member) => this.outcomes[member].failure !== undefined)) return enabled;
-    // A set with an earlier seed in it is hardly smaller than that seed's own.
+    // A set may not contain a visible step. Nor an earlier seed, whose own set is about as small.
     const barred = new Set(enabled.filter((member) => this.#isVisible(member)));
     let best = enabled;
     for (const seed of enabled) {
       if (best.length === 1) break;
       if (barred.has(seed) || !this.#leadsForward(seed)) continue;
-      // A step of the protocol stays enabled, so no run outside the set ends in a deadlock.
+      // The seed must be a protocol step: it stays enabled, so no path outside the set deadlocks.
       if (this.#keepsDeadlocks && this.#proof.transitions[seed].action.environment) continue;
-      best = this.#grown(seed, barred, best.length) ?? best;
+      best = this.#growSet(seed, barred, best.length) ?? best;
       barred.add(seed);
     }
     return best;
@@ -144,8 +146,9 @@ export class StubbornSets {
   }
 
   /**
-   * The cycle proviso. States are ordered by the numbers of their cells' values, and each reduced state has a step to a greater one.
-   * Such steps form no cycle, so they lead to a state in which all steps are taken: nothing is put off for ever.
+   * The cycle proviso. States are ordered by the numbers of their cells' values, and every reduced
+   * state must have a step to a greater state. Such steps form no cycle, so they lead to a fully
+   * expanded state, and no step is postponed forever.
    */
   #leadsForward(member: number): boolean {
     for (const [cell, value] of this.outcomes[member].writes)
@@ -153,16 +156,16 @@ export class StubbornSets {
     return false;
   }
 
-  /** The enabled members of a set around the seed, unless one is barred or they are too many. */
-  #grown(seed: number, barred: ReadonlySet<number>, tooMany: number): number[] | undefined {
-    this.#marks[seed] = ++this.#set;
+  /** Grows a set and returns its enabled members, unless one is barred or they are too many. */
+  #growSet(seed: number, barred: ReadonlySet<number>, tooMany: number): number[] | undefined {
+    this.#marks[seed] = ++this.#setNumber;
     const [members, enabled] = [[seed], [seed]];
     for (const member of members) {
       for (const other of this.outcomes[member].isActive
-        ? this.#rivals(member)
-        : this.#enablers(member)) {
-        if (this.#marks[other] === this.#set || this.#reached[other] === 1) continue;
-        this.#marks[other] = this.#set;
+        ? this.#findConflicting(member)
+        : this.#findEnablers(member)) {
+        if (this.#marks[other] === this.#setNumber || this.#reached[other] === 1) continue;
+        this.#marks[other] = this.#setNumber;
         members.push(other);
         if (this.outcomes[other].isActive && (barred.has(other) || enabled.push(other) >= tooMany))
           return undefined;
@@ -171,8 +174,8 @@ export class StubbornSets {
     return enabled.sort((one, other) => one - other);
   }
 
-  /** Whoever can change what the member reads here. */
-  #disturbers(member: number): number[] {
+  /** Returns the members that can change a cell that this member reads in the current state. */
+  #findWriters(member: number): number[] {
     const reads: number[] = [];
     const found: number[] = [];
     this.#members[member].at(this.#values, reads);
@@ -181,36 +184,36 @@ export class StubbornSets {
     return found;
   }
 
-  /** Whoever may not commute with an enabled member. */
-  #rivals(member: number): readonly number[] {
+  /** Returns the members that may not commute with this enabled member. */
+  #findConflicting(member: number): readonly number[] {
     const { changers, users } = this.#conflicts;
-    const found = this.#disturbers(member);
+    const found = this.#findWriters(member);
     for (const [cell, value] of this.outcomes[member].writes) {
-      const now = this.#values[cell];
-      for (const other of (value === now ? changers : users)[cell][now]) found.push(other);
+      const current = this.#values[cell];
+      for (const other of (value === current ? changers : users)[cell][current]) found.push(other);
     }
     return found;
   }
 
-  /** Transitions of which one must be taken before a disabled member is enabled: the cheapest of several such lists. */
-  #enablers(member: number): readonly number[] {
+  /** Returns the cheapest set of transitions of which one must fire to enable this member. */
+  #findEnablers(member: number): readonly number[] {
     let best: readonly number[] | undefined;
-    let least = Number.POSITIVE_INFINITY;
+    let lowestCost = Number.POSITIVE_INFINITY;
     for (const { cell, values, providers } of this.#conflicts.needs[member]) {
       if (values.has(this.#values[cell])) continue;
       for (const list of [this.#conflicts.changers[cell][this.#values[cell]], providers]) {
-        const cost = this.#costOf(list);
+        const cost = this.#computeCost(list);
         if (cost === 0) return [];
-        if (cost < least) [best, least] = [list, cost];
+        if (cost < lowestCost) [best, lowestCost] = [list, cost];
       }
     }
-    return best ?? this.#disturbers(member);
+    return best ?? this.#findWriters(member);
   }
 
-  #costOf(members: readonly number[]): number {
+  #computeCost(members: readonly number[]): number {
     let cost = 0;
     for (const member of members)
-      if (this.#marks[member] !== this.#set)
+      if (this.#marks[member] !== this.#setNumber)
         cost += this.outcomes[member].isActive ? ENABLED_COST : 1;
     return cost;
   }

@@ -1,4 +1,5 @@
-// A transition is an action with its arguments. Those that receive from a bag or a queue are found as their messages are.
+// Lists the transitions of an action: one for each choice of arguments. Transitions that receive
+// from a bag or queue are added as the proof discovers the messages that can be in it.
 
 import type { ModelAction } from "../../model/definition/model.ts";
 import {
@@ -22,24 +23,24 @@ export interface AnalyzedTransition {
   readonly cases: CaseTree;
 }
 
-/** A bag or one queue, and the ranks of the messages that it offers in the state at hand. */
+/** A bag or a single queue. `ranks` lists the messages that it can deliver in the loaded state. */
 interface Channel {
   readonly cell: number;
   ranks(): number[];
 }
 
-const listChannels = ({ part: place }: ReceivingInstances, cells: Cells): Channel[] => {
-  if (place.kind === "queues") {
-    return place.queues.map(({ length, items }, queue) => ({
+const listChannels = ({ part }: ReceivingInstances, cells: Cells): Channel[] => {
+  if (part.kind === "queues") {
+    return part.queues.map(({ length, items }, queue) => ({
       cell: cells.at(length.word, 1 << length.shift)[0],
       ranks: () =>
         readField(CURRENT, length) > 0
-          ? [place.encoding.toRank(queue, readField(CURRENT, items[0][0]))]
+          ? [part.encoding.toRank(queue, readField(CURRENT, items[0][0]))]
           : [],
     }));
   }
-  const { slots } = createSlots(place, currentStore);
-  const [[{ word, shift }]] = place.slots;
+  const { slots } = createSlots(part, currentStore);
+  const [[{ word, shift }]] = part.slots;
   return [
     {
       cell: cells.at(word, 1 << shift)[0],
@@ -48,55 +49,63 @@ const listChannels = ({ part: place }: ReceivingInstances, cells: Cells): Channe
   ];
 };
 
-/** Gives the action's transitions for the values that are known by then, in the order in which the engines take them. */
+/** Returns a function that lists the transitions for the values known so far, in engine order. */
 export const createTransitionSource = (
   action: ModelAction,
   layout: Layout,
   cells: Cells,
-  runs: CellEvaluator,
+  evaluator: CellEvaluator,
 ): (() => readonly AnalyzedTransition[]) => {
-  const made = new Map<ActionInstance, AnalyzedTransition>();
-  const transition = (root: ActionInstance, gates: readonly MessageGate[]): AnalyzedTransition => {
-    if (!made.has(root))
-      made.set(root, {
+  const cache = new Map<ActionInstance, AnalyzedTransition>();
+  const getTransition = (
+    instance: ActionInstance,
+    gates: readonly MessageGate[],
+  ): AnalyzedTransition => {
+    if (!cache.has(instance))
+      cache.set(instance, {
         action,
-        step: root.step,
-        cases: new CaseTree(action.name, cells, runs.forStep(action, root, gates)),
+        step: instance.step,
+        cases: new CaseTree(action.name, cells, evaluator.forStep(action, instance, gates)),
       });
-    return made.get(root)!;
+    return cache.get(instance)!;
   };
 
-  const gateOf = ({ word, bit }: ActionInstance["present"][number]): MessageGate => ({
+  const createGate = ({ word, bit }: ActionInstance["present"][number]): MessageGate => ({
     cell: cells.at(word, bit)[0],
     isOpen: () => (CURRENT[word] & bit) !== 0,
   });
-  const listed = listInstances(action, layout)?.map((root) =>
-    transition(root, root.present.map(gateOf)),
+  const listed = listInstances(action, layout)?.map((instance) =>
+    getTransition(instance, instance.present.map(createGate)),
   );
   if (listed !== undefined) return () => listed;
 
-  const drawn = createReceivingInstances(action, layout);
-  if (drawn === undefined) throw new Unproven(`${action.name} has too many choices of arguments`);
-  const channels = listChannels(drawn, cells);
-  const messagesIn = ({ cell, ranks }: Channel) => {
-    const offered = new Set<number>();
+  const receiving = createReceivingInstances(action, layout);
+  if (receiving === undefined)
+    throw new Unproven(`${action.name} has too many choices of arguments`);
+  const channels = listChannels(receiving, cells);
+  const listMessages = ({ cell, ranks }: Channel) => {
+    const deliverable = new Set<number>();
     for (let value = 0; value < cells.all[cell].size; value++) {
       cells.all[cell].write(CURRENT, value);
-      for (const rank of ranks()) if (rank >= drawn.first && rank < drawn.end) offered.add(rank);
+      for (const rank of ranks())
+        if (rank >= receiving.first && rank < receiving.end) deliverable.add(rank);
     }
-    return [...offered]
+    return [...deliverable]
       .sort((a, b) => a - b)
       .map((rank) => ({
-        roots: drawn.forMessage(rank),
+        roots: receiving.forMessage(rank),
         gate: { cell, isOpen: () => ranks().includes(rank) },
       }));
   };
   return () => {
-    const messages = channels.flatMap(messagesIn);
-    return Array.from({ length: drawn.before }, (_, i) => i * drawn.after).flatMap((first) =>
-      messages.flatMap(({ roots, gate }) =>
-        roots.slice(first, first + drawn.after).map((root) => transition(root, [gate])),
-      ),
+    const messages = channels.flatMap(listMessages);
+    return Array.from({ length: receiving.before }, (_, i) => i * receiving.after).flatMap(
+      (first) =>
+        messages.flatMap(({ roots, gate }) =>
+          roots
+            .slice(first, first + receiving.after)
+            .map((instance) => getTransition(instance, [gate])),
+        ),
     );
   };
 };

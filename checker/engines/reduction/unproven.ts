@@ -1,4 +1,6 @@
-/** Independence cannot be proven. The search then takes every step. */
+// The error that ends an attempt to prove partial order reduction sound.
+
+/** Its message tells the user why the search takes every step instead. */
 export class Unproven extends Error {
   override name = "Unproven";
 }

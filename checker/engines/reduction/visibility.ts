@@ -1,4 +1,5 @@
-// Bounds, step properties and refinements judge every step of a run. A step may be moved ahead of others only if none of them can tell.
+// Finds the visible steps: those that a bound, step property or refinement can observe. These
+// examine every step of a run, so only an invisible step may be moved ahead of others.
 
 import type { Model, Refinement, StepProperty } from "../../model/definition/model.ts";
 import { buildVariables } from "../../model/schema/variables.ts";
@@ -9,13 +10,13 @@ import type { Cells } from "./cells.ts";
 import type { AnalyzedTransition } from "./transitions.ts";
 
 export interface Visibility {
-  /** A step that changes one of these is visible. */
+  /** A step that changes one of these cells is visible. */
   readonly cells: ReadonlySet<number>;
-  /** These are visible whatever they change: a predicate may be false of them though nothing changes that it reads. */
+  /** These are always visible: a predicate may reject them even if nothing it reads changes. */
   readonly transitions: ReadonlySet<AnalyzedTransition>;
 }
 
-/** All cases of a predicate, which is active where it gives that answer. */
+/** Builds the complete tree of a predicate. A case is active if the predicate returns `answer`. */
 export type PredicateAnalyzer = (
   name: string,
   answer: boolean,
@@ -26,29 +27,30 @@ export const computeVisibility = (
   model: Model,
   { all }: Cells,
   transitions: readonly AnalyzedTransition[],
-  examine: PredicateAnalyzer,
+  analyze: PredicateAnalyzer,
 ): Visibility => {
   const visible = { cells: new Set<number>(), transitions: new Set<AnalyzedTransition>() };
-  const see = (cases: CaseTree, judged: readonly AnalyzedTransition[] = []): void => {
-    let mindsStuttering = false;
+  const markVisible = (cases: CaseTree, affected: readonly AnalyzedTransition[] = []): void => {
+    let rejectsStuttering = false;
     cases.each((read, { isActive }) => {
       for (const cell of read.keys()) visible.cells.add(cell % all.length);
-      mindsStuttering ||=
+      rejectsStuttering ||=
         isActive &&
         [...read].every(([cell, value]) => (read.get(cell + all.length) ?? value) === value);
     });
-    if (mindsStuttering) for (const transition of judged) visible.transitions.add(transition);
+    if (rejectsStuttering) for (const transition of affected) visible.transitions.add(transition);
   };
-  for (const { name, holds } of model.within) see(examine(name, false, (state) => holds(state)));
+  for (const { name, holds } of model.within)
+    markVisible(analyze(name, false, (state) => holds(state)));
   for (const refinement of model.refinements)
-    see(examine(refinement.name, false, createMappingReader(refinement)));
+    markVisible(analyze(refinement.name, false, createMappingReader(refinement)));
   for (const property of [...model.steps, ...model.allow])
-    for (const [cases, judged] of analyzePerStep(property, transitions, examine))
-      see(cases, judged);
+    for (const [cases, affected] of analyzePerStep(property, transitions, analyze))
+      markVisible(cases, affected);
   return visible;
 };
 
-/** A mapping may return parts of the state that it has not read. */
+/** Encodes the mapping's result, because it may contain parts of the state that were not read. */
 const createMappingReader = ({ of, mapping }: Refinement): ((state: unknown) => boolean) => {
   const { root, words } = buildLayout(buildVariables(of.spec));
   const image = new Int32Array(words);
@@ -58,29 +60,29 @@ const createMappingReader = ({ of, mapping }: Refinement): ((state: unknown) => 
   };
 };
 
-/** The predicate's cases, once for each group of transitions that it does not tell apart. */
+/** Analyzes a step property once for each group of transitions that it cannot distinguish. */
 function* analyzePerStep(
   { name, holds }: StepProperty,
   transitions: readonly AnalyzedTransition[],
-  examine: PredicateAnalyzer,
+  analyze: PredicateAnalyzer,
 ): Iterable<[CaseTree, AnalyzedTransition[]]> {
-  for (let left = transitions; left.length > 0; ) {
-    const [first] = left;
-    const asked = { name: false, args: false };
+  for (let remaining = transitions; remaining.length > 0; ) {
+    const [first] = remaining;
+    const accessed = { name: false, args: false };
     const step = {
       get name() {
-        asked.name = true;
+        accessed.name = true;
         return first.step.name;
       },
       get args() {
-        asked.args = true;
+        accessed.args = true;
         return first.step.args;
       },
     };
-    const cases = examine(name, false, (after, before) => holds(before, after, step));
-    const isAlike = (other: AnalyzedTransition) =>
-      asked.args ? other === first : !asked.name || other.action === first.action;
-    yield [cases, left.filter(isAlike)];
-    left = left.filter((other) => !isAlike(other));
+    const cases = analyze(name, false, (after, before) => holds(before, after, step));
+    const isInGroup = (other: AnalyzedTransition) =>
+      accessed.args ? other === first : !accessed.name || other.action === first.action;
+    yield [cases, remaining.filter(isInGroup)];
+    remaining = remaining.filter((other) => !isInGroup(other));
   }
 }

@@ -1,4 +1,5 @@
-// Checkpoints on disk. States are only ever added to their file; a small file beside it, replaced as a whole, says how many count.
+// The files of a checkpoint. `states.bin` holds the states and is append-only. `search.json` is a
+// small manifest that says how many of them are valid, and is replaced atomically.
 import { createHash, type Hash } from "node:crypto";
 import {
   closeSync,
@@ -26,7 +27,7 @@ const ROWS_PER_BLOCK = 1 << 16;
 export interface CheckpointOrigin {
   /** The spec that wrote the checkpoint. Format 1 has none. */
   readonly spec?: SpecDigest;
-  /** How many of the states were taken over from format 1, where the spec that found them is not fully known. */
+  /** The number of states inherited from format 1, which does not fully identify its spec. */
   readonly uncheckedStates: number;
 }
 
@@ -34,7 +35,7 @@ export interface StoredCheckpoint extends Checkpoint {
   readonly origin: CheckpointOrigin;
 }
 
-/** The contents of `search.json`. The digest covers the bytes of the states, then `progress`, then `origin`. */
+/** The contents of `search.json`. The digest covers the states, `progress` and `origin`. */
 interface Manifest {
   readonly format: number;
   readonly digest: string;
@@ -42,14 +43,14 @@ interface Manifest {
   readonly width: number;
   readonly of: Readonly<Record<string, string>>;
   readonly progress: string;
-  /** An `Origin` as JSON, since format 2. */
+  /** A `CheckpointOrigin` as JSON. Present since format 2. */
   readonly origin?: string;
 }
 
 const asBytes = (rows: Int32Array): Uint8Array =>
   new Uint8Array(rows.buffer, rows.byteOffset, rows.byteLength);
 
-/** `writeSync` may write only a part, for example when the disk fills up, and reports the error on the next call. */
+/** Loops, because `writeSync` may write only a part (on a full disk) and fail on the next call. */
 const writeAll = (file: number, bytes: Uint8Array, position: number): void => {
   for (let at = 0; at < bytes.length; ) {
     const written = writeSync(file, bytes, at, bytes.length - at, position + at);
@@ -58,75 +59,75 @@ const writeAll = (file: number, bytes: Uint8Array, position: number): void => {
   }
 };
 
-/** A name that any file system takes, and no two targets share. */
+/** Returns a name that is valid on any file system and unique to the target. */
 const toFolderName = (target: string): string =>
   `${target.replace(/[^\w.-]+/g, "_").slice(0, 60)}-${createHash("sha256").update(target).digest("hex").slice(0, 8)}`;
 
 export class CheckpointFolder {
   readonly path: string;
-  readonly #states: string;
-  readonly #search: string;
+  readonly #statesPath: string;
+  readonly #manifestPath: string;
   #file: number;
-  /** How many states are in the file, and the digest of them. */
-  #written = 0;
+  /** The number of states in the file, and their running hash. */
+  #stateCount = 0;
   #hash: Hash = createHash("sha256");
 
-  /** The folder of one target among those in this one. */
+  /** Opens or creates the subfolder of `folder` that belongs to `target`. */
   constructor(folder: string, target: string) {
     this.path = join(folder, toFolderName(target));
-    this.#states = join(this.path, "states.bin");
-    this.#search = join(this.path, "search.json");
+    this.#statesPath = join(this.path, "states.bin");
+    this.#manifestPath = join(this.path, "search.json");
     try {
       mkdirSync(this.path, { recursive: true });
-      this.#file = openSync(this.#states, existsSync(this.#states) ? "r+" : "w+");
+      this.#file = openSync(this.#statesPath, existsSync(this.#statesPath) ? "r+" : "w+");
     } catch (error) {
-      throw new SpecError(`no checkpoint can be kept in ${this.path}: ${(error as Error).message}`);
+      throw new SpecError(`cannot write checkpoints to ${this.path}: ${(error as Error).message}`);
     }
   }
 
-  /** The last checkpoint, if there is one; throws when it is damaged. */
+  /** Returns the last checkpoint, if there is one. Throws a SpecError if it is damaged. */
   read(): StoredCheckpoint | undefined {
-    if (!existsSync(this.#search)) return undefined;
-    const written = this.#parsed();
+    if (!existsSync(this.#manifestPath)) return undefined;
+    const written = this.#readManifest();
     const { states, width, of, progress, origin = "" } = written;
     const rows = (from: number, to: number): Int32Array => {
-      const some = new Int32Array((to - from) * width);
-      const into = asBytes(some);
+      const block = new Int32Array((to - from) * width);
+      const into = asBytes(block);
       for (let at = 0; at < into.length; ) {
         const read = readSync(this.#file, into, at, into.length - at, from * width * 4 + at);
-        if (read === 0) throw this.#damaged("states are missing");
+        if (read === 0) throw this.#createDamageError("states are missing");
         at += read;
       }
-      return some;
+      return block;
     };
     for (let from = 0; from < states; from += ROWS_PER_BLOCK)
       this.#hash.update(asBytes(rows(from, Math.min(states, from + ROWS_PER_BLOCK))));
-    this.#written = states;
+    this.#stateCount = states;
     if (this.#digest(progress + origin) !== written.digest)
-      throw this.#damaged("its checksum is another");
+      throw this.#createDamageError("its checksum does not match");
     const parsedOrigin: CheckpointOrigin =
       origin === "" ? { uncheckedStates: states } : JSON.parse(origin);
     return { states, width, of, progress: JSON.parse(progress), rows, origin: parsedOrigin };
   }
 
-  #parsed(): Manifest {
+  #readManifest(): Manifest {
     let written: Partial<Manifest> | null;
     try {
-      written = JSON.parse(readFileSync(this.#search, "utf8"));
+      written = JSON.parse(readFileSync(this.#manifestPath, "utf8"));
     } catch {
-      throw this.#damaged("search.json cannot be read");
+      throw this.#createDamageError("search.json cannot be read");
     }
     if (written?.format !== undefined && !READABLE_FORMATS.includes(written.format))
       throw new SpecError(
-        `the checkpoint in ${this.path} has the format ${written.format}, and this version reads ${READABLE_FORMATS.join(" and ")}. Delete the folder to start again.`,
+        `the checkpoint in ${this.path} has format ${written.format}, but this version of Quorate reads only formats ${READABLE_FORMATS.join(" and ")}. Delete the folder to start again.`,
       );
     const { states, width, progress, of } = written ?? {};
-    const isWhole =
+    const isComplete =
       Number.isInteger(states) &&
       Number.isInteger(width) &&
       typeof progress === "string" &&
       typeof of === "object";
-    if (!isWhole) throw this.#damaged("search.json is incomplete");
+    if (!isComplete) throw this.#createDamageError("search.json is incomplete");
     return written as Manifest;
   }
 
@@ -134,20 +135,20 @@ export class CheckpointFolder {
     return this.#hash.copy().update(text).digest("hex");
   }
 
-  #damaged(how: string): SpecError {
+  #createDamageError(reason: string): SpecError {
     return new SpecError(
-      `the checkpoint in ${this.path} is damaged: ${how}. Delete the folder to start again.`,
+      `the checkpoint in ${this.path} is damaged: ${reason}. Delete the folder to start again.`,
     );
   }
 
-  /** Adds the states that are new since the last one. Whatever ends the process meanwhile, the last checkpoint stands. */
+  /** Appends the new states, then replaces the manifest. A crash keeps the previous checkpoint. */
   write({ states, width, of, progress, rows }: Checkpoint, origin: CheckpointOrigin): void {
-    for (let from = this.#written; from < states; from = this.#written) {
+    for (let from = this.#stateCount; from < states; from = this.#stateCount) {
       const to = Math.min(states, from + ROWS_PER_BLOCK);
       const bytes = asBytes(rows(from, to));
       writeAll(this.#file, bytes, from * width * 4);
       this.#hash.update(bytes);
-      this.#written = to;
+      this.#stateCount = to;
     }
     fsyncSync(this.#file);
     const progressText = JSON.stringify(progress);
@@ -162,27 +163,27 @@ export class CheckpointFolder {
       progress: progressText,
       origin: originText,
     };
-    const next = `${this.#search}.next`;
-    const file = openSync(next, "w");
+    const temporaryPath = `${this.#manifestPath}.next`;
+    const file = openSync(temporaryPath, "w");
     try {
       writeAll(file, Buffer.from(JSON.stringify(written)), 0);
       fsyncSync(file);
     } finally {
       closeSync(file);
     }
-    renameSync(next, this.#search);
+    renameSync(temporaryPath, this.#manifestPath);
   }
 
-  /** Forgets what a process that was killed had added after its last checkpoint. */
+  /** Removes states that a killed process appended after its last complete checkpoint. */
   trim(width: number): void {
-    ftruncateSync(this.#file, this.#written * width * 4);
+    ftruncateSync(this.#file, this.#stateCount * width * 4);
   }
 
   /** Deletes the checkpoint, so that another search can be written. */
   clear(): void {
-    rmSync(this.#search, { force: true });
+    rmSync(this.#manifestPath, { force: true });
     ftruncateSync(this.#file, 0);
-    this.#written = 0;
+    this.#stateCount = 0;
     this.#hash = createHash("sha256");
   }
 

@@ -1,4 +1,5 @@
-// A search that is written to disk now and then, and resumes from what another process wrote.
+// Saves a running search to disk at intervals, and resumes a search from an earlier checkpoint.
+// This file decides when to save and whether to resume. checkpoint-folder.ts has the file format.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { describeChange, digestSpec, type SpecDigest } from "../../loader/digest/spec-digest.ts";
 import type { Model } from "../../model/definition/model.ts";
@@ -7,7 +8,7 @@ import type { SearchOutcome } from "../run-search.ts";
 import type { Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
 
-/** Milliseconds between two checkpoints at least; and so many times as long as the last one took. */
+/** The interval is at least 1 s and at least 20 times the last save's time, to limit overhead. */
 const MIN_INTERVAL_MS = 1_000;
 const INTERVAL_PER_SAVE_TIME = 20;
 
@@ -16,13 +17,16 @@ export class Checkpointer {
   readonly #folder: CheckpointFolder;
   readonly #spec: SpecDigest;
   /** The number of states that the search resumed from. */
-  #from: number | undefined;
+  #resumedStates: number | undefined;
   #uncheckedStates = 0;
   /** Why the stored checkpoint was not used. */
-  #restarted: string | undefined;
-  /** The size of an unused checkpoint. It stays until this search is as far, so that undoing an edit loses no work. */
+  #restartReason: string | undefined;
+  /**
+   * The number of states in an outdated checkpoint. That checkpoint is kept until this search has
+   * as many states, so that undoing an edit to the spec loses no work.
+   */
   #staleStates: number | undefined;
-  #next = performance.now() + MIN_INTERVAL_MS;
+  #nextSaveAt = performance.now() + MIN_INTERVAL_MS;
   /** Why the last checkpoint could not be written. */
   #failure: string | undefined;
 
@@ -30,7 +34,7 @@ export class Checkpointer {
   constructor(search: Search, model: Model, folder: string, target: string) {
     if (search.checkpoint === undefined)
       throw new SpecError(
-        `the ${search.engine} engine keeps no checkpoints. Leave out the engine or the checkpoint.`,
+        `the ${search.engine} engine does not support checkpoints. Remove the engine option or the checkpoint option.`,
       );
     this.#search = search;
     this.#spec = digestSpec(model);
@@ -48,28 +52,28 @@ export class Checkpointer {
     const difference = this.#search.findDifference!(checkpoint);
     if (difference !== undefined)
       throw new SpecError(
-        `the checkpoint in ${this.#folder.path} is of another search: ${difference} differs. Delete the folder to start again, or name another one.`,
+        `the checkpoint in ${this.#folder.path} belongs to a different search: ${difference} differs. Delete the folder to start again, or choose another folder.`,
       );
     const { spec, uncheckedStates } = checkpoint.origin;
-    this.#restarted = spec && describeChange(spec, this.#spec);
-    if (this.#restarted !== undefined) {
+    this.#restartReason = spec && describeChange(spec, this.#spec);
+    if (this.#restartReason !== undefined) {
       this.#staleStates = checkpoint.states;
       return;
     }
     this.#search.restoreCheckpoint!(checkpoint);
-    this.#from = checkpoint.states;
+    this.#resumedStates = checkpoint.states;
     this.#uncheckedStates = uncheckedStates;
     this.#folder.trim(checkpoint.width);
   }
 
-  /** Between two slices: writes a checkpoint if it is time for one. */
+  /** Writes a checkpoint if the interval has passed. Call it between two slices. */
   saveIfDue(): void {
-    if (performance.now() >= this.#next) this.#write(false);
+    if (performance.now() >= this.#nextSaveAt) this.#write(false);
   }
 
   #write(isComplete: boolean): void {
     if (!isComplete && this.#search.states < (this.#staleStates ?? 0)) return;
-    const began = performance.now();
+    const start = performance.now();
     try {
       const checkpoint = this.#search.checkpoint!();
       if (checkpoint === undefined) return;
@@ -78,24 +82,24 @@ export class Checkpointer {
       this.#folder.write(checkpoint, { spec: this.#spec, uncheckedStates: this.#uncheckedStates });
       this.#failure = undefined;
     } catch (error) {
-      // A full disk does not end a search of hours.
+      // A full disk should not end a search that has run for hours.
       this.#failure = (error as Error).message;
     }
     const now = performance.now();
-    this.#next = now + Math.max(MIN_INTERVAL_MS, INTERVAL_PER_SAVE_TIME * (now - began));
+    this.#nextSaveAt = now + Math.max(MIN_INTERVAL_MS, INTERVAL_PER_SAVE_TIME * (now - start));
   }
 
-  /** Writes the last checkpoint, unless the search threw: its state may then be half changed. */
-  close(ending: SearchOutcome): void {
-    if (typeof ending !== "object") this.#write(ending === "exhausted");
+  /** Writes the final checkpoint, unless the search threw and may be only half updated. */
+  close(outcome: SearchOutcome): void {
+    if (typeof outcome !== "object") this.#write(outcome === "exhausted");
     this.#folder.close();
   }
 
   report(): CheckpointReport {
     return {
-      ...(this.#from !== undefined && { from: this.#from }),
+      ...(this.#resumedStates !== undefined && { from: this.#resumedStates }),
       ...(this.#uncheckedStates > 0 && { uncheckedStates: this.#uncheckedStates }),
-      ...(this.#restarted !== undefined && { restarted: this.#restarted }),
+      ...(this.#restartReason !== undefined && { restarted: this.#restartReason }),
       ...(this.#staleStates !== undefined && { staleStates: this.#staleStates }),
       ...("unknown" in this.#spec && { notResumable: this.#spec.unknown }),
       ...(this.#failure !== undefined && { failure: this.#failure }),

@@ -1,5 +1,7 @@
-// The fairness of a refined spec, as a set of promises about the runs of the spec that refines it. As in TLA+, an abstract action is
-// enabled where the abstract spec could take it, and is taken by any step that changes the abstract state in the same way.
+// Checks that a spec satisfies the fairness of the abstract spec that it refines. Each abstract
+// fairness constraint becomes a liveness property of the concrete runs. As in TLA+, an abstract
+// action is enabled wherever the abstract spec could take it, and is taken by any concrete step
+// that changes the abstract state in the same way.
 import type { Arguments, Model, ModelAction, Refinement } from "../../model/definition/model.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
@@ -22,11 +24,12 @@ interface AbstractState {
   readonly steps: Map<AbstractState, Set<number>>;
 }
 
+/** Maps concrete states to abstract ones (their images), and records the fair abstract steps. */
 export class AbstractFairness {
   readonly #check: RefinementCheck;
   readonly #labels: StepLabels;
   readonly #imagesByKey = new Map<string, AbstractState>();
-  /** By concrete state. */
+  /** The image of each concrete state. */
   readonly #images: AbstractState[] = [];
   readonly #descriptions: AbstractFair[] = [];
   bytes = 0;
@@ -45,12 +48,15 @@ export class AbstractFairness {
     this.bytes += 8;
   }
 
-  /** The constraints that some added state enables. Others cannot be broken. */
+  /** The constraints that some added state enables. The others cannot be violated. */
   get constraints(): readonly AbstractFair[] {
     return this.#descriptions;
   }
 
-  /** Weak fairness is "disabled or taken, again and again". Strong fairness is "disabled for good, or taken again and again". */
+  /**
+   * Expresses a constraint as a liveness property. Weak fairness means "infinitely often disabled
+   * or taken". Strong fairness means "eventually always disabled, or infinitely often taken".
+   */
   buildTable(constraint: number): LivenessTable {
     const images = this.#images;
     return {
@@ -74,16 +80,18 @@ export class AbstractFairness {
   }
 
   #expand(image: AbstractState, state: PlainState): void {
-    const { abstractModel: other } = this.#check;
+    const { abstractModel } = this.#check;
     image.enabled = new Set();
-    for (const action of other.actions) {
+    for (const action of abstractModel.actions) {
       if (
-        !other.fairness.some(({ actions }) => actions.some((fair) => fair.action === action.index))
+        !abstractModel.fairness.some(({ actions }) =>
+          actions.some((fair) => fair.action === action.index),
+        )
       )
         continue;
-      for (const args of listArguments(other, action, state)) {
-        if (!enabled(other, action, state, args)) continue;
-        const successor = this.#intern(applyAction(other, action, state, args));
+      for (const args of listArguments(abstractModel, action, state)) {
+        if (!enabled(abstractModel, action, state, args)) continue;
+        const successor = this.#intern(applyAction(abstractModel, action, state, args));
         // A step that changes nothing does not count for fairness.
         if (successor === image) continue;
         const constraints = image.steps.get(successor) ?? new Set();
@@ -100,30 +108,30 @@ export class AbstractFairness {
   }
 
   #describe(constraint: number, action: ModelAction, args: Arguments): AbstractFair {
-    const { abstractModel: other } = this.#check;
+    const { abstractModel } = this.#check;
     const { kind, actions } = this.#labels.declarationOf(constraint);
     const { by } = actions.find((fair) => fair.action === action.index)!;
     const json = argumentsToJson(action, args);
     return {
-      of: other.spec.name,
+      of: abstractModel.spec.name,
       fairness: kind,
-      actions: actions.map((fair) => other.actions[fair.action].name),
+      actions: actions.map((fair) => abstractModel.actions[fair.action].name),
       args: Object.fromEntries(by.map(({ name }) => [name, json[name]])),
     };
   }
 }
 
-/** Whether a run that goes round these states for ever is unfair in the abstract spec. The last state equals the first. */
+/** Whether repeating this cycle is unfair in the abstract spec. Its last state is its first. */
 export const violatesAbstractFairness = (
   model: Model,
   refinement: Refinement,
-  round: readonly PlainState[],
+  cycle: readonly PlainState[],
 ): boolean => {
   const fairness = new AbstractFairness(model, refinement);
-  for (const state of round) fairness.add(state);
+  for (const state of cycle) fairness.add(state);
   return fairness.constraints.some(({ fairness: kind }, constraint) => {
     const { met, isMetByStep } = fairness.buildTable(constraint);
-    const isTaken = round.some((_, i) => i > 0 && isMetByStep!(i - 1, i));
+    const isTaken = cycle.some((_, i) => i > 0 && isMetByStep!(i - 1, i));
     return !isTaken && (kind === "weak" ? !met.includes(1) : met.includes(0));
   });
 };

@@ -1,3 +1,11 @@
+// Checks liveness properties and fair refinements on the complete state graph.
+//
+// A counterexample is a lasso: a path to a cycle that is fair and violates the property.
+// - labels.ts labels each edge with the fairness constraints (fairness.ts) that it falls under.
+// - lasso.ts negates a property and builds the lasso. It uses fair-components.ts to find the
+//   strongly connected components in which a fair run can stay forever.
+// - abstract-fairness.ts turns the fairness of a refined spec into more liveness properties.
+// - fairness-advice.ts suggests fairness assumptions that would make a violated property hold.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
 import { listLivenessNames } from "../../model/definition/model.ts";
@@ -13,7 +21,7 @@ import { findLasso } from "./lasso.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
-/** How far a decision has come: the bytes that it holds, and what it has found, of which it is not yet said what would keep it. */
+/** Yielded at each pause: the memory in use, and the violations so far, still without advice. */
 export interface LivenessProgress {
   readonly bytes: number;
   readonly findings?: readonly Finding[];
@@ -21,13 +29,14 @@ export interface LivenessProgress {
 
 export interface LivenessFindings {
   readonly findings: readonly Finding[];
-  /** Of what `leadsTo` something else: what held in no state. */
+  /** The `leadsTo` properties whose premise held in no state. */
   readonly premisesNeverHeld: readonly string[];
 }
 
 /**
- * Decides the model's liveness on all states of a search that is exhausted, and pauses now and then. Runs that a bound has cut
- * look as if they stopped, so that nothing is decided where one did: that is an error, which says so.
+ * Checks the model's liveness on an exhausted search, yielding regularly so that the caller can
+ * enforce limits. Throws a SpecError if a bound cut the search, because a run that was cut off
+ * looks like one that stopped.
  */
 export function* checkLiveness(
   model: Model,
@@ -37,57 +46,57 @@ export function* checkLiveness(
   const labels = new StepLabels(model);
   const builder = yield* search.buildGraph((action, args) => labels.intern(action, args));
   const graph = builder.build();
-  const promised = search.evaluateLiveness();
+  const tables = search.evaluateLiveness();
   const fairness = labels.fairness();
   const enabled = new EnabledConstraints(graph, fairness);
   const findings: Finding[] = [];
-  const broken: LivenessTable[] = [];
+  const violated: LivenessTable[] = [];
   for (const [i, { name, choice }] of model.liveness.entries()) {
-    // The first value for which a property is broken is enough.
+    // A `forEach` property is reported only for the first value that violates it.
     if (findings.some(({ property }) => property === name)) continue;
     yield { bytes: builder.bytes, findings };
-    const lasso = findLasso(graph, fairness, promised[i], enabled);
+    const lasso = findLasso(graph, fairness, tables[i], enabled);
     if (lasso === undefined) continue;
     findings.push({
       ...buildFinding(search, name, lasso, labels),
       ...(choice === undefined ? {} : { choice: choiceToJson(choice) }),
     });
-    broken.push(promised[i]);
+    violated.push(tables[i]);
   }
   for (const refinement of model.fairRefinements) {
     const { name } = refinement;
-    // A search that kept going may have found its safety violated.
+    // With `keepGoing`, the search may already have found a safety violation of this refinement.
     if (search.findings.some(({ property }) => property === name)) continue;
     const abstract = yield* mapStates(model, search, refinement, {
       bytes: builder.bytes,
       findings,
     });
     for (const [constraint, abstractFairness] of abstract.constraints.entries()) {
-      // The second graph is the one without the steps of the constraint.
+      // `findLasso` copies the graph without the constraint's steps, so count the graph twice.
       yield { bytes: 2 * builder.bytes + abstract.bytes, findings };
-      const promise = abstract.buildTable(constraint);
-      const lasso = findLasso(graph, fairness, promise, enabled);
+      const table = abstract.buildTable(constraint);
+      const lasso = findLasso(graph, fairness, table, enabled);
       if (lasso === undefined) continue;
       findings.push({
         ...buildFinding(search, name, lasso, labels),
         kind: "refinement",
         abstractFairness,
       });
-      broken.push(promise);
+      violated.push(table);
       break;
     }
   }
-  const least =
-    broken.length === 0
+  const advice =
+    violated.length === 0
       ? []
-      : yield* suggestFairness(model, search, { bytes: builder.bytes, findings }, broken);
+      : yield* suggestFairness(model, search, { bytes: builder.bytes, findings }, violated);
   return {
-    findings: findings.map((finding, i) => ({ ...finding, ...least[i] })),
-    premisesNeverHeld: findVacuousProperties(model, promised),
+    findings: findings.map((finding, i) => ({ ...finding, ...advice[i] })),
+    premisesNeverHeld: findVacuousProperties(model, tables),
   };
 }
 
-/** Maps every state of the search to the abstract spec, and pauses now and then. */
+/** Maps every state of the search to the abstract spec, yielding regularly. */
 function* mapStates(
   model: Model,
   search: Search,
@@ -103,64 +112,68 @@ function* mapStates(
   return abstract;
 }
 
-/** The values for which a property is broken. */
+/** Converts the values for which a `forEach` property is violated to JSON. */
 const choiceToJson = (
   choice: NonNullable<LivenessProperty["choice"]>,
 ): NonNullable<Finding["choice"]> => choice.map(({ domain, value }) => toJson(domain, value));
 
-/** What should lead to something and held in no state; of a property for each value, for none of them. */
-const findVacuousProperties = (
-  { liveness }: Model,
-  promised: readonly LivenessTable[],
-): string[] => {
+/** Lists the `leadsTo` properties whose premise never held (with `forEach`, for any value). */
+const findVacuousProperties = ({ liveness }: Model, tables: readonly LivenessTable[]): string[] => {
   const isRaised = ({ kind, raised }: LivenessTable) => kind !== "leadsTo" || raised.includes(1);
-  const raised = new Set(liveness.flatMap(({ name }, i) => (isRaised(promised[i]) ? [name] : [])));
+  const raised = new Set(liveness.flatMap(({ name }, i) => (isRaised(tables[i]) ? [name] : [])));
   return distinctNames(liveness).filter((name) => !raised.has(name));
 };
 
-/** Each once, though there may be one for each value. */
+/** A `forEach` property appears once per value, always under the same name. */
 const distinctNames = (liveness: readonly LivenessProperty[]): string[] => [
   ...new Set(liveness.map(({ name }) => name)),
 ];
 
-/** Of each promise what would keep it: told by a graph of its own, in which every step has its arguments. */
+/**
+ * Finds fairness assumptions that would make each violated property hold. This needs a second
+ * graph, whose labels distinguish all arguments of a step.
+ */
 function* suggestFairness(
   model: Model,
   search: Search,
   before: LivenessProgress,
-  promised: readonly LivenessTable[],
+  tables: readonly LivenessTable[],
 ): Generator<LivenessProgress, Pick<Finding, "sufficient" | "together">[]> {
   const labels = new ArgumentLabels(model);
   const building = search.buildGraph((action, args) => labels.intern(action, args));
   let step = building.next();
-  const held = () => ({ ...before, bytes: before.bytes + step.value.bytes });
-  for (; !step.done; step = building.next()) yield held();
+  const currentProgress = () => ({ ...before, bytes: before.bytes + step.value.bytes });
+  for (; !step.done; step = building.next()) yield currentProgress();
   const graph = step.value.build();
-  const told = function* <T>(trying: Generator<undefined, T>): Generator<LivenessProgress, T> {
-    let tried = trying.next();
-    for (; !tried.done; tried = trying.next()) yield held();
-    return tried.value;
+  const withProgress = function* <T>(
+    task: Generator<undefined, T>,
+  ): Generator<LivenessProgress, T> {
+    let result = task.next();
+    for (; !result.done; result = task.next()) yield currentProgress();
+    return result.value;
   };
-  const found: Pick<Finding, "sufficient" | "together">[] = [];
-  for (const one of promised) {
-    const sufficient = yield* told(findSufficientFairness(model, graph, labels, one));
+  const advice: Pick<Finding, "sufficient" | "together">[] = [];
+  for (const table of tables) {
+    const sufficient = yield* withProgress(findSufficientFairness(model, graph, labels, table));
     const together =
-      sufficient.length > 0 ? [] : yield* told(findJointFairness(model, graph, labels, one));
-    found.push({ sufficient, ...(together.length === 0 ? {} : { together }) });
+      sufficient.length > 0
+        ? []
+        : yield* withProgress(findJointFairness(model, graph, labels, table));
+    advice.push({ sufficient, ...(together.length === 0 ? {} : { together }) });
   }
-  return found;
+  return advice;
 }
 
 const assertNotCut = (model: Model, search: Search): void => {
   // A step that loses a message to a full network is still taken, so it ends no run.
   const cut = [...model.within, ...model.allow].filter(({ name }) => search.cut[name] > 0);
   if (cut.length === 0) return;
-  const [bounds, promises] = [
+  const [bounds, properties] = [
     cut.map(({ name }) => name).join(", "),
     listLivenessNames(model).join(", "),
   ];
   throw new SpecError(
-    `${model.target}: ${promises} cannot be decided, since ${bounds} cut the search: a run that is cut looks as if it stopped. Give liveness an instance without bounds, or select other properties by name.`,
+    `${model.target}: cannot check ${properties}, because ${bounds} cut the search, and a run that is cut off looks as if it stopped. Check liveness on an instance without bounds, or select other properties by name.`,
   );
 };
 
@@ -183,6 +196,6 @@ const buildFinding = (
   };
 };
 
-/** The states after the first, and back to it. */
+/** Lists the cycle's states after the first one, followed by the first one again. */
 const unrollCycle = ({ states, labels }: Cycle): number[] =>
   labels.length === 0 ? [] : [...states.slice(1), states[0]];

@@ -1,67 +1,73 @@
+// Finds the strongly connected components of a state graph in which a fair run can stay forever.
 import type { StateGraph } from "../state-graph.ts";
 import type { EnabledConstraints, FairnessConstraints } from "./fairness.ts";
 
+/** Replaces a state's discovery number once its component is complete. */
 const CLOSED = 0x7fffffff;
 
 /**
- * Finds strongly connected components of parts of a graph, one state alone included: a run may stay where it is. Tarjan,
- * "Depth-First Search and Linear Graph Algorithms", SIAM J. Comput. 1(2), 1972, without recursion.
+ * Finds the strongly connected components of a subgraph, with an iterative version of Tarjan's
+ * algorithm ("Depth-First Search and Linear Graph Algorithms", SIAM J. Comput. 1(2), 1972). A
+ * single state can be a component, because a run may stutter.
  */
 export class ComponentFinder {
   readonly #graph: StateGraph;
-  /** Which part a state belongs to; the caller's to write. */
+  /** The id of the subgraph that each state belongs to. The caller fills it in. */
   readonly part: Int32Array;
-  /** By state: its number in order of discovery, from 1, CLOSED once its component is known; and the least open one it leads to. */
+  /** The discovery number of each state, starting at 1. It is 0 for an unvisited state. */
   readonly #order: Int32Array;
-  readonly #low: Int32Array;
-  readonly #next: Float64Array;
+  /** Tarjan's low-link: the smallest discovery number of a reachable open state. */
+  readonly #lowLink: Int32Array;
+  /** The next edge to follow from each state. */
+  readonly #nextEdge: Float64Array;
   readonly #mayStayIn: (state: number) => boolean;
   #discovered = 0;
 
-  /** A component of one state is left out unless a run may stay in it. Most components of most graphs are single states. */
+  /** Most components are single states, so these are dropped unless `mayStayIn` accepts them. */
   constructor(graph: StateGraph, mayStayIn: (state: number) => boolean) {
     this.#graph = graph;
     this.#mayStayIn = mayStayIn;
     this.part = new Int32Array(graph.states);
     this.#order = new Int32Array(graph.states);
-    this.#low = new Int32Array(graph.states);
-    this.#next = new Float64Array(graph.states);
+    this.#lowLink = new Int32Array(graph.states);
+    this.#nextEdge = new Float64Array(graph.states);
   }
 
-  /** The components of the part `id`, which has these states. */
+  /** Returns the components of subgraph `id`, which consists of `states`. */
   find(states: Int32Array, id: number): Int32Array[] {
     for (const state of states) this.#order[state] = 0;
     this.#discovered = 0;
     const found: Int32Array[] = [];
-    for (const state of states) if (this.#order[state] === 0) this.#from(state, id, found);
+    for (const state of states) if (this.#order[state] === 0) this.#searchFrom(state, id, found);
     return found;
   }
 
-  #from(root: number, id: number, found: Int32Array[]): void {
+  #searchFrom(root: number, id: number, found: Int32Array[]): void {
     const { offsets, targets } = this.#graph;
     const open: number[] = [];
     const path: number[] = [];
     const enter = (state: number) => {
-      this.#order[state] = this.#low[state] = ++this.#discovered;
-      this.#next[state] = offsets[state];
+      this.#order[state] = this.#lowLink[state] = ++this.#discovered;
+      this.#nextEdge[state] = offsets[state];
       open.push(state);
       path.push(state);
     };
     enter(root);
     while (path.length > 0) {
       const state = path[path.length - 1];
-      const edge = this.#next[state]++;
+      const edge = this.#nextEdge[state]++;
       if (edge < offsets[state + 1]) {
         const target = targets[edge];
         if (this.part[target] !== id) continue;
         if (this.#order[target] === 0) enter(target);
         else if (this.#order[target] !== CLOSED)
-          this.#low[state] = Math.min(this.#low[state], this.#order[target]);
+          this.#lowLink[state] = Math.min(this.#lowLink[state], this.#order[target]);
       } else {
         path.pop();
         const parent = path.at(-1);
-        if (parent !== undefined) this.#low[parent] = Math.min(this.#low[parent], this.#low[state]);
-        if (this.#low[state] === this.#order[state]) this.#close(state, open, found);
+        if (parent !== undefined)
+          this.#lowLink[parent] = Math.min(this.#lowLink[parent], this.#lowLink[state]);
+        if (this.#lowLink[state] === this.#order[state]) this.#close(state, open, found);
       }
     }
   }
@@ -78,14 +84,17 @@ export class ComponentFinder {
   }
 }
 
-/** A part of a graph in which a run can stay for ever and be fair; together with others like it, all such parts. */
+/** The states of a component in which a fair run can stay forever. */
 export type FairComponent = Int32Array;
 
 /**
- * The largest parts in which fair runs can stay for ever, among these states; given `visited`, runs that come to one of those
- * again and again. What is strongly fair and can be done in a component, but not within it, must not be possible at all: the
- * states in which it is are taken out, and what is left is split again (Emerson and Lei, "Modalities for Model Checking",
- * Science of Computer Programming 8, 1987; Lichtenstein and Pnueli, POPL 1985).
+ * Finds the maximal fair components within the states `among`. If `visited` is given, a component
+ * must also contain one of the states that it marks.
+ *
+ * If a strong constraint is enabled in a component but never taken inside it, a fair run must avoid
+ * the states that enable it. Those states are removed and the rest is decomposed again (Emerson and
+ * Lei, "Modalities for Model Checking", Science of Computer Programming 8, 1987; Lichtenstein and
+ * Pnueli, POPL 1985).
  */
 export const findFairComponents = (
   graph: StateGraph,
@@ -94,7 +103,7 @@ export const findFairComponents = (
   among: Int32Array,
   visited?: Uint8Array,
 ): FairComponent[] => {
-  // No step leads from a state to itself, so staying in one is fair only if it enables no constraint.
+  // The graph has no self-loops, so stuttering is fair only in a state that enables no constraint.
   const components = new ComponentFinder(graph, (state) => !enabled.hasAny(state));
   const { part } = components;
   let parts = 0;
@@ -123,7 +132,10 @@ export const findFairComponents = (
   return fair;
 };
 
-/** Whether no run can stay there and be weakly fair, and else what is strongly fair and can be done there, but never is. */
+/**
+ * Examines the constraints that no edge inside the component takes. `isUnfair` is set if a weak one
+ * is enabled in every state. `forbidden` lists the strong ones that are enabled in some state.
+ */
 const checkComponent = (
   { offsets, targets, labels }: StateGraph,
   { kinds, constraintsOf }: FairnessConstraints,

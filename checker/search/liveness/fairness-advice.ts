@@ -1,4 +1,5 @@
-// Which fairness of several actions together would leave no fair run that breaks a promise, where that of no single one does.
+// Suggests fairness assumptions under which a violated liveness property would hold: first for
+// single actions, and otherwise for a set of actions together.
 import type { Model, ModelAction } from "../../model/definition/model.ts";
 import type { FairnessSuggestion } from "../../result.ts";
 import type { LivenessTable } from "../liveness-table.ts";
@@ -7,32 +8,31 @@ import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 import type { ArgumentLabels, FairnessAssumption } from "./labels.ts";
 import { type Cycle, findLasso } from "./lasso.ts";
 
-// Which fairness of one action would leave no fair run that breaks a promise.
-
 /**
- * Of each action the least that suffices, in place of what the spec says of it: weak before strong, as a whole before by one
- * parameter before by all. Pauses before each that is tried.
+ * For each action, finds the weakest assumption that is enough when it replaces the action's
+ * declared fairness. It tries weak before strong, and for each kind the whole action, then each
+ * single parameter, then all parameters. It yields before each attempt.
  */
 export function* findSufficientFairness(
   model: Model,
   graph: StateGraph,
   labels: ArgumentLabels,
-  promised: LivenessTable,
+  table: LivenessTable,
 ): Generator<undefined, FairnessSuggestion[]> {
   const { declared } = labels;
-  const broken = findLasso(graph, labels.fairness(declared), promised);
+  const counterexample = findLasso(graph, labels.fairness(declared), table);
   const found: FairnessSuggestion[] = [];
-  if (broken === undefined) return found;
+  if (counterexample === undefined) return found;
   for (const action of model.actions) {
     const own = declared.filter((fair) => isOnlyAbout(fair, action));
-    // That a fault must happen is no advice, unless the spec says so itself.
+    // Assuming that a fault must happen is bad advice, unless the spec already assumes it.
     if (action.environment && own.length === 0) continue;
     const others = declared.filter((fair) => !own.includes(fair));
     for (const one of listCandidates(action, own)) {
       yield;
-      // What leaves this run fair need not be tried on all.
-      if (!rulesOut(graph, labels.fairness([one]), broken.cycle)) continue;
-      if (findLasso(graph, labels.fairness([...others, one]), promised) !== undefined) continue;
+      // An assumption that still allows the known counterexample needs no full search.
+      if (!rulesOut(graph, labels.fairness([one]), counterexample.cycle)) continue;
+      if (findLasso(graph, labels.fairness([...others, one]), table) !== undefined) continue;
       found.push(describeAssumption(model, one));
       break;
     }
@@ -40,19 +40,23 @@ export function* findSufficientFairness(
   return found;
 }
 
-/** Whether it says of this action alone that it is fair, with whatever arguments. */
+/** Whether the assumption covers only this action, and covers it for all arguments. */
 export const isOnlyAbout = (
   { actions, where }: FairnessAssumption,
   { index }: ModelAction,
 ): boolean => where === undefined && actions.length === 1 && actions[0].action === index;
 
-/** What is more than the spec says of the action, or other than that. */
+/** Lists assumptions to try, weakest first, except those that `own` already declares or exceeds. */
 export const listCandidates = (
   { index, parameters }: ModelAction,
   own: readonly FairnessAssumption[],
 ): FairnessAssumption[] => {
-  const places = parameters.map((_, place) => place);
-  const choices = [[], ...places.map((place) => [place]), ...(places.length > 1 ? [places] : [])];
+  const positions = parameters.map((_, position) => position);
+  const choices = [
+    [],
+    ...positions.map((position) => [position]),
+    ...(positions.length > 1 ? [positions] : []),
+  ];
   const kinds: readonly FairnessKind[] = own.some(({ kind }) => kind === "strong")
     ? ["strong"]
     : ["weak", "strong"];
@@ -64,28 +68,33 @@ export const listCandidates = (
     );
 };
 
-/** Whether a run that goes round for ever puts off what would be fair: what it could always do, or, strongly, what it could at times. */
+/**
+ * Whether repeating the cycle forever is unfair: it never takes a weak constraint that is enabled
+ * in all of its states, or a strong one that is enabled in some.
+ */
 export const rulesOut = (
   { offsets, labels }: StateGraph,
   { kinds, constraintsOf }: FairnessConstraints,
   cycle: Cycle,
 ): boolean => {
   const taken = new Set(cycle.labels.flatMap((label) => constraintsOf[label]));
-  const times = kinds.map(() => 0);
+  const enabledCounts = kinds.map(() => 0);
   for (const state of cycle.states) {
-    const here = new Set<number>();
+    const enabledHere = new Set<number>();
     for (let edge = offsets[state]; edge < offsets[state + 1]; edge++)
-      for (const constraint of constraintsOf[labels[edge]]) here.add(constraint);
-    for (const constraint of here) times[constraint]++;
+      for (const constraint of constraintsOf[labels[edge]]) enabledHere.add(constraint);
+    for (const constraint of enabledHere) enabledCounts[constraint]++;
   }
   return kinds.some(
     (kind, constraint) =>
       !taken.has(constraint) &&
-      (kind === "weak" ? times[constraint] === cycle.states.length : times[constraint] > 0),
+      (kind === "weak"
+        ? enabledCounts[constraint] === cycle.states.length
+        : enabledCounts[constraint] > 0),
   );
 };
 
-/** Of fairness that is about one action alone. */
+/** Converts an assumption about a single action to the form that results use. */
 export const describeAssumption = (
   model: Model,
   { kind, actions: [{ action, by }] }: FairnessAssumption,
@@ -94,11 +103,11 @@ export const describeAssumption = (
   return {
     action: name,
     fairness: kind,
-    ...(by.length === 0 ? {} : { by: by.map((place) => parameters[place].name) }),
+    ...(by.length === 0 ? {} : { by: by.map((position) => parameters[position].name) }),
   };
 };
 
-/** Of all actions alike, from what asks least of them: as wholes, or for each choice of their arguments. */
+/** Starting points that treat all actions the same, weakest first. `byAll` means per argument. */
 const UNIFORM_ASSUMPTIONS: readonly (readonly [kind: FairnessKind, byAll: boolean])[] = [
   ["weak", false],
   ["weak", true],
@@ -107,26 +116,27 @@ const UNIFORM_ASSUMPTIONS: readonly (readonly [kind: FairnessKind, byAll: boolea
 ];
 
 /**
- * So few of the protocol's own actions that none can be left out, each with the least that does, in place of what the spec says of
- * it; none where nothing helps. Pauses before each that is tried.
+ * Finds a minimal set of the protocol's own actions whose fairness, in place of their declared
+ * fairness, makes the property hold. It starts with all actions, drops those that are not needed,
+ * and weakens the rest. It yields before each attempt, and returns an empty list if nothing helps.
  */
 export function* findJointFairness(
   model: Model,
   graph: StateGraph,
   labels: ArgumentLabels,
-  promised: LivenessTable,
+  table: LivenessTable,
 ): Generator<undefined, FairnessSuggestion[]> {
   const { declared } = labels;
-  /** Runs that broke the promise: what leaves one of them fair need not be tried on all. */
+  /** Known counterexamples. Assumptions that still allow one of them need no full search. */
   const cycles: Cycle[] = [];
-  const isKept = (fair: readonly FairnessAssumption[]): boolean => {
+  const isSufficient = (fair: readonly FairnessAssumption[]): boolean => {
     const replaced = fair.map(({ actions: [{ action }] }) => model.actions[action]);
     const others = declared.filter((one) => !replaced.some((action) => isOnlyAbout(one, action)));
     const fairness = labels.fairness([...others, ...fair]);
     if (!cycles.every((cycle) => rulesOut(graph, fairness, cycle))) return false;
-    const broken = findLasso(graph, fairness, promised);
-    if (broken !== undefined) cycles.push(broken.cycle);
-    return broken === undefined;
+    const counterexample = findLasso(graph, fairness, table);
+    if (counterexample !== undefined) cycles.push(counterexample.cycle);
+    return counterexample === undefined;
   };
 
   const own = model.actions.filter(({ environment }) => !environment);
@@ -134,20 +144,20 @@ export function* findJointFairness(
     yield;
     let fair: FairnessAssumption[] = own.map(({ index, parameters }) => ({
       kind,
-      actions: [{ action: index, by: byAll ? parameters.map((_, place) => place) : [] }],
+      actions: [{ action: index, by: byAll ? parameters.map((_, position) => position) : [] }],
     }));
-    if (!isKept(fair)) continue;
+    if (!isSufficient(fair)) continue;
     for (const one of fair) {
       yield;
       const fewer = fair.filter((other) => other !== one);
-      if (isKept(fewer)) fair = fewer;
+      if (isSufficient(fewer)) fair = fewer;
     }
     for (const one of fair) {
-      for (const less of listCandidates(model.actions[one.actions[0].action], [])) {
+      for (const weaker of listCandidates(model.actions[one.actions[0].action], [])) {
         yield;
-        const lessened = fair.map((other) => (other === one ? less : other));
-        if (!isKept(lessened)) continue;
-        fair = lessened;
+        const weakened = fair.map((other) => (other === one ? weaker : other));
+        if (!isSufficient(weakened)) continue;
+        fair = weakened;
         break;
       }
     }

@@ -1,45 +1,50 @@
-// Fairness as the decision procedure sees it: a set of constraints on runs, each about some of the labels.
+// Fairness as the liveness check sees it: a numbered set of constraints on runs. Each constraint
+// covers some edge labels.
 import type { StateGraph } from "../state-graph.ts";
 
 /**
- * Weak: what can be done from some point on for ever is done again and again. Strong: what can be done again and again is. As
- * in TLA+ (Lamport, "The Temporal Logic of Actions", TOPLAS 16(3), 1994, section 5) only steps that change something count.
+ * Weak: a step that stays enabled forever is taken infinitely often. Strong: a step that is enabled
+ * infinitely often is taken infinitely often. As in TLA+, only steps that change the state count
+ * (Lamport, "The Temporal Logic of Actions", TOPLAS 16(3), 1994, section 5).
  */
 export type FairnessKind = "weak" | "strong";
 
 export interface FairnessConstraints {
-  /** Of each constraint. */
+  /** The kind of each constraint. */
   readonly kinds: readonly FairnessKind[];
   /** The constraints that each label falls under. */
   readonly constraintsOf: readonly (readonly number[])[];
 }
 
-/** Which constraints each state enables: some step under it can be taken there. */
+/** A bit set for each state, with the constraints that have an enabled step there. */
 export class EnabledConstraints {
-  readonly #words: number;
+  readonly #wordsPerState: number;
   readonly #bits: Uint32Array;
 
   constructor(
     { states, offsets, labels }: StateGraph,
     { kinds, constraintsOf }: FairnessConstraints,
   ) {
-    this.#words = Math.ceil(kinds.length / 32);
-    this.#bits = new Uint32Array(states * this.#words);
+    this.#wordsPerState = Math.ceil(kinds.length / 32);
+    this.#bits = new Uint32Array(states * this.#wordsPerState);
     for (let state = 0; state < states; state++) {
       for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
         for (const constraint of constraintsOf[labels[edge]])
-          this.#bits[state * this.#words + (constraint >>> 5)] |= 1 << (constraint & 31);
+          this.#bits[state * this.#wordsPerState + (constraint >>> 5)] |= 1 << (constraint & 31);
       }
     }
   }
 
   hasAny(state: number): boolean {
-    for (let word = state * this.#words; word < (state + 1) * this.#words; word++)
+    for (let word = state * this.#wordsPerState; word < (state + 1) * this.#wordsPerState; word++)
       if (this.#bits[word] !== 0) return true;
     return false;
   }
 
   has(state: number, constraint: number): boolean {
-    return (this.#bits[state * this.#words + (constraint >>> 5)] & (1 << (constraint & 31))) !== 0;
+    return (
+      (this.#bits[state * this.#wordsPerState + (constraint >>> 5)] & (1 << (constraint & 31))) !==
+      0
+    );
   }
 }

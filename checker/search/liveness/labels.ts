@@ -1,3 +1,5 @@
+// Assigns labels to the edges of the state graph. A label is a small integer from which the
+// fairness constraints of a step can be looked up.
 import type {
   Arguments,
   FairnessConstraint as Declared,
@@ -7,19 +9,19 @@ import { getParameterSchema } from "../../model/definition/model.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
 import type { FairnessConstraints, FairnessKind } from "./fairness.ts";
 
-/** Numbers the constraints that steps fall under: one for each declaration of fairness, and choice of what it is for. */
+/** Numbers the constraints: one per fairness declaration and value of its `by` parameters. */
 export class ConstraintRegistry {
   readonly kinds: FairnessKind[] = [];
-  /** Of each constraint, which declaration it comes from. */
+  /** The index of the declaration that each constraint comes from. */
   readonly declarations: number[] = [];
-  readonly #known = new Map<string, number>();
+  readonly #idsByKey = new Map<string, number>();
 
-  /** `choice` tells apart the values by which the declaration holds. */
+  /** Returns the number of a constraint. `choice` encodes the values of the `by` parameters. */
   intern(declaration: number, kind: FairnessKind, choice: string): number {
     const key = `${declaration}|${choice}`;
-    const known = this.#known.get(key);
+    const known = this.#idsByKey.get(key);
     if (known !== undefined) return known;
-    this.#known.set(key, this.kinds.length);
+    this.#idsByKey.set(key, this.kinds.length);
     this.declarations.push(declaration);
     return this.kinds.push(kind) - 1;
   }
@@ -29,17 +31,17 @@ export class ConstraintRegistry {
   }
 }
 
-/** The labels of steps: two of one action share a label when the same constraints are about them. */
+/** Coarse labels: two steps of an action share one if they fall under the same constraints. */
 export class StepLabels {
   readonly #model: Model;
-  /** By action: which declarations are about it, and for each choice of which parameters. */
+  /** For each action, the declarations that cover it, with their `by` parameters. */
   readonly #declared: readonly (readonly {
     readonly index: number;
     readonly by: Model["fairness"][number]["actions"][number]["by"];
   }[])[];
   readonly #constraints = new ConstraintRegistry();
-  readonly #known = new Map<string, number>();
-  /** By label. */
+  readonly #idsByKey = new Map<string, number>();
+  /** The constraints of each label. */
   readonly #constraintsOf: (readonly number[])[] = [];
 
   constructor(model: Model) {
@@ -62,13 +64,13 @@ export class StepLabels {
       constraints.push(this.#constraints.intern(index, kind, choice));
     }
     const key = `${action}|${constraints.join()}`;
-    const known = this.#known.get(key);
+    const known = this.#idsByKey.get(key);
     if (known !== undefined) return known;
-    this.#known.set(key, this.#constraintsOf.length);
+    this.#idsByKey.set(key, this.#constraintsOf.length);
     return this.#constraintsOf.push(constraints) - 1;
   }
 
-  /** What the spec says is fair. */
+  /** Returns the spec's declared fairness, for the labels created so far. */
   fairness(): FairnessConstraints {
     return this.#constraints.fairness(this.#constraintsOf);
   }
@@ -79,26 +81,29 @@ export class StepLabels {
   }
 }
 
-/** That actions are fair together: as wholes, or for each choice of these of their parameters, given by their places. */
+/**
+ * An assumption that some actions are jointly fair. `by` holds parameter positions: the assumption
+ * applies separately to each combination of their values, or to the whole action if it is empty.
+ */
 export interface FairnessAssumption {
   readonly kind: FairnessKind;
   readonly actions: readonly { readonly action: number; readonly by: readonly number[] }[];
-  /** The declaration of the spec whose `where` says which steps count. */
+  /** The spec's declaration whose `where` function selects the steps that count. */
   readonly where?: Declared;
 }
 
 interface ArgumentLabel {
   readonly action: number;
-  /** The arguments as texts. */
-  readonly given: readonly string[];
+  /** A key for the value of each argument. */
+  readonly argumentKeys: readonly string[];
   /** The declarations whose `where` leaves the step out. */
   readonly leftOutBy: readonly Declared[];
 }
 
-/** The labels of steps, one for each action with all of its arguments, so that any fairness can be told by them. */
+/** Fine labels, one per action and arguments. They can express any fairness assumption. */
 export class ArgumentLabels {
   readonly #model: Model;
-  readonly #known = new Map<string, number>();
+  readonly #idsByKey = new Map<string, number>();
   readonly #labels: ArgumentLabel[] = [];
 
   constructor(model: Model) {
@@ -107,21 +112,21 @@ export class ArgumentLabels {
 
   intern(action: number, args: Arguments): number {
     const { parameters } = this.#model.actions[action];
-    const given = parameters.map(({ name, source }) =>
+    const argumentKeys = parameters.map(({ name, source }) =>
       getValueKey(getParameterSchema(source), args[name]),
     );
-    const key = [action, ...given].join("|");
-    const known = this.#known.get(key);
+    const key = [action, ...argumentKeys].join("|");
+    const known = this.#idsByKey.get(key);
     if (known !== undefined) return known;
     const leftOutBy = this.#model.fairness.filter(
       ({ actions, where }) =>
         where && actions.some((one) => one.action === action) && !where(action, args),
     );
-    this.#known.set(key, this.#labels.length);
-    return this.#labels.push({ action, given, leftOutBy }) - 1;
+    this.#idsByKey.set(key, this.#labels.length);
+    return this.#labels.push({ action, argumentKeys, leftOutBy }) - 1;
   }
 
-  /** What the spec says is fair. */
+  /** The spec's declared fairness, as assumptions. */
   get declared(): readonly FairnessAssumption[] {
     const { actions, fairness } = this.#model;
     return fairness.map((fair) => ({
@@ -134,13 +139,16 @@ export class ArgumentLabels {
     }));
   }
 
+  /** Converts assumptions to constraints on these labels. */
   fairness(fair: readonly FairnessAssumption[]): FairnessConstraints {
     const constraints = new ConstraintRegistry();
-    const constraintsOf = this.#labels.map(({ action, given, leftOutBy }) =>
+    const constraintsOf = this.#labels.map(({ action, argumentKeys, leftOutBy }) =>
       fair.flatMap(({ kind, actions, where }, i) => {
         const one = actions.find((other) => other.action === action);
         if (one === undefined || (where && leftOutBy.includes(where))) return [];
-        return [constraints.intern(i, kind, one.by.map((place) => given[place]).join("|"))];
+        return [
+          constraints.intern(i, kind, one.by.map((position) => argumentKeys[position]).join("|")),
+        ];
       }),
     );
     return constraints.fairness(constraintsOf);

@@ -1,23 +1,24 @@
-// A run that goes on for ever, in finite words: a stem, and a cycle that it does not leave.
+// Finds a counterexample to a liveness property. It has the shape of a lasso: a stem from an
+// initial state, followed by a cycle that repeats forever. Start reading at `findLasso`.
 
 import type { LivenessTable } from "../liveness-table.ts";
 import { removeEdges, type StateGraph } from "../state-graph.ts";
 import { findFairComponents } from "./fair-components.ts";
 import { EnabledConstraints, type FairnessConstraints } from "./fairness.ts";
 
-/** A way round, from its first state back to it. One state, and no step, stays where it is. */
+/** A path from `states[0]` back to itself. One state and no labels means stuttering there. */
 export interface Cycle {
   readonly states: readonly number[];
-  /** Of the step from each state. */
+  /** The label of the step that leaves each state. */
   readonly labels: readonly number[];
 }
-/** The states on the way to the cycle, whose first state is the last of them. */
+/** An infinite run. The last state of the stem is the first state of the cycle. */
 export interface Lasso {
   readonly stem: readonly number[];
   readonly cycle: Cycle;
 }
 
-/** A cycle within a fair component, from this state on, that is fair and comes to a state of `visited`, if that is given. */
+/** Builds a fair cycle from `start` in a fair component, through a `visited` state if given. */
 export const buildFairCycle = (
   graph: StateGraph,
   fairness: FairnessConstraints,
@@ -26,35 +27,38 @@ export const buildFairCycle = (
   start: number,
   visited?: Uint8Array,
 ): Cycle => {
-  const owed = new CycleObligations(fairness, enabled, visited);
-  owed.visit(start);
-  const way: PathStep[] = [];
-  const at = () => way.at(-1)?.[0] ?? start;
-  const goOn = (isWanted: (state: number, label: number) => boolean) => {
-    for (const step of findShortestPath(graph, component, at(), isWanted)) {
-      owed.take(step[1]);
-      owed.visit(step[0]);
-      way.push(step);
+  const obligations = new CycleObligations(fairness, enabled, visited);
+  obligations.visit(start);
+  const path: PathStep[] = [];
+  const at = () => path.at(-1)?.[0] ?? start;
+  const extendTo = (isGoal: (state: number, label: number) => boolean) => {
+    for (const step of findShortestPath(graph, component, at(), isGoal)) {
+      obligations.take(step[1]);
+      obligations.visit(step[0]);
+      path.push(step);
     }
   };
   for (;;) {
-    while (!owed.areMet) goOn((state, label) => owed.isAdvancedBy(state, label));
+    while (!obligations.areMet) extendTo((state, label) => obligations.isAdvancedBy(state, label));
     if (at() === start) break;
-    goOn((state) => state === start);
+    extendTo((state) => state === start);
   }
   return {
-    states: [start, ...way.slice(0, -1).map(([state]) => state)],
-    labels: way.map(([, label]) => label),
+    states: [start, ...path.slice(0, -1).map(([state]) => state)],
+    labels: path.map(([, label]) => label),
   };
 };
 
-/** What a cycle must still do. A strong constraint is owed from the first state on that enables it. */
+/**
+ * Tracks what a cycle under construction must still do to be fair. A weak constraint is required
+ * from the start. A strong one is required once the cycle visits a state that enables it.
+ */
 class CycleObligations {
   readonly #fairness: FairnessConstraints;
   readonly #enabled: EnabledConstraints;
   readonly #visited: Uint8Array | undefined;
-  readonly #paid: Uint8Array;
-  readonly #isOwed: Uint8Array;
+  readonly #isMet: Uint8Array;
+  readonly #isRequired: Uint8Array;
   #isVisited: boolean;
 
   constructor(
@@ -66,68 +70,70 @@ class CycleObligations {
     this.#enabled = enabled;
     this.#visited = visited;
     this.#isVisited = visited === undefined;
-    this.#paid = new Uint8Array(fairness.kinds.length);
-    this.#isOwed = Uint8Array.from(fairness.kinds, (kind) => (kind === "weak" ? 1 : 0));
+    this.#isMet = new Uint8Array(fairness.kinds.length);
+    this.#isRequired = Uint8Array.from(fairness.kinds, (kind) => (kind === "weak" ? 1 : 0));
   }
 
   visit(state: number): void {
     if (this.#visited?.[state] === 1) this.#isVisited = true;
     this.#fairness.kinds.forEach((kind, constraint) => {
       const isEnabled = this.#enabled.has(state, constraint);
-      if (kind === "weak" && !isEnabled) this.#paid[constraint] = 1;
-      if (kind === "strong" && isEnabled) this.#isOwed[constraint] = 1;
+      if (kind === "weak" && !isEnabled) this.#isMet[constraint] = 1;
+      if (kind === "strong" && isEnabled) this.#isRequired[constraint] = 1;
     });
   }
 
   take(label: number): void {
-    for (const constraint of this.#fairness.constraintsOf[label]) this.#paid[constraint] = 1;
+    for (const constraint of this.#fairness.constraintsOf[label]) this.#isMet[constraint] = 1;
   }
 
   get areMet(): boolean {
     return (
       this.#isVisited &&
-      this.#isOwed.every((isOwed, constraint) => !isOwed || this.#paid[constraint] === 1)
+      this.#isRequired.every(
+        (isRequired, constraint) => !isRequired || this.#isMet[constraint] === 1,
+      )
     );
   }
 
-  /** Whether this step, or the state it leads to, pays some of what is owed. */
+  /** Whether taking this step, or visiting the state it leads to, meets an open obligation. */
   isAdvancedBy(state: number, label: number): boolean {
     const { kinds, constraintsOf } = this.#fairness;
-    const isUnpaid = (constraint: number) =>
-      this.#isOwed[constraint] === 1 && this.#paid[constraint] === 0;
-    if (constraintsOf[label].some(isUnpaid)) return true;
+    const isOpen = (constraint: number) =>
+      this.#isRequired[constraint] === 1 && this.#isMet[constraint] === 0;
+    if (constraintsOf[label].some(isOpen)) return true;
     if (!this.#isVisited && this.#visited?.[state] === 1) return true;
     return kinds.some(
       (kind, constraint) =>
-        kind === "weak" && isUnpaid(constraint) && !this.#enabled.has(state, constraint),
+        kind === "weak" && isOpen(constraint) && !this.#enabled.has(state, constraint),
     );
   }
 }
 
 type PathStep = readonly [to: number, label: number];
 
-/** A shortest way within the component to a step that is wanted. */
+/** Finds a shortest path inside the component whose last step satisfies `isGoal`. */
 const findShortestPath = (
   { offsets, targets, labels }: StateGraph,
   component: ReadonlySet<number>,
   start: number,
-  isWanted: (state: number, label: number) => boolean,
+  isGoal: (state: number, label: number) => boolean,
 ): PathStep[] => {
-  const cameBy = new Map<number, readonly [from: number, label: number]>();
+  const predecessors = new Map<number, readonly [from: number, label: number]>();
   const queue = [start];
   for (let i = 0; i < queue.length; i++) {
     const from = queue[i];
     for (let edge = offsets[from]; edge < offsets[from + 1]; edge++) {
       const [target, label] = [targets[edge], labels[edge]];
       if (!component.has(target)) continue;
-      if (isWanted(target, label)) {
-        const way: PathStep[] = [[target, label]];
-        for (let at = from; at !== start; at = cameBy.get(at)![0])
-          way.push([at, cameBy.get(at)![1]]);
-        return way.reverse();
+      if (isGoal(target, label)) {
+        const path: PathStep[] = [[target, label]];
+        for (let at = from; at !== start; at = predecessors.get(at)![0])
+          path.push([at, predecessors.get(at)![1]]);
+        return path.reverse();
       }
-      if (target === start || cameBy.has(target)) continue;
-      cameBy.set(target, [from, label]);
+      if (target === start || predecessors.has(target)) continue;
+      predecessors.set(target, [from, label]);
       queue.push(target);
     }
   }
@@ -136,11 +142,12 @@ const findShortestPath = (
   );
 };
 
-// What is asked of all fair runs, in the terms of a graph: which states a run that breaks the promise stays in, from where on.
-
-/** A run breaks the promise that comes to a state of `from`, stays in `stays` for ever and, if need be, visits `visited` for ever. */
+/**
+ * The negation of a property. A run matches if it reaches a state in `from`, stays within `stays`
+ * from then on, and visits states in `visited` (if present) infinitely often.
+ */
 export interface ViolationPattern {
-  /** Undefined: in an initial state, and nowhere else. */
+  /** Undefined if the run must stay within `stays` from its initial state on. */
   readonly from: Uint8Array | undefined;
   readonly stays: Uint8Array;
   readonly visited?: Uint8Array;
@@ -162,78 +169,79 @@ export const negateProperty = ({ kind, raised, met }: LivenessTable): ViolationP
 };
 
 /**
- * Shortest ways to where a promise is being broken: breadth first over the states before and, apart from them, those from
- * where on it is. A place is a state, plus the number of states once the run stays.
+ * Finds shortest stems by a breadth-first search over two copies of the graph. Node `s` is state
+ * `s` before the run starts to stay within `stays`, and node `s + states` is the same state after.
  */
 export class StemSearch {
   readonly #graph: StateGraph;
+  /** The predecessor of each node: -1 for a starting node, and -2 for an unvisited one. */
   readonly #parent: Int32Array;
-  /** The states in which a run may stay from some point on, the nearest first. */
+  /** The states reached in the second copy, nearest first. */
   readonly reached: Int32Array;
 
   constructor(graph: StateGraph, { from, stays }: ViolationPattern) {
     const { states, initial, offsets, targets } = graph;
     this.#graph = graph;
     this.#parent = new Int32Array(2 * states).fill(-2);
-    // Memory that is not written costs nothing.
+    // The arrays can be sized for the worst case, because untouched pages use no memory.
     const queue = new Int32Array(2 * states);
     const reached = new Int32Array(states);
     let [queued, staying] = [0, 0];
-    const come = (place: number, parent: number) => {
-      if (this.#parent[place] !== -2) return;
-      this.#parent[place] = parent;
-      queue[queued++] = place;
-      if (place >= states) reached[staying++] = place - states;
-      else if (from?.[place] === 1 && stays[place] === 1) come(place + states, place);
+    const enqueue = (node: number, parent: number) => {
+      if (this.#parent[node] !== -2) return;
+      this.#parent[node] = parent;
+      queue[queued++] = node;
+      if (node >= states) reached[staying++] = node - states;
+      else if (from?.[node] === 1 && stays[node] === 1) enqueue(node + states, node);
     };
     for (const state of initial) {
-      if (from !== undefined) come(state, -1);
-      else if (stays[state] === 1) come(state + states, -1);
+      if (from !== undefined) enqueue(state, -1);
+      else if (stays[state] === 1) enqueue(state + states, -1);
     }
     for (let i = 0; i < queued; i++) {
-      const place = queue[i];
-      const state = place % states;
+      const node = queue[i];
+      const state = node % states;
       for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
-        if (place < states) come(targets[edge], place);
-        else if (stays[targets[edge]] === 1) come(targets[edge] + states, place);
+        if (node < states) enqueue(targets[edge], node);
+        else if (stays[targets[edge]] === 1) enqueue(targets[edge] + states, node);
       }
     }
     this.reached = reached.subarray(0, staying);
   }
 
-  /** The states on a shortest way to a reached one, from an initial state on. */
+  /** Returns a shortest path from an initial state to a state in `reached`. */
   pathTo(state: number): number[] {
     const { states } = this.#graph;
-    const way: number[] = [];
-    for (let place = state + states; place >= 0; place = this.#parent[place]) {
-      // Beginning to stay is no step.
-      if (way.at(-1) !== place % states) way.push(place % states);
+    const path: number[] = [];
+    for (let node = state + states; node >= 0; node = this.#parent[node]) {
+      // Moving from the first copy to the second is not a step.
+      if (path.at(-1) !== node % states) path.push(node % states);
     }
-    return way.reverse();
+    return path.reverse();
   }
 }
 
-/** A fair run that breaks the promise, with a shortest stem; undefined when every fair run keeps it. */
+/** Returns a fair run that violates the property, with a shortest stem, if there is one. */
 export const findLasso = (
   graph: StateGraph,
   fairness: FairnessConstraints,
-  promised: LivenessTable,
+  table: LivenessTable,
   enabled = new EnabledConstraints(graph, fairness),
 ): Lasso | undefined => {
-  const question = negateProperty(promised);
-  const ways = new StemSearch(graph, question);
-  // The stem may take a step that meets the promise, and the cycle may not. Such a step still counts as enabled.
-  const cycleGraph = promised.isMetByStep ? removeEdges(graph, promised.isMetByStep) : graph;
-  const fair = findFairComponents(cycleGraph, fairness, enabled, ways.reached, question.visited);
+  const pattern = negateProperty(table);
+  const stems = new StemSearch(graph, pattern);
+  // Only the stem may take a step that meets the property. Such a step still counts as enabled.
+  const cycleGraph = table.isMetByStep ? removeEdges(graph, table.isMetByStep) : graph;
+  const fair = findFairComponents(cycleGraph, fairness, enabled, stems.reached, pattern.visited);
   if (fair.length === 0) return undefined;
-  const fairAt = new Int32Array(graph.states).fill(-1);
+  const componentOf = new Int32Array(graph.states).fill(-1);
   fair.forEach((states, i) => {
-    for (const state of states) fairAt[state] = i;
+    for (const state of states) componentOf[state] = i;
   });
-  const nearest = ways.reached.find((state) => fairAt[state] >= 0)!;
-  const component = new Set(fair[fairAt[nearest]]);
+  const nearest = stems.reached.find((state) => componentOf[state] >= 0)!;
+  const component = new Set(fair[componentOf[nearest]]);
   return {
-    stem: ways.pathTo(nearest),
-    cycle: buildFairCycle(cycleGraph, fairness, enabled, component, nearest, question.visited),
+    stem: stems.pathTo(nearest),
+    cycle: buildFairCycle(cycleGraph, fairness, enabled, component, nearest, pattern.visited),
   };
 };

@@ -1,4 +1,8 @@
-// The compiled engine held against the reference engine: the same steps, in the same order, to the same words.
+// Differential testing of the compiled engine while it runs. For sampled states, the reference
+// semantics must find the same steps, in the same order, with the same successors.
+//
+// This mainly catches impure specs, which memoization would otherwise get wrong silently. The same
+// samples feed property-check.ts (impure properties) and ghost-check.ts (actions that read ghosts).
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
@@ -10,7 +14,7 @@ import type { Layout } from "../state/encoding/layout.ts";
 import { type AttemptedStep, GhostCheck } from "./ghost-check.ts";
 import { type ComparedStep, PropertyCheck } from "./property-check.ts";
 
-/** One step that the compiled engine took. */
+/** A step that the compiled engine took, with the packed successor state. */
 export interface RecordedStep {
   readonly action: number;
   readonly args: Arguments;
@@ -18,38 +22,41 @@ export interface RecordedStep {
 }
 
 const PURITY_ADVICE =
-  "A recipe must depend on its arguments and on the state alone, keep nothing from one call to the next, and hand no list or record of the state on to another variable.";
+  "Guards and effects must depend only on their arguments and the state. They must not keep data between calls, or share a list or record of the state with another variable.";
 
-/** Is shown what was compared: a state with all steps from it. */
+/** Receives each compared state with its enabled steps, for further checks. */
 export interface StepObserver {
   check(state: PlainState, steps: readonly EnabledStep[]): void;
 }
 
-/** Compares every step from one state. So each recipe runs twice, once in each engine, and a random one is caught as well. */
+/** Each guard and effect runs once per engine, so this also catches ones that are random. */
 export class DifferentialCheck {
   readonly #model: Model;
   readonly #layout: Layout;
   readonly #words: Int32Array;
-  /** Recipes learn several steps from one state. */
-  readonly #decoded: (words: Int32Array) => PlainState;
+  /** A caching decoder, because several new steps are often compared in the same state. */
+  readonly #decode: (words: Int32Array) => PlainState;
   readonly #ghosts: GhostCheck | undefined;
   readonly #properties: PropertyCheck;
-  readonly #audience: StepObserver | undefined;
+  readonly #observer: StepObserver | undefined;
 
-  constructor(model: Model, layout: Layout, audience?: StepObserver) {
-    this.#audience = audience;
+  constructor(model: Model, layout: Layout, observer?: StepObserver) {
+    this.#observer = observer;
     this.#ghosts = GhostCheck.create(model);
     this.#properties = new PropertyCheck(model, layout);
     this.#model = model;
     this.#layout = layout;
     this.#words = new Int32Array(layout.words);
-    this.#decoded = createStateDecoder(layout);
+    this.#decode = createStateDecoder(layout);
   }
 
-  /** Throws a SpecError that names the action when the engines disagree. Tells how many choices of arguments it tried. */
+  /**
+   * Compares all steps from one state, and returns the number of argument choices tried. Throws a
+   * SpecError that names the action if the engines disagree.
+   */
   compare(parent: Int32Array, recorded: readonly RecordedStep[]): number {
-    const state = this.#decoded(parent);
-    const tried: AttemptedStep[] = [];
+    const state = this.#decode(parent);
+    const attempts: AttemptedStep[] = [];
     const steps: ComparedStep[] = [];
     let choices = 0;
     let next = 0;
@@ -58,20 +65,20 @@ export class DifferentialCheck {
         choices++;
         const taken = recorded[next];
         const isTaken =
-          taken?.action === action.index && this.#sameArguments(action, taken.args, args);
+          taken?.action === action.index && this.#areSameArguments(action, taken.args, args);
         const isEnabled = enabled(this.#model, action, state, args);
-        // Guards cost little, and one that counts its calls may count alike in both engines.
+        // Guards are cheap, so run it twice: one that counts its calls could agree across engines.
         if (isEnabled !== enabled(this.#model, action, state, args))
-          this.#disagree(
+          this.#fail(
             action,
             args,
-            "the guard first held and then did not, or the other way round",
+            "the guard gave different results in two calls on the same state",
           );
         this.#compareGuard(action, args, isEnabled, isTaken);
         const after = isEnabled
           ? this.#compareStep(action, args, state, parent, taken.words)
           : undefined;
-        if (this.#ghosts !== undefined) tried.push({ action, args, after });
+        if (this.#ghosts !== undefined) attempts.push({ action, args, after });
         if (after !== undefined) {
           steps.push({ action: action.index, args, after, words: taken.words });
           next++;
@@ -80,27 +87,23 @@ export class DifferentialCheck {
     }
     if (next !== recorded.length) {
       const { action, args } = recorded[next];
-      this.#disagree(
-        this.#model.actions[action],
-        args,
-        "one engine takes it, the other does not offer it",
-      );
+      this.#fail(this.#model.actions[action], args, "only one of the two engines finds this step");
     }
-    this.#ghosts?.check(state, tried);
+    this.#ghosts?.check(state, attempts);
     this.#properties.check(state, parent, steps);
-    this.#audience?.check(state, steps);
+    this.#observer?.check(state, steps);
     return choices;
   }
 
-  /** The same of one step when its recipe has run for the first time on the like of the state; `after` is undefined when it is disabled. */
+  /** Compares a single step that was just memoized. `after` is undefined if it is disabled. */
   compareLearned(
     action: ModelAction,
     args: Arguments,
     parent: Int32Array,
     after: Int32Array | undefined,
   ): void {
-    const state = this.#decoded(parent);
-    // Whether the state offers the arguments is not for the guard to say.
+    const state = this.#decode(parent);
+    // With a `from` parameter, the step may be disabled by its arguments although the guard holds.
     if (after === undefined && action.parameters.some(({ source }) => source.kind === "from"))
       return;
     this.#compareGuard(
@@ -114,14 +117,14 @@ export class DifferentialCheck {
 
   #compareGuard(action: ModelAction, args: Arguments, one: boolean, other: boolean): void {
     if (one !== other)
-      this.#disagree(
+      this.#fail(
         action,
         args,
-        `one engine finds it ${one ? "enabled" : "disabled"}, the other does not`,
+        `it is ${one ? "enabled" : "disabled"} in one engine but ${one ? "disabled" : "enabled"} in the other`,
       );
   }
 
-  /** The state after the step. */
+  /** Checks that the reference semantics reaches the same successor, and returns it. */
   #compareStep(
     action: ModelAction,
     args: Arguments,
@@ -134,20 +137,20 @@ export class DifferentialCheck {
     encodeChanges(this.#layout.root, state, after, this.#words);
     for (let i = 0; i < words.length; i++) {
       if (words[i] !== this.#words[i])
-        this.#disagree(action, args, "run again, it leads to another state");
+        this.#fail(action, args, "the effect produced a different state when it ran again");
     }
     return after;
   }
 
-  #sameArguments(action: ModelAction, one: Arguments, other: Arguments): boolean {
-    // Ids and numbers are told by identity, messages and other composite values by how they read.
+  #areSameArguments(action: ModelAction, one: Arguments, other: Arguments): boolean {
+    // Ids and numbers are compared by identity. Messages and other composites are compared as text.
     const differing = action.parameters.find(({ name }) => one[name] !== other[name]);
     if (differing === undefined) return true;
     if (typeof one[differing.name] !== "object") return false;
     return formatStep(this.#model, action, one) === formatStep(this.#model, action, other);
   }
 
-  #disagree(action: ModelAction, args: Arguments, how: string): never {
-    throw new SpecError(`${formatStep(this.#model, action, args)}: ${how}. ${PURITY_ADVICE}`);
+  #fail(action: ModelAction, args: Arguments, problem: string): never {
+    throw new SpecError(`${formatStep(this.#model, action, args)}: ${problem}. ${PURITY_ADVICE}`);
   }
 }

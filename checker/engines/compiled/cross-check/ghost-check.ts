@@ -1,5 +1,6 @@
-// Nothing that the protocol does may depend on its history: with that of another state it must do the same.
-// recall/checked-actions.ts decides that for every step. This sample also tries histories with which an action is never taken.
+// Checks on samples that no action depends on a ghost (history) variable: with the ghosts of
+// another state, it must behave the same. memo/checked-actions.ts enforces this for every step
+// that is taken. The samples also cover ghost values with which an action is never taken.
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import type { Schema, Untyped } from "../../../model/schema/schema.ts";
 import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
@@ -8,7 +9,7 @@ import { createPlainMap, createPlainRecord } from "../../../model/state/plain-st
 import { getStateKey } from "../../../model/state/state-key.ts";
 import { createGhostError } from "../memo/checked-actions.ts";
 
-/** A step of a state as it is: the state after it, and undefined where its action is disabled. */
+/** A step tried in some state. `after` is the successor, or undefined if the step is disabled. */
 export interface AttemptedStep {
   readonly action: ModelAction;
   readonly args: Arguments;
@@ -23,7 +24,7 @@ const hasGhosts = (schema: Schema): boolean => {
   );
 };
 
-/** The value with the ghosts of another. */
+/** Returns `value` with its ghosts replaced by those of `other`. */
 const replaceGhosts = (schema: Schema, value: Untyped, other: Untyped): Untyped => {
   if (schema.kind === "ghost") return other;
   if (!hasGhosts(schema)) return value;
@@ -43,62 +44,66 @@ const replaceGhosts = (schema: Schema, value: Untyped, other: Untyped): Untyped 
   );
 };
 
-/** So many states are kept for their histories. */
+/** The number of recent states that are kept as sources of ghost values. */
 const MAX_RETAINED_STATES = 256;
-/** Every state is asked about until so many steps were tried, and then one in so many. */
+/** Every state is checked until this many steps were tried, and one in eight after that. */
 const FULLY_CHECKED_STEPS = 2_000;
 const SAMPLE_INTERVAL = 8;
 
-/** Takes the steps of each state given to it once more, with the history of one that was given earlier. */
+/** Repeats the steps of a state with the ghosts of an earlier state. */
 export class GhostCheck {
   readonly #model: Model;
-  readonly #whole: Schema;
-  readonly #kept: PlainState[] = [];
-  #asked = 0;
-  #steps = 0;
+  /** The schema of a whole state, as a record of its variables. */
+  readonly #stateSchema: Schema;
+  readonly #retained: PlainState[] = [];
+  #statesSeen = 0;
+  #stepsChecked = 0;
 
   constructor(model: Model) {
     this.#model = model;
-    this.#whole = {
+    this.#stateSchema = {
       kind: "record",
       fields: Object.fromEntries(model.variables.map(({ name, schema }) => [name, schema])),
     };
   }
 
+  /** Returns undefined if the model has no ghosts. */
   static create(model: Model): GhostCheck | undefined {
     return model.variables.some(({ schema }) => hasGhosts(schema))
       ? new GhostCheck(model)
       : undefined;
   }
 
-  /** Throws a SpecError that names the action. All that was tried from the state is given, in order. */
-  check(state: PlainState, tried: readonly AttemptedStep[]): void {
-    const other = this.#another(state);
-    if (this.#steps > FULLY_CHECKED_STEPS && this.#asked % SAMPLE_INTERVAL !== 0) return;
-    this.#steps += tried.length;
-    const haunted = replaceGhosts(this.#whole, state, other) as PlainState;
-    if (this.#keyOf(haunted) === this.#keyOf(state)) return;
+  /** `attempts` lists all steps tried in `state`, in order. Throws a SpecError on a difference. */
+  check(state: PlainState, attempts: readonly AttemptedStep[]): void {
+    const other = this.#pickEarlierState(state);
+    if (this.#stepsChecked > FULLY_CHECKED_STEPS && this.#statesSeen % SAMPLE_INTERVAL !== 0)
+      return;
+    this.#stepsChecked += attempts.length;
+    const mixed = replaceGhosts(this.#stateSchema, state, other) as PlainState;
+    if (this.#getKey(mixed) === this.#getKey(state)) return;
     for (const action of this.#model.actions) {
-      const steps = tried.filter((step) => step.action === action);
-      const again = this.#triedAgain(action, haunted);
-      if (again === undefined) continue;
-      if (again.length !== steps.length)
-        this.#depends(`${this.#model.spec.name}.${action.name}: what it can be given`);
+      const steps = attempts.filter((step) => step.action === action);
+      const repeated = this.#tryAction(action, mixed);
+      if (repeated === undefined) continue;
+      if (repeated.length !== steps.length)
+        this.#fail(`${this.#model.spec.name}.${action.name}: the choice of arguments`);
       for (const [i, { args, after }] of steps.entries())
-        this.#compare(action, args, after, again[i]);
+        this.#compare(action, args, after, repeated[i]);
     }
   }
 
-  /** Any of the states so far, this one included from now on; which does not depend on chance. */
-  #another(state: PlainState): PlainState {
-    const kept = this.#kept;
-    const other = kept.length > 0 ? kept[(this.#asked * 7_919) % kept.length] : state;
-    kept[this.#asked++ % MAX_RETAINED_STATES] = state;
+  /** Picks an earlier state deterministically, and retains this one for later picks. */
+  #pickEarlierState(state: PlainState): PlainState {
+    const retained = this.#retained;
+    const other =
+      retained.length > 0 ? retained[(this.#statesSeen * 7_919) % retained.length] : state;
+    retained[this.#statesSeen++ % MAX_RETAINED_STATES] = state;
     return other;
   }
 
-  /** Undefined when a recipe ends in an error: no run leads to this state, and it need not bear it. */
-  #triedAgain(action: ModelAction, state: PlainState): readonly AttemptedStep[] | undefined {
+  /** Returns undefined if the action throws. The mixed state may be unreachable, so it may fail. */
+  #tryAction(action: ModelAction, state: PlainState): readonly AttemptedStep[] | undefined {
     try {
       return listArguments(this.#model, action, state).map((args) => ({
         action,
@@ -116,23 +121,23 @@ export class GhostCheck {
     action: ModelAction,
     args: Arguments,
     after: PlainState | undefined,
-    again: AttemptedStep,
+    repeated: AttemptedStep,
   ): void {
     const step = formatStep(this.#model, action, args);
-    if (again.args !== args && formatStep(this.#model, action, again.args) !== step)
-      this.#depends(`${step}: what it can be given`);
-    if ((after === undefined) !== (again.after === undefined))
-      this.#depends(`${step}: whether it is enabled`);
-    if (after === undefined || again.after === undefined) return;
-    const back = replaceGhosts(this.#whole, again.after, after) as PlainState;
-    if (this.#keyOf(back) !== this.#keyOf(after)) this.#depends(`${step}: what it does`);
+    if (repeated.args !== args && formatStep(this.#model, action, repeated.args) !== step)
+      this.#fail(`${step}: the choice of arguments`);
+    if ((after === undefined) !== (repeated.after === undefined))
+      this.#fail(`${step}: whether it is enabled`);
+    if (after === undefined || repeated.after === undefined) return;
+    const normalized = replaceGhosts(this.#stateSchema, repeated.after, after) as PlainState;
+    if (this.#getKey(normalized) !== this.#getKey(after)) this.#fail(`${step}: what it does`);
   }
 
-  #keyOf(state: PlainState): string {
+  #getKey(state: PlainState): string {
     return getStateKey(this.#model.variables, state);
   }
 
-  #depends(what: string): never {
+  #fail(what: string): never {
     throw createGhostError(what);
   }
 }

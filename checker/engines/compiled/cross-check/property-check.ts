@@ -1,4 +1,5 @@
-// Properties asked of plain values and of words alike: one that hangs on which object stands for a value would tell them apart.
+// Checks on samples that each property gives the same result on a plain state and on its packed
+// form. A property that depends on object identity, such as `a === b` on records, does not.
 
 import { tryPredicate } from "../../../model/call-spec.ts";
 import type { Model, Refinement } from "../../../model/definition/model.ts";
@@ -17,39 +18,39 @@ import { encode } from "../state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { BEFORE, beforeStore, CURRENT, currentStore } from "../state/encoding/words.ts";
 
-/** A step with the plain state after it, and its words. */
+/** A step with its successor in both forms: plain and packed. */
 export interface ComparedStep extends EnabledStep {
   readonly words: Int32Array;
 }
 
-/** All steps are asked about until so many were, and then those of one state in so many. */
+/** Every state is checked until this many steps were seen, and one in eight after that. */
 const FULLY_CHECKED_STEPS = 2_000;
 const SAMPLE_INTERVAL = 8;
 
-/** What a state stands for in the spec that is refined, in words. */
-const createMappingKey = ({ of, mapping }: Refinement): ((seen: unknown) => string) => {
+/** Returns a function that maps a state to the abstract spec, as a key that can be compared. */
+const createMappingKey = ({ of, mapping }: Refinement): ((view: unknown) => string) => {
   const { root, words } = buildLayout(buildVariables(of.spec));
   const image = new Int32Array(words);
-  return (seen) => {
-    encode(root, mapping(seen), image, words, "init");
+  return (view) => {
+    encode(root, mapping(view), image, words, "init");
     return image.join();
   };
 };
 
 export class PropertyCheck {
   readonly #model: Model;
-  readonly #ofStates: ReturnType<typeof listStatePredicates>;
-  readonly #ofSteps: ReturnType<typeof listStepPredicates>;
-  readonly #mappings: readonly { readonly name: string; readonly of: (seen: unknown) => string }[];
+  readonly #statePredicates: ReturnType<typeof listStatePredicates>;
+  readonly #stepPredicates: ReturnType<typeof listStepPredicates>;
+  readonly #mappings: readonly { readonly name: string; readonly of: (view: unknown) => string }[];
   readonly #view: unknown;
   readonly #viewBefore: unknown;
-  #asked = 0;
-  #askedSteps = 0;
+  #sampleCounter = 0;
+  #stepsChecked = 0;
 
   constructor(model: Model, layout: Layout) {
     this.#model = model;
-    this.#ofStates = listStatePredicates(model);
-    this.#ofSteps = listStepPredicates(model);
+    this.#statePredicates = listStatePredicates(model);
+    this.#stepPredicates = listStepPredicates(model);
     this.#mappings = listRefinements(model).map((refinement) => ({
       name: refinement.name,
       of: createMappingKey(refinement),
@@ -58,11 +59,15 @@ export class PropertyCheck {
     this.#viewBefore = getAccessors(layout.root, beforeStore).view;
   }
 
-  /** Throws a SpecError that names the property. The words at hand are as they were, afterwards. */
+  /** Throws a SpecError that names the property. It restores `CURRENT` and `BEFORE` afterwards. */
   check(state: PlainState, words: Int32Array, steps: readonly ComparedStep[]): void {
-    if (this.#askedSteps > FULLY_CHECKED_STEPS && this.#asked++ % SAMPLE_INTERVAL !== 0) return;
-    this.#askedSteps += steps.length;
-    const [now, former] = [CURRENT.slice(0, words.length), BEFORE.slice(0, words.length)];
+    if (this.#stepsChecked > FULLY_CHECKED_STEPS && this.#sampleCounter++ % SAMPLE_INTERVAL !== 0)
+      return;
+    this.#stepsChecked += steps.length;
+    const [savedCurrent, savedBefore] = [
+      CURRENT.slice(0, words.length),
+      BEFORE.slice(0, words.length),
+    ];
     try {
       CURRENT.set(words);
       this.#checkState(state);
@@ -72,28 +77,28 @@ export class PropertyCheck {
         this.#checkStep(state, step);
       }
     } finally {
-      CURRENT.set(now);
-      BEFORE.set(former);
+      CURRENT.set(savedCurrent);
+      BEFORE.set(savedBefore);
     }
   }
 
   #checkState(state: PlainState): void {
-    for (const { name, holds } of this.#ofStates) this.#compare(name, holds, state);
+    for (const { name, holds } of this.#statePredicates) this.#compare(name, holds, state);
     for (const { name, of } of this.#mappings) this.#compare(`the mapping of ${name}`, of, state);
     for (const { name, of } of this.#model.liveness) {
-      this.#compare(name, (seen) => of(seen).raised, state);
-      this.#compare(name, (seen) => of(seen).met, state);
+      this.#compare(name, (view) => of(view).raised, state);
+      this.#compare(name, (view) => of(view).met, state);
     }
   }
 
-  #compare(name: string, holds: (seen: unknown) => unknown, state: PlainState): void {
+  #compare(name: string, holds: (view: unknown) => unknown, state: PlainState): void {
     if (tryPredicate(() => holds(state)) !== tryPredicate(() => holds(this.#view)))
       throw createNondeterministicPropertyError(this.#model, name, "of a state");
   }
 
   #checkStep(state: PlainState, { action, args, after }: EnabledStep): void {
     const step = { name: this.#model.actions[action].name, args };
-    for (const { name, holds } of this.#ofSteps) {
+    for (const { name, holds } of this.#stepPredicates) {
       const plain = tryPredicate(() => holds(state, after, step));
       if (plain === tryPredicate(() => holds(this.#viewBefore, this.#view, step))) continue;
       throw createNondeterministicPropertyError(

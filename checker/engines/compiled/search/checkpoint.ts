@@ -1,3 +1,11 @@
+// Saves and restores the progress of a compiled search.
+//
+// A savepoint holds the position and the counters. It lets the search recover in the same process
+// with a new kernel, after the watchdog left the old one half updated. A checkpoint adds the
+// states, the findings and hashes of the model, so that another process can resume.
+//
+// Checkpoints on disk contain the fields of `Savepoint` and `SavedProgress`, the order of
+// `SAVED_COUNTERS` and the part names in `hashModelParts`. Do not change any of them.
 import type { Model } from "../../../model/definition/model.ts";
 import type { Checkpoint, Search } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -7,8 +15,6 @@ import { computeFingerprint } from "../state/fingerprint.ts";
 import { hashText } from "../symmetry/hash.ts";
 import type { Findings, SavedFindings } from "./findings.ts";
 import type { Stepper } from "./stepper.ts";
-
-// How far a search was at some time, and a new kernel that goes on from there: what ended the old one may have left it half changed.
 
 const SAVED_COUNTERS = [
   "taken",
@@ -20,11 +26,15 @@ const SAVED_COUNTERS = [
 ] as const;
 
 export interface Savepoint {
+  /** The number of stored states. */
   readonly count: number;
+  /** The index of the next state to expand. */
   readonly head: number;
+  /** The kernel's counters, in the order of `SAVED_COUNTERS`. */
   readonly counted: readonly (readonly number[])[];
-  /** The depth being expanded, where it ends, and how many initial states were dealt with. */
+  /** The depth being expanded, the index at which it ends, and the initial states processed. */
   readonly place: readonly [level: number, levelEnd: number, initials: number];
+  /** How many initial states each bound cut off. */
   readonly initialCut: readonly number[];
 }
 
@@ -40,14 +50,14 @@ export const createSavepoint = (
   initialCut: [...initialCut],
 });
 
-/** Stores the states that the old kernel had stored by then, and goes on with the next one to be expanded. */
+/** Copies the old kernel's states up to the savepoint into a new kernel, with the counters. */
 export const restoreSavepoint = (
   kernel: Kernel,
   old: Pick<Kernel, "load" | "parentOf">,
-  mark: Savepoint,
+  savepoint: Savepoint,
 ): void => {
-  kernel.copyStatesFrom(old, mark.count, mark.head);
-  restoreCounters(kernel, mark);
+  kernel.copyStatesFrom(old, savepoint.count, savepoint.head);
+  restoreCounters(kernel, savepoint);
 };
 
 export const restoreCounters = (kernel: Kernel, { counted }: Savepoint): void => {
@@ -56,8 +66,7 @@ export const restoreCounters = (kernel: Kernel, { counted }: Savepoint): void =>
   });
 };
 
-// What a search is of, part by part, so that a checkpoint of another is refused, with the part that differs.
-
+/** User-facing names for the fields of the model's fingerprint. */
 const PART_NAMES: Readonly<Record<string, string>> = {
   asked: "the list of properties and bounds",
   words: "the layout of a state",
@@ -69,6 +78,7 @@ const PART_NAMES: Readonly<Record<string, string>> = {
 
 type NamedPredicates = readonly { readonly name: string; readonly holds?: unknown }[];
 
+/** Hashes the model part by part, so that an error can name the part that has changed. */
 export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<string, string>> => {
   const { actions, invariants, steps, witnesses, within, allow, liveness } = model;
   const parts = Object.entries(
@@ -94,13 +104,13 @@ export const hashModelParts = (model: Model, layout: Layout): Readonly<Record<st
       all.map(({ name, holds }) => [`the ${kind} ${name}`, String(holds)]),
     ),
   ];
-  const sources: Record<string, string> = {};
+  const hashes: Record<string, string> = {};
   for (const [name, text] of texts)
-    sources[name] = `${sources[name] ?? ""}${hashText(text).toString(36)} `;
-  return sources;
+    hashes[name] = `${hashes[name] ?? ""}${hashText(text).toString(36)} `;
+  return hashes;
 };
 
-/** The first part that differs. */
+/** Returns the name of the first part whose hashes differ. */
 export const findDifferingPart = (
   one: Readonly<Record<string, string>>,
   other: Readonly<Record<string, string>>,
@@ -109,11 +119,10 @@ export const findDifferingPart = (
     (name) => one[name] !== other[name],
   );
 
-// A search as another process can go on with it.
-
+/** The violations and witnesses that a search has found. */
 export interface Discoveries {
   readonly findings: Findings;
-  /** By witness, the first state that is one. */
+  /** The first state that satisfies each witness. */
   readonly witnessed: Map<string, number>;
 }
 
@@ -124,35 +133,34 @@ interface SavedProgress {
   readonly sampled: readonly string[];
 }
 
-/** States are read from a checkpoint so many at a time. */
 const ROWS_PER_READ = 1 << 16;
 
-/** The search as it was at the mark; undefined while nothing is stored. */
+/** Captures the search as of the savepoint. Returns undefined if no state is expanded yet. */
 export const createCheckpoint = (
   { kernel, layout, model }: Stepper,
-  mark: Savepoint,
+  savepoint: Savepoint,
   { findings, witnessed, sampled }: Discoveries & { readonly sampled: readonly string[] },
 ): Checkpoint | undefined => {
-  if (mark.head === 0) return undefined;
+  if (savepoint.head === 0) return undefined;
   const width = layout.words + 1;
   const progress: SavedProgress = {
-    mark,
-    findings: findings.save(mark.head),
-    witnessed: [...witnessed].filter(([, state]) => state < mark.count),
+    mark: savepoint,
+    findings: findings.save(savepoint.head),
+    witnessed: [...witnessed].filter(([, state]) => state < savepoint.count),
     sampled,
   };
   return {
-    states: mark.count,
+    states: savepoint.count,
     width,
     of: hashModelParts(model, layout),
     progress,
     rows: (from, to) => {
       const arena = kernel.arena(from, to);
       const rows = new Int32Array((to - from) * width);
-      for (let state = from, at = 0; state < to; state++, at += width) {
-        rows[at] = kernel.parentOf(state);
+      for (let state = from, offset = 0; state < to; state++, offset += width) {
+        rows[offset] = kernel.parentOf(state);
         for (let word = 0; word < layout.words; word++)
-          rows[at + 1 + word] = arena[(state - from) * layout.words + word];
+          rows[offset + 1 + word] = arena[(state - from) * layout.words + word];
       }
       return rows;
     },
@@ -166,35 +174,35 @@ export const loadCheckpoint = (
   { findings, witnessed }: Discoveries,
 ): Pick<SavedProgress, "mark" | "sampled"> => {
   const progress = checkpoint.progress as SavedProgress;
-  const { mark } = progress;
-  kernel.copyStatesFrom(createStateReader(checkpoint), mark.count, mark.head);
-  if (kernel.count !== mark.count)
+  const { mark: savepoint } = progress;
+  kernel.copyStatesFrom(createStateReader(checkpoint), savepoint.count, savepoint.head);
+  if (kernel.count !== savepoint.count)
     throw new Error(
-      "the states of a checkpoint are not all different; this is a mistake of the checker",
+      "internal error: the checkpoint contains the same state twice. Please report this bug.",
     );
-  restoreCounters(kernel, mark);
+  restoreCounters(kernel, savepoint);
   findings.restore(progress.findings);
   for (const [name, state] of progress.witnessed) witnessed.set(name, state);
-  return { mark, sampled: progress.sampled };
+  return { mark: savepoint, sampled: progress.sampled };
 };
 
-/** The states one after another, as a kernel adopts them. */
+/** Presents a checkpoint's states as a kernel would, reading them from disk in blocks. */
 const createStateReader = ({ states, width, rows }: Checkpoint) => {
   let first = 0;
-  let some: Int32Array = new Int32Array(0);
-  const at = (state: number): number => {
-    if (state < first || state >= first + some.length / width) {
+  let block: Int32Array = new Int32Array(0);
+  const offset = (state: number): number => {
+    if (state < first || state >= first + block.length / width) {
       first = state;
-      some = rows(state, Math.min(states, state + ROWS_PER_READ));
+      block = rows(state, Math.min(states, state + ROWS_PER_READ));
     }
     return (state - first) * width;
   };
   return {
     load: (state: number) => {
-      const from = at(state);
-      CURRENT.set(some.subarray(from + 1, from + width));
+      const from = offset(state);
+      CURRENT.set(block.subarray(from + 1, from + width));
     },
-    parentOf: (state: number) => some[at(state)],
+    parentOf: (state: number) => block[offset(state)],
   };
 };
 
@@ -202,8 +210,8 @@ const STATES_TO_REPRODUCE = 256;
 const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
 /**
- * Whether a search that has not begun finds the first states of a checkpoint in their order: a helper of the spec may have changed,
- * whose text is not seen.
+ * Runs a fresh search briefly, and returns whether it finds the checkpoint's first states in the
+ * same order. This detects changes in a spec's helper functions, whose text is not hashed.
  */
 export const reproducesFirstStates = ({ states, rows }: Checkpoint, search: Search): boolean => {
   try {
@@ -214,9 +222,9 @@ export const reproducesFirstStates = ({ states, rows }: Checkpoint, search: Sear
   } catch {
     return false;
   }
-  const again = search.checkpoint?.();
-  if (again === undefined) return false;
-  const many = Math.min(again.states, states);
-  const [found, stored] = [again.rows(0, many), rows(0, many)];
+  const fresh = search.checkpoint?.();
+  if (fresh === undefined) return false;
+  const count = Math.min(fresh.states, states);
+  const [found, stored] = [fresh.rows(0, count), rows(0, count)];
   return found.every((word, i) => word === stored[i]);
 };

@@ -1,4 +1,5 @@
-// What a finished search never saw, read off the states it stored.
+// Coverage of a compiled search: how often actions and bounds applied, and which guards, variables
+// and values were never exercised. It is computed from the kernel's counters and stored states.
 
 import type { Model } from "../../../model/definition/model.ts";
 import { formatScalar } from "../../../model/schema/format.ts";
@@ -9,19 +10,20 @@ import type { Kernel } from "../kernel/kernel.ts";
 import type { Layout, PartLayout } from "../state/encoding/layout.ts";
 import { computeMasks, listBitFields } from "../state/encoding/masks.ts";
 
+/** A part of the state that coverage reports on separately. */
 interface StateField {
-  /** `rm[rm1].state`. */
+  /** Its full path, such as `rm[rm1].state`. */
   readonly path: string;
-  /** `rm[].state`. */
+  /** Its path without map keys, such as `rm[].state`. */
   readonly pattern: string;
   readonly place: PartLayout;
 }
 
 const listFields = (place: PartLayout, path: string, pattern: string): StateField[] => {
   if (place.kind === "record") {
-    const below = (base: string, name: string) => (base === "" ? name : `${base}.${name}`);
+    const joinPath = (base: string, name: string) => (base === "" ? name : `${base}.${name}`);
     return place.fields.flatMap((field, i) =>
-      listFields(field, below(path, place.names[i]), below(pattern, place.names[i])),
+      listFields(field, joinPath(path, place.names[i]), joinPath(pattern, place.names[i])),
     );
   }
   if (place.kind === "map") {
@@ -44,73 +46,79 @@ const listFields = (place: PartLayout, path: string, pattern: string): StateFiel
   return [{ path, pattern, place }];
 };
 
-/** Stored states are read so many at a time: they may be compressed. */
+/** Stored states are read in blocks, because they may be compressed. */
 const STATES_PER_BLOCK = 4_096;
 
-/** From both ends in turn: a value that the first states lack is most often in the last ones. */
+/** Alternates between both ends: a value missing in the first states is often in the last. */
 function* readBlocks(kernel: Kernel): Iterable<Int32Array> {
-  const runs = Math.ceil(kernel.count / STATES_PER_BLOCK);
-  for (let i = 0; i < runs; i++) {
-    const from = STATES_PER_BLOCK * (i % 2 === 0 ? i >> 1 : runs - 1 - (i >> 1));
+  const blockCount = Math.ceil(kernel.count / STATES_PER_BLOCK);
+  for (let i = 0; i < blockCount; i++) {
+    const from = STATES_PER_BLOCK * (i % 2 === 0 ? i >> 1 : blockCount - 1 - (i >> 1));
     yield kernel.arena(from, Math.min(kernel.count, from + STATES_PER_BLOCK));
   }
 }
 
-/** The bits in which a word of some of these states differs from the given one. */
-const findChangedBits = (run: Int32Array, word: number, words: number, given: number): number => {
+/** Returns the bits of one word that differ from `original` in any state of the block. */
+const findChangedBits = (
+  block: Int32Array,
+  word: number,
+  words: number,
+  original: number,
+): number => {
   let bits = 0;
-  for (let at = word; at < run.length; at += words) bits |= run[at] ^ given;
+  for (let at = word; at < block.length; at += words) bits |= block[at] ^ original;
   return bits;
 };
 
 const findUnchangedFields = (
-  leaves: readonly StateField[],
+  fields: readonly StateField[],
   kernel: Kernel,
   words: number,
 ): string[] => {
   const first = kernel.arena(0, 1).slice();
   const changed = new Int32Array(words);
-  let open = leaves.map(({ path, place }) => ({ path, masks: computeMasks(place) }));
-  for (const run of readBlocks(kernel)) {
-    // Most variables change early, and their words need not be looked at again.
-    for (const word of new Set(open.flatMap(({ masks }) => masks.map(({ word }) => word))))
-      changed[word] |= findChangedBits(run, word, words, first[word]);
-    open = open.filter(({ masks }) =>
+  let pending = fields.map(({ path, place }) => ({ path, masks: computeMasks(place) }));
+  for (const block of readBlocks(kernel)) {
+    // Most variables change early, so their words can be skipped in later blocks.
+    for (const word of new Set(pending.flatMap(({ masks }) => masks.map(({ word }) => word))))
+      changed[word] |= findChangedBits(block, word, words, first[word]);
+    pending = pending.filter(({ masks }) =>
       masks.every(({ word, mask }) => (changed[word] & mask) === 0),
     );
-    if (open.length === 0) break;
+    if (pending.length === 0) break;
   }
-  return open.map(({ path }) => path);
+  return pending.map(({ path }) => path);
 };
 
-/** An enumeration, which is worth saying of that some value was never held. */
+/** Only enumerations (`oneOf`) are checked for values that never occur. */
 const asEnumeration = (place: PartLayout): ScalarSchema | undefined =>
   place.kind === "value" && isScalar(place.schema) && place.schema.kind === "oneOf"
     ? place.schema
     : undefined;
 
 const findUnseenValues = (
-  leaves: readonly StateField[],
+  fields: readonly StateField[],
   kernel: Kernel,
   words: number,
 ): string[] => {
   const seen = new Map<string, { schema: ScalarSchema; ranks: Uint8Array }>();
-  let open = leaves.flatMap(({ pattern, place }) => {
+  let pending = fields.flatMap(({ pattern, place }) => {
     const schema = asEnumeration(place);
     if (!schema) return [];
     if (!seen.has(pattern))
       seen.set(pattern, { schema, ranks: new Uint8Array(schema.values.length) });
     return [{ ...listBitFields(place)[0], ranks: seen.get(pattern)!.ranks }];
   });
-  for (const run of readBlocks(kernel)) {
-    for (const { word, shift, width, ranks } of open) {
+  for (const block of readBlocks(kernel)) {
+    for (const { word, shift, width, ranks } of pending) {
       const mask = ~(-1 << width);
       if (width === 0) ranks[0] = 1;
-      else for (let at = word; at < run.length; at += words) ranks[(run[at] >>> shift) & mask] = 1;
+      else
+        for (let at = word; at < block.length; at += words) ranks[(block[at] >>> shift) & mask] = 1;
     }
-    // Most values are seen early, and the other states need not be looked at.
-    open = open.filter(({ ranks }) => ranks.includes(0));
-    if (open.length === 0) break;
+    // Most values appear early, so the remaining blocks can usually be skipped.
+    pending = pending.filter(({ ranks }) => ranks.includes(0));
+    if (pending.length === 0) break;
   }
   return [...seen].flatMap(([pattern, { schema, ranks }]) =>
     schema.values
@@ -131,25 +139,24 @@ export const computeCoverage = (
   layout: Layout,
   kernel: Kernel,
 ): Omit<SearchCoverage, "mappingsNeverChanged"> => {
-  const leaves = listFields(layout.root, "", "");
+  const fields = listFields(layout.root, "", "");
   return {
     guardsAlwaysTrue: findAlwaysTrueGuards(model, kernel),
-    variablesNeverChanged: findUnchangedFields(leaves, kernel, layout.words),
-    valuesNeverSeen: findUnseenValues(leaves, kernel, layout.words),
+    variablesNeverChanged: findUnchangedFields(fields, kernel, layout.words),
+    valuesNeverSeen: findUnseenValues(fields, kernel, layout.words),
     premisesNeverHeld: model.invariants
       .filter(({ premise }, i) => premise && kernel.premisesHeld[i] === 0)
       .map(({ name }) => name),
   };
 };
 
-// What a kernel has counted, by name.
-
 type CountsByName = Readonly<Record<string, number>>;
 
+/** Returns how often each action was taken. */
 export const countActions = ({ actions }: Model, { taken }: Kernel): CountsByName =>
   Object.fromEntries(actions.map(({ name, index }) => [name, taken[index]]));
 
-/** How often each bound has cut the search, initial states included. */
+/** Returns how often each bound or full network cut the search, including initial states. */
 export const countCuts = (
   { within, allow, variables }: Model,
   { withinCut, allowCut }: Kernel,

@@ -1,3 +1,4 @@
+// Turns an error thrown inside the compiled engine into one that tells the user where it happened.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { restoreRefinements } from "../../../model/definition/model.ts";
@@ -7,73 +8,76 @@ import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { TraceReader } from "./trace-reader.ts";
 
-/** Where a search could not go on: `spec.action`, or the spec where it was at a property. */
+/** Where a search failed. */
 export interface FailureSite {
+  /** `spec.action`, or only the spec's name if no action was running. */
   readonly name: string;
-  /** The state that was being expanded, or the initial state at hand. */
+  /** The state that was being expanded, or the initial state that was being added. */
   state(): PlainState;
-  /** To that state. */
+  /** A trace to that state. */
   run(): PlainState[];
 }
 
+/** `isExpanding` is false while the initial states are being added. */
 export const locateFailure = (
   { spec, actions }: Model,
   kernel: Kernel,
-  runs: TraceReader,
-  isExpanded: boolean,
+  traces: TraceReader,
+  isExpanding: boolean,
 ): FailureSite => {
-  const { currentAction: at, head } = kernel;
+  const { currentAction, head } = kernel;
   const last = kernel.words();
   return {
-    name: at >= 0 ? `${spec.name}.${actions[at].name}` : spec.name,
-    state: () => (isExpanded ? runs.stateAt(head) : runs.decode(last)),
-    run: () => (isExpanded ? runs.traceTo(head) : [runs.decode(last)]),
+    name: currentAction >= 0 ? `${spec.name}.${actions[currentAction].name}` : spec.name,
+    state: () => (isExpanding ? traces.stateAt(head) : traces.decode(last)),
+    run: () => (isExpanding ? traces.traceTo(head) : [traces.decode(last)]),
   };
 };
 
 const getMessage = (error: unknown) => (error instanceof Error ? error.message : String(error));
 
-/** Asks of a state all that a search asks, for the sake of the error that it ends in. */
-const evaluateState = (judge: PropertyEvaluator, state: PlainState): void => {
-  judge.findFailedWithin(state);
-  judge.checkInvariants(state);
-  judge.findWitnesses(state);
-  judge.isTerminal(state);
+/** Evaluates everything that a search evaluates in a state, only to reproduce an error. */
+const evaluateState = (evaluator: PropertyEvaluator, state: PlainState): void => {
+  evaluator.findFailedWithin(state);
+  evaluator.checkInvariants(state);
+  evaluator.findWitnesses(state);
+  evaluator.isTerminal(state);
 };
 
-/** Takes every step from the state, likewise. */
-const evaluateSteps = (model: Model, judge: PropertyEvaluator, state: PlainState): void => {
+/** Takes every step from the state, only to reproduce an error. */
+const evaluateSteps = (model: Model, evaluator: PropertyEvaluator, state: PlainState): void => {
   for (const action of model.actions) {
     for (const args of listArguments(model, action, state)) {
       if (!enabled(model, action, state, args)) continue;
       const after = applyAction(model, action, state, args);
       const step = { name: action.name, args };
-      judge.findFailedAllow(state, after, step);
-      judge.checkStep(state, after, step);
-      evaluateState(judge, after);
+      evaluator.findFailedAllow(state, after, step);
+      evaluator.checkStep(state, after, step);
+      evaluateState(evaluator, after);
     }
   }
 };
 
 /**
- * The error that a search ended in, as the reference engine words it: with spec, action, arguments, variable, value and
- * domain. What only the compiled engine refuses keeps its own words. `expanded` is undefined before the first expansion.
+ * Reproduces an error with the reference semantics, whose messages name the spec, action,
+ * arguments, variable, value and domain. An error that only the compiled engine raises keeps its
+ * own message.
  */
 export const explainError = (
   error: unknown,
   model: Model,
-  place: string,
+  siteName: string,
   state: PlainState,
-  isExpanded: boolean,
+  isExpanding: boolean,
 ): SpecError => {
   if (error instanceof SpecError) return error;
   try {
-    const judge = new PropertyEvaluator(restoreRefinements(model));
-    evaluateState(judge, state);
-    if (isExpanded) evaluateSteps(model, judge, state);
-    else judge.checkInitialState(state);
-  } catch (worded) {
-    if (worded instanceof SpecError) return worded;
+    const evaluator = new PropertyEvaluator(restoreRefinements(model));
+    evaluateState(evaluator, state);
+    if (isExpanding) evaluateSteps(model, evaluator, state);
+    else evaluator.checkInitialState(state);
+  } catch (reproduced) {
+    if (reproduced instanceof SpecError) return reproduced;
   }
-  return new SpecError(`${place}: ${getMessage(error)}`, { cause: error });
+  return new SpecError(`${siteName}: ${getMessage(error)}`, { cause: error });
 };

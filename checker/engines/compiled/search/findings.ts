@@ -1,3 +1,4 @@
+// Collects the violations and witnesses that the kernel reports, and keeps the first of each.
 import type { Model } from "../../../model/definition/model.ts";
 import { DEADLOCK } from "../../../model/definition/properties.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
@@ -6,19 +7,22 @@ import type { Finding } from "../../../search/search.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { KernelListener } from "../kernel/listener.ts";
 
-/** Where a violation was found: a run to a stored state, and one more state when the last step led beyond it. */
+/** A violation before its trace is built. Checkpoints store these fields, so keep their names. */
 export interface RecordedViolation {
   readonly kind: PropertyKind;
   readonly property: string;
-  /** States on the run. */
+  /** The number of states in the trace. */
   readonly depth: number;
-  /** The state being expanded, the step's place among those from it, and the property's among all: the declared order. */
+  /** Breaks ties at one depth: the expanded state, its step's position, the property's index. */
   readonly order: readonly [expanded: number, ordinal: number, property: number];
+  /** The last stored state of the trace, or -1 if there is none. */
   readonly state: number;
+  /** One more packed state, if the trace ends with a step from that stored state. */
   readonly last: Int32Array | undefined;
 }
 
 export interface SavedFindings {
+  /** How many of the violations were acknowledged. */
   readonly told: number;
   readonly found: readonly (Omit<RecordedViolation, "last"> & {
     readonly last?: readonly number[] | undefined;
@@ -34,7 +38,7 @@ export const createDeadlock = (state: number, depth: number): RecordedViolation 
   last: undefined,
 });
 
-/** The run to a stored state, and one more if there is one: a step that violates this property. */
+/** Builds the trace to `state`, then to `last` by a step that violates the `violated` property. */
 type TraceBuilder = (
   state: number,
   last: Int32Array | undefined,
@@ -48,79 +52,84 @@ const precedes = (one: RecordedViolation, other: RecordedViolation): boolean => 
   return false;
 };
 
-/** The least violation of each property. A state's new successors are asked after all its steps, so a later one may be less. */
+/**
+ * Keeps the first violation of each property in search order. Violations may arrive out of order,
+ * because a state's successors are checked only after all its steps are taken.
+ */
 export class Findings {
-  readonly #least = new Map<string, RecordedViolation>();
-  /** How many properties were violated when it was told to go on. */
-  #told = 0;
-  readonly #run: TraceBuilder;
+  readonly #first = new Map<string, RecordedViolation>();
+  /** The number of violated properties at the last call of `acknowledge`. */
+  #acknowledged = 0;
+  readonly #buildTrace: TraceBuilder;
 
   constructor(run: TraceBuilder) {
-    this.#run = run;
+    this.#buildTrace = run;
   }
 
-  /** Whether a property is violated that was not when the search was told to go on. */
+  /** Whether another property was violated since the last call of `acknowledge`. */
   get hasNew(): boolean {
-    return this.#least.size > this.#told;
+    return this.#first.size > this.#acknowledged;
   }
 
   acknowledge(): void {
-    this.#told = this.#least.size;
+    this.#acknowledged = this.#first.size;
   }
 
-  /** Those that were found before this state was expanded, as JSON can hold them. */
+  /** Returns the violations found before state `head` was expanded, in a form fit for JSON. */
   save(head: number): SavedFindings {
-    const found = [...this.#least.values()].filter(({ order }) => order[0] < head);
+    const found = [...this.#first.values()].filter(({ order }) => order[0] < head);
     return {
-      told: this.#told,
+      told: this.#acknowledged,
       found: found.map((one) => ({ ...one, last: one.last && [...one.last] })),
     };
   }
 
-  /** Puts these in place of all others. */
+  /** Replaces all violations with the saved ones. */
   restore({ told, found }: SavedFindings): void {
-    this.#least.clear();
+    this.#first.clear();
     for (const one of found) this.add({ ...one, last: one.last && Int32Array.from(one.last) });
-    this.#told = Math.min(told, this.#least.size);
+    this.#acknowledged = Math.min(told, this.#first.size);
   }
 
   add(found: RecordedViolation): void {
-    const known = this.#least.get(found.property);
-    if (!known || precedes(found, known)) this.#least.set(found.property, found);
+    const known = this.#first.get(found.property);
+    if (!known || precedes(found, known)) this.#first.set(found.property, found);
   }
 
   sorted(): Finding[] {
-    const found = [...this.#least.values()].sort((one, other) => (precedes(one, other) ? -1 : 1));
+    const found = [...this.#first.values()].sort((one, other) => (precedes(one, other) ? -1 : 1));
     return found.map(({ kind, property, depth, state, last }) => ({
       kind,
       property,
       depth,
-      run: () => this.#run(state, last, kind === "step" ? property : undefined),
+      run: () => this.#buildTrace(state, last, kind === "step" ? property : undefined),
     }));
   }
 }
 
-/** Is told of a violation: the property's kind, name and place, the state stored for it or -1, the initial state's ordinal, and its words if it is not stored. */
+/**
+ * Receives a violation. `ordinal` is the position of the step among those from its state, or of
+ * the initial state. `state` and `last` are as in `RecordedViolation`.
+ */
 export type ViolationHandler = (
   kind: PropertyKind,
   property: string,
-  place: number,
+  propertyIndex: number,
   state: number,
   ordinal: number,
   last: Int32Array | undefined,
 ) => void;
 
-// What a search makes of what its kernel tells.
-
 interface ListenerContext {
   readonly found: ViolationHandler;
   readonly findings: Findings;
-  /** By witness, the first state that is one. */
+  /** The first state that satisfies each witness. */
   readonly witnessed: Map<string, number>;
   readonly kernel: () => Kernel;
   readonly level: () => number;
 }
 
+/** Creates the kernel listener that records violations, deadlocks and witnesses. */
 export const createListener = (
   { invariants, steps, witnesses }: Model,
   { found, findings, witnessed, kernel, level }: ListenerContext,
@@ -132,7 +141,7 @@ export const createListener = (
   stepViolated: (i, parent, ordinal) =>
     found("step", steps[i].name, invariants.length + i, parent, ordinal, kernel().words()),
   deadlocked: (state) => findings.add(createDeadlock(state, level())),
-  // A kernel that goes on from where another was has seen none.
+  // After a recovery or a resume, the new kernel reports witnesses that are already known.
   witnessed: (i, state) => {
     if (!witnessed.has(witnesses[i].name)) witnessed.set(witnesses[i].name, state);
   },

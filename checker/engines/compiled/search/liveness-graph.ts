@@ -1,3 +1,5 @@
+// Provides the inputs of the liveness check: the state graph and the values of the predicates.
+// The search stores no edges, so every state is expanded again, in WebAssembly batches if possible.
 import type { Arguments, LivenessProperty } from "../../../model/definition/model.ts";
 import { LivenessRecorder, type LivenessTable } from "../../../search/liveness-table.ts";
 import type { StepLabeler } from "../../../search/search.ts";
@@ -10,27 +12,27 @@ import type { InternedStep } from "../memo/action-instances.ts";
 import { runAndRethrowCaught } from "../state/encoding/errors.ts";
 import type { Stepper } from "./stepper.ts";
 
-// The graph that liveness is decided on. The search keeps no steps, so each state is expanded once more, in batches where it can be.
-
 const STATES_BETWEEN_PAUSES = 256;
 
 const createNewStateError = (): Error =>
-  new Error("internal error: a search that is through has found a new state.");
+  new Error("internal error: a finished search found a new state. Please report this bug.");
 
-/** The graph of all states of a search that is through. What the kernel has counted stays as it is. */
+/** Builds the graph of an exhausted search, without changing the kernel's counters. */
 export function* buildStateGraph(
   stepper: Stepper,
-  labelOf: StepLabeler,
+  labeler: StepLabeler,
 ): Generator<GraphBuilder, GraphBuilder> {
   const { kernel } = stepper;
   const { count } = kernel;
   const initial: number[] = [];
   for (let state = 0; state < count && kernel.parentOf(state) < 0; state++) initial.push(state);
   const builder = new GraphBuilder(initial);
-  const rows = new EdgeCollector(stepper, labelOf, builder);
+  const collector = new EdgeCollector(stepper, labeler, builder);
   for (let from = 0; from < count; from += STATES_BETWEEN_PAUSES) {
-    // A limit may end the check at any pause, so the counts must be right there.
-    withoutCounting(kernel, () => rows.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)));
+    // A limit may end the check at any pause, so the counters must be correct at each one.
+    withoutCounting(kernel, () =>
+      collector.add(from, Math.min(count, from + STATES_BETWEEN_PAUSES)),
+    );
     yield builder;
   }
   if (kernel.count !== count) throw createNewStateError();
@@ -39,16 +41,16 @@ export function* buildStateGraph(
 
 class EdgeCollector {
   readonly #stepper: Stepper;
-  readonly #labelOf: StepLabeler;
+  readonly #labeler: StepLabeler;
   readonly #builder: GraphBuilder;
   readonly #targets = new Int32Array(MAX_BATCH_SUCCESSORS);
-  /** The labels of these steps, by tag: to find one takes longer than to take the step. */
+  /** `#labels` caches the label of each of these steps, since labeling costs more than stepping. */
   #steps: readonly InternedStep[] = [];
   #labels: number[] = [];
 
-  constructor(stepper: Stepper, labelOf: StepLabeler, builder: GraphBuilder) {
+  constructor(stepper: Stepper, labeler: StepLabeler, builder: GraphBuilder) {
     this.#stepper = stepper;
-    this.#labelOf = labelOf;
+    this.#labeler = labeler;
     this.#builder = builder;
   }
 
@@ -59,13 +61,13 @@ class EdgeCollector {
       if (batches !== undefined) state += this.#addBatch(batches, state, to);
       if (state === to) return;
       kernel.forEachStep(state, (target, action, args) =>
-        this.#builder.addEdge(target, this.#labelOf(action, args as Arguments)),
+        this.#builder.addEdge(target, this.#labeler(action, args as Arguments)),
       );
       this.#builder.endState();
     }
   }
 
-  /** Returns how many of the states it has added. */
+  /** Adds the edges of as many states as one batch can expand, and returns their number. */
   #addBatch(batches: BatchExpander, from: number, to: number): number {
     const expanded = batches.expandAgain(from, to);
     const { successors, returned, parents, tags, steps } = batches;
@@ -74,37 +76,41 @@ class EdgeCollector {
     for (let parent = 0, i = 0; parent < expanded; parent++) {
       for (; i < returned && parents[i] === parent; i++) {
         if (this.#targets[i] < 0) throw createNewStateError();
-        this.#builder.addEdge(this.#targets[i], this.#labels[tags[i]] ?? this.#newLabel(tags[i]));
+        this.#builder.addEdge(
+          this.#targets[i],
+          this.#labels[tags[i]] ?? this.#computeLabel(tags[i]),
+        );
       }
       this.#builder.endState();
     }
     return expanded;
   }
 
-  #newLabel(tag: number): number {
+  #computeLabel(tag: number): number {
     const { name, args } = this.#steps[tag];
     const action = this.#stepper.model.actions.findIndex((action) => action.name === name);
-    this.#labels[tag] = this.#labelOf(action, args);
+    this.#labels[tag] = this.#labeler(action, args);
     return this.#labels[tag];
   }
 }
 
-/** What the view says of each liveness property, in each state; a plain state words the error of one that fails. */
+/** Evaluates the liveness properties in every stored state. */
 export const buildLivenessTables = (
   kernel: Kernel,
   view: unknown,
   liveness: readonly LivenessProperty[],
-  plainAt: (state: number) => unknown,
+  decodeState: (state: number) => unknown,
 ): readonly LivenessTable[] => {
-  const promises = new LivenessRecorder(liveness, kernel.count);
+  const recorder = new LivenessRecorder(liveness, kernel.count);
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
     try {
-      runAndRethrowCaught(() => promises.record(state, view));
+      runAndRethrowCaught(() => recorder.record(state, view));
     } catch (error) {
-      promises.record(state, plainAt(state));
+      // Repeat on the plain state, which throws a more informative error.
+      recorder.record(state, decodeState(state));
       throw error;
     }
   }
-  return promises.tables;
+  return recorder.tables;
 };

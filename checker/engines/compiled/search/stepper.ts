@@ -1,4 +1,10 @@
-// What expands states in one thread: the kernel, what is remembered of the recipes, and what holds both against the reference.
+// Everything that one thread needs to expand states: a kernel, the memoized actions, and the
+// cross-check against the reference semantics. The single-threaded search, the worker threads and
+// the cluster all drive a `Stepper`.
+//
+// The other files of this folder feed the kernel (initial-states.ts), record what it reports
+// (findings.ts, failure.ts), or read its states (trace-reader.ts, coverage.ts, checkpoint.ts,
+// liveness-graph.ts).
 
 import type { Model } from "../../../model/definition/model.ts";
 import { hasLiveness } from "../../../model/definition/model.ts";
@@ -23,42 +29,51 @@ import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { currentStore } from "../state/encoding/words.ts";
 import { SymmetryReduction } from "../symmetry/symmetry.ts";
 
-/** Makes code of what is known of the recipes, at ever longer intervals and only when more is known. */
+/** Recompiles the memoized actions at growing intervals, and only if they have grown enough. */
 export class CompileScheduler {
   readonly #kernel: Kernel;
-  readonly #traced: MemoizedActions;
-  /** When it is next worth a look, in states expanded, and how many runs of recipes were known the last time. */
-  #next: number;
-  #codedRuns = 0;
+  readonly #actions: MemoizedActions;
+  /** The number of expanded states at which to consider compiling again. */
+  #nextCheckAt: number;
+  /** The number of traced runs that the current code was compiled from. */
+  #compiledRuns = 0;
   #wasBatched = false;
-  readonly #walked = () => this.#traced.steps();
+  readonly #interpret = () => this.#actions.steps();
 
-  constructor(kernel: Kernel, traced: MemoizedActions, first: number) {
+  constructor(kernel: Kernel, actions: MemoizedActions, first: number) {
     this.#kernel = kernel;
-    this.#traced = traced;
-    this.#next = first;
-    kernel.setStepFunctions(this.#walked, this.#walked);
+    this.#actions = actions;
+    this.#nextCheckAt = first;
+    kernel.setStepFunctions(this.#interpret, this.#interpret);
   }
 
-  /** Before the next state is expanded, after so many. Recipes and properties need no code while nearly all states are expanded in batches. */
+  /** Call before expanding states. WebAssembly batches need no JavaScript code while they run. */
   compileIfDue(expanded: number, isBatched: boolean): void {
-    if (expanded < this.#next && !this.#traced.isStale && isBatched === this.#wasBatched) return;
+    if (expanded < this.#nextCheckAt && !this.#actions.isStale && isBatched === this.#wasBatched)
+      return;
     this.#wasBatched = isBatched;
-    while (this.#next <= expanded) this.#next *= RECOMPILE_FACTOR;
+    while (this.#nextCheckAt <= expanded) this.#nextCheckAt *= RECOMPILE_FACTOR;
     if (!isBatched) this.#kernel.compilePredicates();
-    if (isBatched && !this.#traced.isStale) return;
-    if (this.#traced.runs < this.#codedRuns * MIN_RECOMPILE_GROWTH && !this.#traced.isStale) return;
-    this.#codedRuns = this.#traced.runs;
-    this.#kernel.setStepFunctions(compileOrInterpret(this.#traced, this.#walked), this.#walked);
+    if (isBatched && !this.#actions.isStale) return;
+    if (this.#actions.runs < this.#compiledRuns * MIN_RECOMPILE_GROWTH && !this.#actions.isStale)
+      return;
+    this.#compiledRuns = this.#actions.runs;
+    this.#kernel.setStepFunctions(
+      compileOrInterpret(this.#actions, this.#interpret),
+      this.#interpret,
+    );
   }
 }
 
-/** Code of what is known of the recipes. What is too much for one function is walked, which is slower and does the same. */
-export const compileOrInterpret = (traced: MemoizedActions, walked: () => void): (() => void) => {
+/** Compiles the decision trees, or interprets them if they are too large for one function. */
+export const compileOrInterpret = (
+  actions: MemoizedActions,
+  interpret: () => void,
+): (() => void) => {
   try {
-    return compileSteps(traced);
+    return compileSteps(actions);
   } catch (error) {
-    if (error instanceof RangeError || error instanceof SyntaxError) return walked;
+    if (error instanceof RangeError || error instanceof SyntaxError) return interpret;
     throw error;
   }
 };
@@ -70,28 +85,30 @@ export class Stepper {
   readonly kernel: Kernel;
   readonly view: Readonly<Record<string, unknown>>;
   readonly #differential: DifferentialCheck;
-  readonly #traced: MemoizedActions;
+  readonly #actions: MemoizedActions;
   readonly batching: WasmSwitch;
-  /** What the whole search may take. */
+  /** The memory limit of the whole search. */
   maxBytes = Number.POSITIVE_INFINITY;
-  readonly #coding: CompileScheduler;
-  readonly #pace: Tuning;
+  readonly #compiler: CompileScheduler;
+  readonly #tuning: Tuning;
   readonly #recorded: RecordedStep[] = [];
+  /** The amount of cross-checking done so far, in steps. */
   #compared = 0;
-  /** Milliseconds that went into comparing what is new, as each thread has to before it is fast. */
+  /** Time spent on cross-checking new behavior. Every thread pays this before it gets fast. */
   warmUpMs = 0;
   #isWarmingUp = false;
-  /** States expanded here, and how many were when some were last compared. */
+  /** The number of states that this stepper has expanded. */
   #expanded = 0;
+  /** The value of `#expanded` at the last cross-check. */
   #lastCompared = 0;
 
-  constructor(model: Model, pace: Tuning, listener: KernelListener, isShared = false) {
+  constructor(model: Model, tuning: Tuning, listener: KernelListener, isShared = false) {
     this.model = model;
-    this.#pace = pace;
+    this.#tuning = tuning;
     this.layout = buildLayout(model.variables);
     this.symmetry = SymmetryReduction.create(model, this.layout);
     const isIndexed = hasLiveness(model);
-    const { recentCacheFrom, isCompressed = false } = pace;
+    const { recentCacheFrom, isCompressed = false } = tuning;
     const table = {
       isIndexed,
       canonical: this.symmetry?.canonicalize,
@@ -102,34 +119,35 @@ export class Stepper {
     this.kernel = createKernel(
       model,
       this.layout,
-      this.#heard(listener),
+      this.#withRecording(listener),
       table,
       this.symmetry?.equivariance,
     );
     this.view = getAccessors(this.layout.root, currentStore).view;
     this.#differential = new DifferentialCheck(model, this.layout, this.symmetry);
-    this.#traced = new MemoizedActions(
+    this.#actions = new MemoizedActions(
       model,
       this.layout,
       this.kernel,
-      (...step) => this.#warmingUp(() => this.#differential.compareLearned(...step)),
+      (...step) => this.#timeAsWarmUp(() => this.#differential.compareLearned(...step)),
       this.symmetry?.equivariance,
     );
-    this.#coding = new CompileScheduler(this.kernel, this.#traced, pace.compileFrom);
+    this.#compiler = new CompileScheduler(this.kernel, this.#actions, tuning.compileFrom);
     const wasmFrom =
-      (this.symmetry === undefined ? pace.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY;
+      (this.symmetry === undefined ? tuning.wasmFrom : undefined) ?? Number.POSITIVE_INFINITY;
     this.batching = new WasmSwitch(
-      { model, layout: this.layout, kernel: this.kernel, actions: this.#traced, tuning: pace },
+      { model, layout: this.layout, kernel: this.kernel, actions: this.#actions, tuning },
       wasmFrom,
     );
   }
 
-  #attend(): void {
+  /** Lets the WebAssembly switch and the compiler react to the progress so far. */
+  #adapt(): void {
     this.batching.update(this.#expanded, this.maxBytes);
-    this.#coding.compileIfDue(this.#expanded, this.batching.isOn);
+    this.#compiler.compileIfDue(this.#expanded, this.batching.isOn);
   }
 
-  #heard(listener: KernelListener): KernelListener {
+  #withRecording(listener: KernelListener): KernelListener {
     const record: KernelListener["record"] = (action, args) =>
       void this.#recorded.push({
         action,
@@ -139,31 +157,34 @@ export class Stepper {
     return { ...listener, record };
   }
 
-  /** From now on another is told. */
+  /** Replaces the listener. Only a kernel that is shared between threads supports this. */
   setListener(listener: KernelListener): void {
-    this.kernel.window?.setListener(this.#heard(listener));
+    this.kernel.window?.setListener(this.#withRecording(listener));
   }
 
-  /** Expands some states before `end`, as the next ones of the search. */
+  /** Expands the next few states of the queue, but none at or beyond index `end`. */
   expand(end: number): void {
     const { kernel } = this;
     const { head, isHalfExpanded } = kernel;
-    this.#attend();
-    const trusted = isHalfExpanded ? 1 : this.#trusted;
-    if (trusted > 0) kernel.run(Math.min(this.#atATime, trusted), end);
+    this.#adapt();
+    const allowance = isHalfExpanded ? 1 : this.#uncheckedAllowance;
+    if (allowance > 0) kernel.run(Math.min(this.#statesPerRun, allowance), end);
     else this.#compare(head, () => kernel.runRecorded());
     this.#expanded += kernel.head - head;
   }
 
-  /** Expands states in a window: their candidates lie from `at` on, before `end`. Gives the place behind them, or -1. */
+  /**
+   * Expands the states `from` up to `to` for a parallel window, and writes the successors to the
+   * candidate slots `at` up to `end`. Returns the next free slot, or -1 if they do not fit.
+   */
   expandChunk(from: number, to: number, at: number, end: number): number {
     const window = this.kernel.window!;
     let next = at;
     for (let state = from; state < to && next >= 0; ) {
-      this.#attend();
-      const trusted = this.#trusted;
-      const until = Math.min(to, state + Math.max(1, Math.min(this.#atATime, trusted)));
-      if (trusted > 0) next = window.expand(state, until, next, end);
+      this.#adapt();
+      const allowance = this.#uncheckedAllowance;
+      const until = Math.min(to, state + Math.max(1, Math.min(this.#statesPerRun, allowance)));
+      if (allowance > 0) next = window.expand(state, until, next, end);
       else
         this.#compare(state, () => {
           next = window.expandRecorded(state, next, end);
@@ -174,66 +195,68 @@ export class Stepper {
     return next;
   }
 
-  /** Takes all steps from a state that is expanded already, to know its like; a number that tells what they were. */
+  /** Expands a stored state again without storing anything. Returns a digest of its steps. */
   probe(state: number): number {
     const window = this.kernel.window!;
-    this.#attend();
-    let tried = 0;
-    if (this.#trusted > 0) tried = window.dryRun(state);
+    this.#adapt();
+    let digest = 0;
+    if (this.#uncheckedAllowance > 0) digest = window.dryRun(state);
     else
       this.#compare(state, () => {
-        tried = window.dryRunRecorded(state);
+        digest = window.dryRunRecorded(state);
       });
     this.#expanded++;
-    return tried;
+    return digest;
   }
 
-  /** Of a search up to symmetry: the properties and actions that were held to treat ids alike on samples only. */
+  /** With symmetry: the actions and properties whose symmetry was only sampled, not proved. */
   get sampled(): readonly string[] {
     if (this.symmetry === undefined) return [];
     const { actions, spec } = this.model;
     if (this.symmetry.equivariance === undefined)
       return [...actions.map(({ name }) => name), ...spec.properties];
-    const untraced = this.model.actions
-      .filter((_, action) => this.#traced.instances[action] === undefined)
+    const unmemoized = this.model.actions
+      .filter((_, action) => this.#actions.instances[action] === undefined)
       .map(({ name }) => name);
-    return [...new Set([...untraced, ...this.symmetry.equivariance.sampled])];
+    return [...new Set([...unmemoized, ...this.symmetry.equivariance.sampled])];
   }
 
-  /** What each action took, and each property and bound. */
+  /** The profile of each action, property and bound. */
   get costs(): readonly CostMeter[] {
-    return [...this.#traced.meters, ...this.kernel.predicateMeters()];
+    return [...this.#actions.meters, ...this.kernel.predicateMeters()];
   }
 
+  /** The size in bytes of a packed state, and of each variable in it. */
   get width(): { readonly bytes: number; readonly variables: Readonly<Record<string, number>> } {
-    const each = this.model.variables.map((variable) => [
+    const sizes = this.model.variables.map((variable) => [
       variable.name,
       Math.ceil(buildLayout([variable]).bits / 8),
     ]);
-    return { bytes: 4 * this.layout.words, variables: Object.fromEntries(each) };
+    return { bytes: 4 * this.layout.words, variables: Object.fromEntries(sizes) };
   }
 
-  get #atATime(): number {
+  get #statesPerRun(): number {
     return this.batching.isOn ? MAX_BATCH_STATES : STATES_PER_CLOCK_CHECK;
   }
 
-  /** How many states may go uncompared. */
-  get #trusted(): number {
+  /** The number of states that may be expanded before the next cross-check. */
+  get #uncheckedAllowance(): number {
     return this.#isTrusted
-      ? Math.max(0, this.#pace.comparedStates - (this.#expanded - this.#lastCompared))
+      ? Math.max(0, this.#tuning.comparedStates - (this.#expanded - this.#lastCompared))
       : 0;
   }
 
+  /** Every state is cross-checked until enough steps agreed. After that, only samples are. */
   get #isTrusted(): boolean {
-    const { comparedSteps } = this.#pace;
+    const { comparedSteps } = this.#tuning;
     return (
-      this.#compared + this.#comparedExchanged >=
-      (this.#traced.areAllMemoized ? comparedSteps / MEMOIZED_COMPARISON_DIVISOR : comparedSteps)
+      this.#compared + this.#comparedPermuted >=
+      (this.#actions.areAllMemoized ? comparedSteps / MEMOIZED_COMPARISON_DIVISOR : comparedSteps)
     );
   }
 
-  /** With ids exchanged. */
-  get #comparedExchanged(): number {
+  /** The amount of cross-checking that the symmetry check did on permuted states, in steps. */
+  get #comparedPermuted(): number {
     return this.symmetry === undefined ? 0 : toStepCount(this.symmetry.compared);
   }
 
@@ -241,33 +264,34 @@ export class Stepper {
     this.#recorded.length = 0;
     this.kernel.load(state);
     const parent = this.kernel.words();
-    const comparing = () => {
+    const expandAndCompare = () => {
       expand();
       const choices = this.#differential.compare(parent, this.#recorded);
       this.#compared += toStepCount({ states: 1, steps: this.#recorded.length, choices });
     };
-    if (this.#isTrusted) comparing();
-    else this.#warmingUp(comparing);
+    if (this.#isTrusted) expandAndCompare();
+    else this.#timeAsWarmUp(expandAndCompare);
     this.#lastCompared = this.#expanded;
   }
 
-  #warmingUp(run: () => void): void {
+  /** Runs `run` and counts its time as warm-up. */
+  #timeAsWarmUp(run: () => void): void {
     if (this.#isWarmingUp) return run();
-    const began = performance.now();
+    const start = performance.now();
     this.#isWarmingUp = true;
     try {
       run();
     } finally {
       this.#isWarmingUp = false;
-      this.warmUpMs += performance.now() - began;
+      this.warmUpMs += performance.now() - start;
     }
   }
 }
 
-/** What was compared, in steps. */
+/** Converts the work of a cross-check to an equivalent number of steps. */
 const toStepCount = ({ states, steps, choices }: SymmetryReduction["compared"]): number =>
   states + steps + Math.floor(choices / CHOICES_PER_STEP);
 
-/** Partial order reduction brings a stepper of its own. */
-export type StepperFactory = (...given: ConstructorParameters<typeof Stepper>) => Stepper;
-export const createStepper: StepperFactory = (...given) => new Stepper(...given);
+/** Lets partial order reduction substitute its own stepper. */
+export type StepperFactory = (...args: ConstructorParameters<typeof Stepper>) => Stepper;
+export const createStepper: StepperFactory = (...args) => new Stepper(...args);

@@ -1,10 +1,10 @@
+// Decodes the kernel's stored states, and builds traces by following their parent links.
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import { decode } from "../state/encoding/decode.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import type { SymmetryReduction } from "../symmetry/symmetry.ts";
 
-/** What the kernel has stored, as plain states, and the ways to them. */
 export class TraceReader {
   readonly #kernel: Kernel;
   readonly #layout: Layout;
@@ -25,26 +25,29 @@ export class TraceReader {
     return decode(this.#layout.root, words);
   }
 
-  /** The states on a shortest run to this one, then the last, if there is one more: by a step that violates the property, if one is given. */
+  /**
+   * Returns a shortest trace to state `end`, followed by `last` if it is given. With symmetry, the
+   * final step is chosen so that it violates the step property named by `violated`.
+   */
   traceTo(end: number, last?: Int32Array, violated?: string): PlainState[] {
-    const run = last ? [last] : [];
+    const trace = last ? [last] : [];
     for (let state = end; state >= 0; state = this.#kernel.parentOf(state)) {
       this.#kernel.load(state);
-      run.unshift(this.#kernel.words());
+      trace.unshift(this.#kernel.words());
     }
     return this.#symmetry
-      ? this.#symmetry.concretize(run, violated)
-      : run.map((words) => this.decode(words));
+      ? this.#symmetry.concretize(trace, violated)
+      : trace.map((words) => this.decode(words));
   }
 
-  /** How many states are on a shortest run to this one. */
+  /** Returns the number of states in a shortest trace to this one. */
   depthOf(state: number): number {
     let depth = 0;
     for (let at = state; at >= 0; at = this.#kernel.parentOf(at)) depth++;
     return depth;
   }
 
-  /** The same of several states by name, each with a run to it. */
+  /** Returns the depth of each named state, with a function that builds its trace. */
   tracesTo(
     states: ReadonlyMap<string, number>,
   ): ReadonlyMap<string, { readonly depth: number; run(): PlainState[] }> {

@@ -1,4 +1,5 @@
-// What a recipe does, as a question that can be asked with ids swapped: in its arguments, in the state, and in what comes of it.
+// Builds the query that checks an action for symmetry. With ids swapped in the state and in the
+// arguments, the action must be enabled in the same cases and produce the swapped successor.
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
@@ -17,14 +18,13 @@ import { AnswerCache, type CachedAnswer } from "./answer-cache.ts";
 import type { StateRead, SymmetryAnswer, SymmetryQuery } from "./arrangements.ts";
 import type { Swap, SwappedSteps, Swaps } from "./swaps.ts";
 
-// What a recipe puts into slots or takes out, told so that it can be compared with ids swapped.
-
+/** An insertion into, or removal from, a set or network that is stored as sorted slots. */
 export interface SlotsChange {
   readonly verb: LeafOperation["verb"];
   readonly schema: Schema;
   readonly value: unknown;
   readonly losesNewest: boolean;
-  /** All bits of the slots. */
+  /** A mask of all bits of the slots. */
   readonly bits: Int32Array;
 }
 
@@ -54,7 +54,7 @@ export const swapChange = (change: SlotsChange, { permutation, mask }: Swap): Sl
   return { ...change, value: permuteValue(change.schema, change.value, permutation), bits };
 };
 
-/** In any order, unless the newest is lost where there is no room. */
+/** Returns a key for comparison. Order matters only if a full network drops the newest message. */
 export const changesToKey = (changes: readonly SlotsChange[]): string => {
   if (changes.length === 0) return "";
   const texts = changes.map(
@@ -64,7 +64,7 @@ export const changesToKey = (changes: readonly SlotsChange[]): string => {
   return (changes.some(({ losesNewest }) => losesNewest) ? texts : texts.sort()).join("; ");
 };
 
-/** A recipe with its arguments, and what it put into slots or took out. */
+/** An action with its arguments, and the changes to slots that it is expected to make. */
 interface ActionSubject {
   readonly root: ActionInstance;
   readonly changes: readonly SlotsChange[];
@@ -86,7 +86,7 @@ export class ActionEquivariance {
   readonly #model: Model;
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
-  readonly #known = new Map<StepLabel, InstanceCache>();
+  readonly #instances = new Map<StepLabel, InstanceCache>();
 
   constructor(model: Model, swaps: Swaps, steps: SwappedSteps) {
     this.#model = model;
@@ -94,90 +94,97 @@ export class ActionEquivariance {
     this.#steps = steps;
   }
 
+  /** Runs the action in the current state, and returns its outcome with the query to check it. */
   buildQuery(
-    given: ActionInstance,
-    recipes: ActionRunner,
+    instance: ActionInstance,
+    runner: ActionRunner,
   ): {
     readonly leaf: DecisionLeaf;
     readonly name: string;
     readonly question: SymmetryQuery<ActionSubject>;
   } {
-    const step = this.#steps.intern(given.step);
-    const { root } = this.#known.get(step) ?? this.#meet(step, given);
+    const step = this.#steps.intern(instance.step);
+    const { root } = this.#instances.get(step) ?? this.#register(step, instance);
     const action = this.#model.actions[root.action];
-    const leaf = this.#leafOf(root, recipes).value;
+    const leaf = this.#getOutcome(root, runner).value;
     const before = CURRENT.slice(0, this.#swaps.words);
-    if (leaf.isEnabled) recipes.applyLeaf(leaf, root.action);
-    const expected = { words: CURRENT.slice(0, this.#swaps.words), mask: this.#written(leaf) };
+    if (leaf.isEnabled) runner.applyLeaf(leaf, root.action);
+    const expected = {
+      words: CURRENT.slice(0, this.#swaps.words),
+      mask: this.#getWrittenBits(leaf),
+    };
     CURRENT.set(before);
     const question: SymmetryQuery<ActionSubject> = {
       at: [0, undefined],
       expected,
       subject: { root, changes: listSlotChanges(leaf, this.#swaps.words) },
-      swapSubject: (deed, swap) => this.#swapped(deed, swap),
+      swapSubject: (subject, swap) => this.#swapSubject(subject, swap),
       isSame: (one, other) =>
         one.root === other.root && changesToKey(one.changes) === changesToKey(other.changes),
-      evaluate: (deed, [, after], [, written]) => this.#ask(deed, recipes, leaf, after, written),
-      createError: (said, deed) =>
-        createAsymmetricStepError(this.#model, action, deed.root.step.args, said),
+      evaluate: (subject, [, after], [, written]) =>
+        this.#evaluate(subject, runner, leaf, after, written),
+      createError: (swapDescription, subject) =>
+        createAsymmetricStepError(this.#model, action, subject.root.step.args, swapDescription),
     };
     return { leaf, name: action.name, question };
   }
 
-  #meet(step: StepLabel, root: ActionInstance): InstanceCache {
+  #register(step: StepLabel, root: ActionInstance): InstanceCache {
     const known = {
       root,
       leaves: new AnswerCache<DecisionLeaf>(`${this.#model.spec.name}.${step.name}`, toStateRead),
     };
-    this.#known.set(step, known);
+    this.#instances.set(step, known);
     return known;
   }
 
-  #leafOf(root: ActionInstance, recipes: ActionRunner): CachedAnswer<DecisionLeaf> {
-    return this.#known.get(this.#steps.intern(root.step))!.leaves.get(() => {
-      const { leaf, reads } = recipes.trace(root);
+  #getOutcome(root: ActionInstance, runner: ActionRunner): CachedAnswer<DecisionLeaf> {
+    return this.#instances.get(this.#steps.intern(root.step))!.leaves.get(() => {
+      const { leaf, reads } = runner.trace(root);
       return { result: leaf, reads };
     });
   }
 
-  #swapped({ root, changes }: ActionSubject, swap: Swap): ActionSubject {
+  #swapSubject({ root, changes }: ActionSubject, swap: Swap): ActionSubject {
     const step = this.#steps.swap(this.#steps.intern(root.step), swap);
     const known =
-      this.#known.get(step) ?? this.#meet(step, this.#rootOf(step as InternedStep, root));
+      this.#instances.get(step) ??
+      this.#register(step, this.#createInstance(step as InternedStep, root));
     return { root: known.root, changes: changes.map((change) => swapChange(change, swap)) };
   }
 
-  /** The recipe of another's action, with these arguments. */
-  #rootOf(step: InternedStep, { action, received: drawn }: ActionInstance): ActionInstance {
+  /** Creates an instance of the same action with the arguments of `step`. */
+  #createInstance(step: InternedStep, { action, received }: ActionInstance): ActionInstance {
     const parameter = this.#model.actions[action].parameters.find(
       ({ source }) => source.kind === "drawn",
     );
-    const message = drawn && { ...drawn, message: step.args[parameter!.name] };
+    const message = received && { ...received, message: step.args[parameter!.name] };
     return { action, step, received: message, present: [], tree: new DecisionTree() };
   }
 
-  #ask(
-    deed: ActionSubject,
-    recipes: ActionRunner,
-    first: DecisionLeaf,
+  /** Runs the swapped action in the swapped state, and compares the result with `after`. */
+  #evaluate(
+    subject: ActionSubject,
+    runner: ActionRunner,
+    original: DecisionLeaf,
     after: Int32Array,
     written: Int32Array,
   ): SymmetryAnswer {
     try {
-      const { value: leaf, reads } = this.#leafOf(deed.root, recipes);
-      if (leaf.isEnabled !== first.isEnabled) return MISMATCH;
+      const { value: leaf, reads } = this.#getOutcome(subject.root, runner);
+      if (leaf.isEnabled !== original.isEnabled) return MISMATCH;
       if (!leaf.isEnabled) return { matches: true, reads };
-      recipes.applyLeaf(leaf, deed.root.action);
-      const isAlike = after.every((word, i) => word === CURRENT[i]);
-      return { matches: isAlike, reads: [...reads, ...this.#unlike(deed, leaf, written)] };
+      runner.applyLeaf(leaf, subject.root.action);
+      const matches = after.every((word, i) => word === CURRENT[i]);
+      return { matches, reads: [...reads, ...this.#findExtraReads(subject, leaf, written)] };
     } catch (error) {
       if (error instanceof Untraceable || error instanceof SpecError) throw error;
       return MISMATCH;
     }
   }
 
-  /** The bits that a recipe assigns, and the others of the same values. */
-  #written({ writes }: DecisionLeaf): Int32Array {
+  /** Returns the bits that the action writes, widened to whole values where these hold ids. */
+  #getWrittenBits({ writes }: DecisionLeaf): Int32Array {
     const masks = new Int32Array(this.#swaps.words);
     for (const { word, mask } of writes) masks[word] |= mask;
     this.#swaps.widenMask(masks);
@@ -185,20 +192,26 @@ export class ActionEquivariance {
   }
 
   /**
-   * Both lead to the same state from the one at hand. From every other that the recipe takes for the same they do, too, when both
-   * assign the same values as a whole, and put and take the same members; else that depends on what was there.
+   * The original and the swapped action agree in this state. They also agree in all other states on
+   * the same path of the decision tree, if they overwrite the same whole values and make the same
+   * changes to slots. Where they do not, agreement depends on the old contents: this returns those
+   * bits as additional reads.
    */
-  #unlike(deed: ActionSubject, leaf: DecisionLeaf, written: Int32Array): readonly StateRead[] {
-    const own = this.#written(leaf);
+  #findExtraReads(
+    subject: ActionSubject,
+    leaf: DecisionLeaf,
+    written: Int32Array,
+  ): readonly StateRead[] {
+    const own = this.#getWrittenBits(leaf);
     const reads: StateRead[] = [];
     for (const { word, mask } of leaf.writes)
       if ((own[word] & ~mask) !== 0) reads.push(toStateRead({ word, mask: own[word] }));
     for (let word = 0; word < written.length; word++)
       if (own[word] !== written[word])
         reads.push(toStateRead({ word, mask: own[word] | written[word] }));
-    if (changesToKey(listSlotChanges(leaf, written.length)) === changesToKey(deed.changes))
+    if (changesToKey(listSlotChanges(leaf, written.length)) === changesToKey(subject.changes))
       return reads;
-    for (const { bits } of [...deed.changes, ...listSlotChanges(leaf, written.length)])
+    for (const { bits } of [...subject.changes, ...listSlotChanges(leaf, written.length)])
       bits.forEach((mask, word) => void (mask !== 0 && reads.push(toStateRead({ word, mask }))));
     return reads;
   }

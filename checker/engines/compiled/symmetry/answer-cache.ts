@@ -1,13 +1,15 @@
-// What a recipe or a property gave, once for each value of the bits that it reads, in states whose ids are swapped as well.
+// Memoizes an action or property for the symmetry check, which evaluates it in many permuted
+// states. The cache is a decision tree on the bits that the function reads.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { type DecisionLeaf, DecisionTree, type LeafOperation } from "../memo/decision-tree.ts";
 import { BOTH_STATES } from "../state/encoding/words.ts";
 import type { AccessTrace, BitAccess } from "../state/tracer.ts";
 import type { StateRead } from "./arrangements.ts";
 
-/** Beyond this many nodes all is forgotten: what is asked next is mostly like what was asked last. */
+/** A larger cache is cleared. That costs little, since most queries resemble recent ones. */
 const MAX_NODES = 2 ** 19;
 
+/** A result with the bits that it depends on, in the shape of a decision tree's leaf. */
 export class CachedAnswer<T> implements DecisionLeaf {
   readonly kind = "leaf";
   readonly isEnabled = true;
@@ -16,8 +18,8 @@ export class CachedAnswer<T> implements DecisionLeaf {
   readonly value: T;
   readonly reads: readonly StateRead[];
 
-  constructor(said: T, reads: readonly StateRead[]) {
-    this.value = said;
+  constructor(value: T, reads: readonly StateRead[]) {
+    this.value = value;
     this.reads = reads;
   }
 }
@@ -25,24 +27,24 @@ export class CachedAnswer<T> implements DecisionLeaf {
 export class AnswerCache<T> {
   #tree = new DecisionTree();
   readonly #name: string;
-  readonly #readOf: (bits: BitAccess) => StateRead;
+  readonly #toStateRead: (bits: BitAccess) => StateRead;
 
-  constructor(name: string, readOf: (bits: BitAccess) => StateRead) {
+  constructor(name: string, toStateRead: (bits: BitAccess) => StateRead) {
     this.#name = name;
-    this.#readOf = readOf;
+    this.#toStateRead = toStateRead;
   }
 
-  /** What is given for the states at hand. */
-  get(ask: () => Pick<AccessTrace<T>, "result" | "reads">): CachedAnswer<T> {
-    const known = this.#tree.find(BOTH_STATES);
-    if (known instanceof CachedAnswer) return known;
-    const { result, reads } = ask();
-    const recalled = new CachedAnswer(result, reads.map(this.#readOf));
+  /** Returns the result for the currently loaded states, and calls `evaluate` on a cache miss. */
+  get(evaluate: () => Pick<AccessTrace<T>, "result" | "reads">): CachedAnswer<T> {
+    const cached = this.#tree.find(BOTH_STATES);
+    if (cached instanceof CachedAnswer) return cached;
+    const { result, reads } = evaluate();
+    const answer = new CachedAnswer(result, reads.map(this.#toStateRead));
     if (this.#tree.size > MAX_NODES) this.#tree = new DecisionTree();
-    if (!this.#tree.addPath(reads, recalled))
+    if (!this.#tree.addPath(reads, answer))
       throw new SpecError(
-        `${this.#name}: evaluated again on the same values, it reads others. It may depend on what it is given alone.`,
+        `${this.#name}: it read different parts of the state when it was evaluated again on the same values. It must depend only on its arguments.`,
       );
-    return recalled;
+    return answer;
   }
 }

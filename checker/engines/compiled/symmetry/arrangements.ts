@@ -1,10 +1,15 @@
-// Whether something says the same of states whichever symmetric id is which: of every arrangement of the ids that it can tell apart.
+// Checks that one evaluation of an action or property gives the same answer under every
+// permutation (arrangement) of the symmetric ids.
+//
+// The search reaches permutations by successive swaps, and skips those that cannot affect the bits
+// read so far. If an evaluation reads more bits, the search starts again with the larger set. The
+// final set of bits tells the memo for which other states the check holds too.
 
 import { BOTH_STATES } from "../state/encoding/words.ts";
 import type { BitAccess } from "../state/tracer.ts";
 import type { Swap, Swaps } from "./swaps.ts";
 
-/** Bits of a state that an answer depends on; `part` says of which one where there are two. */
+/** Bits that an answer depends on. `part` selects the state if the query has two. */
 export interface StateRead {
   readonly part: number;
   readonly word: number;
@@ -12,55 +17,58 @@ export interface StateRead {
 }
 
 export interface SymmetryAnswer {
-  /** Whether it is the first answer, with ids swapped as they are in the states. */
+  /** Whether the answer equals the original one, after the same swaps are applied to that. */
   readonly matches: boolean;
-  /** In the order in which they were read. */
+  /** The bits that were read, in order. */
   readonly reads: readonly StateRead[];
 }
 
-/** What is asked of one state, or of two: first as they are, and then with ids swapped. */
+/** A function of one or two states whose symmetry is to be checked. */
 export interface SymmetryQuery<S> {
-  /** Where the words of each state lie among all, and stand when it is asked; undefined of one that it is only compared with. */
+  /** Each state's offset in `BOTH_STATES`, or undefined for the `expected` state. */
   readonly at: readonly (number | undefined)[];
-  /** The words of a state that it is compared with, and which of them count. */
+  /** The successor that an action must produce, and the bits that the action writes. */
   readonly expected?: { readonly words: Int32Array; readonly mask: Int32Array };
-  /** What else it is asked about, such as the arguments of a step. */
+  /** Any other data that is swapped along with the states, such as the arguments of a step. */
   readonly subject: S;
   swapSubject(subject: S, swap: Swap): S;
   isSame(one: S, other: S): boolean;
   evaluate(subject: S, states: readonly Int32Array[], masks: readonly Int32Array[]): SymmetryAnswer;
-  /** What to throw when the answer is another one, given the last subject that it was the same for. */
-  createError(said: string, subject: S): Error;
+  /** Creates the error for a swap that changed the answer. `subject` is from before that swap. */
+  createError(swapDescription: string, subject: S): Error;
 }
 
-/** Beyond this many arrangements the others are left out. */
+/** The search stops after this many arrangements, and then counts only as a sample. */
 const MAX_ARRANGEMENTS = 20_000;
 
+/** The query's states, dependency masks and subject after some swaps. */
 interface Arrangement<S> {
   readonly states: Int32Array[];
   readonly masks: Int32Array[];
   subject: S;
-  /** What the answer was found to depend on here. */
+  /** The bits that the answer depended on in this arrangement. */
   reads: readonly StateRead[];
 }
 
-/** One question, asked of every arrangement of the ids. */
+/** Evaluates one query in every arrangement that could change its answer. */
 export class ArrangementSearch<S> {
   readonly #swaps: Swaps;
-  readonly #question: SymmetryQuery<S>;
+  readonly #query: SymmetryQuery<S>;
+  /** Entry `i` is the arrangement after the first `i` swaps of `#stack`. */
   readonly #levels: Arrangement<S>[];
   readonly #stack: Swap[] = [];
+  /** Ids with the same label are interchangeable, so only one of them is tried per position. */
   readonly #labels: number[] = [];
-  readonly #found: BitAccess[] = [];
+  readonly #dependencies: BitAccess[] = [];
   #tried = 0;
   #visit: ((masks: readonly Int32Array[], subject: S) => void) | undefined;
   /** Whether all arrangements were tried. */
   isExact = true;
 
-  constructor(swaps: Swaps, question: SymmetryQuery<S>) {
+  constructor(swaps: Swaps, query: SymmetryQuery<S>) {
     this.#swaps = swaps;
-    this.#question = question;
-    const { at, expected, subject } = question;
+    this.#query = query;
+    const { at, expected, subject } = query;
     const words = at.map((from) =>
       from === undefined ? expected!.words : BOTH_STATES.slice(from, from + swaps.words),
     );
@@ -71,20 +79,25 @@ export class ArrangementSearch<S> {
   }
 
   /**
-   * What the answer depends on: it is the same, whatever the arrangement, for all states that have these bits in common. They come
-   * in an order in which each follows from the values of those before.
+   * Runs the check, and returns the bits that the answers depend on. The check then holds for all
+   * states that agree on these bits. They are ordered like a path of a decision tree: the values of
+   * earlier bits determine which bits come next.
    */
   findDependencies(): readonly BitAccess[] {
     try {
-      this.#isNew();
-      while (this.#labelled() && this.#tryFrom(0)) this.#tried = 0;
-      return this.#found;
+      this.#evaluateCurrent();
+      this.#labelIds();
+      while (this.#tryFrom(0)) {
+        this.#tried = 0;
+        this.#labelIds();
+      }
+      return this.#dependencies;
     } finally {
       this.#load(this.#levels[0]);
     }
   }
 
-  /** Shows every arrangement, once it is known what the answer depends on: the states at hand, those bits of them, and the subject. */
+  /** After `findDependencies`: loads each arrangement, and passes its masks and subject. */
   each(visit: (masks: readonly Int32Array[], subject: S) => void): void {
     this.#visit = visit;
     try {
@@ -96,13 +109,13 @@ export class ArrangementSearch<S> {
   }
 
   #load({ states }: Arrangement<S>): void {
-    this.#question.at.forEach((at, part) => {
+    this.#query.at.forEach((at, part) => {
       if (at !== undefined) BOTH_STATES.set(states[part], at);
     });
   }
 
-  /** Gives ids the same label when swapping them changes nothing that the answer is known to depend on. */
-  #labelled(): true {
+  /** Gives two ids the same label if swapping them changes none of the known dependencies. */
+  #labelIds(): void {
     const { domainOf } = this.#swaps;
     for (let id = 0; id < domainOf.length; id++) {
       this.#labels[id] = id;
@@ -113,12 +126,11 @@ export class ArrangementSearch<S> {
         break;
       }
     }
-    return true;
   }
 
   #changesNothing(swap: Swap): boolean {
     const [{ states, masks, subject }] = this.#levels;
-    const swapped = this.#swapped(this.#levels[0], swap, 1);
+    const swapped = this.#applySwap(this.#levels[0], swap, 1);
     for (let part = 0; part < masks.length; part++) {
       for (let word = 0; word < this.#swaps.words; word++) {
         const mask = masks[part][word];
@@ -126,11 +138,11 @@ export class ArrangementSearch<S> {
         if (((swapped.states[part][word] ^ states[part][word]) & mask) !== 0) return false;
       }
     }
-    return this.#question.isSame(swapped.subject, subject);
+    return this.#query.isSame(swapped.subject, subject);
   }
 
-  /** The state with ids swapped, at that place among the levels. */
-  #swapped({ states, masks, subject }: Arrangement<S>, swap: Swap, at: number): Arrangement<S> {
+  /** Applies a swap to an arrangement, and stores the result at level `at`. */
+  #applySwap({ states, masks, subject }: Arrangement<S>, swap: Swap, at: number): Arrangement<S> {
     const level = (this.#levels[at] ??= {
       states: states.map(() => new Int32Array(this.#swaps.words)),
       masks: masks.map(() => new Int32Array(this.#swaps.words)),
@@ -141,14 +153,15 @@ export class ArrangementSearch<S> {
       swap.state(states[part], level.states[part]);
       swap.mask(masks[part], level.masks[part]);
     }
-    level.subject = this.#question.swapSubject(subject, swap);
+    level.subject = this.#query.swapSubject(subject, swap);
     return level;
   }
 
-  /** Tries all arrangements of the ids from this one on. True as soon as the answer depends on more than was known: all is tried again. */
+  /** Tries all arrangements of the ids from `id` on. Returns true on finding a new dependency. */
   #tryFrom(id: number): boolean {
     const { domainOf } = this.#swaps;
-    if (id === domainOf.length || (this.#visit === undefined && this.#isSettled(id))) return false;
+    if (id === domainOf.length || (this.#visit === undefined && this.#isRestIrrelevant(id)))
+      return false;
     for (let other = id; other < domainOf.length && domainOf[other] === domainOf[id]; other++) {
       if (this.#labels.indexOf(this.#labels[other], id) < other) continue;
       if (other === id ? this.#tryFrom(id + 1) : this.#trySwapped(id, other)) return true;
@@ -163,17 +176,17 @@ export class ArrangementSearch<S> {
     }
     const labels = this.#labels;
     const swap = this.#swaps.get(one, other);
-    this.#swapped(this.#levels[this.#stack.length], swap, this.#stack.length + 1);
+    this.#applySwap(this.#levels[this.#stack.length], swap, this.#stack.length + 1);
     this.#stack.push(swap);
     [labels[one], labels[other]] = [labels[other], labels[one]];
-    const isNew = this.#isNew() || this.#tryFrom(one + 1);
+    const isNew = this.#evaluateCurrent() || this.#tryFrom(one + 1);
     [labels[one], labels[other]] = [labels[other], labels[one]];
     this.#stack.pop();
     return isNew;
   }
 
-  /** Whether the answer is the same however the ids from this one on are arranged, since it hangs on nothing that this changes. */
-  #isSettled(id: number): boolean {
+  /** Whether no arrangement of the ids from `id` on can change anything that was read. */
+  #isRestIrrelevant(id: number): boolean {
     const { domainOf } = this.#swaps;
     for (let one = id; one + 1 < domainOf.length; one++)
       if (domainOf[one + 1] === domainOf[one] && !this.#isUntouched(this.#swaps.get(one, one + 1)))
@@ -181,66 +194,67 @@ export class ArrangementSearch<S> {
     return true;
   }
 
-  /** Whether swapping these ids changes nothing that was read of the arrangement at hand. */
+  /** Whether the swap leaves everything unchanged that was read in the current arrangement. */
   #isUntouched(swap: Swap): boolean {
     const at = this.#stack.length;
     const level = this.#levels[at];
-    let holdIds = 0;
+    let idBitsRead = 0;
     for (const { word, mask } of level.reads) {
       if ((mask & swap.moved[word]) !== 0) return false;
-      holdIds |= mask & this.#swaps.idBits[word];
+      idBitsRead |= mask & this.#swaps.idBits[word];
     }
-    if (holdIds === 0)
-      return this.#question.isSame(this.#question.swapSubject(level.subject, swap), level.subject);
-    const swapped = this.#swapped(level, swap, at + 1);
-    if (!this.#question.isSame(swapped.subject, level.subject)) return false;
-    // As a whole: in a sorted set a member that was not read may take the place of one that was.
-    return this.#wholeReads(level).every((masks, part) =>
+    if (idBitsRead === 0)
+      return this.#query.isSame(this.#query.swapSubject(level.subject, swap), level.subject);
+    const swapped = this.#applySwap(level, swap, at + 1);
+    if (!this.#query.isSame(swapped.subject, level.subject)) return false;
+    // Compare whole values: in a sorted set, an unread member may move into a slot that was read.
+    return this.#widenReads(level).every((masks, part) =>
       masks.every(
         (mask, word) => ((swapped.states[part][word] ^ level.states[part][word]) & mask) === 0,
       ),
     );
   }
 
-  #wholeReads({ states, reads }: Arrangement<S>): readonly Int32Array[] {
+  #widenReads({ states, reads }: Arrangement<S>): readonly Int32Array[] {
     const masks = states.map(() => new Int32Array(this.#swaps.words));
     for (const { part, word, mask } of reads) masks[part][word] |= mask;
     for (const mask of masks) this.#swaps.widenMask(mask);
     return masks;
   }
 
-  /** Asks about the arrangement at hand. True when the answer depends on more than was known. */
-  #isNew(): boolean {
+  /** Evaluates the current arrangement. Returns true if the answer has a new dependency. */
+  #evaluateCurrent(): boolean {
     const level = this.#levels[this.#stack.length];
     if (this.#visit !== undefined) {
       this.#load(level);
       this.#visit(level.masks, level.subject);
       return false;
     }
-    const { matches: isAlike, reads } = this.#ask(level);
-    if (!isAlike) throw this.#asymmetric();
-    level.reads = [...reads, ...this.#compared(level)];
+    const { matches, reads } = this.#evaluate(level);
+    if (!matches) throw this.#createError();
+    level.reads = [...reads, ...this.#listExpectedBits(level)];
     let isNew = false;
     for (const { part, word, mask } of reads)
-      if ((mask & ~level.masks[part][word]) !== 0 && this.#add(part, word, mask)) isNew = true;
+      if ((mask & ~level.masks[part][word]) !== 0 && this.#addDependency(part, word, mask))
+        isNew = true;
     return isNew;
   }
 
-  /** The bits that count of a state that is only compared with. */
-  #compared({ masks }: Arrangement<S>): readonly StateRead[] {
-    const part = this.#question.at.indexOf(undefined);
+  /** Returns the relevant bits of the `expected` state, if the query has one. */
+  #listExpectedBits({ masks }: Arrangement<S>): readonly StateRead[] {
+    const part = this.#query.at.indexOf(undefined);
     return part < 0
       ? []
       : [...masks[part]].flatMap((mask, word) => (mask === 0 ? [] : [{ part, word, mask }]));
   }
 
-  #ask(level: Arrangement<S>): SymmetryAnswer {
+  #evaluate(level: Arrangement<S>): SymmetryAnswer {
     this.#load(level);
-    return this.#question.evaluate(level.subject, level.states, level.masks);
+    return this.#query.evaluate(level.subject, level.states, level.masks);
   }
 
-  /** Adds bits that were read of the arrangement at hand, as bits of the states as they are. */
-  #add(part: number, word: number, mask: number): boolean {
+  /** Maps bits of the current arrangement back to the original states, and records them. */
+  #addDependency(part: number, word: number, mask: number): boolean {
     const [{ states, masks }] = this.#levels;
     let bits = new Int32Array(this.#swaps.words);
     bits[word] = mask;
@@ -252,22 +266,22 @@ export class ArrangementSearch<S> {
     }
     let isNew = false;
     bits.forEach((own, at) => {
-      const more = own & ~masks[part][at];
-      if (more === 0) return;
-      masks[part][at] |= more;
-      this.#found.push({
-        word: this.#question.at[part]! + at,
-        mask: more,
-        value: states[part][at] & more,
+      const added = own & ~masks[part][at];
+      if (added === 0) return;
+      masks[part][at] |= added;
+      this.#dependencies.push({
+        word: this.#query.at[part]! + at,
+        mask: added,
+        value: states[part][at] & added,
       });
       isNew = true;
     });
     return isNew;
   }
 
-  /** The first of the swaps that led here after which the answer was another one. */
-  #asymmetric(): Error {
-    const at = this.#stack.findIndex((_, i) => !this.#ask(this.#levels[i + 1]).matches);
-    return this.#question.createError(this.#stack[at].description, this.#levels[at].subject);
+  /** Creates the error for the first swap on the stack that changed the answer. */
+  #createError(): Error {
+    const at = this.#stack.findIndex((_, i) => !this.#evaluate(this.#levels[i + 1]).matches);
+    return this.#query.createError(this.#stack[at].description, this.#levels[at].subject);
   }
 }

@@ -1,3 +1,5 @@
+// Chooses how to compute the representative of a state. The generated sorting canonicalizer is
+// fast but suits only some layouts. The general one handles them all.
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { GeneralCanonicalizer } from "./general-canonicalizer.ts";
@@ -6,27 +8,27 @@ import { groupLeaves, type LeafGroup } from "./leaves.ts";
 import { MAX_PLANNED_WORDS, planAllPermutations } from "./permuter.ts";
 import { compileCanonicalizer, findColumns, type SortingPlan } from "./sorting-canonicalizer.ts";
 
-/** Puts the representative in a state's place: the same for all states of an orbit, and one of them. */
+/** Replaces a packed state, in place, with the one member of its orbit that represents it. */
 export type Canonicalizer = (words: Int32Array) => void;
 
-/** Beyond so many ids or words the code would be long, and beyond so many exchanges slow as well. */
+/** With more ids the generated code would be too long, and with more permutations too slow. */
 const MAX_SORTED_IDS = 12;
 const MAX_PERMUTATIONS = 24;
 
-/** One made for these states where that is quick, and else the one that takes all. */
+/** Returns the sorting canonicalizer if the layout allows it, and otherwise the general one. */
 export const createCanonicalizer = (
   layout: Layout,
   domains: readonly ScalarSchema[],
 ): Canonicalizer => {
   const symmetric = new SymmetricIds(domains);
-  const places = groupLeaves(layout, symmetric);
-  const parts = planSorting(layout, places, symmetric);
-  return parts === undefined
-    ? bindGeneralCanonicalizer(layout, places, symmetric)
-    : compileCanonicalizer(parts);
+  const groups = groupLeaves(layout, symmetric);
+  const plan = planSorting(layout, groups, symmetric);
+  return plan === undefined
+    ? bindGeneralCanonicalizer(layout, groups, symmetric)
+    : compileCanonicalizer(plan);
 };
 
-/** The one that takes all. */
+/** Returns the general canonicalizer, whatever the layout. */
 export const createGeneralCanonicalizer = (
   layout: Layout,
   domains: readonly ScalarSchema[],
@@ -37,38 +39,41 @@ export const createGeneralCanonicalizer = (
 
 const bindGeneralCanonicalizer = (
   layout: Layout,
-  places: readonly LeafGroup[],
+  groups: readonly LeafGroup[],
   symmetric: SymmetricIds,
 ): Canonicalizer => {
-  const canonical = new GeneralCanonicalizer(layout, places, symmetric);
-  return (words) => canonical.canonicalize(words);
+  const canonicalizer = new GeneralCanonicalizer(layout, groups, symmetric);
+  return (words) => canonicalizer.canonicalize(words);
 };
 
-/** Columns are sorted of the largest domain that allows it; all orders of the other ids must be few. */
+/**
+ * Plans to sort the largest domain that can be sorted, and to try all permutations of the others.
+ * Returns undefined if the state is too large or there are too many permutations.
+ */
 const planSorting = (
   { words }: Layout,
-  places: readonly LeafGroup[],
+  groups: readonly LeafGroup[],
   symmetric: SymmetricIds,
 ): SortingPlan | undefined => {
   if (words > MAX_PLANNED_WORDS) return undefined;
   const sortable = symmetric.domains
     .filter(({ values }) => values.length <= MAX_SORTED_IDS)
     .toSorted((one, other) => other.values.length - one.values.length)
-    .map((domain) => ({ domain, ...findColumns(places, symmetric, domain, true) }))
-    .find(({ isSortable: isAll }) => isAll);
+    .map((domain) => ({ domain, ...findColumns(groups, symmetric, domain, true) }))
+    .find(({ isSortable }) => isSortable);
   const others = symmetric.domains.filter((domain) => domain !== sortable?.domain);
-  if (others.reduce((ways, { values }) => ways * factorial(values.length), 1) > MAX_PERMUTATIONS)
+  if (others.reduce((count, { values }) => count * factorial(values.length), 1) > MAX_PERMUTATIONS)
     return undefined;
-  const told = others.map((domain, i) => ({
-    name: `e${i}_`,
+  const pruning = others.map((domain, i) => ({
+    name: `domain${i}Column`,
     first: symmetric.first(domain)!,
-    bits: findColumns(places, symmetric, domain, false).bits,
+    bits: findColumns(groups, symmetric, domain, false).bits,
   }));
   return {
     words,
     sorted: sortable?.bits ?? [],
-    permutations: planAllPermutations(places, symmetric, others),
-    pruning: told,
+    permutations: planAllPermutations(groups, symmetric, others),
+    pruning,
   };
 };
 

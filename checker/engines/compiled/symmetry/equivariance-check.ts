@@ -1,4 +1,6 @@
-// Whether a spec treats its symmetric ids alike: answers held against those for the same states with the ids in every other order.
+// Verifies during the search that the spec really is symmetric. Whenever the memo learns a new
+// result of a property, refinement mapping or action, this checks it under all permutations of the
+// ids (see arrangements.ts). Symmetry reduction would be unsound without that guarantee.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { createAsymmetricResultError } from "../../../model/symmetry/symmetry-check.ts";
@@ -37,11 +39,11 @@ const readMaskedBits = (masks: Int32Array, at: number): BitAccess[] =>
 const identity = <S>(subject: S): S => subject;
 const isSame = (one: unknown, other: unknown): boolean => one === other;
 
-/** What is said of a state with ids swapped; that it cannot be said there is another answer. */
-const compareAnswer = <T>(ask: () => CachedAnswer<T>, expected: T): SymmetryAnswer => {
+/** Evaluates a permuted state. An unexpected exception counts as a different answer. */
+const compareAnswer = <T>(evaluate: () => CachedAnswer<T>, expected: T): SymmetryAnswer => {
   try {
-    const { value: said, reads } = ask();
-    return { matches: said === expected, reads };
+    const { value: lookUp, reads } = evaluate();
+    return { matches: lookUp === expected, reads };
   } catch (error) {
     if (error instanceof SpecError) throw error;
     return { matches: false, reads: [] };
@@ -53,119 +55,122 @@ export class EquivarianceCheck implements Equivariance {
   readonly #swaps: Swaps;
   readonly #steps: SwappedSteps;
   readonly #actions: ActionEquivariance;
-  readonly #mirrors: readonly PackedRefinementSymmetry[];
-  /** What was not held against every order of the ids, since there are too many. */
+  readonly #refinements: readonly PackedRefinementSymmetry[];
+  /** The names that were not checked under all permutations, because there were too many. */
   readonly sampled = new Set<string>();
 
-  constructor(model: Model, swaps: Swaps, mirrors: readonly PackedRefinementSymmetry[]) {
+  constructor(model: Model, swaps: Swaps, refinements: readonly PackedRefinementSymmetry[]) {
     this.#spec = model.spec.name;
     this.#swaps = swaps;
-    this.#mirrors = mirrors;
+    this.#refinements = refinements;
     this.#steps = new SwappedSteps(model);
     this.#actions = new ActionEquivariance(model, swaps, this.#steps);
   }
 
-  #hold<S>(name: string, question: SymmetryQuery<S>): readonly BitAccess[] {
-    return this.#dependences(name, new ArrangementSearch(this.#swaps, question));
+  #check<S>(name: string, query: SymmetryQuery<S>): readonly BitAccess[] {
+    return this.#findDependencies(name, new ArrangementSearch(this.#swaps, query));
   }
 
-  #dependences<S>(name: string, arrangements: ArrangementSearch<S>): readonly BitAccess[] {
+  #findDependencies<S>(name: string, arrangements: ArrangementSearch<S>): readonly BitAccess[] {
     const reads = arrangements.findDependencies();
     if (!arrangements.isExact) this.sampled.add(name.replace(`${this.#spec}: `, ""));
     return reads;
   }
 
-  ofState(name: string, ask: () => TracedResult): () => TracedResult {
-    const known = new AnswerCache<boolean>(name, createReadMapper(0));
+  /** Wraps a predicate on states, so that each evaluation is also checked for symmetry. */
+  ofState(name: string, evaluate: () => TracedResult): () => TracedResult {
+    const cache = new AnswerCache<boolean>(name, createReadMapper(0));
     return () => {
-      const { value: result } = known.get(ask);
-      const reads = this.#hold(name, {
+      const { value: result } = cache.get(evaluate);
+      const reads = this.#check(name, {
         at: [0],
         subject: undefined,
         swapSubject: identity,
         isSame,
-        evaluate: () => compareAnswer(() => known.get(ask), result),
+        evaluate: () => compareAnswer(() => cache.get(evaluate), result),
         createError: (ids) => createAsymmetricResultError(name, ids),
       });
       return { result, reads };
     };
   }
 
+  /** Wraps a predicate on steps. Results are cached per step only if it reads the step. */
   ofStep(
     name: string,
-    ask: (step: StepLabel) => TracedStepResult,
+    evaluate: (step: StepLabel) => TracedStepResult,
   ): (step: StepLabel) => TracedStepResult {
-    const common = new AnswerCache<boolean>(name, toStepRead);
-    const bySteps = new Map<StepLabel, AnswerCache<boolean>>();
-    let isStepAsked = false;
-    const said = (step: StepLabel): CachedAnswer<boolean> => {
-      let known = common;
-      if (isStepAsked) {
-        known = bySteps.get(step) ?? new AnswerCache(name, toStepRead);
-        bySteps.set(step, known);
+    const sharedCache = new AnswerCache<boolean>(name, toStepRead);
+    const cachesByStep = new Map<StepLabel, AnswerCache<boolean>>();
+    let readsStep = false;
+    const lookUp = (step: StepLabel): CachedAnswer<boolean> => {
+      let cache = sharedCache;
+      if (readsStep) {
+        cache = cachesByStep.get(step) ?? new AnswerCache(name, toStepRead);
+        cachesByStep.set(step, cache);
       }
-      return known.get(() => {
-        const asked = ask(step);
-        isStepAsked ||= asked.readsStep;
-        return asked;
+      return cache.get(() => {
+        const traced = evaluate(step);
+        readsStep ||= traced.readsStep;
+        return traced;
       });
     };
-    /** Undefined when it turns out that it matters which step that is: all must then be asked again. */
-    const held = (step: StepLabel): TracedResult | undefined => {
-      const wasAsked = isStepAsked;
-      const { value: result } = said(step);
-      const reads = this.#hold<StepLabel>(name, {
+    /** Returns undefined if the predicate turns out to read the step. The check then restarts. */
+    const checkStep = (step: StepLabel): TracedResult | undefined => {
+      const didReadStep = readsStep;
+      const { value: result } = lookUp(step);
+      const reads = this.#check<StepLabel>(name, {
         at: [MAX_WORDS, 0],
         subject: step,
-        swapSubject: wasAsked ? (of, swap) => this.#steps.swap(of, swap) : identity,
+        swapSubject: didReadStep ? (subject, swap) => this.#steps.swap(subject, swap) : identity,
         isSame,
-        evaluate: (of) => {
-          if (of === STUTTER_STEP)
-            return { matches: said(of).value === result, reads: said(of).reads };
-          const found = compareAnswer(() => said(of), result);
-          return isStepAsked === wasAsked ? found : { matches: true, reads: [] };
+        evaluate: (subject) => {
+          if (subject === STUTTER_STEP)
+            return { matches: lookUp(subject).value === result, reads: lookUp(subject).reads };
+          const found = compareAnswer(() => lookUp(subject), result);
+          return readsStep === didReadStep ? found : { matches: true, reads: [] };
         },
         createError: (ids) => createAsymmetricResultError(name, ids),
       });
-      return isStepAsked === wasAsked ? { result, reads } : undefined;
+      return readsStep === didReadStep ? { result, reads } : undefined;
     };
-    return (given) => {
-      const step = given === STUTTER_STEP ? given : this.#steps.intern(given);
-      return { ...(held(step) ?? held(step)!), readsStep: isStepAsked };
+    return (original) => {
+      const step = original === STUTTER_STEP ? original : this.#steps.intern(original);
+      return { ...(checkStep(step) ?? checkStep(step)!), readsStep };
     };
   }
 
+  /** Wraps a refinement mapping. `onPermuted` also receives the result for each permuted state. */
   ofMapping(
     name: string,
     at: number,
-    ask: () => TracedResult<number>,
-    tell: (asked: TracedResult<number>) => void,
+    evaluate: () => TracedResult<number>,
+    onPermuted: (traced: TracedResult<number>) => void,
   ): () => TracedResult<number> {
-    const known = new AnswerCache<number>(name, createReadMapper(at));
+    const cache = new AnswerCache<number>(name, createReadMapper(at));
     const title = `${this.#spec}: the mapping of ${name}`;
-    const mirror = this.#mirrors.find((one) => one.name === name)!;
+    const refinement = this.#refinements.find((one) => one.name === name)!;
     return () => {
-      const { value: result } = known.get(ask);
-      const question: SymmetryQuery<number> = {
+      const { value: result } = cache.get(evaluate);
+      const query: SymmetryQuery<number> = {
         at: [at],
         subject: result,
-        swapSubject: (image, { permutation }) => mirror.permute(image, permutation),
+        swapSubject: (image, { permutation }) => refinement.permute(image, permutation),
         isSame,
-        evaluate: (image) => compareAnswer(() => known.get(ask), image),
+        evaluate: (image) => compareAnswer(() => cache.get(evaluate), image),
         createError: (ids) => createAsymmetricResultError(title, ids),
       };
-      const arrangements = new ArrangementSearch(this.#swaps, question);
-      const reads = this.#dependences(name, arrangements);
+      const arrangements = new ArrangementSearch(this.#swaps, query);
+      const reads = this.#findDependencies(name, arrangements);
       arrangements.each(([mask], image) =>
-        tell({ result: image, reads: readMaskedBits(mask, at) }),
+        onPermuted({ result: image, reads: readMaskedBits(mask, at) }),
       );
-      mirror.checkOrbit(result);
+      refinement.checkOrbit(result);
       return { result, reads };
     };
   }
 
-  readonly ofAction: Equivariance["ofAction"] = (root, recipes) => {
-    const { leaf, question, name } = this.#actions.buildQuery(root, recipes);
-    return { leaf, reads: this.#hold(name, question) };
+  readonly ofAction: Equivariance["ofAction"] = (instance, runner) => {
+    const { leaf, question: query, name } = this.#actions.buildQuery(instance, runner);
+    return { leaf, reads: this.#check(name, query) };
   };
 }

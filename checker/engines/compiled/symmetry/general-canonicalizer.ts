@@ -1,143 +1,151 @@
-// One state for all that differ in nothing but which of their symmetric ids is which.
+// Computes the representative of any state by canonical labeling, as graph isomorphism tools do.
 
 import type { Layout } from "../state/encoding/layout.ts";
 import { Facts } from "./facts.ts";
 import type { SymmetricIds } from "./id-values.ts";
 import { type LeafGroup, permuteLeaves } from "./leaves.ts";
 
-/** Ids in cells: those of one colour cannot be told apart. A colour is the number of ids in the cells before, so that colours are in order. */
+/**
+ * An ordered partition of the ids into cells that cannot be distinguished so far. An id's color is
+ * the number of ids in earlier cells.
+ */
 export class Coloring {
-  readonly #colours: Int32Array;
+  readonly #colors: Int32Array;
 
-  private constructor(colours: Int32Array) {
-    this.#colours = colours;
+  private constructor(colors: Int32Array) {
+    this.#colors = colors;
   }
 
-  /** The ids of each domain in a cell; those of a domain stand together. */
+  /** Starts with one cell per domain. The ids of a domain have consecutive numbers. */
   static byDomain(domainOf: Int32Array): Coloring {
     return new Coloring(domainOf.map((domain) => domainOf.indexOf(domain)));
   }
 
-  /** Tells ids apart by facts, until these tell no more. */
+  /** Splits cells by the facts about their ids, until no cell splits any further. */
   refine(facts: Facts): Coloring {
-    let colours = this.#colours;
-    const hashes = new Int32Array(colours.length);
-    for (let count = countCells(colours); count < colours.length; ) {
-      facts.recolor(colours, hashes);
-      const finer = splitCells(colours, hashes);
-      const now = countCells(finer);
-      if (now === count) break;
-      count = now;
-      colours = finer;
+    let colors = this.#colors;
+    const hashes = new Int32Array(colors.length);
+    for (let count = countCells(colors); count < colors.length; ) {
+      facts.recolor(colors, hashes);
+      const finer = splitCells(colors, hashes);
+      const newCount = countCells(finer);
+      if (newCount === count) break;
+      count = newCount;
+      colors = finer;
     }
-    return new Coloring(colours);
+    return new Coloring(colors);
   }
 
-  /** One id before the others of its cell. */
+  /** Moves one id into its own cell, ahead of the rest of its former cell. */
   individualize(chosen: number): Coloring {
-    const colour = this.#colours[chosen];
+    const color = this.#colors[chosen];
     return new Coloring(
-      this.#colours.map((own, id) => (own === colour && id !== chosen ? own + 1 : own)),
+      this.#colors.map((own, id) => (own === color && id !== chosen ? own + 1 : own)),
     );
   }
 
-  /** In the order of their colours. */
+  /** Returns the cells in order of color. */
   cells(): number[][] {
     const cells: number[][] = [];
-    this.#colours.forEach((colour, id) => {
-      (cells[colour] ??= []).push(id);
+    this.#colors.forEach((color, id) => {
+      (cells[color] ??= []).push(id);
     });
     return cells.filter((cell) => cell !== undefined);
   }
 }
 
-const countCells = (colours: Int32Array): number => new Set(colours).size;
+const countCells = (colors: Int32Array): number => new Set(colors).size;
 
-/** Colours in the order of the former ones, and of the hashes where those are the same. */
-const splitCells = (colours: Int32Array, hashes: Int32Array): Int32Array =>
-  colours.map((colour, id) => {
-    let before = colour;
-    for (let other = 0; other < colours.length; other++)
-      if (colours[other] === colour && hashes[other] < hashes[id]) before++;
+/** Splits each cell by the hashes of its ids, and keeps the order of the existing cells. */
+const splitCells = (colors: Int32Array, hashes: Int32Array): Int32Array =>
+  colors.map((color, id) => {
+    let before = color;
+    for (let other = 0; other < colors.length; other++)
+      if (colors[other] === color && hashes[other] < hashes[id]) before++;
     return before;
   });
 
 /**
- * Puts the representative in a state's place: the same for all states of an orbit, and one of them, so that no two orbits are
- * taken for one. Ids are told apart by what the state says of them, again and again until no more are (colour refinement); of
- * some that cannot be told apart each in turn is made to stand out, which tells others apart, and so on (individualisation;
- * Junttila and Kaski, "Engineering an efficient canonical labeling tool", ALENEX 2007, tell of both), unless exchanging them
- * changes nothing. Each way ends with ids in an order, by which they are renamed; the least words win.
+ * Maps all states of an orbit to the same member of that orbit, so distinct orbits stay distinct.
+ *
+ * Color refinement distinguishes ids by the facts about them. If some ids remain tied and swapping
+ * them changes the state, each is individualized in turn and the colors are refined again. Every
+ * branch ends with an order of the ids, by which they are renamed, and the smallest packed state
+ * wins. Junttila and Kaski describe both techniques in "Engineering an efficient canonical labeling
+ * tool", ALENEX 2007.
  */
 export class GeneralCanonicalizer {
   readonly #symmetric: SymmetricIds;
-  readonly #places: readonly LeafGroup[];
+  readonly #groups: readonly LeafGroup[];
   readonly #words: number;
   readonly #facts = new Facts();
   readonly #start: Coloring;
   readonly #images: Int32Array;
-  readonly #moved: Int32Array;
-  readonly #least: Int32Array;
+  readonly #permuted: Int32Array;
+  readonly #smallest: Int32Array;
   #isFirst = true;
 
-  constructor({ words }: Layout, places: readonly LeafGroup[], symmetric: SymmetricIds) {
+  constructor({ words }: Layout, groups: readonly LeafGroup[], symmetric: SymmetricIds) {
     this.#symmetric = symmetric;
-    this.#places = places;
+    this.#groups = groups;
     this.#words = words;
     this.#start = Coloring.byDomain(symmetric.domainOf);
     this.#images = new Int32Array(symmetric.count);
-    this.#moved = new Int32Array(words);
-    this.#least = new Int32Array(words);
+    this.#permuted = new Int32Array(words);
+    this.#smallest = new Int32Array(words);
   }
 
-  /** Changes the words of a state in place. */
-  canonicalize(W: Int32Array): void {
+  /** Replaces the packed state with its representative, in place. */
+  canonicalize(state: Int32Array): void {
     this.#facts.clear();
-    for (const { hash, leaves } of this.#places)
-      for (const { leaf, keys } of leaves) leaf.addFacts(W, this.#facts, hash, keys);
+    for (const { hash, leaves } of this.#groups)
+      for (const { leaf, keys } of leaves) leaf.addFacts(state, this.#facts, hash, keys);
     this.#isFirst = true;
-    this.#tryAll(W, this.#start.refine(this.#facts));
-    for (let word = 0; word < this.#words; word++) W[word] = this.#least[word];
+    this.#tryAll(state, this.#start.refine(this.#facts));
+    for (let word = 0; word < this.#words; word++) state[word] = this.#smallest[word];
   }
 
-  /** Which cell comes first must not depend on what ids are called, or another state of the orbit would be led elsewhere. */
-  #tryAll(W: Int32Array, colouring: Coloring): void {
-    const tie = colouring.cells().find((cell) => cell.length > 1 && !this.#isExchangeable(W, cell));
-    if (tie === undefined) this.#keepLeast(W, colouring);
-    else for (const id of tie) this.#tryAll(W, colouring.individualize(id).refine(this.#facts));
+  /** The choice of cell must not depend on the ids' names, or states of one orbit would diverge. */
+  #tryAll(state: Int32Array, coloring: Coloring): void {
+    const tie = coloring
+      .cells()
+      .find((cell) => cell.length > 1 && !this.#isInterchangeable(state, cell));
+    if (tie === undefined) this.#keepSmallest(state, coloring);
+    else for (const id of tie) this.#tryAll(state, coloring.individualize(id).refine(this.#facts));
   }
 
-  /** Whether exchanging any two ids of the cell leaves the state as it is. */
-  #isExchangeable(W: Int32Array, cell: readonly number[]): boolean {
+  /** Whether swapping any two ids of the cell leaves the state unchanged. */
+  #isInterchangeable(state: Int32Array, cell: readonly number[]): boolean {
     const images = this.#images;
     for (let id = 0; id < images.length; id++) images[id] = id;
     for (let i = 1; i < cell.length; i++) {
       const [one, other] = [cell[i - 1], cell[i]];
       [images[one], images[other]] = [other, one];
-      this.#move(W);
+      this.#permute(state);
       [images[one], images[other]] = [one, other];
       for (let word = 0; word < this.#words; word++)
-        if (this.#moved[word] !== W[word]) return false;
+        if (this.#permuted[word] !== state[word]) return false;
     }
     return true;
   }
 
-  /** The first id goes to the first place of its domain, and so on: the numbers of a domain's ids stand together. */
-  #keepLeast(W: Int32Array, colouring: Coloring): void {
-    let place = 0;
-    for (const cell of colouring.cells()) for (const id of cell) this.#images[id] = place++;
-    this.#move(W);
-    if (this.#isFirst || this.#isLess()) this.#least.set(this.#moved);
+  /** Renames the ids in order of color, and keeps the result if it is the smallest so far. */
+  #keepSmallest(state: Int32Array, coloring: Coloring): void {
+    let position = 0;
+    for (const cell of coloring.cells()) for (const id of cell) this.#images[id] = position++;
+    this.#permute(state);
+    if (this.#isFirst || this.#isLess()) this.#smallest.set(this.#permuted);
     this.#isFirst = false;
   }
 
   #isLess(): boolean {
     for (let word = 0; word < this.#words; word++)
-      if (this.#moved[word] !== this.#least[word]) return this.#moved[word] < this.#least[word];
+      if (this.#permuted[word] !== this.#smallest[word])
+        return this.#permuted[word] < this.#smallest[word];
     return false;
   }
 
-  #move(W: Int32Array): void {
-    permuteLeaves(this.#places, this.#symmetric, W, this.#images, this.#moved);
+  #permute(state: Int32Array): void {
+    permuteLeaves(this.#groups, this.#symmetric, state, this.#images, this.#permuted);
   }
 }

@@ -1,4 +1,7 @@
-// Values with ids in them: what they are but for their ids, and what they become when these are exchanged.
+// Numbers the symmetric ids, and analyzes the values that contain them.
+//
+// A rank is the number that encodes a value in a packed state. A permutation is given as `images`:
+// an array that holds the new number of each id.
 
 import { indexInDomain } from "../../../model/schema/domain-index.ts";
 import {
@@ -15,11 +18,11 @@ import { hashText } from "./hash.ts";
 // biome-ignore lint/suspicious/noExplicitAny: values are typed where specs are written.
 type Loose = any;
 
-/** The symmetric domains; their ids are numbered one after the other. */
+/** Numbers the ids of all symmetric domains consecutively. */
 export class SymmetricIds {
   readonly domains: readonly ScalarSchema[];
   readonly #first = new Map<ScalarSchema, number>();
-  /** Of each id, its domain. */
+  /** The index of each id's domain. */
   readonly domainOf: Int32Array;
 
   constructor(domains: readonly ScalarSchema[]) {
@@ -35,20 +38,19 @@ export class SymmetricIds {
   get count(): number {
     return this.domainOf.length;
   }
-  /** The number of the domain's first id; undefined of a domain that is not symmetric. */
+  /** Returns the number of the domain's first id, or undefined if the domain is not symmetric. */
   first(domain: ScalarSchema): number | undefined {
     return this.#first.get(domain);
   }
-  /** The place among all choices of ids, the last of them changing fastest, of the one that these ids become. */
+  /** Returns the index, in its `LeafGroup`, of the leaf that `keys` lead to after permuting. */
   leafIndex(keys: readonly number[], images: Int32Array): number {
-    let place = 0;
+    let index = 0;
     for (let i = 0; i < keys.length; i++) {
       const domain = this.domains[this.domainOf[keys[i]]];
-      place = place * domain.values.length + images[keys[i]] - this.#first.get(domain)!;
+      index = index * domain.values.length + images[keys[i]] - this.#first.get(domain)!;
     }
-    return place;
+    return index;
   }
-  /** Where each id goes, by number. */
   toImages(permutation: Permutation): Int32Array {
     return Int32Array.from(
       this.domains.flatMap((domain) => {
@@ -57,7 +59,6 @@ export class SymmetricIds {
       }),
     );
   }
-  /** Where each id goes, by number, as a permutation of each domain. */
   toPermutation(images: Int32Array): Permutation {
     return new Map(
       this.domains.map((domain) => {
@@ -68,25 +69,27 @@ export class SymmetricIds {
   }
 }
 
-/** A value: the ranks that stand for it, a hash of all but its ids, and these. */
+/** A value, split into its ids and everything else. */
 export interface IdValue {
   readonly ranks: readonly number[];
+  /** A hash of the value with its ids blanked out. */
   readonly shape: number;
   readonly ids: Int32Array;
-  /** As what each id stands in it; those of a subset in no order, all as one. */
+  /** The role of each id in the value. All members of a set share one role. */
   readonly roles: Int32Array;
-  /** What it becomes, by the ids that it then has. */
+  /** A cache of the permuted values, keyed by their ids. */
   readonly images: Map<number, IdValue>;
 }
 
-/** The values of one type, each known once it has been met. */
+/** Analyzes the values of one type on demand, and caches the results. */
 export class IdValues {
   readonly #schema: Schema;
   readonly #codec: Codec;
   readonly #symmetric: SymmetricIds;
-  readonly #known = new Map<string | number, IdValue>();
+  readonly #cache = new Map<string | number, IdValue>();
+  /** Whether a single rank encodes a value. */
   readonly isNarrow: boolean;
-  /** Whether any of them holds an id of a symmetric domain. */
+  /** Whether the type can contain an id of any symmetric domain. */
   readonly mentionsAny: boolean;
 
   constructor(schema: Schema, codec: Codec, symmetric: SymmetricIds) {
@@ -97,60 +100,62 @@ export class IdValues {
     this.mentionsAny = symmetric.domains.some((domain) => usesDomain(schema, domain));
   }
 
-  /** Whether any of them holds an id of this domain. */
+  /** Whether the type can contain an id of this domain. */
   holdsAny(domain: ScalarSchema): boolean {
     return usesDomain(this.#schema, domain);
   }
 
-  /** How many there are, of narrow ones. */
+  /** The number of values, if the type is narrow. */
   get size(): number | undefined {
     return this.isNarrow ? this.#codec.sizes[0] : undefined;
   }
 
-  /** The first of them, by rank. */
+  /** Returns the first `size` values of a narrow type, by rank. */
   all(size: number): readonly IdValue[] {
     return Array.from({ length: size }, (_, rank) => this.get([rank]));
   }
 
   get(ranks: readonly number[]): IdValue {
     const key = this.isNarrow ? ranks[0] : ranks.join();
-    return this.#known.get(key) ?? this.#meet(key, ranks);
+    return this.#cache.get(key) ?? this.#analyze(key, ranks);
   }
 
-  /** Of narrow values: the rank of one with its ids exchanged. */
+  /** Returns the rank of the permuted value. The type must be narrow. */
   imageRank(rank: number, images: Int32Array): number {
-    return this.image(this.#known.get(rank) ?? this.#meet(rank, [rank]), images).ranks[0];
+    return this.image(this.#cache.get(rank) ?? this.#analyze(rank, [rank]), images).ranks[0];
   }
 
-  #meet(key: string | number, ranks: readonly number[]): IdValue {
+  #analyze(key: string | number, ranks: readonly number[]): IdValue {
     const found: FoundIds = { ids: [], roles: [] };
     const text = formatShape(this.#schema, this.#codec.join(ranks, 0), this.#symmetric, found);
     const [ids, roles] = [Int32Array.from(found.ids), Int32Array.from(found.roles)];
     const value = { ranks: [...ranks], shape: hashText(text), ids, roles, images: new Map() };
-    this.#known.set(key, value);
+    this.#cache.set(key, value);
     return value;
   }
 
-  /** The value with its ids exchanged. */
+  /** Returns the value with its ids permuted. */
   image(value: IdValue, images: Int32Array): IdValue {
     const { ids } = value;
     if (ids.length === 0) return value;
     let key = 0;
     for (let i = 0; i < ids.length; i++) key = key * this.#symmetric.count + images[ids[i]];
-    return value.images.get(key) ?? this.#meetImage(key, value, images);
+    return value.images.get(key) ?? this.#computeImage(key, value, images);
   }
 
-  #meetImage(key: number, value: IdValue, images: Int32Array): IdValue {
-    const changed = permuteValue(
+  #computeImage(key: number, value: IdValue, images: Int32Array): IdValue {
+    const permuted = permuteValue(
       this.#schema,
       this.#codec.join(value.ranks, 0),
       this.#symmetric.toPermutation(images),
     );
     const ranks: number[] = [];
-    if (!this.#codec.split(changed, ranks, 0))
-      throw new Error("internal error: a value with its ids exchanged is none.");
+    if (!this.#codec.split(permuted, ranks, 0))
+      throw new Error(
+        "internal error: a permuted value is outside its type. Please report this bug.",
+      );
     const image = this.get(ranks);
-    // Beyond this many ids keys are no longer exact.
+    // With too many ids, the numeric key is no longer exact and cannot be used for caching.
     if (this.#symmetric.count ** value.ids.length < Number.MAX_SAFE_INTEGER)
       value.images.set(key, image);
     return image;
@@ -162,7 +167,7 @@ interface FoundIds {
   readonly roles: number[];
 }
 
-/** The value as a text without its ids, which are put into the lists. */
+/** Formats a value with `#` in place of each id, and appends the ids to `found`. */
 const formatShape = (
   schema: Schema,
   value: Loose,
@@ -180,7 +185,9 @@ const formatShape = (
     case "variants":
       return value.type + formatFieldsShape(schema.shapes[value.type], value, symmetric, found);
     default:
-      throw new Error(`internal error: a ${schema.kind} is no value.`);
+      throw new Error(
+        `internal error: a ${schema.kind} cannot be part of a value. Please report this bug.`,
+      );
   }
 };
 

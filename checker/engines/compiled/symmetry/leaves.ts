@@ -1,4 +1,6 @@
-// The parts of a state that hold values: what they say of which ids, and what they become when ids are exchanged.
+// Splits a state's layout into leaves: the values, lists and sets below all records and maps.
+// Leaves whose paths differ only in symmetric keys form a group. A permutation moves each leaf to
+// another leaf of its group, and renames the ids inside it.
 
 import type { NetworkSchema, ScalarSchema, Schema } from "../../../model/schema/schema.ts";
 import type { BitField } from "../state/encoding/bit-fields.ts";
@@ -9,16 +11,16 @@ import type { Facts } from "./facts.ts";
 import { hashText } from "./hash.ts";
 import { type IdValue, IdValues, type SymmetricIds } from "./id-values.ts";
 
-/** Where values stand; `keys` are the ids that lead there, by number. */
+/** A part of a packed state that holds values. `keys` are the symmetric ids on its path. */
 export interface StateLeaf {
   readonly values: IdValues;
-  /** Adds what it says. */
-  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void;
-  /** Writes what it holds, with ids exchanged, into another leaf of the same kind, whose bits are zeros. */
-  move(W: Int32Array, to: StateLeaf, into: Int32Array, images: Int32Array): void;
+  /** Adds the facts about the leaf's contents. */
+  addFacts(state: Int32Array, facts: Facts, groupHash: number, keys: readonly number[]): void;
+  /** Writes the permuted contents to leaf `to` of the state `into`, where its bits must be zero. */
+  move(state: Int32Array, to: StateLeaf, into: Int32Array, images: Int32Array): void;
 }
 
-/** All bits of a leaf, by number; leaves of one place have theirs in the same order. */
+/** Returns the numbers of a leaf's bits. All leaves of a group list them in the same order. */
 export const listLeafBits = (leaf: StateLeaf): number[] => {
   if (leaf instanceof BitsLeaf) return leaf.all().map((_, rank) => leaf.firstBit + rank);
   if (leaf instanceof ValueLeaf) return leaf.fields.flatMap(listFieldBits);
@@ -29,13 +31,13 @@ export const listLeafBits = (leaf: StateLeaf): number[] => {
 export const listFieldBits = ({ word, shift, width }: BitField): number[] =>
   Array.from({ length: width }, (_, i) => word * 32 + shift + i);
 
-const readRanks = (W: Int32Array, fields: readonly BitField[]): number[] =>
-  fields.map((field) => readField(W, field));
+const readRanks = (state: Int32Array, fields: readonly BitField[]): number[] =>
+  fields.map((field) => readField(state, field));
 const writeRanks = (into: Int32Array, fields: readonly BitField[], { ranks }: IdValue): void => {
   for (let i = 0; i < fields.length; i++) writeField(into, fields[i], ranks[i]);
 };
 
-/** One value. */
+/** A single value. */
 export class ValueLeaf implements StateLeaf {
   readonly fields: readonly BitField[];
   readonly values: IdValues;
@@ -45,19 +47,19 @@ export class ValueLeaf implements StateLeaf {
     this.values = values;
   }
 
-  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    facts.addValue(place, keys, this.values.get(readRanks(W, this.fields)), 0);
+  addFacts(state: Int32Array, facts: Facts, groupHash: number, keys: readonly number[]): void {
+    facts.addValue(groupHash, keys, this.values.get(readRanks(state, this.fields)), 0);
   }
-  move(W: Int32Array, to: ValueLeaf, into: Int32Array, images: Int32Array): void {
+  move(state: Int32Array, to: ValueLeaf, into: Int32Array, images: Int32Array): void {
     writeRanks(
       into,
       to.fields,
-      this.values.image(this.values.get(readRanks(W, this.fields)), images),
+      this.values.image(this.values.get(readRanks(state, this.fields)), images),
     );
   }
 }
 
-/** A list or a queue: so many values in an order, and zeros behind. */
+/** A list or queue: a length, the items in order, and zeros after them. */
 export class ListLeaf implements StateLeaf {
   readonly length: BitField;
   readonly items: readonly (readonly BitField[])[];
@@ -69,20 +71,20 @@ export class ListLeaf implements StateLeaf {
     this.values = values;
   }
 
-  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    const length = readField(W, this.length);
+  addFacts(state: Int32Array, facts: Facts, groupHash: number, keys: readonly number[]): void {
+    const length = readField(state, this.length);
     for (let i = 0; i < length; i++)
-      facts.addValue(place, keys, this.values.get(readRanks(W, this.items[i])), i);
-    facts.addNumber(place, keys, length);
+      facts.addValue(groupHash, keys, this.values.get(readRanks(state, this.items[i])), i);
+    facts.addNumber(groupHash, keys, length);
   }
-  move(W: Int32Array, to: ListLeaf, into: Int32Array, images: Int32Array): void {
-    const length = readField(W, this.length);
+  move(state: Int32Array, to: ListLeaf, into: Int32Array, images: Int32Array): void {
+    const length = readField(state, this.length);
     writeField(into, to.length, length);
     for (let i = 0; i < length; i++)
       writeRanks(
         into,
         to.items[i],
-        this.values.image(this.values.get(readRanks(W, this.items[i])), images),
+        this.values.image(this.values.get(readRanks(state, this.items[i])), images),
       );
   }
 }
@@ -100,25 +102,25 @@ export class BitsLeaf implements StateLeaf {
     this.values = values;
   }
 
-  /** Every possible member, by rank. */
+  /** Returns every possible member, by rank. */
   all(): readonly IdValue[] {
     return this.values.all(this.#size);
   }
 
-  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    this.#each(W, (value) => facts.addValue(place, keys, value, 0));
+  addFacts(state: Int32Array, facts: Facts, groupHash: number, keys: readonly number[]): void {
+    this.#each(state, (value) => facts.addValue(groupHash, keys, value, 0));
   }
-  move(W: Int32Array, to: BitsLeaf, into: Int32Array, images: Int32Array): void {
-    this.#each(W, (value) => {
+  move(state: Int32Array, to: BitsLeaf, into: Int32Array, images: Int32Array): void {
+    this.#each(state, (value) => {
       const bit = to.firstBit + this.values.image(value, images).ranks[0];
       into[bit >>> 5] |= 1 << (bit & 31);
     });
   }
 
-  #each(W: Int32Array, visit: (value: IdValue) => void): void {
+  #each(state: Int32Array, visit: (value: IdValue) => void): void {
     for (let rank = 0; rank < this.#size; ) {
       const bit = this.firstBit + rank;
-      const rest = W[bit >>> 5] >>> (bit & 31);
+      const rest = state[bit >>> 5] >>> (bit & 31);
       if (rest === 0) {
         rank += 32 - (bit & 31);
         continue;
@@ -131,31 +133,32 @@ export class BitsLeaf implements StateLeaf {
   }
 }
 
-/** A set or a bag as an ascending list of its members. */
+/** A set or bag, stored as a sorted list of slots. A slot holds rank + 1, so 0 means empty. */
 export class SlotsLeaf implements StateLeaf {
   readonly slots: readonly (readonly BitField[])[];
-  readonly #counted: boolean;
+  readonly #isBag: boolean;
   readonly values: IdValues;
   readonly #ranks: number[];
   readonly #copies: number[];
 
-  constructor(slots: readonly (readonly BitField[])[], counted: boolean, values: IdValues) {
+  constructor(slots: readonly (readonly BitField[])[], isBag: boolean, values: IdValues) {
     this.slots = slots;
-    this.#counted = counted;
+    this.#isBag = isBag;
     this.#ranks = slots.map(() => 0);
     this.#copies = slots.map(() => 0);
     this.values = values;
   }
 
-  addFacts(W: Int32Array, facts: Facts, place: number, keys: readonly number[]): void {
-    for (const [value, copies] of this.#members(W)) facts.addValue(place, keys, value, copies);
+  addFacts(state: Int32Array, facts: Facts, groupHash: number, keys: readonly number[]): void {
+    for (const [value, copies] of this.#members(state))
+      facts.addValue(groupHash, keys, value, copies);
   }
-  move(W: Int32Array, to: SlotsLeaf, into: Int32Array, images: Int32Array): void {
+  move(state: Int32Array, to: SlotsLeaf, into: Int32Array, images: Int32Array): void {
     if (this.values.isNarrow) {
-      this.#moveNarrow(W, to, into, images);
+      this.#moveNarrow(state, to, into, images);
       return;
     }
-    const moved = this.#members(W).map(
+    const moved = this.#members(state).map(
       ([value, copies]) => [this.values.image(value, images).ranks, copies] as const,
     );
     moved.sort(([one], [other]) => compareRows(one, other));
@@ -163,20 +166,20 @@ export class SlotsLeaf implements StateLeaf {
       const fields = to.slots[i];
       for (let part = 0; part < ranks.length; part++)
         writeField(into, fields[part], part === 0 ? ranks[0] + 1 : ranks[part]);
-      if (this.#counted) writeField(into, fields[ranks.length], copies);
+      if (this.#isBag) writeField(into, fields[ranks.length], copies);
     });
   }
 
-  /** The same where each member is one number, without making anything of it. */
-  #moveNarrow(W: Int32Array, to: SlotsLeaf, into: Int32Array, images: Int32Array): void {
+  /** The fast path for members of a single rank: an insertion sort that allocates nothing. */
+  #moveNarrow(state: Int32Array, to: SlotsLeaf, into: Int32Array, images: Int32Array): void {
     const { slots } = this;
     const [ranks, copies] = [this.#ranks, this.#copies];
     let count = 0;
     for (; count < slots.length; count++) {
-      const marked = readField(W, slots[count][0]);
-      if (marked === 0) break;
-      const rank = this.values.imageRank(marked - 1, images);
-      const times = this.#counted ? readField(W, slots[count][1]) : 0;
+      const slotValue = readField(state, slots[count][0]);
+      if (slotValue === 0) break;
+      const rank = this.values.imageRank(slotValue - 1, images);
+      const times = this.#isBag ? readField(state, slots[count][1]) : 0;
       let at = count;
       for (; at > 0 && ranks[at - 1] > rank; at--) {
         ranks[at] = ranks[at - 1];
@@ -187,17 +190,17 @@ export class SlotsLeaf implements StateLeaf {
     }
     for (let i = 0; i < count; i++) {
       writeField(into, to.slots[i][0], ranks[i] + 1);
-      if (this.#counted) writeField(into, to.slots[i][1], copies[i]);
+      if (this.#isBag) writeField(into, to.slots[i][1], copies[i]);
     }
   }
 
-  /** With the copies less one. */
-  #members(W: Int32Array): (readonly [IdValue, number])[] {
+  /** Returns each member with its number of copies minus one. */
+  #members(state: Int32Array): (readonly [IdValue, number])[] {
     const members: (readonly [IdValue, number])[] = [];
     for (const fields of this.slots) {
-      const row = readRanks(W, fields);
+      const row = readRanks(state, fields);
       if (row[0] === 0) break;
-      const copies = this.#counted ? row.pop()! : 0;
+      const copies = this.#isBag ? row.pop()! : 0;
       row[0]--;
       members.push([this.values.get(row), copies]);
     }
@@ -210,10 +213,9 @@ const compareRows = (one: readonly number[], other: readonly number[]): number =
   return 0;
 };
 
-// A layout as leaves, those together that differ only in the ids that lead to them.
-
-/** A place: one leaf for each choice of the ids that lead to it, the last of them changing fastest. */
+/** One leaf for each combination of symmetric keys on a path. The last key varies fastest. */
 export interface LeafGroup {
+  /** A hash of the path, with the symmetric keys blanked out. */
   readonly hash: number;
   readonly leaves: readonly { readonly leaf: StateLeaf; readonly keys: readonly number[] }[];
 }
@@ -223,24 +225,24 @@ interface NamedGroup {
   readonly leaves: readonly { readonly leaf: StateLeaf; readonly keys: readonly number[] }[];
 }
 
-/** All places of a layout. */
+/** Returns all leaves of a layout, in groups. */
 export const groupLeaves = (layout: Layout, symmetric: SymmetricIds): LeafGroup[] =>
   new LeafCollector(symmetric)
-    .of(layout.root, "")
+    .collect(layout.root, "")
     .map(({ path, leaves }) => ({ hash: hashText(path), leaves }));
 
-/** Writes a state with its ids exchanged. */
+/** Writes the permuted state to `into`. */
 export const permuteLeaves = (
-  places: readonly LeafGroup[],
+  groups: readonly LeafGroup[],
   symmetric: SymmetricIds,
-  W: Int32Array,
+  state: Int32Array,
   images: Int32Array,
   into: Int32Array,
 ): void => {
   into.fill(0);
-  for (const { leaves } of places) {
+  for (const { leaves } of groups) {
     for (const { leaf, keys } of leaves)
-      leaf.move(W, leaves[symmetric.leafIndex(keys, images)].leaf, into, images);
+      leaf.move(state, leaves[symmetric.leafIndex(keys, images)].leaf, into, images);
   }
 };
 
@@ -251,18 +253,18 @@ class LeafCollector {
     this.#symmetric = symmetric;
   }
 
-  of(place: PartLayout, path: string): NamedGroup[] {
-    switch (place.kind) {
+  collect(part: PartLayout, path: string): NamedGroup[] {
+    switch (part.kind) {
       case "record":
-        return place.fields.flatMap((field, i) => this.of(field, `${path}.${place.names[i]}`));
+        return part.fields.flatMap((field, i) => this.collect(field, `${path}.${part.names[i]}`));
       case "map":
-        return this.#byKey(place.keys, path, (i, inside) => this.of(place.items[i], inside));
+        return this.#byKey(part.keys, path, (i, inside) => this.collect(part.items[i], inside));
       case "value":
         return [
-          createGroup(path, new ValueLeaf(place.fields, this.#values(place.schema, place.codec))),
+          createGroup(path, new ValueLeaf(part.fields, this.#values(part.schema, part.codec))),
         ];
       case "array": {
-        const { schema, codec, length, items } = place;
+        const { schema, codec, length, items } = part;
         if (schema.kind === "list")
           return [createGroup(path, new ListLeaf(length!, items, this.#values(schema.of, codec)))];
         const values = this.#values(schema.values, codec);
@@ -274,24 +276,24 @@ class LeafCollector {
         return [
           createGroup(
             path,
-            new BitsLeaf(place.firstBit, place.size, this.#members(place.schema, place.codec)),
+            new BitsLeaf(part.firstBit, part.size, this.#members(part.schema, part.codec)),
           ),
         ];
       case "slots":
         return [
           createGroup(
             path,
-            new SlotsLeaf(place.slots, place.isBag, this.#members(place.schema, place.codec)),
+            new SlotsLeaf(part.slots, part.isBag, this.#members(part.schema, part.codec)),
           ),
         ];
       case "queues":
-        return this.#queues(place, path);
+        return this.#queues(part, path);
     }
   }
 
-  #queues({ schema, encoding: queued, queues }: QueuesLayout, path: string): NamedGroup[] {
+  #queues({ schema, encoding, queues }: QueuesLayout, path: string): NamedGroup[] {
     const between = schema.between!;
-    const values = this.#values(queued.schema, queued.codec);
+    const values = this.#values(encoding.schema, encoding.codec);
     return this.#byKey(between, path, (sender, inside) =>
       this.#byKey(between, inside, (receiver, within) => {
         const { length, items } = queues[sender * between.values.length + receiver];
@@ -300,19 +302,19 @@ class LeafCollector {
     );
   }
 
-  /** What lies under each key: together, where the keys are symmetric. */
+  /** Collects the groups below each key. If the keys are symmetric, matching groups are merged. */
   #byKey(
     keys: ScalarSchema,
     path: string,
-    under: (i: number, path: string) => NamedGroup[],
+    collectBelow: (i: number, path: string) => NamedGroup[],
   ): NamedGroup[] {
     const first = this.#symmetric.first(keys);
-    if (first === undefined) return keys.values.flatMap((_, i) => under(i, `${path}[${i}]`));
-    const all = keys.values.map((_, i) => under(i, `${path}[#]`));
-    return all[0].map(({ path: inside }, place) => ({
+    if (first === undefined) return keys.values.flatMap((_, i) => collectBelow(i, `${path}[${i}]`));
+    const all = keys.values.map((_, i) => collectBelow(i, `${path}[#]`));
+    return all[0].map(({ path: inside }, group) => ({
       path: inside,
       leaves: all.flatMap((found, i) =>
-        found[place].leaves.map(({ leaf, keys }) => ({ leaf, keys: [first + i, ...keys] })),
+        found[group].leaves.map(({ leaf, keys }) => ({ leaf, keys: [first + i, ...keys] })),
       ),
     }));
   }

@@ -1,3 +1,5 @@
+// Applies a permutation of ids to a packed state. A plan describes the permutation as bit moves
+// and table lookups. This file interprets plans, and sorting-canonicalizer.ts compiles them.
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import { listOrderings, type Permutation } from "../../../model/symmetry/permutation.ts";
 import type { BitField } from "../state/encoding/bit-fields.ts";
@@ -16,83 +18,81 @@ import {
   ValueLeaf,
 } from "./leaves.ts";
 
-// All ways to exchange the ids of some domains, each as what it does to a state's bits.
-
-/** A value with ids in it: its bits, and what each rank becomes. */
+/** A field that holds ids. It moves, and `ranks` gives the new rank for each old one. */
 export interface RenamedField {
   readonly from: BitField;
   readonly to: BitField;
   readonly ranks: readonly number[];
-  /** Of an element of a list: where the list's length stands, and how long it must be at least. */
+  /** For an item of a list: it exists only if the list's length is at least `atLeast`. */
   readonly where?: { readonly length: BitField; readonly atLeast: number };
 }
 
 export interface PermutationPlan {
-  /** Where each id goes, by number. */
+  /** The new number of each id. */
   readonly images: Int32Array;
-  /** Where bits go. */
+  /** The destination of each bit that is copied unchanged. */
   readonly bits: ReadonlyMap<number, number>;
   readonly renamed: readonly RenamedField[];
-  /** What cannot be told by bits, and is moved as a whole. */
+  /** Leaves that need the general `move`, such as sets that must be sorted again. */
   readonly moved: readonly { readonly from: StateLeaf; readonly to: StateLeaf }[];
 }
 
-/** Beyond so many ranks a table is large. */
+/** Types with more values are permuted by `move` instead of a lookup table. */
 const MAX_RANK_TABLE_SIZE = 4_096;
 
-/** Every permutation of these domains' ids, the one that changes nothing first. */
+/** Plans every permutation of these domains' ids, starting with the identity. */
 export const planAllPermutations = (
-  places: readonly LeafGroup[],
+  groups: readonly LeafGroup[],
   symmetric: SymmetricIds,
   domains: readonly ScalarSchema[],
 ): readonly PermutationPlan[] =>
-  listPermutations(symmetric, domains).map((images) => planPermutation(places, symmetric, images));
+  listPermutations(symmetric, domains).map((images) => planPermutation(groups, symmetric, images));
 
 const listPermutations = (
   symmetric: SymmetricIds,
   domains: readonly ScalarSchema[],
 ): Int32Array[] =>
   domains.reduce(
-    (ways, domain) => {
+    (permutations, domain) => {
       const first = symmetric.first(domain)!;
       const all = listOrderings(domain.values.map((_, i) => first + i));
-      const isIn = (id: number) => id >= first && id < first + domain.values.length;
-      return ways.flatMap((images) =>
-        all.map((order) => images.map((image, id) => (isIn(id) ? order[id - first] : image))),
+      const isInDomain = (id: number) => id >= first && id < first + domain.values.length;
+      return permutations.flatMap((images) =>
+        all.map((order) => images.map((image, id) => (isInDomain(id) ? order[id - first] : image))),
       );
     },
     [Int32Array.from(symmetric.domainOf, (_, id) => id)],
   );
 
-/** By number, where each id goes. */
+/** Plans the permutation that gives each id the number in `images`. */
 export const planPermutation = (
-  places: readonly LeafGroup[],
+  groups: readonly LeafGroup[],
   symmetric: SymmetricIds,
   images: Int32Array,
 ): PermutationPlan => {
   const bits = new Map<number, number>();
   const renamed: RenamedField[] = [];
   const moved: { from: StateLeaf; to: StateLeaf }[] = [];
-  const go = (from: readonly number[], to: readonly number[]) => {
+  const moveBits = (from: readonly number[], to: readonly number[]) => {
     from.forEach((bit, i) => {
       bits.set(bit, to[i]);
     });
   };
-  for (const { leaves } of places) {
+  for (const { leaves } of groups) {
     for (const { leaf, keys } of leaves) {
       const to = leaves[symmetric.leafIndex(keys, images)].leaf;
       if (leaf instanceof BitsLeaf)
-        go(
+        moveBits(
           listLeafBits(leaf),
           leaf
             .all()
             .map((value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0]),
         );
-      else if (!leaf.values.mentionsAny) go(listLeafBits(leaf), listLeafBits(to));
+      else if (!leaf.values.mentionsAny) moveBits(listLeafBits(leaf), listLeafBits(to));
       else if (fitsRankTable(leaf)) {
         renamed.push(...planRenamedFields(leaf, to as typeof leaf, images));
         if (leaf instanceof ListLeaf)
-          go(listFieldBits(leaf.length), listFieldBits((to as ListLeaf).length));
+          moveBits(listFieldBits(leaf.length), listFieldBits((to as ListLeaf).length));
       } else moved.push({ from: leaf, to });
     }
   }
@@ -113,29 +113,28 @@ const planRenamedFields = (
   const ranks = values.all(values.size!).map((value) => values.image(value, images).ranks[0]);
   if (leaf instanceof ValueLeaf)
     return [{ from: leaf.fields[0], to: (to as ValueLeaf).fields[0], ranks }];
-  const there = (to as ListLeaf).items;
+  const targetItems = (to as ListLeaf).items;
   return leaf.items.map(([from], i) => ({
     from,
-    to: there[i][0],
+    to: targetItems[i][0],
     ranks,
     where: { length: leaf.length, atLeast: i + 1 },
   }));
 };
 
+/** Larger states are permuted leaf by leaf, because their plans and code would be too long. */
 export const MAX_PLANNED_WORDS = 128;
 
-// The text of what moves bits: some of a word at a time.
-
-/** Some bits of one word that go to another, all by the same distance. */
+/** Bits that move from one word to another, all by the same distance. */
 export interface Shift {
   readonly from: number;
   readonly to: number;
   readonly mask: number;
-  /** To the left; to the right where it is negative. */
+  /** Positive for a left shift, and negative for a right shift. */
   readonly distance: number;
 }
 
-/** Where bits go, as shifts. */
+/** Combines moves of single bits into as few shifts as possible. */
 export const groupShifts = (moves: Iterable<readonly [from: number, to: number]>): Shift[] => {
   const shifts = new Map<string, Shift>();
   for (const [from, to] of moves) {
@@ -146,47 +145,48 @@ export const groupShifts = (moves: Iterable<readonly [from: number, to: number]>
   return [...shifts.values()];
 };
 
-/** Writes the words of a state with ids exchanged. */
+/** Writes the permuted form of the packed state `from` to `into`. */
 export type Permuter = (from: Int32Array, into: Int32Array) => void;
 
-/** By permutation, each made once. */
+/** Returns a function that creates the permuter of each permutation once. */
 export const createPermuterCache = (
   layout: Layout,
   domains: readonly ScalarSchema[],
 ): ((permutation: Permutation) => Permuter) => {
   const symmetric = new SymmetricIds(domains);
-  const places = groupLeaves(layout, symmetric);
-  const known = new Map<Permutation, Permuter>();
-  const by = (images: Int32Array): Permuter =>
+  const groups = groupLeaves(layout, symmetric);
+  const cache = new Map<Permutation, Permuter>();
+  const build = (images: Int32Array): Permuter =>
     layout.words > MAX_PLANNED_WORDS
-      ? (from, into) => permuteLeaves(places, symmetric, from, images, into)
-      : createPermuter(planPermutation(places, symmetric, images), layout.words);
+      ? (from, into) => permuteLeaves(groups, symmetric, from, images, into)
+      : createPermuter(planPermutation(groups, symmetric, images), layout.words);
   return (permutation) => {
-    const exchanger = known.get(permutation) ?? by(symmetric.toImages(permutation));
-    known.set(permutation, exchanger);
-    return exchanger;
+    const permuter = cache.get(permutation) ?? build(symmetric.toImages(permutation));
+    cache.set(permutation, permuter);
+    return permuter;
   };
 };
 
-/** No code is made of it: samples are few, and code that runs a few times costs more than it saves. */
+/** Interprets a plan. It runs on few samples, so generating code would cost more than it saves. */
 export const createPermuter = (
   { images, bits, renamed, moved }: PermutationPlan,
   words: number,
 ): Permuter => {
-  const going = [...bits].filter(([from, to]) => from !== to);
-  const kept = new Int32Array(words).fill(-1);
-  const arrive = (bit: number) => {
-    kept[bit >>> 5] &= ~(1 << (bit & 31));
+  const movingBits = [...bits].filter(([from, to]) => from !== to);
+  const fixedMask = new Int32Array(words).fill(-1);
+  const markOverwritten = (bit: number) => {
+    fixedMask[bit >>> 5] &= ~(1 << (bit & 31));
   };
-  for (const [, to] of going) arrive(to);
-  for (const { to } of renamed) listFieldBits(to).forEach(arrive);
-  for (const { to } of moved) listLeafBits(to).forEach(arrive);
-  const shifts = groupShifts(going);
+  for (const [, to] of movingBits) markOverwritten(to);
+  for (const { to } of renamed) listFieldBits(to).forEach(markOverwritten);
+  for (const { to } of moved) listLeafBits(to).forEach(markOverwritten);
+  const shifts = groupShifts(movingBits);
   return (from, into) => {
-    for (let word = 0; word < words; word++) into[word] = from[word] & kept[word];
+    for (let word = 0; word < words; word++) into[word] = from[word] & fixedMask[word];
     for (const shift of shifts) {
-      const some = from[shift.from] & shift.mask;
-      into[shift.to] |= shift.distance < 0 ? some >>> -shift.distance : some << shift.distance;
+      const selected = from[shift.from] & shift.mask;
+      into[shift.to] |=
+        shift.distance < 0 ? selected >>> -shift.distance : selected << shift.distance;
     }
     for (const { from: field, to, ranks, where } of renamed)
       if (field.width > 0 && (where === undefined || readRank(from, where.length) >= where.atLeast))

@@ -1,3 +1,5 @@
+// Checks that the abstract spec of a refinement, and the mapping to it, are symmetric too. An image
+// is an abstract state, identified by its number in the `AbstractSpec`.
 import type { Model } from "../../../model/definition/model.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Permutation } from "../../../model/symmetry/permutation.ts";
@@ -16,19 +18,20 @@ import { decode } from "../state/encoding/decode.ts";
 import { createPermuterCache, type Permuter } from "./permuter.ts";
 
 /**
- * A refined spec as the search sees it, in words: what its steps are is known, or will be asked. What is amiss is worded by the
- * reference engine, which is asked the same.
+ * Works on packed images, whose successors the search needs anyway. When it finds a problem, it
+ * repeats the check on plain states, which produces a better error message.
  */
 export class PackedRefinementSymmetry implements RefinementSymmetry {
   readonly name: string;
   readonly #abstraction: AbstractSpec;
   readonly #shared: SharedDomains;
-  readonly #exchanges: readonly IdSwap[];
-  readonly #exchangerOf: (permutation: Permutation) => Permuter;
-  readonly #exchanged: Int32Array;
-  readonly #held = new Set<number>();
-  readonly #known = new Map<Permutation, Map<number, number>>();
-  readonly #worded: () => PlainRefinementSymmetry;
+  readonly #swaps: readonly IdSwap[];
+  readonly #getPermuter: (permutation: Permutation) => Permuter;
+  readonly #scratch: Int32Array;
+  /** The images whose orbits have been checked. */
+  readonly #checked = new Set<number>();
+  readonly #cache = new Map<Permutation, Map<number, number>>();
+  readonly #createPlainCheck: () => PlainRefinementSymmetry;
 
   static all(model: Model): readonly PackedRefinementSymmetry[] {
     return RefinedStep.among(model.steps).map(
@@ -41,105 +44,109 @@ export class PackedRefinementSymmetry implements RefinementSymmetry {
     this.name = refinement.name;
     this.#abstraction = abstraction;
     this.#shared = new SharedDomains(model, refinement);
-    // One permutation of either spec's ids for both: what is made of it is made once.
-    this.#exchanges = listAdjacentSwaps(model.symmetric)
+    // Translate each swap to the abstract spec once, so that the caches can key on its identity.
+    this.#swaps = listAdjacentSwaps(model.symmetric)
       .map(({ permutation, description }) => ({
         permutation: this.#shared.toAbstract(permutation),
         description,
       }))
       .filter(({ permutation }) => permutation.size > 0);
-    this.#exchangerOf = createPermuterCache(layout, this.#shared.domains);
-    this.#exchanged = new Int32Array(layout.words);
-    this.#worded = () => new PlainRefinementSymmetry(model, refinement);
+    this.#getPermuter = createPermuterCache(layout, this.#shared.domains);
+    this.#scratch = new Int32Array(layout.words);
+    this.#createPlainCheck = () => new PlainRefinementSymmetry(model, refinement);
   }
 
   checkInitialStates(): void {
     const { initial } = this.#abstraction;
-    const isSymmetric = this.#exchanges.every(({ permutation }) =>
-      this.#areExchanged(initial, initial, permutation),
+    const isSymmetric = this.#swaps.every(({ permutation }) =>
+      this.#isPermutationOf(initial, initial, permutation),
     );
-    if (!isSymmetric) this.#worded().checkInitialStates();
+    if (!isSymmetric) this.#createPlainCheck().checkInitialStates();
   }
 
   checkState(state: PlainState): void {
-    this.checkOrbit(this.#imageOf(state));
+    this.checkOrbit(this.#mapState(state));
   }
 
-  /** Throws a SpecError when the other spec does not treat ids alike in the image, whichever is which there. */
+  /** Throws a SpecError unless the abstract spec is symmetric in every permutation of the image. */
   checkOrbit(image: number): void {
-    const next = [image];
-    for (let one = next.pop(); one !== undefined; one = next.pop()) {
-      if (this.#held.has(one)) continue;
-      this.#held.add(one);
-      for (const exchange of this.#exchanges) next.push(this.#exchangedAlike(one, exchange));
+    const pending = [image];
+    for (let current = pending.pop(); current !== undefined; current = pending.pop()) {
+      if (this.#checked.has(current)) continue;
+      this.#checked.add(current);
+      for (const swap of this.#swaps) pending.push(this.#checkSwap(current, swap));
     }
   }
 
-  /** The image with these ids exchanged, which must lead to the same images with these exchanged. */
-  #exchangedAlike(image: number, exchange: IdSwap): number {
+  /** Returns the swapped image, after checking that its successors are the swapped successors. */
+  #checkSwap(image: number, swap: IdSwap): number {
     const { layout, refinement } = this.#abstraction;
     try {
-      const other = this.#exchange(image, exchange.permutation);
+      const other = this.#permuteImage(image, swap.permutation);
       if (
-        this.#areExchanged(
+        this.#isPermutationOf(
           this.#abstraction.stepsOf(image),
           this.#abstraction.stepsOf(other),
-          exchange.permutation,
+          swap.permutation,
         )
       )
         return other;
       throw createAsymmetricResultError(
         `${refinement.of.spec.name}, as ${this.name},`,
-        exchange.description,
+        swap.description,
       );
     } catch (error) {
-      this.#worded().checkSwap(decode(layout.root, this.#abstraction.wordsOf(image)), exchange);
+      this.#createPlainCheck().checkSwap(
+        decode(layout.root, this.#abstraction.wordsOf(image)),
+        swap,
+      );
       throw error;
     }
   }
 
-  isMappingSymmetric(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean {
+  isMappingSymmetric(state: PlainState, permuted: PlainState, permutation: Permutation): boolean {
     return (
-      this.#exchange(this.#imageOf(state), this.#shared.toAbstract(permutation)) ===
-      this.#imageOf(exchanged)
+      this.#permuteImage(this.#mapState(state), this.#shared.toAbstract(permutation)) ===
+      this.#mapState(permuted)
     );
   }
 
-  #imageOf(state: PlainState): number {
+  #mapState(state: PlainState): number {
     try {
       return this.#abstraction.imageOf(state);
     } catch (error) {
-      this.#worded().mapState(state);
+      this.#createPlainCheck().mapState(state);
       throw error;
     }
   }
 
-  /** Whether these images with ids exchanged are those. */
-  #areExchanged(
-    these: ReadonlySet<number>,
-    those: ReadonlySet<number>,
+  /** Whether permuting the images in `originals` gives exactly those in `expected`. */
+  #isPermutationOf(
+    originals: ReadonlySet<number>,
+    expected: ReadonlySet<number>,
     permutation: Permutation,
   ): boolean {
-    if (these.size !== those.size) return false;
-    for (const image of these) if (!those.has(this.#exchange(image, permutation))) return false;
+    if (originals.size !== expected.size) return false;
+    for (const image of originals)
+      if (!expected.has(this.#permuteImage(image, permutation))) return false;
     return true;
   }
 
-  /** The image with ids exchanged, given a permutation of the other spec's. */
+  /** Permutes an image by a permutation of the concrete spec's ids. */
   permute(image: number, permutation: Permutation): number {
-    return this.#exchange(image, this.#shared.toAbstract(permutation));
+    return this.#permuteImage(image, this.#shared.toAbstract(permutation));
   }
 
-  #exchange(image: number, permutation: Permutation): number {
-    const known = this.#known.get(permutation) ?? new Map<number, number>();
-    this.#known.set(permutation, known);
-    const exchanged = known.get(image) ?? this.#exchangeWords(image, permutation);
-    known.set(image, exchanged);
-    return exchanged;
+  #permuteImage(image: number, permutation: Permutation): number {
+    const cache = this.#cache.get(permutation) ?? new Map<number, number>();
+    this.#cache.set(permutation, cache);
+    const permuted = cache.get(image) ?? this.#computePermutedImage(image, permutation);
+    cache.set(image, permuted);
+    return permuted;
   }
 
-  #exchangeWords(image: number, permutation: Permutation): number {
-    this.#exchangerOf(permutation)(this.#abstraction.wordsOf(image), this.#exchanged);
-    return this.#abstraction.numberOf(this.#exchanged);
+  #computePermutedImage(image: number, permutation: Permutation): number {
+    this.#getPermuter(permutation)(this.#abstraction.wordsOf(image), this.#scratch);
+    return this.#abstraction.numberOf(this.#scratch);
   }
 }

@@ -1,4 +1,9 @@
-// The text of a canonicaliser: of all ways to exchange ids those that put the columns in order, and of what they lead to the least.
+// Generates a fast canonicalizer for layouts in which the ids of one domain can simply be sorted.
+//
+// An id's column is the list of state bits that concern only that id, in the same order for every
+// id of the domain. If the columns hold all that the state says about these ids, then sorting the
+// columns canonicalizes that domain. For the other domains, the generated code tries each
+// permutation that puts their columns in order, sorts, and keeps the smallest result.
 
 import type { ScalarSchema } from "../../../model/schema/schema.ts";
 import type { BitField } from "../state/encoding/bit-fields.ts";
@@ -6,39 +11,37 @@ import type { SymmetricIds } from "./id-values.ts";
 import { BitsLeaf, type LeafGroup, listFieldBits, listLeafBits } from "./leaves.ts";
 import { groupShifts, type PermutationPlan, type Shift } from "./permuter.ts";
 
-// The bits of a state that are about one id alone, in the same order for all ids of a domain: its column.
-
 export interface Columns {
-  /** By id of the domain: the numbers of its bits. */
+  /** The bit numbers in the column of each id of the domain. */
   readonly bits: readonly (readonly number[])[];
-  /** Whether the state says nothing of its ids but what stands in their columns: then to sort these is to exchange them. */
+  /** Whether the columns hold everything about the ids, so that moving columns permutes the ids. */
   readonly isSortable: boolean;
 }
 
-/** The columns of a domain; `isAmid` tells whether what they hold may also depend on ids of other domains. */
+/** Finds a domain's columns. With `allowOtherIds`, they may also involve ids of other domains. */
 export const findColumns = (
-  places: readonly LeafGroup[],
+  groups: readonly LeafGroup[],
   symmetric: SymmetricIds,
   domain: ScalarSchema,
-  isAmid: boolean,
+  allowOtherIds: boolean,
 ): Columns => {
   const first = symmetric.first(domain)!;
   const isOwn = (id: number) => id >= first && id < first + domain.values.length;
   const bits = domain.values.map((): number[] => []);
-  let isAll = true;
-  /** The one id of the domain to which these lead, or which is among those that stand there. */
-  const ownerOf = (keys: readonly number[], ids: Iterable<number>): number | undefined => {
+  let isSortable = true;
+  /** Returns the only id of the domain that a value involves, whose column it belongs to. */
+  const findOwner = (keys: readonly number[], ids: Iterable<number>): number | undefined => {
     const all = [...keys, ...ids];
     const own = all.filter(isOwn);
-    if (own.length > 1) isAll = false;
-    return own.length === 1 && (isAmid || all.length === 1) ? own[0] : undefined;
+    if (own.length > 1) isSortable = false;
+    return own.length === 1 && (allowOtherIds || all.length === 1) ? own[0] : undefined;
   };
-  for (const { leaves } of places) {
+  for (const { leaves } of groups) {
     for (const { leaf, keys } of leaves) {
       if (leaf instanceof BitsLeaf) {
-        // The members of the other ids are found from those of the first.
+        // Derive the other ids' bits from those of the first id, so that the columns line up.
         for (const [rank, value] of leaf.all().entries()) {
-          const owner = ownerOf(keys, value.ids);
+          const owner = findOwner(keys, value.ids);
           if (owner === undefined) continue;
           if (keys.includes(owner)) bits[owner - first].push(leaf.firstBit + rank);
           else if (owner === first) {
@@ -49,16 +52,16 @@ export const findColumns = (
           }
         }
       } else {
-        if (leaf.values.holdsAny(domain)) isAll = false;
-        const owner = ownerOf(keys, []);
-        const isIts = isAmid ? !leaf.values.holdsAny(domain) : !leaf.values.mentionsAny;
-        if (owner !== undefined && isIts) bits[owner - first].push(...listLeafBits(leaf));
+        if (leaf.values.holdsAny(domain)) isSortable = false;
+        const owner = findOwner(keys, []);
+        const fitsColumn = allowOtherIds ? !leaf.values.holdsAny(domain) : !leaf.values.mentionsAny;
+        if (owner !== undefined && fitsColumn) bits[owner - first].push(...listLeafBits(leaf));
       }
     }
   }
-  // In the order of the first id's bits, so that those which lie side by side are read as one.
+  // Order the bits by their position in the first column, so that adjacent bits load together.
   const order = bits[0].map((_, i) => i).sort((one, other) => bits[0][one] - bits[0][other]);
-  return { bits: bits.map((own) => order.map((i) => own[i])), isSortable: isAll };
+  return { bits: bits.map((own) => order.map((i) => own[i])), isSortable };
 };
 
 const createTransposition = (symmetric: SymmetricIds, one: number, other: number): Int32Array => {
@@ -67,52 +70,50 @@ const createTransposition = (symmetric: SymmetricIds, one: number, other: number
   return images;
 };
 
-// The text of what exchanges ids in a state's words.
-
 const emitFieldRead = ({ word, shift, width }: BitField): string =>
-  `(W[${word}] >>> ${shift}) & ${2 ** width - 1}`;
+  `(state[${word}] >>> ${shift}) & ${2 ** width - 1}`;
 
-/** Writes into `M` the words in `W` with ids exchanged. */
+/** Emits statements that write the permuted form of `state` to `out`. */
 export const emitPermutation = (
   { bits, renamed, moved }: PermutationPlan,
   words: number,
   nth: number,
 ): string => {
-  const going = [...bits].filter(([from, to]) => from !== to);
-  const kept = new Array<number>(words).fill(-1);
-  const arriving = [
-    ...going.map(([, to]) => to),
+  const movingBits = [...bits].filter(([from, to]) => from !== to);
+  const fixedMasks = new Array<number>(words).fill(-1);
+  const overwritten = [
+    ...movingBits.map(([, to]) => to),
     ...renamed.flatMap(({ to }) => listFieldBits(to)),
     ...moved.flatMap(({ to }) => listLeafBits(to)),
   ];
-  for (const bit of arriving) kept[bit >>> 5] &= ~(1 << (bit & 31));
-  const shifts = groupShifts(going);
-  const lines = kept.map((mask, word) => {
-    const own = mask === -1 ? `W[${word}]` : `(W[${word}] & ${mask})`;
-    const coming = shifts.filter(({ to }) => to === word);
-    return `M[${word}] = ${own}${coming.length === 0 ? "" : ` | ${emitUnion(coming, (from) => `W[${from}]`)}`};`;
+  for (const bit of overwritten) fixedMasks[bit >>> 5] &= ~(1 << (bit & 31));
+  const shifts = groupShifts(movingBits);
+  const lines = fixedMasks.map((mask, word) => {
+    const own = mask === -1 ? `state[${word}]` : `(state[${word}] & ${mask})`;
+    const incoming = shifts.filter(({ to }) => to === word);
+    return `out[${word}] = ${own}${incoming.length === 0 ? "" : ` | ${emitUnion(incoming, (from) => `state[${from}]`)}`};`;
   });
   const renames = renamed.flatMap(({ from, to, where }, i) => {
     if (from.width === 0) return [];
-    const isThere =
+    const guard =
       where === undefined ? "" : `if ((${emitFieldRead(where.length)}) >= ${where.atLeast}) `;
     return [
-      `${isThere}M[${to.word}] |= RANKS[${nth}][${i}][${emitFieldRead(from)}] << ${to.shift};`,
+      `${guard}out[${to.word}] |= RANKS[${nth}][${i}][${emitFieldRead(from)}] << ${to.shift};`,
     ];
   });
   const moves = moved.map(
-    (_, i) => `MOVED[${nth}][${i}].from.move(W, MOVED[${nth}][${i}].to, M, IMAGES[${nth}]);`,
+    (_, i) => `MOVED[${nth}][${i}].from.move(state, MOVED[${nth}][${i}].to, out, IMAGES[${nth}]);`,
   );
   return [...lines, ...renames, ...moves].join("\n    ");
 };
 
-/** What the texts of these exchanges refer to. */
+/** Returns the values of `RANKS`, `MOVED` and `IMAGES`, which the generated code refers to. */
 export const collectBindings = (
-  exchanges: readonly PermutationPlan[],
+  permutations: readonly PermutationPlan[],
 ): readonly [ranks: unknown, moved: unknown, images: unknown] => [
-  exchanges.map(({ renamed }) => renamed.map(({ ranks }) => Int32Array.from(ranks))),
-  exchanges.map(({ moved }) => moved),
-  exchanges.map(({ images }) => images),
+  permutations.map(({ renamed }) => renamed.map(({ ranks }) => Int32Array.from(ranks))),
+  permutations.map(({ moved }) => moved),
+  permutations.map(({ images }) => images),
 ];
 
 export const emitShift = (source: string, { mask, distance }: Shift): string => {
@@ -126,13 +127,13 @@ export const emitUnion = (shifts: readonly Shift[], source: (from: number) => st
     ? "0"
     : shifts.map((shift) => emitShift(source(shift.from), shift)).join(" | ");
 
-/** By id of a domain, the numbers of the bits of its column. */
+/** The bit numbers in the column of each id of a domain. */
 type ColumnBits = readonly (readonly number[])[];
 
-/** Bits of a column in one number, few enough for its sign to play no part. */
+/** A column is split into parts of this many bits, so that each part is non-negative. */
 const COLUMN_BITS = 31;
 
-/** Pairs to be put in order, one after the other: Batcher's odd-even merge sort, for any number of items. */
+/** Returns the compare-and-swap pairs of Batcher's odd-even merge sort, for any number of items. */
 export const buildSortingNetwork = (items: number): (readonly [number, number])[] => {
   const pairs: [number, number][] = [];
   for (let p = 1; p < items; p *= 2)
@@ -144,23 +145,23 @@ export const buildSortingNetwork = (items: number): (readonly [number, number])[
   return pairs;
 };
 
-/** Loads the columns of the words in `from` into variables of their own. */
+/** Emits code that loads the columns of `from` into variables called `<name><id>_<part>`. */
 const emitLoad = (bits: ColumnBits, from: string, name: string): string =>
   bits
-    .flatMap((owned, id) =>
-      splitColumn(owned).map((part, i) => {
-        const shifts = groupShifts(part.map((bit, place) => [bit, place]));
+    .flatMap((column, id) =>
+      splitColumn(column).map((part, i) => {
+        const shifts = groupShifts(part.map((bit, position) => [bit, position]));
         return `let ${name}${id}_${i} = ${emitUnion(shifts, (word) => `${from}[${word}]`)};`;
       }),
     )
     .join("\n    ");
 
-const splitColumn = (owned: readonly number[]): (readonly number[])[] =>
-  Array.from({ length: Math.ceil(owned.length / COLUMN_BITS) }, (_, part) =>
-    owned.slice(part * COLUMN_BITS, (part + 1) * COLUMN_BITS),
+const splitColumn = (column: readonly number[]): (readonly number[])[] =>
+  Array.from({ length: Math.ceil(column.length / COLUMN_BITS) }, (_, part) =>
+    column.slice(part * COLUMN_BITS, (part + 1) * COLUMN_BITS),
   );
 
-/** Whether the one column is greater. */
+/** Emits a lexicographic test of whether column `one` is greater than column `other`. */
 const emitIsGreater = (
   name: string,
   parts: number,
@@ -174,98 +175,107 @@ const emitIsGreater = (
     : `${a} > ${b} || (${a} === ${b} && (${emitIsGreater(name, parts, one, other, part + 1)}))`;
 };
 
-/** Sorts the columns of the words in `X`. */
+/** Emits code that sorts the columns of `state` in place. */
 const emitSort = (bits: ColumnBits): string => {
   const parts = bits.length === 0 ? 0 : splitColumn(bits[0]).length;
   if (parts === 0) return "";
   const swap = (one: number, other: number) =>
     Array.from({ length: parts }, (_, part) => {
-      const [a, b] = [`c${one}_${part}`, `c${other}_${part}`];
-      return `t = ${a}; ${a} = ${b}; ${b} = t;`;
+      const [a, b] = [`column${one}_${part}`, `column${other}_${part}`];
+      return `temp = ${a}; ${a} = ${b}; ${b} = temp;`;
     }).join(" ");
   const sort = buildSortingNetwork(bits.length).map(
-    ([one, other]) => `if (${emitIsGreater("c", parts, one, other)}) { ${swap(one, other)} }`,
+    ([one, other]) => `if (${emitIsGreater("column", parts, one, other)}) { ${swap(one, other)} }`,
   );
-  return [emitLoad(bits, "X", "c"), "let t = 0;", ...sort, ...emitStore(bits)].join("\n    ");
+  return [emitLoad(bits, "state", "column"), "let temp = 0;", ...sort, ...emitStore(bits)].join(
+    "\n    ",
+  );
 };
 
+/** Emits code that writes the column variables back to `state`. */
 const emitStore = (bits: ColumnBits): string[] => {
   const words = new Map<number, { own: number; texts: string[] }>();
-  bits.forEach((owned, id) => {
-    splitColumn(owned).forEach((part, i) => {
-      for (const shift of groupShifts(part.map((bit, place) => [place, bit]))) {
+  bits.forEach((column, id) => {
+    splitColumn(column).forEach((part, i) => {
+      for (const shift of groupShifts(part.map((bit, position) => [position, bit]))) {
         const word = words.get(shift.to) ?? { own: 0, texts: [] };
-        word.texts.push(emitShift(`c${id}_${i}`, shift));
+        word.texts.push(emitShift(`column${id}_${i}`, shift));
         words.set(shift.to, word);
       }
       for (const bit of part) words.get(bit >>> 5)!.own |= 1 << (bit & 31);
     });
   });
   return [...words].map(
-    ([word, { own, texts }]) => `X[${word}] = (X[${word}] & ${~own}) | ${texts.join(" | ")};`,
+    ([word, { own, texts }]) =>
+      `state[${word}] = (state[${word}] & ${~own}) | ${texts.join(" | ")};`,
   );
 };
 
-/** Whether an exchange puts the columns of a domain in order, which are named after it. */
+/** Emits the conditions under which a permutation puts the columns of a domain in order. */
 const emitOrderTests = (
   { images }: PermutationPlan,
   { name, first, bits }: PruningColumns,
 ): string[] => {
   const parts = splitColumn(bits[0]).length;
   if (parts === 0) return [];
-  const at = bits.map((_, place) => images.indexOf(first + place) - first);
+  const at = bits.map((_, position) => images.indexOf(first + position) - first);
   return at.slice(1).map((id, i) => `!(${emitIsGreater(name, parts, at[i], id)})`);
 };
 
-/** The columns of ids that are exchanged: where they differ, they leave one order alone. */
+/** The columns of a domain that is not sorted. Permutations that disorder them are skipped. */
 export interface PruningColumns {
+  /** The prefix of their variables in the generated code. */
   readonly name: string;
   readonly first: number;
   readonly bits: ColumnBits;
 }
-/** What a canonicaliser is made of: the columns that are sorted, every exchange of the other ids, the first of which is none, and their columns. */
+
 export interface SortingPlan {
   readonly words: number;
+  /** The columns of the domain that is sorted. */
   readonly sorted: ColumnBits;
+  /** All permutations of the other domains, starting with the identity. */
   readonly permutations: readonly PermutationPlan[];
   readonly pruning: readonly PruningColumns[];
 }
 
-/** Puts the least of the states that exchanges lead to, the columns of each sorted, in a state's place. */
+/** Generates the canonicalizer for a plan. */
 export const compileCanonicalizer = ({
   words,
   sorted,
-  permutations: exchanges,
-  pruning: told,
-}: SortingPlan): ((W: Int32Array) => void) => {
-  const tries = exchanges.map((exchange, nth) => {
-    const conditions = told.flatMap((one) => emitOrderTests(exchange, one));
+  permutations,
+  pruning,
+}: SortingPlan): ((state: Int32Array) => void) => {
+  const attempts = permutations.map((permutation, nth) => {
+    const conditions = pruning.flatMap((one) => emitOrderTests(permutation, one));
     return `if (${conditions.join(" && ") || "true"}) {
-      exchange${nth}(W, M); sort(M);
-      if (L === undefined || isLess(M, L)) { const free = L ?? TWO; L = M; M = free; }
+      permute${nth}(state, candidate); sort(candidate);
+      if (smallest === undefined || isLess(candidate, smallest)) {
+        const free = smallest ?? secondBuffer; smallest = candidate; candidate = free;
+      }
     }`;
   });
-  const put =
-    exchanges.length === 1
-      ? "sort(W);"
-      : `let M = ONE, L;
-    ${told.map(({ bits, name }) => emitLoad(bits, "W", name)).join("\n    ")}
-    ${tries.join("\n    ")}
-    for (let i = 0; i < ${words}; i++) W[i] = L[i];`;
+  const body =
+    permutations.length === 1
+      ? "sort(state);"
+      : `let candidate = firstBuffer, smallest;
+    ${pruning.map(({ bits, name }) => emitLoad(bits, "state", name)).join("\n    ")}
+    ${attempts.join("\n    ")}
+    for (let i = 0; i < ${words}; i++) state[i] = smallest[i];`;
   const text = `"use strict";
-  const ONE = new Int32Array(${words}), TWO = new Int32Array(${words});
-  function sort(X) {
+  const firstBuffer = new Int32Array(${words}), secondBuffer = new Int32Array(${words});
+  function sort(state) {
     ${emitSort(sorted)}
   }
   function isLess(one, other) {
     for (let i = 0; i < ${words}; i++) if (one[i] !== other[i]) return one[i] < other[i];
     return false;
   }
-  ${exchanges.map((exchange, nth) => `function exchange${nth}(W, M) {\n    ${emitPermutation(exchange, words, nth)}\n  }`).join("\n  ")}
-  return (W) => {
-    ${put}
+  ${permutations.map((permutation, nth) => `function permute${nth}(state, out) {\n    ${emitPermutation(permutation, words, nth)}\n  }`).join("\n  ")}
+  return (state) => {
+    ${body}
   };`;
-  return new Function("RANKS", "MOVED", "IMAGES", text)(...collectBindings(exchanges)) as (
-    W: Int32Array,
+  return new Function("RANKS", "MOVED", "IMAGES", text)(...collectBindings(permutations)) as (
+    state: Int32Array,
   ) => void;
 };

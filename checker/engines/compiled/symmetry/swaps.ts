@@ -1,4 +1,4 @@
-// Two ids that are swapped, and what that does to a state's words and to masks of them.
+// Swaps (transpositions) of two symmetric ids, applied to packed states, bit masks and steps.
 
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { getParameterSchema } from "../../../model/definition/model.ts";
@@ -19,32 +19,32 @@ import { createPermuter, type Permuter } from "./permuter.ts";
 
 export interface Swap {
   readonly permutation: Permutation;
-  /** Which ids, for messages. */
+  /** Names the two ids, for error messages. */
   readonly description: string;
-  /** Writes the words of a state with the ids swapped. */
+  /** Applies the swap to a packed state. */
   readonly state: Permuter;
-  /** The same for a mask of such words, which must be whole. */
+  /** Applies the swap to a mask of state bits. Widen the mask with `widenMask` first. */
   readonly mask: Permuter;
-  /** The bits that go elsewhere. */
+  /** A mask of the bits that the swap moves. */
   readonly moved: Int32Array;
 }
 
-/** The swaps of any two ids of one domain. Ids go by number, over all symmetric domains. */
+/** Creates and caches the swaps of any two ids of one domain, numbered as in `SymmetricIds`. */
 export class Swaps {
   readonly domainOf: Int32Array;
   readonly words: number;
-  /** The bits of values that hold ids. */
+  /** A mask of all values that contain ids. */
   readonly idBits: Int32Array;
-  readonly #places: readonly LeafGroup[];
+  readonly #groups: readonly LeafGroup[];
   readonly #symmetric: SymmetricIds;
-  readonly #exchangerOf: (permutation: Permutation) => Permuter;
+  readonly #getPermuter: (permutation: Permutation) => Permuter;
   readonly #permutations = new Map<
     number,
     { readonly permutation: Permutation; readonly description: string }
   >();
   readonly #known = new Map<number, Swap>();
-  /** The bits of a value that holds ids belong together: by bit, the masks of all of them. */
-  readonly #together = new Map<
+  /** For each bit of a value that contains ids, the masks of that whole value. */
+  readonly #wholeValueMasks = new Map<
     number,
     readonly { readonly word: number; readonly mask: number }[]
   >();
@@ -52,39 +52,40 @@ export class Swaps {
   constructor(
     layout: Layout,
     domains: readonly ScalarSchema[],
-    exchangerOf: (permutation: Permutation) => Permuter,
+    getPermuter: (permutation: Permutation) => Permuter,
   ) {
     this.words = layout.words;
     this.idBits = new Int32Array(layout.words);
     this.#symmetric = new SymmetricIds(domains);
     this.domainOf = this.#symmetric.domainOf;
-    this.#places = groupLeaves(layout, this.#symmetric);
-    this.#exchangerOf = exchangerOf;
+    this.#groups = groupLeaves(layout, this.#symmetric);
+    this.#getPermuter = getPermuter;
     for (const { permutation, description } of listSwaps(domains)) {
       const moved = [...this.#symmetric.toImages(permutation)].flatMap((image, id) =>
         image === id ? [] : [id],
       );
       this.#permutations.set(this.#key(moved[0], moved[1]), { permutation, description });
     }
-    for (const { leaves } of this.#places) {
+    for (const { leaves } of this.#groups) {
       for (const { leaf } of leaves)
-        if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny) this.#join(listLeafBits(leaf));
+        if (!(leaf instanceof BitsLeaf) && leaf.values.mentionsAny)
+          this.#registerValue(listLeafBits(leaf));
     }
   }
 
-  #join(bits: readonly number[]): void {
+  #registerValue(bits: readonly number[]): void {
     const masks = new Map<number, number>();
     for (const bit of bits) masks.set(bit >>> 5, (masks.get(bit >>> 5) ?? 0) | (1 << (bit & 31)));
     const all = [...masks].map(([word, mask]) => ({ word, mask }));
     for (const { word, mask } of all) this.idBits[word] |= mask;
-    for (const bit of bits) this.#together.set(bit, all);
+    for (const bit of bits) this.#wholeValueMasks.set(bit, all);
   }
 
   #key(one: number, other: number): number {
     return one * this.domainOf.length + other;
   }
 
-  /** Of two ids of one domain, the lower one first. */
+  /** Returns the swap of two ids of the same domain. `one` must be the lower number. */
   get(one: number, other: number): Swap {
     const key = this.#key(one, other);
     const known = this.#known.get(key);
@@ -93,20 +94,20 @@ export class Swaps {
     const swap = {
       permutation,
       description,
-      state: this.#exchangerOf(permutation),
-      ...this.#bitsMovedBy(permutation),
+      state: this.#getPermuter(permutation),
+      ...this.#computeBitMoves(permutation),
     };
     this.#known.set(key, swap);
     return swap;
   }
 
-  #bitsMovedBy(permutation: Permutation): Pick<Swap, "mask" | "moved"> {
+  #computeBitMoves(permutation: Permutation): Pick<Swap, "mask" | "moved"> {
     const images = this.#symmetric.toImages(permutation);
     const bits = new Map<number, number>();
-    for (const { leaves } of this.#places) {
+    for (const { leaves } of this.#groups) {
       for (const { leaf, keys } of leaves) {
         const to = leaves[this.#symmetric.leafIndex(keys, images)].leaf;
-        const there =
+        const destinations =
           leaf instanceof BitsLeaf
             ? leaf
                 .all()
@@ -114,7 +115,7 @@ export class Swaps {
                   (value) => (to as BitsLeaf).firstBit + leaf.values.image(value, images).ranks[0],
                 )
             : listLeafBits(to);
-        listLeafBits(leaf).forEach((bit, i) => void bits.set(bit, there[i]));
+        listLeafBits(leaf).forEach((bit, i) => void bits.set(bit, destinations[i]));
       }
     }
     const moved = new Int32Array(this.words);
@@ -122,22 +123,22 @@ export class Swaps {
     return { mask: createPermuter({ images, bits, renamed: [], moved: [] }, this.words), moved };
   }
 
-  /** Adds to a mask the other bits of each value that holds ids and of which it has some. */
+  /** Extends a mask to all bits of each id-holding value that it touches, in place. */
   widenMask(mask: Int32Array): void {
-    if (this.#together.size === 0) return;
+    if (this.#wholeValueMasks.size === 0) return;
     for (let word = 0; word < mask.length; word++) {
       for (let rest = mask[word]; rest !== 0; rest &= rest - 1) {
-        const others = this.#together.get(word * 32 + 31 - Math.clz32(rest & -rest));
+        const others = this.#wholeValueMasks.get(word * 32 + 31 - Math.clz32(rest & -rest));
         for (const other of others ?? []) mask[other.word] |= other.mask;
       }
     }
   }
 }
 
-/** Steps with ids swapped in their arguments: one object for each, so that they can be compared. */
+/** Applies swaps to the arguments of steps. Steps are interned, so `===` compares them. */
 export class SwappedSteps {
   readonly #actions: ReadonlyMap<string, ModelAction>;
-  readonly #byText = new Map<string, StepLabel>();
+  readonly #byKey = new Map<string, StepLabel>();
   readonly #known = new WeakMap<StepLabel, StepLabel>();
   readonly #swapped = new WeakMap<StepLabel, Map<Swap, StepLabel>>();
 
@@ -145,24 +146,24 @@ export class SwappedSteps {
     this.#actions = new Map(actions.map((action) => [action.name, action]));
   }
 
-  /** The one object for this step. */
+  /** Returns the shared object for all steps that equal this one. */
   intern(step: StepLabel): StepLabel {
     const known = this.#known.get(step);
     if (known) return known;
-    const text = this.#text(step);
-    const first = this.#byText.get(text) ?? step;
-    this.#byText.set(text, first);
+    const key = this.#toKey(step);
+    const first = this.#byKey.get(key) ?? step;
+    this.#byKey.set(key, first);
     this.#known.set(step, first);
     return first;
   }
 
-  #text({ name, args }: StepLabel): string {
+  #toKey({ name, args }: StepLabel): string {
     const { parameters } = this.#actions.get(name)!;
-    const given = args as Arguments;
+    const values = args as Arguments;
     return [
       name,
       ...parameters.map(({ name, source }) =>
-        getPermutedValueKey(getParameterSchema(source), given[name], IDENTITY_PERMUTATION),
+        getPermutedValueKey(getParameterSchema(source), values[name], IDENTITY_PERMUTATION),
       ),
     ].join("|");
   }
@@ -170,8 +171,8 @@ export class SwappedSteps {
   swap(step: StepLabel, swap: Swap): StepLabel {
     const known = this.#swapped.get(step) ?? new Map<Swap, StepLabel>();
     this.#swapped.set(step, known);
-    const before = known.get(swap);
-    if (before) return before;
+    const cached = known.get(swap);
+    if (cached) return cached;
     const args = permuteArguments(
       this.#actions.get(step.name)!,
       step.args as Arguments,

@@ -1,3 +1,12 @@
+// Symmetry reduction for the compiled engine. States that differ only by a permutation of symmetric
+// ids form an orbit, and the search stores one representative of each orbit.
+//
+// - canonicalizer.ts computes the representative, with one of two algorithms.
+// - equivariance-check.ts verifies that the spec really is symmetric, using arrangements.ts,
+//   action-equivariance.ts and refinement-symmetry.ts.
+// - Both build on id-values.ts and leaves.ts, which locate the ids in a packed state, and on
+//   permuter.ts and swaps.ts, which permute them.
+// - This file connects them to the search, and turns a path of representatives into a real trace.
 import type { Arguments, Model } from "../../../model/definition/model.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
 import { createTransitionSystem } from "../../../model/semantics/transition-system.ts";
@@ -18,33 +27,34 @@ import { PackedRefinementSymmetry } from "./refinement-symmetry.ts";
 import { Swaps } from "./swaps.ts";
 
 /**
- * A run of the spec itself along these representatives: of the states of the next orbit the first that a step leads to; the
- * last step, given a step property, one that violates it. Throws a SpecError where there is none.
+ * Finds a real trace of the spec through the orbits of these representatives. It always takes
+ * the first step into the next orbit. If `violated` names a step property, the last step must
+ * violate it. Throws a SpecError if there is no such trace, which means the spec is not symmetric.
  */
 export const findConcreteTrace = (
   model: Model,
   layout: Layout,
-  canonical: Canonicalizer,
+  canonicalize: Canonicalizer,
   representatives: readonly Int32Array[],
   violated?: string,
 ): PlainState[] => {
   const words = new Int32Array(layout.words);
-  const isIn = (state: PlainState, representative: Int32Array): boolean => {
+  const isInOrbit = (state: PlainState, representative: Int32Array): boolean => {
     encode(layout.root, state, words, layout.words, "plain");
-    canonical(words);
+    canonicalize(words);
     return words.every((word, i) => word === representative[i]);
   };
   const { initial, successors } = createTransitionSystem(model);
-  const judge = new PropertyEvaluator({ ...model, refinements: [] });
-  const find = <T>(items: Iterable<T>, isWanted: (item: T) => boolean, property?: string): T => {
-    for (const item of items) if (isWanted(item)) return item;
+  const evaluator = new PropertyEvaluator({ ...model, refinements: [] });
+  const find = <T>(items: Iterable<T>, matches: (item: T) => boolean, property?: string): T => {
+    for (const item of items) if (matches(item)) return item;
     throw createAsymmetricTraceError(model, property);
   };
-  const run = [find(initial(), (state) => isIn(state, representatives[0]))];
+  const trace = [find(initial(), (state) => isInOrbit(state, representatives[0]))];
   for (let i = 1; i < representatives.length; i++) {
-    const before = run[i - 1];
-    const wanted = i === representatives.length - 1 ? violated : undefined;
-    const isWanted = ({
+    const before = trace[i - 1];
+    const mustViolate = i === representatives.length - 1 ? violated : undefined;
+    const matches = ({
       action,
       args,
       state,
@@ -55,73 +65,73 @@ export const findConcreteTrace = (
     }): boolean => {
       const step = { name: action, args };
       if (
-        !isIn(state, representatives[i]) ||
-        judge.findFailedAllow(before, state, step) !== undefined
+        !isInOrbit(state, representatives[i]) ||
+        evaluator.findFailedAllow(before, state, step) !== undefined
       )
         return false;
       return (
-        wanted === undefined ||
-        judge.checkStep(before, state, step).some(({ property }) => property === wanted)
+        mustViolate === undefined ||
+        evaluator.checkStep(before, state, step).some(({ property }) => property === mustViolate)
       );
     };
-    run.push(find(successors(before), isWanted, wanted).state);
+    trace.push(find(successors(before), matches, mustViolate).state);
   }
-  return run;
+  return trace;
 };
 
 /**
- * States with ids exchanged, told apart by their words. So what exchanging does to words is held against what it does to plain
- * values, too.
+ * Returns a function that computes a key for a permuted state from its packed form. The symmetry
+ * check therefore also tests that permuting packed states agrees with permuting plain ones.
  */
 export const createPackedKeyer = (
   { root, words }: Layout,
-  exchangerOf: (permutation: Permutation) => Permuter,
+  getPermuter: (permutation: Permutation) => Permuter,
 ): PermutedKeyFunction => {
-  const known = new WeakMap<PlainState, Int32Array>();
-  const exchanged = new Int32Array(words);
-  const wordsOf = (state: PlainState): Int32Array => {
-    const before = known.get(state);
+  const cache = new WeakMap<PlainState, Int32Array>();
+  const permuted = new Int32Array(words);
+  const pack = (state: PlainState): Int32Array => {
+    const before = cache.get(state);
     if (before) return before;
-    const made = new Int32Array(words);
-    encode(root, state, made, words, "plain");
-    known.set(state, made);
-    return made;
+    const packed = new Int32Array(words);
+    encode(root, state, packed, words, "plain");
+    cache.set(state, packed);
+    return packed;
   };
   return (state, permutation) => {
-    const own = wordsOf(state);
+    const own = pack(state);
     if (permutation === IDENTITY_PERMUTATION) return own.join();
-    exchangerOf(permutation)(own, exchanged);
-    return exchanged.join();
+    getPermuter(permutation)(own, permuted);
+    return permuted.join();
   };
 };
 
-/** Ever more states lie between two that are timed, and in the end so many; each is timed so many times. */
+/** The gap between two timed calls doubles, up to this many calls. */
 const MAX_TIMING_INTERVAL = 4_096;
 const TIMING_REPEATS = 8;
 
-/** Of 8 ids and more there are too many orders to hold every answer against all of them: then some states are compared as wholes. */
+/** This is 7!. With more permutations, symmetry is checked only on a sample of whole states. */
 const MAX_EXACT_PERMUTATIONS = 5_040;
 
 const countPermutations = ({ symmetric }: Model): number =>
   symmetric
     .flatMap(({ values }) => values.map((_, i) => i + 1))
-    .reduce((orders, more) => orders * more, 1);
+    .reduce((product, factor) => product * factor, 1);
 
-/** What a search up to symmetry needs: representatives, a check that the spec is symmetric, and runs of the spec itself. */
+/** Canonicalizes states, checks that the spec is symmetric, and reconstructs traces. */
 export class SymmetryReduction {
   readonly #model: Model;
   readonly #layout: Layout;
-  readonly #canonical: Canonicalizer;
+  readonly #canonicalizer: Canonicalizer;
   readonly #check: SymmetryCheck;
-  /** Holds all that is learnt against the same with ids swapped; undefined where there are too many orders of them. */
+  /** Checks every newly memoized result. Undefined if there are too many permutations. */
   readonly equivariance: EquivarianceCheck | undefined;
-  #puts = 0;
+  #calls = 0;
   #nextTimed = 1;
-  readonly #timed: Int32Array;
-  /** Milliseconds, of those that were timed. */
-  readonly #spent: number[] = [];
+  readonly #scratch: Int32Array;
+  /** The measured times of single calls, in milliseconds. */
+  readonly #timingsMs: number[] = [];
 
-  /** Undefined where no ids are symmetric, or it is not asked for. */
+  /** Returns undefined if the model has no symmetric ids, or symmetry is turned off. */
   static create(model: Model, layout: Layout): SymmetryReduction | undefined {
     return model.symmetric.length > 0 ? new SymmetryReduction(model, layout) : undefined;
   }
@@ -129,61 +139,68 @@ export class SymmetryReduction {
   private constructor(model: Model, layout: Layout) {
     this.#model = model;
     this.#layout = layout;
-    this.#canonical = createCanonicalizer(layout, model.symmetric);
-    this.#timed = new Int32Array(layout.words);
-    const exchangerOf = createPermuterCache(layout, model.symmetric);
-    const mirrors = PackedRefinementSymmetry.all(model);
-    this.#check = new SymmetryCheck(model, mirrors, createPackedKeyer(layout, exchangerOf));
+    this.#canonicalizer = createCanonicalizer(layout, model.symmetric);
+    this.#scratch = new Int32Array(layout.words);
+    const getPermuter = createPermuterCache(layout, model.symmetric);
+    const refinements = PackedRefinementSymmetry.all(model);
+    this.#check = new SymmetryCheck(model, refinements, createPackedKeyer(layout, getPermuter));
     this.#check.checkInitialStates();
     if (countPermutations(model) <= MAX_EXACT_PERMUTATIONS)
       this.equivariance = new EquivarianceCheck(
         model,
-        new Swaps(layout, model.symmetric, exchangerOf),
-        mirrors,
+        new Swaps(layout, model.symmetric, getPermuter),
+        refinements,
       );
   }
 
-  /** Puts the representative of a state in its place. */
+  /** Replaces a packed state with its representative, in place. */
   readonly canonicalize = (words: Int32Array): void => {
-    if (this.#puts++ === this.#nextTimed) this.#time(words);
-    this.#canonical(words);
+    if (this.#calls++ === this.#nextTimed) this.#time(words);
+    this.#canonicalizer(words);
   };
 
-  /** Several times, since the clock is coarse beside it. */
+  /** Repeats the call several times, because one call is too short for the clock. */
   #time(words: Int32Array): void {
     this.#nextTimed += Math.min(this.#nextTimed, MAX_TIMING_INTERVAL);
     const start = performance.now();
     for (let i = 0; i < TIMING_REPEATS; i++) {
-      this.#timed.set(words);
-      this.#canonical(this.#timed);
+      this.#scratch.set(words);
+      this.#canonicalizer(this.#scratch);
     }
-    this.#spent.push((performance.now() - start) / TIMING_REPEATS);
+    this.#timingsMs.push((performance.now() - start) / TIMING_REPEATS);
   }
 
-  /** What it takes to find a representative: the median of those that were timed. */
+  /** The median of the measured times to canonicalize one state. */
   get microseconds(): number {
     return (
-      1_000 * (this.#spent.toSorted((one, other) => one - other)[this.#spent.length >> 1] ?? 0)
+      1_000 *
+      (this.#timingsMs.toSorted((one, other) => one - other)[this.#timingsMs.length >> 1] ?? 0)
     );
   }
 
-  /** Has the reference engine exchange ids, too, in some of the states. */
+  /** Offers a state to the sampled symmetry check of the reference semantics. */
   check(state: PlainState, steps: readonly EnabledStep[]): void {
     this.#check.sampleState(state, steps);
   }
 
-  /** What the reference engine was asked for, with ids exchanged. */
+  /** The amount of work that the sampled check has done. */
   get compared(): SymmetryCheck["compared"] {
     return this.#check.compared;
   }
 
-  /** A run of the spec along states that need be no more than members of the orbits of its states. */
+  /** Returns a real trace that passes through the orbits of these states. */
   concretize(states: readonly Int32Array[], violated: string | undefined): PlainState[] {
     const representatives = states.map((words) => {
       const representative = words.slice();
-      this.#canonical(representative);
+      this.#canonicalizer(representative);
       return representative;
     });
-    return findConcreteTrace(this.#model, this.#layout, this.#canonical, representatives, violated);
+    return findConcreteTrace(
+      this.#model,
+      this.#layout,
+      this.#canonicalizer,
+      representatives,
+      violated,
+    );
   }
 }

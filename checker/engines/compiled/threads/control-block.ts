@@ -1,64 +1,79 @@
-// How threads that share a board wait for one another. Only what is read here is read atomically: it orders all else.
+// The shared memory, apart from the state table, through which threads coordinate during a window
+// (see window-scheduler.ts). The main thread announces a phase and the workers report when they
+// are done. Those atomic operations also order the plain reads and writes of the other fields.
 import type { Candidates } from "../kernel/window-kernel.ts";
 
-// What the threads of a search share in a window, beside the state table: who does what, and what came of it.
-
-/** What all threads do at a time. */
+/**
+ * The phases that all threads run together.
+ * - expand: compute the successors (candidates) of the window's chunks.
+ * - probe: expand the same few states, to check that all threads agree.
+ * - claim: enter the candidates into the index, each thread in its own regions.
+ * - store: append the new states to the table, and check their properties.
+ * - reindex: fill an index that has just grown.
+ * - end: leave the search.
+ */
 export const PHASES = ["expand", "probe", "claim", "store", "reindex", "end"] as const;
 export type Phase = (typeof PHASES)[number];
 
-/** Places in `control`. */
+/** Indexes into `ControlBlock.control`. */
 export const CONTROL = {
-  /** Counts the duties that were given out. */
+  /** Increases with each phase that is announced. */
   sequence: 0,
   phase: 1,
-  /** Threads beside the first that are through with their duty. */
+  /** The number of workers that have finished the current phase. */
   done: 2,
-  /** Threads beside the first that are waiting for their first duty. */
+  /** The number of workers that wait for their first phase. */
   ready: 3,
   /** Counts how often the state table was replaced by a larger one. */
   memory: 4,
-  /** The next chunk to be taken. */
+  /** The next chunk that no thread has taken. */
   cursor: 5,
-  /** The first chunk in which something unusual was met. */
+  /** The first chunk with an event (see event-monitor.ts), or whose candidates did not fit. */
   firstEvent: 6,
-  /** The window: states from here on, before there, in so many chunks; of which so many are still to be dealt with. */
+  /** The window holds the states `from` up to `to`, divided into `chunks` chunks. */
   from: 7,
   to: 8,
   chunks: 9,
+  /** The current phase covers the chunks before this one. */
   activeChunks: 10,
-  /** States stored before the window. */
+  /** The number of states that were stored before the window. */
   stored: 11,
-  /** Threads whose part of the index found no room. */
+  /** The number of threads that ran out of space in the index during the claim phase. */
   overflows: 12,
-  /** Counts the windows; and the first since which each became part of the search as a whole. */
+  /** The number of the current window. */
   window: 13,
+  /** All windows from this one on were committed in full, so states seen in them are stored. */
   validSince: 14,
-  /** The chunks that the first thread stored during the survey, the states that there are with them, and how many there may be. */
+  /** The number of chunks that the main thread stored early, during the expand phase. */
   earlyChunks: 15,
+  /** The number of stored states including those chunks, and the limit on that number. */
   storedEarly: 16,
   maxEarly: 17,
-  /** The length of a region before the index grew. That of the whole may not fit here. */
+  /** The length of one region before the index grew. The total length may not fit in 32 bits. */
   oldRegionLength: 18,
 } as const;
 
-/** Numbers of a row in `chunks`: where its candidates begin and end, where its new states are stored, and the window that surveyed it. */
+/**
+ * Offsets in a row of `ControlBlock.chunks`: the chunk's range of candidates, the index of its
+ * first new state, and the window in which it was expanded.
+ */
 export const CHUNK = { begin: 0, end: 1, base: 2, window: 3, rowLength: 4 } as const;
 
-/** States of a window that all threads expand, to be compared. */
+/** The number of states per window that all threads expand in order to compare the results. */
 export const PROBES_PER_WINDOW = 3;
 
-/** What the board is made for. */
+/** The sizes from which a control block is allocated. */
 export interface BlockDimensions {
   readonly threads: number;
   readonly statesPerChunk: number;
   readonly maxChunks: number;
-  /** Of a state. */
+  /** The number of words in a packed state. */
   readonly words: number;
-  /** Candidates that each thread has room for. */
+  /** The number of candidates that each thread can hold. */
   readonly candidates: number;
-  /** Counts kept of a chunk, and flags of a thread; and how many witnesses there are. */
+  /** The number of counters per chunk. */
   readonly counts: number;
+  /** The number of coverage flags per thread. */
   readonly flags: number;
   readonly witnesses: number;
 }
@@ -67,12 +82,12 @@ export interface ControlBlock {
   readonly dimensions: BlockDimensions;
   readonly control: Int32Array;
   readonly chunks: Int32Array;
-  /** By chunk, what the kernel counts. */
+  /** The kernel's counters, kept per chunk so that those of discarded chunks can be ignored. */
   readonly counts: Float64Array;
-  /** By thread, what the kernel notes once and for all. */
+  /** The kernel's coverage flags, per thread. A flag is never cleared once it is set. */
   readonly flags: Uint8Array;
   readonly witnessed: Uint8Array;
-  /** By thread, what came of the states that all expand. */
+  /** The probe digests of each thread. */
   readonly probes: Int32Array;
   readonly candidates: Candidates;
 }
@@ -80,17 +95,17 @@ export interface ControlBlock {
 const allocateInts = (length: number) => new Int32Array(new SharedArrayBuffer(length * 4));
 const allocateBytes = (length: number) => new Uint8Array(new SharedArrayBuffer(length));
 
-export const createControlBlock = (extent: BlockDimensions): ControlBlock => {
-  const { threads, maxChunks: mostChunks, words, counts, flags, witnesses } = extent;
-  const candidates = threads * extent.candidates;
+export const createControlBlock = (dimensions: BlockDimensions): ControlBlock => {
+  const { threads, maxChunks, words, counts, flags, witnesses } = dimensions;
+  const candidates = threads * dimensions.candidates;
   const control = allocateInts(Object.keys(CONTROL).length);
-  // What the search has met before the first window is stored.
+  // All states seen before the first window are stored.
   control[CONTROL.window] = control[CONTROL.validSince] = 1;
   return {
-    dimensions: extent,
+    dimensions,
     control,
-    chunks: allocateInts(mostChunks * CHUNK.rowLength),
-    counts: new Float64Array(new SharedArrayBuffer(mostChunks * counts * 8)),
+    chunks: allocateInts(maxChunks * CHUNK.rowLength),
+    counts: new Float64Array(new SharedArrayBuffer(maxChunks * counts * 8)),
     flags: allocateBytes(threads * flags),
     witnessed: allocateBytes(witnesses),
     probes: allocateInts(threads * PROBES_PER_WINDOW),
@@ -98,15 +113,15 @@ export const createControlBlock = (extent: BlockDimensions): ControlBlock => {
       words: allocateInts(candidates * words),
       hashes: allocateInts(candidates),
       parents: allocateInts(candidates),
-      // One thread may win more than another.
+      // One thread may claim more than its share of the candidates.
       won: allocateInts(2 * candidates),
       slots: allocateInts(2 * candidates),
-      wonBefore: allocateInts((mostChunks + 1) * threads),
+      wonBefore: allocateInts((maxChunks + 1) * threads),
     },
   };
 };
 
-/** How many of a chunk's candidates are new states. */
+/** Returns how many of a chunk's candidates are new states. */
 export const countNewStates = (
   { dimensions: { threads }, candidates: { wonBefore } }: ControlBlock,
   chunk: number,
@@ -119,67 +134,67 @@ export const countNewStates = (
 
 export const controlBlockBytes = ({
   threads,
-  maxChunks: mostChunks,
+  maxChunks,
   words,
   candidates,
   counts,
 }: BlockDimensions): number =>
   threads * candidates * (words + 6) * 4 +
-  mostChunks * (counts * 8 + (threads + CHUNK.rowLength) * 4);
+  maxChunks * (counts * 8 + (threads + CHUNK.rowLength) * 4);
 
 const MAX_CANDIDATE_BYTES = 32 * 2 ** 20;
 
-/** Room for candidates: so many at most, or fewer where a state is wide. */
-export const candidateCapacity = (words: number, most: number): number =>
-  Math.min(most, Math.floor(MAX_CANDIDATE_BYTES / ((words + 6) * 4)));
+/** Returns how many candidates a thread can hold: `max`, or fewer if states are large. */
+export const candidateCapacity = (words: number, max: number): number =>
+  Math.min(max, Math.floor(MAX_CANDIDATE_BYTES / ((words + 6) * 4)));
 
-/** Looks before a thread goes to sleep: some tens of microseconds, about what it takes to wake it. */
+/** Spins before a thread sleeps. They take tens of microseconds, about as long as a wake-up. */
 const SPIN_COUNT = 4_000;
 
-/** Gives out a duty to the other threads. */
-export const announcePhase = ({ control }: ControlBlock, duty: Phase): void => {
-  control[CONTROL.phase] = PHASES.indexOf(duty);
+/** Tells the workers to start a phase. */
+export const announcePhase = ({ control }: ControlBlock, phase: Phase): void => {
+  control[CONTROL.phase] = PHASES.indexOf(phase);
   Atomics.store(control, CONTROL.done, 0);
   Atomics.add(control, CONTROL.sequence, 1);
   Atomics.notify(control, CONTROL.sequence);
 };
 
-/** Waits for the duty of the turn after this one, or until that time. */
+/** Waits for the phase after number `sequence`. Returns undefined if the deadline passes. */
 export const waitForNextPhase = (
   { control }: ControlBlock,
   sequence: number,
-  until = Number.POSITIVE_INFINITY,
+  deadline = Number.POSITIVE_INFINITY,
 ): Phase | undefined => {
-  for (let look = 0; look < SPIN_COUNT; look++)
-    if (Atomics.load(control, CONTROL.sequence) !== turn) return PHASES[control[CONTROL.phase]];
-  while (Atomics.load(control, CONTROL.sequence) === turn)
-    if (Atomics.wait(control, CONTROL.sequence, turn, until - performance.now()) === "timed-out")
+  for (let spin = 0; spin < SPIN_COUNT; spin++)
+    if (Atomics.load(control, CONTROL.sequence) !== sequence) return PHASES[control[CONTROL.phase]];
+  while (Atomics.load(control, CONTROL.sequence) === sequence)
+    if (Atomics.wait(control, CONTROL.sequence, sequence, deadline - performance.now()) === "timed-out")
       return undefined;
   return PHASES[control[CONTROL.phase]];
 };
 
-/** Says that this thread is through with its duty. */
+/** Tells the main thread that this worker has finished the phase. */
 export const reportPhaseDone = ({ control }: ControlBlock): void => {
   Atomics.add(control, CONTROL.done, 1);
   Atomics.notify(control, CONTROL.done);
 };
 
-/** Waits until all are through, or until that time. */
+/** Waits until all workers have finished the phase. Returns false if the deadline passes. */
 export const waitForWorkers = (
-  { control, dimensions: extent }: ControlBlock,
-  until: number,
+  { control, dimensions }: ControlBlock,
+  deadline: number,
 ): boolean => {
-  const others = extent.threads - 1;
-  for (let look = 0; look < SPIN_COUNT; look++)
-    if (Atomics.load(control, CONTROL.done) === others) return true;
+  const workers = dimensions.threads - 1;
+  for (let spin = 0; spin < SPIN_COUNT; spin++)
+    if (Atomics.load(control, CONTROL.done) === workers) return true;
   for (
     let done = Atomics.load(control, CONTROL.done);
-    done < others;
+    done < workers;
     done = Atomics.load(control, CONTROL.done)
   ) {
-    const left = until - performance.now();
-    if (left <= 0) return false;
-    Atomics.wait(control, CONTROL.done, done, left);
+    const remainingMs = deadline - performance.now();
+    if (remainingMs <= 0) return false;
+    Atomics.wait(control, CONTROL.done, done, remainingMs);
   }
   return true;
 };

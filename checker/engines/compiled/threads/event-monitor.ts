@@ -1,32 +1,37 @@
+// Detects events during parallel work. An event is anything that the search must report: a
+// violation, a deadlock, a witness or an error.
 import type { KernelListener } from "../kernel/listener.ts";
 import { discardArrays } from "../state/accessors/array-accessors.ts";
 import type { ExpansionError } from "./worker-pool.ts";
 
-/** Hears of what is unusual in a window, and keeps no more than that: the search itself will come to it again, alone. */
+/**
+ * Records only that an event happened. The main thread later expands the same chunk by itself and
+ * reports the details, so the result is the same as with one thread.
+ */
 export class EventMonitor {
   hasEvent = false;
   readonly errors: ExpansionError[] = [];
-  readonly #note = (): void => {
+  readonly #onEvent = (): void => {
     this.hasEvent = true;
   };
   readonly listener: KernelListener = {
-    invariantViolated: this.#note,
-    stepViolated: this.#note,
-    outsideViolated: this.#note,
-    deadlocked: this.#note,
-    witnessed: this.#note,
+    invariantViolated: this.#onEvent,
+    stepViolated: this.#onEvent,
+    outsideViolated: this.#onEvent,
+    deadlocked: this.#onEvent,
+    witnessed: this.#onEvent,
     record: () => {},
   };
 
-  /** Whether something unusual happens meanwhile. An error is unusual, and is kept with the state that it is met by. */
-  detect(run: () => void, by: number): boolean {
+  /** Runs `run` and returns whether an event happened. An error is recorded with `lastState`. */
+  detect(run: () => void, lastState: number): boolean {
     this.hasEvent = false;
     try {
       run();
     } catch (error) {
       discardArrays();
       this.hasEvent = true;
-      this.errors.push({ state: by, error });
+      this.errors.push({ state: lastState, error });
     }
     return this.hasEvent;
   }

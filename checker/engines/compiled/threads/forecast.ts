@@ -1,54 +1,55 @@
-// How many states a search still has to expand, as far as its queue tells. Those that wait are sure to come. Depths mostly have more
-// and more states, and then fewer and fewer: while the queue still grows, at least as many are to come beyond those that wait as
-// were expanded. (So it was whenever any of the catalogue's larger instances was asked, but for one moment with 2 % less.)
+// Estimates how fast a search runs and how many states remain. The parallel search uses both to
+// decide whether starting worker threads will pay off.
 
-// How fast a search expands states by now. Slow moments are left out: while a search warms up, or runs new code, it is many times
-// slower, and each thread has to do that for itself.
-
-/** Long enough for slices that are slow by chance. */
+/** A sample is long enough to average out random variation between slices. */
 const SAMPLE_MS = 250;
-/** New code can take a second to become fast. */
+/** Several samples are kept, because new code can take a second to become fast. */
 const SAMPLES_KEPT = 4;
 
+/**
+ * Measures the steady rate of expansion. Slow periods are left out: a search is many times slower
+ * while it warms up or runs new code, and more threads would each have to do that too.
+ */
 export class ThroughputMeter {
-  #spent = 0;
-  /** Milliseconds spent on more than warming up, and what was expanded meanwhile: by now, and when the last rate was taken. */
-  #now = { steadyMs: 0, expanded: 0 };
-  #last = this.#now;
+  #elapsedMs = 0;
+  /** The time (without warm-up) and the expanded states so far. */
+  #current = { steadyMs: 0, expanded: 0 };
+  #sampleStart = this.#current;
   #rates: number[] = [];
 
-  /** So many milliseconds more, after which so many were spent warming up in all, and so many states are expanded. */
-  record(milliseconds: number, warmUp: number, expanded: number): void {
-    this.#spent += milliseconds;
-    this.#now = { steadyMs: this.#spent - warmUp, expanded };
-    if (this.#now.steadyMs - this.#last.steadyMs < SAMPLE_MS) return;
-    this.#rates = [...this.#rates.slice(1 - SAMPLES_KEPT), this.#since];
-    this.#last = this.#now;
+  /** Records one slice. The warm-up time and the number of expanded states are running totals. */
+  record(sliceMs: number, totalWarmUpMs: number, expanded: number): void {
+    this.#elapsedMs += sliceMs;
+    this.#current = { steadyMs: this.#elapsedMs - totalWarmUpMs, expanded };
+    if (this.#current.steadyMs - this.#sampleStart.steadyMs < SAMPLE_MS) return;
+    this.#rates = [...this.#rates.slice(1 - SAMPLES_KEPT), this.#currentRate];
+    this.#sampleStart = this.#current;
   }
 
-  /** Milliseconds since the beginning. */
+  /** The total time of all slices. */
   get elapsedMs(): number {
-    return this.#spent;
+    return this.#elapsedMs;
   }
 
-  /** The same, without those spent warming up. */
+  /** The total time without warm-up. */
   get steadyMs(): number {
-    return this.#now.steadyMs;
+    return this.#current.steadyMs;
   }
 
-  /** States in a millisecond: the most of late. */
+  /** The best rate of the recent samples, in states per millisecond. */
   get rate(): number {
-    return this.#rates.length > 0 ? Math.max(...this.#rates) : this.#since;
+    return this.#rates.length > 0 ? Math.max(...this.#rates) : this.#currentRate;
   }
 
-  get #since(): number {
-    const fast = this.#now.steadyMs - this.#last.steadyMs;
-    return fast > 0 ? (this.#now.expanded - this.#last.expanded) / fast : 0;
+  get #currentRate(): number {
+    const sampleMs = this.#current.steadyMs - this.#sampleStart.steadyMs;
+    return sampleMs > 0 ? (this.#current.expanded - this.#sampleStart.expanded) / sampleMs : 0;
   }
 }
 
-/** The queue grows when so many more wait, for each state expanded since the search was a fifth smaller. */
+/** The queue counts as growing if it gained at least this many states per expanded state. */
 const MIN_GROWTH = 0.1;
+/** Growth is measured since the search had expanded at most this share of its current count. */
 const LOOKBACK_RATIO = 0.8;
 
 interface QueueSample {
@@ -56,25 +57,33 @@ interface QueueSample {
   readonly waiting: number;
 }
 
+/**
+ * Estimates the remaining states from the queue. The queued states are certain. Depths usually
+ * widen and then narrow, so while the queue grows, at least as many more follow as were expanded.
+ * That held in every measurement of the catalogue's larger instances but one, which was 2% short.
+ */
 export class QueueForecast {
-  #now: QueueSample = { expanded: 0, waiting: 0 };
-  /** Two earlier moments, a fifth apart at least. */
-  #before = [this.#now, this.#now] as const;
+  #current: QueueSample = { expanded: 0, waiting: 0 };
+  /** Two earlier samples, at least `LOOKBACK_RATIO` apart. */
+  #before = [this.#current, this.#current] as const;
 
   record(expanded: number, waiting: number): void {
-    this.#now = { expanded, waiting };
+    this.#current = { expanded, waiting };
     if (expanded * LOOKBACK_RATIO > this.#before[1].expanded)
-      this.#before = [this.#before[1], this.#now];
+      this.#before = [this.#before[1], this.#current];
   }
 
   get isGrowing(): boolean {
     const [before] = this.#before;
-    return this.#now.waiting - before.waiting > MIN_GROWTH * (this.#now.expanded - before.expanded);
+    return (
+      this.#current.waiting - before.waiting >
+      MIN_GROWTH * (this.#current.expanded - before.expanded)
+    );
   }
 
-  /** States still to be expanded: so many, and probably more. */
+  /** A probable lower bound on the number of states still to expand. */
   get remaining(): number {
-    const { expanded, waiting } = this.#now;
+    const { expanded, waiting } = this.#current;
     return waiting + (this.isGrowing ? expanded : 0);
   }
 }

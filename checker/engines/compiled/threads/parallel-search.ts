@@ -1,4 +1,10 @@
-// How a search comes by other threads: it begins alone, has them made when they are worth it, and goes on meanwhile.
+// Adds worker threads to a running search. The search starts in one thread, starts the workers
+// once they are likely to pay off (forecast.ts), and keeps going while they load the spec.
+//
+// When all workers are ready and agree on some probe states (probe.ts), window-scheduler.ts leads
+// the search through windows of states. Every thread does its share with a `PhaseRunner`, and they
+// coordinate through control-block.ts. search-worker.ts is a worker's side of this. worker-pool.ts
+// is the interface to the workers, which workers/ implements with Node's threads.
 import type { SingleThreadReason } from "../../../result.ts";
 import { withoutCounting } from "../kernel/kernel.ts";
 import type { Stepper } from "../search/stepper.ts";
@@ -16,7 +22,7 @@ import { WindowScheduler } from "./window-scheduler.ts";
 import type { WorkerPool } from "./worker-pool.ts";
 import { createModelMismatchError } from "./worker-pool.ts";
 
-/** States that all threads expand before they search together: what comes of it must be the same. */
+/** The number of states on which all threads must agree before they search together. */
 const INITIAL_PROBES = 64;
 const MAX_CHUNKS = 2_048;
 const POLL_SLICE_MS = 10;
@@ -25,166 +31,166 @@ type PoolStage = "notStarted" | "starting" | "warmingUp" | "running" | "abandone
 
 export class ParallelSearch {
   readonly #stepper: Stepper;
-  readonly #crew: WorkerPool;
-  readonly #watch = new EventMonitor();
-  readonly #restore: () => void;
+  readonly #pool: WorkerPool;
+  readonly #monitor = new EventMonitor();
+  readonly #restoreListener: () => void;
   #stage: PoolStage = "notStarted";
-  #alone: SingleThreadReason = { why: "short" };
-  readonly #lately = new ThroughputMeter();
-  readonly #outlook = new QueueForecast();
-  #tried: readonly number[] = [];
-  #extent: BlockDimensions | undefined;
-  #joining: WindowScheduler | undefined;
+  #singleThreadReason: SingleThreadReason = { why: "short" };
+  readonly #throughput = new ThroughputMeter();
+  readonly #forecast = new QueueForecast();
+  #ownDigests: readonly number[] = [];
+  #dimensions: BlockDimensions | undefined;
+  #pendingWindows: WindowScheduler | undefined;
   #windows: WindowScheduler | undefined;
 
-  constructor(stepper: Stepper, crew: WorkerPool, restore: () => void) {
+  /** `restoreListener` reinstalls the search's own listener after parallel work replaced it. */
+  constructor(stepper: Stepper, pool: WorkerPool, restoreListener: () => void) {
     this.#stepper = stepper;
-    this.#crew = crew;
-    this.#restore = restore;
+    this.#pool = pool;
+    this.#restoreListener = restoreListener;
   }
 
-  /** Once all are there. */
+  /** The scheduler, once all workers are ready. */
   get windows(): WindowScheduler | undefined {
     return this.#windows;
   }
 
-  /** The end of the last window: states before it may be half dealt with. */
+  /** The end of the last window. After a failure, states before it may be half processed. */
   get windowEnd(): number {
     return this.#windows?.windowEnd ?? 0;
   }
 
-  /** How long a slice may be: who is waited for is looked for often. */
+  /** Slices are short while workers are starting, so that they are polled often. */
   get maxSliceMs(): number {
     return this.#stage === "starting" || this.#stage === "warmingUp"
       ? POLL_SLICE_MS
       : Number.POSITIVE_INFINITY;
   }
 
-  /** How many threads have searched, and why not more. */
+  /** How many threads searched, and the reason if it was only one. */
   get used(): { readonly threads: number; readonly alone?: SingleThreadReason } {
     return this.#windows !== undefined && this.#windows.opened > 0
-      ? { threads: this.#crew.workerCount + 1 }
-      : { threads: 1, alone: this.#alone };
+      ? { threads: this.#pool.workerCount + 1 }
+      : { threads: 1, alone: this.#singleThreadReason };
   }
 
   get bytes(): number {
-    return this.#extent === undefined ? 0 : controlBlockBytes(this.#extent);
+    return this.#dimensions === undefined ? 0 : controlBlockBytes(this.#dimensions);
   }
 
-  /** Between slices, the last of which took so many milliseconds. Throws when one of the threads has ended, or is another's. */
-  update(milliseconds: number, bytesLeft: number, witnessed: readonly boolean[]): void {
+  /**
+   * Moves to the next stage if possible. Call it after each slice. Throws if a worker has exited or
+   * has built a different model.
+   */
+  update(sliceMs: number, bytesLeft: number, witnessed: readonly boolean[]): void {
     const { head, count, isHalfExpanded } = this.#stepper.kernel;
-    this.#lately.record(milliseconds, this.#stepper.warmUpMs, head);
-    this.#outlook.record(head, count - head);
-    if (this.#stage === "notStarted" && this.#isWorthIt(count - head)) {
-      this.#crew.start();
+    this.#throughput.record(sliceMs, this.#stepper.warmUpMs, head);
+    this.#forecast.record(head, count - head);
+    if (this.#stage === "notStarted" && this.#shouldStartWorkers(count - head)) {
+      this.#pool.start();
       this.#stage = "starting";
-      this.#alone = { why: "late" };
+      this.#singleThreadReason = { why: "late" };
     } else if (this.#stage === "starting" && head > 0 && !isHalfExpanded)
       this.#join(bytesLeft, witnessed);
-    else if (this.#stage === "warmingUp") this.#begin();
+    else if (this.#stage === "warmingUp") this.#enableWindows();
   }
 
-  #isWorthIt(waiting: number): boolean {
-    const {
-      longQueue,
-      growingQueue,
-      growingMs: growingMilliseconds,
-      minQueue: fromQueue,
-      minSteadyMs: fromMilliseconds,
-    } = this.#crew.tuning;
-    const {
-      startCostMs: cost,
-      warmUpCostFactor: costOfWarmUp,
-      shareOfRemaining: worthOfComing,
-      shareOfElapsed: worthOfSpent,
-    } = this.#crew.tuning;
-    const { elapsedMs: spent, steadyMs: fast, rate } = this.#lately;
-    if (waiting >= longQueue) return true;
-    if (waiting >= growingQueue && spent >= growingMilliseconds && this.#outlook.isGrowing)
+  /** Whether starting the workers is expected to save more time than it costs. */
+  #shouldStartWorkers(waiting: number): boolean {
+    const { tuning } = this.#pool;
+    const { elapsedMs, steadyMs, rate } = this.#throughput;
+    if (waiting >= tuning.longQueue) return true;
+    if (waiting >= tuning.growingQueue && elapsedMs >= tuning.growingMs && this.#forecast.isGrowing)
       return true;
-    if (waiting < fromQueue || fast < fromMilliseconds) return false;
-    const worth =
-      worthOfComing * (rate > 0 ? this.#outlook.remaining / rate : 0) + worthOfSpent * spent;
-    return cost + costOfWarmUp * this.#stepper.warmUpMs <= worth;
+    if (waiting < tuning.minQueue || steadyMs < tuning.minSteadyMs) return false;
+    const remainingMs = rate > 0 ? this.#forecast.remaining / rate : 0;
+    const budgetMs = tuning.shareOfRemaining * remainingMs + tuning.shareOfElapsed * elapsedMs;
+    const costMs = tuning.startCostMs + tuning.warmUpCostFactor * this.#stepper.warmUpMs;
+    return costMs <= budgetMs;
   }
 
+  /** Once all workers have built the model, sends them the shared memory and the probe states. */
   #join(bytesLeft: number, witnessed: readonly boolean[]): void {
-    const built = this.#crew.pollBuilds();
+    const built = this.#pool.pollBuilds();
     if (built === undefined) return;
     const { model, layout, kernel } = this.#stepper;
     const fingerprint = computeFingerprint(model, layout);
     for (const one of built) {
-      if ("failed" in one) return this.#stayAlone({ why: "unbuilt", message: one.failed });
+      if ("failed" in one) return this.#abandon({ why: "unbuilt", message: one.failed });
       if (one.fingerprint !== fingerprint) throw createModelMismatchError(model);
     }
-    const extent = this.#extentOf();
-    if (controlBlockBytes(extent) > bytesLeft) return this.#stayAlone({ why: "memory" });
-    this.#extent = extent;
+    const dimensions = this.#computeDimensions();
+    if (controlBlockBytes(dimensions) > bytesLeft) return this.#abandon({ why: "memory" });
+    this.#dimensions = dimensions;
     const { head } = kernel;
-    const many = Math.min(INITIAL_PROBES, head);
-    const states = Array.from({ length: many }, (_, i) => Math.floor((i * head) / many));
-    this.#tried = this.#aside(() => probeStates(this.#stepper, this.#watch, states));
-    const board = createControlBlock(extent);
-    board.witnessed.set(witnessed.map(Number));
-    this.#joining = new WindowScheduler(
-      this.#stepper,
-      this.#crew,
-      board,
-      this.#watch,
-      this.#restore,
-      this.#lately.rate,
+    const probeCount = Math.min(INITIAL_PROBES, head);
+    const states = Array.from({ length: probeCount }, (_, i) =>
+      Math.floor((i * head) / probeCount),
     );
-    const { minWarmUpMs: least } = this.#crew.tuning;
-    const practice = { minMs: least, maxMs: least + this.#stepper.warmUpMs };
-    this.#crew.join({
-      block: board,
-      memory: this.#joining.memory,
+    this.#ownDigests = this.#withoutSideEffects(() =>
+      probeStates(this.#stepper, this.#monitor, states),
+    );
+    const block = createControlBlock(dimensions);
+    block.witnessed.set(witnessed.map(Number));
+    this.#pendingWindows = new WindowScheduler(
+      this.#stepper,
+      this.#pool,
+      block,
+      this.#monitor,
+      this.#restoreListener,
+      this.#throughput.rate,
+    );
+    const minMs = this.#pool.tuning.minWarmUpMs;
+    const warmUp = { minMs, maxMs: minMs + this.#stepper.warmUpMs };
+    this.#pool.join({
+      block,
+      memory: this.#pendingWindows.memory,
       probeStates: states,
       expanded: head,
-      warmUp: practice,
+      warmUp,
     });
     this.#stage = "warmingUp";
   }
 
-  #begin(): void {
-    const tried = this.#crew.pollProbes();
-    if (tried === undefined) return;
-    if (tried.some((one) => one.join() !== this.#tried.join()))
+  /** Once all workers have warmed up, compares their probe results and enables windows. */
+  #enableWindows(): void {
+    const workerDigests = this.#pool.pollProbes();
+    if (workerDigests === undefined) return;
+    if (workerDigests.some((one) => one.join() !== this.#ownDigests.join()))
       throw createModelMismatchError(this.#stepper.model);
-    this.#windows = this.#joining;
+    this.#windows = this.#pendingWindows;
     this.#stage = "running";
   }
 
-  #stayAlone(alone: SingleThreadReason): void {
-    this.#alone = alone;
+  #abandon(reason: SingleThreadReason): void {
+    this.#singleThreadReason = reason;
     this.#stage = "abandoned";
   }
 
-  #extentOf(): BlockDimensions {
+  #computeDimensions(): BlockDimensions {
     const { model, layout, kernel } = this.#stepper;
     const { falsified, evaluated, premisesHeld, taken, withinCut, allowCut } = kernel;
     return {
-      threads: this.#crew.workerCount + 1,
-      statesPerChunk: this.#crew.tuning.statesPerChunk,
+      threads: this.#pool.workerCount + 1,
+      statesPerChunk: this.#pool.tuning.statesPerChunk,
       maxChunks: MAX_CHUNKS,
       words: layout.words,
-      candidates: candidateCapacity(layout.words, this.#crew.tuning.maxCandidates),
+      candidates: candidateCapacity(layout.words, this.#pool.tuning.maxCandidates),
       counts: taken.length + withinCut.length + allowCut.length,
       flags: falsified.length + evaluated.length + premisesHeld.length,
       witnesses: model.witnesses.length,
     };
   }
 
-  /** Expands states that are expanded already, without a trace in the search. */
-  #aside<T>(run: () => T): T {
+  /** Runs `run`, then restores the search's counters, position and listener. */
+  #withoutSideEffects<T>(run: () => T): T {
     const { kernel } = this.#stepper;
     const { count, head } = kernel;
     try {
       return withoutCounting(kernel, run);
     } finally {
       kernel.window!.setPosition(count, head);
-      this.#restore();
+      this.#restoreListener();
     }
   }
 }

@@ -1,4 +1,5 @@
-// One thread's part in a window.
+// One thread's share of each phase of a window. The main thread and the workers run the same code.
+// window-scheduler.ts explains windows, chunks and candidates.
 
 import { clearCounters, getCounters } from "../kernel/kernel.ts";
 import type { WindowKernel } from "../kernel/window-kernel.ts";
@@ -15,14 +16,14 @@ import type { EventMonitor } from "./event-monitor.ts";
 import { probeStates } from "./probe.ts";
 
 /**
- * A thread's room for candidates, used as a ring: the room of a chunk is free again once the chunk is stored. So a window can be
- * long although the room is small.
+ * Manages a thread's candidate slots as a ring buffer. A chunk's slots are free again once the
+ * chunk is stored, so a window can produce more candidates than the buffer holds.
  */
 export class CandidateRing {
   readonly #start: number;
   readonly #end: number;
-  /** The chunks that are not stored yet, the oldest first. */
-  #held: { readonly chunk: number; readonly begin: number; readonly end: number }[] = [];
+  /** The chunks that are not stored yet, oldest first. */
+  #pending: { readonly chunk: number; readonly begin: number; readonly end: number }[] = [];
 
   constructor(start: number, size: number) {
     this.#start = start;
@@ -30,55 +31,58 @@ export class CandidateRing {
   }
 
   clear(): void {
-    this.#held = [];
+    this.#pending = [];
   }
 
-  /** The longest free stretch that follows the newest chunk or begins the ring, given that all chunks before `stored` are stored. */
+  /**
+   * Frees the chunks before `stored`. Returns the longer of two free ranges: the one after the
+   * newest chunk, and the one at the start of the ring.
+   */
   findFreeRange(stored: number): readonly [begin: number, end: number] {
-    while (this.#held.length > 0 && this.#held[0].chunk < stored) this.#held.shift();
-    if (this.#held.length === 0) return [this.#start, this.#end];
-    const [oldest, next] = [this.#held[0].begin, this.#held.at(-1)!.end];
+    while (this.#pending.length > 0 && this.#pending[0].chunk < stored) this.#pending.shift();
+    if (this.#pending.length === 0) return [this.#start, this.#end];
+    const [oldest, next] = [this.#pending[0].begin, this.#pending.at(-1)!.end];
     if (next <= oldest) return [next, oldest];
     return oldest - this.#start > this.#end - next ? [this.#start, oldest] : [next, this.#end];
   }
 
   hold(chunk: number, begin: number, end: number): void {
-    if (end > begin) this.#held.push({ chunk, begin, end });
+    if (end > begin) this.#pending.push({ chunk, begin, end });
   }
 }
 
-/** What is surveyed behind a run cannot be stored before the run is. */
+/** Batches are limited, because later chunks cannot be stored until the batch before them is. */
 const MAX_CHUNKS_PER_BATCH = 128;
-/** The others may have to wait so long for a thread at the end of a window. */
+/** Other threads may have to wait this long for one batch at the end of a window. */
 const TARGET_BATCH_MS = 60;
 
 /**
- * How many chunks a thread takes at once. A thread that is still learning the spec is many times slower than the others, and takes
- * few, so that they do not wait for it.
+ * Decides how many chunks a thread takes at once. A thread that is still memoizing the spec is many
+ * times slower than the others, so it takes few chunks and does not hold them up.
  */
 export class BatchSizer {
   #chunks = 1;
-  #spent = 0;
-  #surveyed = 0;
+  #elapsedMs = 0;
+  #expandedChunks = 0;
 
-  /** One more chunk is surveyed, in so many milliseconds. */
+  /** Records the time of one expanded chunk. */
   record(milliseconds: number): void {
-    this.#spent += milliseconds;
-    this.#surveyed++;
+    this.#elapsedMs += milliseconds;
+    this.#expandedChunks++;
   }
 
-  /** For the next run, by the speed since it was last asked. */
+  /** Returns the size of the next batch, based on the speed since the previous call. */
   next(): number {
-    if (this.#surveyed > 0) {
-      const fitting = Math.floor((TARGET_BATCH_MS * this.#surveyed) / this.#spent);
+    if (this.#expandedChunks > 0) {
+      const fitting = Math.floor((TARGET_BATCH_MS * this.#expandedChunks) / this.#elapsedMs);
       this.#chunks = Math.max(1, Math.min(fitting, 2 * this.#chunks, MAX_CHUNKS_PER_BATCH));
     }
-    this.#spent = this.#surveyed = 0;
+    this.#elapsedMs = this.#expandedChunks = 0;
     return this.#chunks;
   }
 }
 
-/** The regions of the index that are a thread's, as bits. */
+/** Returns the regions of the index that a thread owns, as a bit mask. */
 const assignRegions = (thread: number, threads: number): number => {
   let regions = 0;
   for (let region = 0; region < REGIONS; region++)
@@ -89,119 +93,126 @@ const assignRegions = (thread: number, threads: number): number => {
 export class PhaseRunner {
   readonly #stepper: Stepper;
   readonly #window: WindowKernel;
-  readonly #board: ControlBlock;
+  readonly #block: ControlBlock;
   readonly #thread: number;
-  readonly #watch: EventMonitor;
+  readonly #monitor: EventMonitor;
   readonly #ring: CandidateRing;
-  readonly #stride = new BatchSizer();
-  /** The chunks that it has taken and not begun. */
-  #chunk = 0;
-  #runEnd = 0;
+  readonly #batchSizer = new BatchSizer();
+  /** The range of chunks that this thread has taken but not started. */
+  #nextChunk = 0;
+  #batchEnd = 0;
 
-  constructor(stepper: Stepper, board: ControlBlock, thread: number, watch: EventMonitor) {
+  constructor(stepper: Stepper, block: ControlBlock, thread: number, monitor: EventMonitor) {
     this.#stepper = stepper;
     this.#window = stepper.kernel.window!;
-    this.#board = board;
+    this.#block = block;
     this.#thread = thread;
-    this.#watch = watch;
-    const { threads, candidates } = board.dimensions;
+    this.#monitor = monitor;
+    const { threads, candidates } = block.dimensions;
     this.#ring = new CandidateRing(thread * candidates, candidates);
-    this.#window.join(board.candidates, {
+    this.#window.join(block.candidates, {
       thread,
       threads,
       regions: assignRegions(thread, threads),
     });
   }
 
-  /** Does its share of what all do. A survey pauses at that time, and gives false: `resume` goes on with it. */
-  start(duty: Phase, until = Number.POSITIVE_INFINITY): boolean {
-    this.#chunk = this.#runEnd = 0;
+  /** Runs a phase. The expand phase returns false at the deadline; continue it with `resume`. */
+  start(phase: Phase, deadline = Number.POSITIVE_INFINITY): boolean {
+    this.#nextChunk = this.#batchEnd = 0;
     this.#ring.clear();
-    return this.resume(duty, until);
+    return this.resume(phase, deadline);
   }
 
-  resume(duty: Phase, until: number): boolean {
-    const { control, witnessed } = this.#board;
+  resume(phase: Phase, deadline: number): boolean {
+    const { control, witnessed } = this.#block;
     this.#window.setPosition(control[CONTROL.storedEarly], control[CONTROL.from]);
-    this.#stepper.setListener(this.#watch.listener);
-    // A witness that this thread saw in a chunk that was undone is looked for again.
+    this.#stepper.setListener(this.#monitor.listener);
+    // This thread may have seen a witness in a chunk that was discarded, so it must look again.
     this.#window.setWitnessed(witnessed);
-    if (duty === "expand" && !this.#survey(until)) return false;
-    if (duty === "probe") this.#try();
-    else if (duty === "claim") this.#claim();
-    else if (duty === "reindex") this.#window.rebuildIndex(control[CONTROL.oldRegionLength] * REGIONS);
-    else if (duty === "store") this.#settle();
-    this.#noteFlags();
+    if (phase === "expand" && !this.#expand(deadline)) return false;
+    if (phase === "probe") this.#probe();
+    else if (phase === "claim") this.#claim();
+    else if (phase === "reindex")
+      this.#window.rebuildIndex(control[CONTROL.oldRegionLength] * REGIONS);
+    else if (phase === "store") this.#store();
+    this.#publishFlags();
     return true;
   }
 
-  /** Takes chunk after chunk, until none is left or one before it has turned out unusual. */
-  #taken(): number {
-    const { control, dimensions: extent } = this.#board;
-    if (this.#chunk === this.#runEnd) {
-      // Neighbours have successors in common, which a thread's filter drops. Runs get shorter, so that all threads end together.
+  /** Returns the next chunk, or -1 if none is left or an earlier chunk had an event. */
+  #takeChunk(): number {
+    const { control, dimensions } = this.#block;
+    if (this.#nextChunk === this.#batchEnd) {
+      // Neighboring chunks share successors, which a thread's cache of recent states drops, so
+      // threads take batches. Batches shrink toward the end, so that all threads finish together.
       const left = control[CONTROL.activeChunks] - Atomics.load(control, CONTROL.cursor);
-      const run = Math.max(
+      const batchSize = Math.max(
         1,
-        Math.min(this.#stride.next(), Math.floor(left / (2 * extent.threads))),
+        Math.min(this.#batchSizer.next(), Math.floor(left / (2 * dimensions.threads))),
       );
-      this.#chunk = Atomics.add(control, CONTROL.cursor, run);
-      this.#runEnd = this.#chunk + run;
+      this.#nextChunk = Atomics.add(control, CONTROL.cursor, batchSize);
+      this.#batchEnd = this.#nextChunk + batchSize;
     }
-    const chunk = this.#chunk++;
-    return chunk < control[CONTROL.activeChunks] && chunk < Atomics.load(control, CONTROL.firstEvent)
+    const chunk = this.#nextChunk++;
+    return chunk < control[CONTROL.activeChunks] &&
+      chunk < Atomics.load(control, CONTROL.firstEvent)
       ? chunk
       : -1;
   }
 
-  /** What goes wrong in a chunk is to go wrong again before the search, alone, is past the chunk's last state. */
-  #lastOf(chunk: number): number {
-    const { control, dimensions: extent } = this.#board;
+  /** Returns the chunk's last state. An error in the chunk must recur by then to be confirmed. */
+  #lastStateOf(chunk: number): number {
+    const { control, dimensions } = this.#block;
     return (
-      Math.min(control[CONTROL.from] + (chunk + 1) * extent.statesPerChunk, control[CONTROL.to]) - 1
+      Math.min(
+        control[CONTROL.from] + (chunk + 1) * dimensions.statesPerChunk,
+        control[CONTROL.to],
+      ) - 1
     );
   }
 
-  #unusual(chunk: number): void {
-    const { control } = this.#board;
+  /** Atomically lowers `firstEvent` to this chunk. */
+  #reportEvent(chunk: number): void {
+    const { control } = this.#block;
     for (
-      let least = Atomics.load(control, CONTROL.firstEvent);
-      chunk < least;
-      least = Atomics.load(control, CONTROL.firstEvent)
+      let first = Atomics.load(control, CONTROL.firstEvent);
+      chunk < first;
+      first = Atomics.load(control, CONTROL.firstEvent)
     )
-      Atomics.compareExchange(control, CONTROL.firstEvent, least, chunk);
+      Atomics.compareExchange(control, CONTROL.firstEvent, first, chunk);
   }
 
-  /** Whether it is through before that time. */
-  #survey(until: number): boolean {
-    const { control } = this.#board;
+  /** Runs the expand phase. Returns false if the deadline passes first. */
+  #expand(deadline: number): boolean {
+    const { control } = this.#block;
     this.#window.setEpoch(control[CONTROL.window], control[CONTROL.validSince]);
     do {
-      // The first thread stores between its runs, not within them: storing pushes the memos and the filter out of the cache.
+      // The main thread stores only between batches, since it evicts the memos from CPU caches.
       const mayStore =
-        this.#thread === 0 && this.#chunk === this.#runEnd && control[CONTROL.maxEarly] > 0;
-      if (mayStore && this.#storedNext()) continue;
-      const chunk = this.#taken();
-      if (chunk < 0 || !this.#surveyed(chunk)) return true;
-    } while (performance.now() < until);
+        this.#thread === 0 && this.#nextChunk === this.#batchEnd && control[CONTROL.maxEarly] > 0;
+      if (mayStore && this.#storeNextEarly()) continue;
+      const chunk = this.#takeChunk();
+      if (chunk < 0 || !this.#expandedChunks(chunk)) return true;
+    } while (performance.now() < deadline);
     return false;
   }
 
-  /** False if the chunk is unusual. */
-  #surveyed(chunk: number): boolean {
-    const { control, chunks, dimensions: extent } = this.#board;
-    const from = control[CONTROL.from] + chunk * extent.statesPerChunk;
-    const last = this.#lastOf(chunk);
+  /** Expands one chunk. Returns false if it had an event or its candidates did not fit. */
+  #expandedChunks(chunk: number): boolean {
+    const { control, chunks, dimensions } = this.#block;
+    const from = control[CONTROL.from] + chunk * dimensions.statesPerChunk;
+    const last = this.#lastStateOf(chunk);
     const [begin, limit] = this.#ring.findFreeRange(Atomics.load(control, CONTROL.earlyChunks));
-    const began = performance.now();
+    const start = performance.now();
     let end = -1;
-    const isUnusual = this.#watch.detect(() => {
+    const hasEvent = this.#monitor.detect(() => {
       end = this.#stepper.expandChunk(from, last + 1, begin, limit);
     }, last);
-    this.#stride.record(performance.now() - began);
+    this.#batchSizer.record(performance.now() - start);
     this.#moveCounts(chunk);
-    if (isUnusual || end < 0) {
-      this.#unusual(chunk);
+    if (hasEvent || end < 0) {
+      this.#reportEvent(chunk);
       return false;
     }
     this.#ring.hold(chunk, begin, end);
@@ -211,27 +222,30 @@ export class PhaseRunner {
     return true;
   }
 
-  /** Stores the next chunk if it is surveyed, and the other threads still have some to take. Otherwise they can help to store. */
-  #storedNext(): boolean {
-    const { control, chunks } = this.#board;
+  /**
+   * Stores the next chunk early, if it is expanded and the other threads still have chunks to take.
+   * Once they have none, it is faster to let them help in the store phase.
+   */
+  #storeNextEarly(): boolean {
+    const { control, chunks } = this.#block;
     const chunk = control[CONTROL.earlyChunks];
     const row = chunk * CHUNK.rowLength;
     if (Atomics.load(control, CONTROL.cursor) >= Atomics.load(control, CONTROL.firstEvent))
       return false;
     if (Atomics.load(chunks, row + CHUNK.window) !== control[CONTROL.window]) return false;
     let fits = false;
-    const isUnusual = this.#watch.detect(() => {
+    const hasEvent = this.#monitor.detect(() => {
       fits = this.#window.store(
         chunks[row + CHUNK.begin],
         chunks[row + CHUNK.end],
         control[CONTROL.maxEarly],
       );
-    }, this.#lastOf(chunk));
-    if (isUnusual) {
+    }, this.#lastStateOf(chunk));
+    if (hasEvent) {
       this.#window.rollBack(control[CONTROL.storedEarly]);
-      this.#unusual(chunk);
+      this.#reportEvent(chunk);
     }
-    if (isUnusual || !fits) {
+    if (hasEvent || !fits) {
       control[CONTROL.maxEarly] = 0;
       return false;
     }
@@ -240,68 +254,68 @@ export class PhaseRunner {
     return true;
   }
 
-  #try(): void {
-    const { control, probes: tried } = this.#board;
+  #probe(): void {
+    const { control, probes } = this.#block;
     const from = control[CONTROL.from];
     const to = Math.min(
       control[CONTROL.to],
-      from + control[CONTROL.activeChunks] * this.#board.dimensions.statesPerChunk,
+      from + control[CONTROL.activeChunks] * this.#block.dimensions.statesPerChunk,
     );
     const states = Array.from(
       { length: PROBES_PER_WINDOW },
       (_, i) => from + Math.floor(((to - 1 - from) * i) / (PROBES_PER_WINDOW - 1)),
     );
-    tried.set(probeStates(this.#stepper, this.#watch, states), this.#thread * PROBES_PER_WINDOW);
+    probes.set(probeStates(this.#stepper, this.#monitor, states), this.#thread * PROBES_PER_WINDOW);
     clearCounters(this.#stepper.kernel);
   }
 
-  /** What the kernel has counted is the chunk's, and counted no more. */
+  /** Moves the kernel's counters to the chunk's row in the control block. */
   #moveCounts(chunk: number): void {
     const { kernel } = this.#stepper;
-    let at = chunk * this.#board.dimensions.counts;
-    for (const counted of getCounters(kernel)) {
-      this.#board.counts.set(counted, at);
-      at += counted.length;
+    let at = chunk * this.#block.dimensions.counts;
+    for (const counters of getCounters(kernel)) {
+      this.#block.counts.set(counters, at);
+      at += counters.length;
     }
     clearCounters(kernel);
   }
 
   #claim(): void {
-    const { control, chunks } = this.#board;
-    let isCrowded = false;
+    const { control, chunks } = this.#block;
+    let hasOverflowed = false;
     for (let chunk = control[CONTROL.earlyChunks]; chunk < control[CONTROL.activeChunks]; chunk++) {
       const row = chunk * CHUNK.rowLength;
       if (!this.#window.claim(chunk, chunks[row + CHUNK.begin], chunks[row + CHUNK.end]))
-        isCrowded = true;
+        hasOverflowed = true;
     }
-    if (isCrowded) Atomics.add(control, CONTROL.overflows, 1);
+    if (hasOverflowed) Atomics.add(control, CONTROL.overflows, 1);
   }
 
-  #settle(): void {
-    const { chunks } = this.#board;
-    for (let chunk = this.#taken(); chunk >= 0; chunk = this.#taken()) {
+  #store(): void {
+    const { chunks } = this.#block;
+    for (let chunk = this.#takeChunk(); chunk >= 0; chunk = this.#takeChunk()) {
       const row = chunk * CHUNK.rowLength;
       const [begin, end, base] = [
         chunks[row + CHUNK.begin],
         chunks[row + CHUNK.end],
         chunks[row + CHUNK.base],
       ];
-      const isUnusual = this.#watch.detect(
+      const hasEvent = this.#monitor.detect(
         () => this.#window.storeClaimed(chunk, begin, end, base),
-        this.#lastOf(chunk),
+        this.#lastStateOf(chunk),
       );
-      if (isUnusual) {
-        this.#unusual(chunk);
+      if (hasEvent) {
+        this.#reportEvent(chunk);
         return;
       }
     }
   }
 
-  #noteFlags(): void {
+  #publishFlags(): void {
     const { falsified, evaluated, premisesHeld } = this.#stepper.kernel;
-    let at = this.#thread * this.#board.dimensions.flags;
+    let at = this.#thread * this.#block.dimensions.flags;
     for (const flags of [falsified, evaluated, premisesHeld]) {
-      this.#board.flags.set(flags, at);
+      this.#block.flags.set(flags, at);
       at += flags.length;
     }
   }

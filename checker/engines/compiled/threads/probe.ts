@@ -1,59 +1,62 @@
+// Expands stored states again without changing the search. Threads do this to check that they
+// agree with each other, and to warm up before they join.
 import type { Stepper } from "../search/stepper.ts";
 import type { EventMonitor } from "./event-monitor.ts";
 import type { WarmUpBudget } from "./worker-pool.ts";
 
-/** What became of a state that was expanded for practice; something unusual is a number of its own. */
+/** The digest of a state whose expansion had an event. */
 const EVENT_DIGEST = -1;
 
-/** Expands states of the search, of which it has told already: a number for each that says what came of it. */
+/** Returns a digest of each state's steps. Errors count as events, and are not kept. */
 export const probeStates = (
   stepper: Stepper,
-  watch: EventMonitor,
+  monitor: EventMonitor,
   states: readonly number[],
 ): number[] => {
-  stepper.setListener(watch.listener);
-  const mishaps = watch.errors.length;
-  const numbers = states.map((state) => {
-    let number = EVENT_DIGEST;
-    const isUnusual = watch.detect(() => {
-      number = stepper.probe(state);
+  stepper.setListener(monitor.listener);
+  const errorCount = monitor.errors.length;
+  const digests = states.map((state) => {
+    let digest = EVENT_DIGEST;
+    const hasEvent = monitor.detect(() => {
+      digest = stepper.probe(state);
     }, state);
-    return isUnusual ? EVENT_DIGEST : number;
+    return hasEvent ? EVENT_DIGEST : digest;
   });
-  watch.errors.length = mishaps;
-  return numbers;
+  monitor.errors.length = errorCount;
+  return digests;
 };
 
-const STATES_BETWEEN_CLOCKS = 64;
-/** Multiples of it, without their whole part, spread evenly however many there are (Knuth, TAOCP 3, section 6.4). */
+const STATES_PER_CLOCK_CHECK = 64;
+/** The fractional parts of its multiples are always evenly spread (Knuth, TAOCP 3, section 6.4). */
 const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
 
 /**
- * Expands some of the first states, evenly spread: it learns what recipes do, makes code of that, and good code of that. What goes
- * wrong is kept, since it went well when the search expanded the state.
+ * Expands an evenly spread sample of the first `states` states, so that the thread memoizes and
+ * compiles the actions and V8 optimizes the code. Errors are kept, because the main thread expanded
+ * the same states without any.
  */
 export const warmUpStepper = (
   stepper: Stepper,
-  watch: EventMonitor,
+  monitor: EventMonitor,
   states: number,
-  { minMs: least, maxMs: most }: WarmUpBudget,
+  { minMs, maxMs }: WarmUpBudget,
 ): void => {
-  const began = performance.now();
-  stepper.setListener(watch.listener);
-  let milliseconds = 0;
+  const start = performance.now();
+  stepper.setListener(monitor.listener);
+  let elapsedMs = 0;
   let isWarmingUp = true;
   for (
-    let tried = 0;
-    tried < states && milliseconds < (isWarmingUp ? most : least);
-    tried += STATES_BETWEEN_CLOCKS
+    let probed = 0;
+    probed < states && elapsedMs < (isWarmingUp ? maxMs : minMs);
+    probed += STATES_PER_CLOCK_CHECK
   ) {
-    const { warmUpMs: warmUp } = stepper;
-    for (let i = tried; i < Math.min(tried + STATES_BETWEEN_CLOCKS, states); i++) {
+    const { warmUpMs: warmUpBefore } = stepper;
+    for (let i = probed; i < Math.min(probed + STATES_PER_CLOCK_CHECK, states); i++) {
       const state = Math.floor(((i * GOLDEN_RATIO) % 1) * states);
-      watch.detect(() => stepper.probe(state), state);
+      monitor.detect(() => stepper.probe(state), state);
     }
-    const spent = performance.now() - began;
-    isWarmingUp = stepper.warmUpMs - warmUp > (spent - milliseconds) / 2;
-    milliseconds = spent;
+    const totalMs = performance.now() - start;
+    isWarmingUp = stepper.warmUpMs - warmUpBefore > (totalMs - elapsedMs) / 2;
+    elapsedMs = totalMs;
   }
 };

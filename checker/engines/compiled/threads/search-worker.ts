@@ -1,4 +1,5 @@
-// What a thread beside the search's own does, from its model to its last duty.
+// A worker's side of a parallel search: it builds its own stepper, warms up, and then runs each
+// phase that the main thread announces. It does not depend on Node, so tests can run it in-process.
 import type { Model } from "../../../model/definition/model.ts";
 import { clearCounters } from "../kernel/kernel.ts";
 import { NO_OP_LISTENER } from "../kernel/listener.ts";
@@ -15,34 +16,34 @@ import type { ExpansionError, JoinRequest } from "./worker-pool.ts";
 
 export class SearchWorker {
   readonly #stepper: Stepper;
-  readonly #watch = new EventMonitor();
-  #part: PhaseRunner | undefined;
+  readonly #monitor = new EventMonitor();
+  #runner: PhaseRunner | undefined;
 
-  constructor(model: Model, pace: Tuning) {
-    this.#stepper = new Stepper(convertRefinementsToSteps(model), pace, NO_OP_LISTENER, true);
+  constructor(model: Model, tuning: Tuning) {
+    this.#stepper = new Stepper(convertRefinementsToSteps(model), tuning, NO_OP_LISTENER, true);
   }
 
   get fingerprint(): string {
     return computeFingerprint(this.#stepper.model, this.#stepper.layout);
   }
 
-  /** Practises, and says what came of the states that all rehearse. */
+  /** Attaches to the shared memory and warms up. Returns the digests of the probe states. */
   join(
-    { block: board, memory, probeStates: states, expanded, warmUp: practice }: JoinRequest,
+    { block, memory, probeStates: states, expanded, warmUp }: JoinRequest,
     thread: number,
   ): number[] {
     const { kernel } = this.#stepper;
     this.adopt(memory);
     kernel.window!.setPosition(expanded, 0);
-    kernel.window!.setWitnessed(board.witnessed);
-    const numbers = probeStates(this.#stepper, this.#watch, states);
-    warmUpStepper(this.#stepper, this.#watch, expanded, practice);
+    kernel.window!.setWitnessed(block.witnessed);
+    const digests = probeStates(this.#stepper, this.#monitor, states);
+    warmUpStepper(this.#stepper, this.#monitor, expanded, warmUp);
     clearCounters(kernel);
-    this.#part = new PhaseRunner(this.#stepper, board, thread, this.#watch);
-    return numbers;
+    this.#runner = new PhaseRunner(this.#stepper, block, thread, this.#monitor);
+    return digests;
   }
 
-  /** Of a search up to symmetry: what was checked on samples only. */
+  /** With symmetry: the actions and properties whose symmetry was only sampled. */
   get sampled(): readonly string[] {
     return this.#stepper.sampled;
   }
@@ -51,50 +52,52 @@ export class SearchWorker {
     this.#stepper.kernel.window!.adoptMemory(memory);
   }
 
-  runPhase(duty: Parameters<PhaseRunner["start"]>[0]): readonly ExpansionError[] {
-    this.#part!.start(duty);
-    return this.#watch.errors.splice(0);
+  runPhase(phase: Parameters<PhaseRunner["start"]>[0]): readonly ExpansionError[] {
+    this.#runner!.start(phase);
+    return this.#monitor.errors.splice(0);
   }
 }
 
-/** How a thread hears of what cannot lie on the board, and tells of it. */
+/** Carries the data that does not fit in the control block to and from the main thread. */
 export interface WorkerChannel {
   /** Waits for the next state table. */
   receiveMemory(): SharedTable;
-  sendError(mishap: ExpansionError): void;
+  sendError(error: ExpansionError): void;
   sendSampled(names: readonly string[]): void;
-  /** Does duties, and throws when that does not come to an end. They are begun within `shift` milliseconds. */
-  withWatchdog<T>(duties: () => T): T;
+  /** Runs some phases, and throws if they take too long. */
+  withWatchdog<T>(runPhases: () => T): T;
+  /** How long one call of `withWatchdog` may keep starting new phases. */
   readonly sliceMs: number;
 }
 
-/** Does duty after duty, until there is none any more. */
+/** Runs the announced phases until the `end` phase. */
 export const runWorkerLoop = (
-  member: SearchWorker,
-  { block: board }: JoinRequest,
-  line: WorkerChannel,
+  worker: SearchWorker,
+  { block }: JoinRequest,
+  channel: WorkerChannel,
 ): void => {
-  const { control } = board;
-  let known = 0;
-  let sampled = 0;
-  let turn = 0;
-  /** Whether there will be more. */
-  const serveUntil = (until: number): boolean => {
+  const { control } = block;
+  let memoryVersion = 0;
+  let sampledCount = 0;
+  let sequence = 0;
+  /** Returns false once the search has ended. */
+  const runUntil = (deadline: number): boolean => {
     do {
-      const duty = waitForNextPhase(board, turn, until);
-      if (duty === undefined) break;
-      if (duty === "end") return false;
-      turn++;
-      for (; known < control[CONTROL.memory]; known++) member.adopt(line.receiveMemory());
-      for (const mishap of member.runPhase(duty)) line.sendError(mishap);
-      const { sampled: names } = member;
-      if (names.length > sampled) line.sendSampled(names);
-      sampled = names.length;
-      reportPhaseDone(board);
-    } while (performance.now() < until);
+      const phase = waitForNextPhase(block, sequence, deadline);
+      if (phase === undefined) break;
+      if (phase === "end") return false;
+      sequence++;
+      for (; memoryVersion < control[CONTROL.memory]; memoryVersion++)
+        worker.adopt(channel.receiveMemory());
+      for (const error of worker.runPhase(phase)) channel.sendError(error);
+      const { sampled: names } = worker;
+      if (names.length > sampledCount) channel.sendSampled(names);
+      sampledCount = names.length;
+      reportPhaseDone(block);
+    } while (performance.now() < deadline);
     return true;
   };
-  // Node starts a thread to watch the time, and waits for its end. That is too slow to do for each duty.
-  do waitForNextPhase(board, turn);
-  while (line.withWatchdog(() => serveUntil(performance.now() + line.sliceMs)));
+  // Node starts and joins a thread for each watchdog call, which is too slow to do per phase.
+  do waitForNextPhase(block, sequence);
+  while (channel.withWatchdog(() => runUntil(performance.now() + channel.sliceMs)));
 };

@@ -1,8 +1,13 @@
-// A search by several threads, window by window. A window is a run of states of one depth; its chunks are dealt with by whoever is
-// free, and stored in the order in which one thread would have stored them. The first thread stores chunks early, while the others
-// still survey, which costs no more than in a search alone. All threads store the rest: they claim it by regions of the index, and
-// then settle it. At the first chunk in which anything unusual happens a window ends, and what it did there is undone: the search
-// deals with that chunk alone, and so tells of it as ever.
+// Runs a search on several threads, one window at a time, with the same result as one thread.
+//
+// A window is a range of queued states of one depth, divided into chunks. Any free thread expands a
+// chunk into candidates: successors that may be new. Chunks are stored in queue order, so states
+// get the same indexes as in a single-threaded search. The main thread stores the first chunks
+// early, while the workers still expand, at no more cost than it would have alone. All threads
+// store the rest: each claims the candidates in its regions of the index, and then all append them.
+//
+// A window ends at the first chunk with an event (see event-monitor.ts), and the work from there on
+// is undone. The main thread then expands that chunk by itself and reports the event as usual.
 
 import { clearCounters, getCounters, withoutCounting } from "../kernel/kernel.ts";
 import type { SharedTable, WindowKernel } from "../kernel/window-kernel.ts";
@@ -22,10 +27,10 @@ import { PhaseRunner } from "./phase-runner.ts";
 import type { ExpansionError, WorkerPool } from "./worker-pool.ts";
 import { createModelMismatchError } from "./worker-pool.ts";
 
-/** What a search allows a window: so many states, and as many bytes for their table and images as there are and may come. */
+/** The search's limits on stored states, and on the bytes of the state table. */
 export interface WindowLimits {
   readonly states: number;
-  /** They get fewer during a window, as memos grow. */
+  /** A function, because the allowance shrinks during a window as the memos grow. */
   bytes(): number;
 }
 
@@ -35,283 +40,307 @@ const isSameMemory = (one: SharedTable, other: SharedTable) =>
 export class WindowScheduler {
   readonly #stepper: Stepper;
   readonly #window: WindowKernel;
-  readonly #crew: WorkerPool;
-  readonly #board: ControlBlock;
-  readonly #watch: EventMonitor;
-  readonly #part: PhaseRunner;
-  readonly #restore: () => void;
+  readonly #pool: WorkerPool;
+  readonly #block: ControlBlock;
+  readonly #monitor: EventMonitor;
+  readonly #runner: PhaseRunner;
+  readonly #restoreListener: () => void;
   #memory: SharedTable;
-  /** A chunk for each thread. */
-  readonly #least: number;
-  #states: number;
-  #until = 0;
-  /** Before this state the search goes on alone. */
-  #aloneUntil = 0;
+  /** The smallest window size: one chunk per thread. */
+  readonly #minSize: number;
+  /** The size of the next window, in states. */
+  #size: number;
+  #deadline = 0;
+  /** The main thread expands the states before this index by itself. */
+  #singleThreadUntil = 0;
   #running: Generator<void, void> | undefined;
-  readonly #mishaps: ExpansionError[] = [];
+  readonly #errors: ExpansionError[] = [];
   opened = 0;
 
-  /** `restore` has the search hear of its own steps again; one thread expands so many states in a millisecond. */
+  /** `restoreListener` reinstalls the search's listener. `statesPerMs` is one thread's rate. */
   constructor(
     stepper: Stepper,
-    crew: WorkerPool,
-    board: ControlBlock,
-    watch: EventMonitor,
-    restore: () => void,
-    perMillisecond: number,
+    pool: WorkerPool,
+    block: ControlBlock,
+    monitor: EventMonitor,
+    restoreListener: () => void,
+    statesPerMs: number,
   ) {
     this.#stepper = stepper;
     this.#window = stepper.kernel.window!;
-    this.#crew = crew;
-    this.#board = board;
-    this.#watch = watch;
-    this.#restore = restore;
-    this.#part = new PhaseRunner(stepper, board, 0, watch);
+    this.#pool = pool;
+    this.#block = block;
+    this.#monitor = monitor;
+    this.#restoreListener = restoreListener;
+    this.#runner = new PhaseRunner(stepper, block, 0, monitor);
     this.#memory = this.memory;
-    this.#least = crew.tuning.statesPerChunk * board.dimensions.threads;
-    this.#states = Math.max(
-      this.#least,
+    this.#minSize = pool.tuning.statesPerChunk * block.dimensions.threads;
+    this.#size = Math.max(
+      this.#minSize,
       Math.min(
-        crew.tuning.firstWindow,
-        Math.floor(perMillisecond * crew.tuning.maxWindowMs * board.dimensions.threads),
+        pool.tuning.firstWindow,
+        Math.floor(statesPerMs * pool.tuning.maxWindowMs * block.dimensions.threads),
       ),
     );
   }
 
-  /** All that threads share of what is found. */
+  /** The state table that all threads share. */
   get memory(): SharedTable {
     return this.#window.memory;
   }
 
   get windowEnd(): number {
-    return this.#board.control[CONTROL.to];
+    return this.#block.control[CONTROL.to];
   }
 
   get isOpen(): boolean {
     return this.#running !== undefined;
   }
 
-  /** Opens a window on the states at hand, if one is worth it. */
-  open(end: number, witnessed: readonly boolean[], room: WindowLimits): boolean {
+  /** Opens a window on the queued states before `end`. Returns false if that is not worthwhile. */
+  open(end: number, witnessed: readonly boolean[], limits: WindowLimits): boolean {
     const { head, isHalfExpanded } = this.#stepper.kernel;
-    if (isHalfExpanded || head < this.#aloneUntil) return false;
+    if (isHalfExpanded || head < this.#singleThreadUntil) return false;
     this.checkErrors();
-    if (end - head < this.#crew.tuning.minWindow) return false;
-    const { maxChunks: mostChunks, statesPerChunk } = this.#board.dimensions;
-    const states = Math.min(this.#states, mostChunks * statesPerChunk, end - head);
-    this.#board.witnessed.set(witnessed.map(Number));
+    if (end - head < this.#pool.tuning.minWindow) return false;
+    const { maxChunks, statesPerChunk } = this.#block.dimensions;
+    const states = Math.min(this.#size, maxChunks * statesPerChunk, end - head);
+    this.#block.witnessed.set(witnessed.map(Number));
     this.opened++;
-    this.#running = this.#go(head, head + states, room);
+    this.#running = this.#runWindow(head, head + states, limits);
     return true;
   }
 
-  /** Goes on with the window that is open. */
-  advance(until: number): void {
-    this.#until = until;
+  /** Continues the open window until it is finished or the deadline passes. */
+  advance(deadline: number): void {
+    this.#deadline = deadline;
     if (this.#running?.next().done) this.#running = undefined;
   }
 
-  /** What went wrong in a window must go wrong again, or it hangs on something other than the state. */
+  /**
+   * Throws an error from a window if the main thread has since passed its state without failing.
+   * Such an error depends on something other than the state, and would otherwise be lost.
+   */
   checkErrors(): void {
     const { head } = this.#stepper.kernel;
-    this.#mishaps.push(...this.#watch.errors.splice(0), ...this.#crew.takeErrors());
-    const passed = this.#mishaps.find(({ state }) => state < head);
-    if (passed) throw passed.error;
+    this.#errors.push(...this.#monitor.errors.splice(0), ...this.#pool.takeErrors());
+    const unconfirmed = this.#errors.find(({ state }) => state < head);
+    if (unconfirmed) throw unconfirmed.error;
   }
 
-  *#go(from: number, to: number, room: WindowLimits): Generator<void, void> {
-    const { control, dimensions: extent } = this.#board;
+  /** Runs all phases of one window, yielding whenever the deadline has passed. */
+  *#runWindow(from: number, to: number, limits: WindowLimits): Generator<void, void> {
+    const { control, dimensions } = this.#block;
     const { kernel } = this.#stepper;
-    const began = performance.now();
+    const start = performance.now();
     const stored = kernel.count;
-    const chunks = Math.ceil((to - from) / extent.statesPerChunk);
-    Object.assign(control, {
-      [CONTROL.from]: from,
-      [CONTROL.to]: to,
-      [CONTROL.chunks]: chunks,
-      [CONTROL.stored]: stored,
-    });
-    Object.assign(control, {
-      [CONTROL.earlyChunks]: 0,
-      [CONTROL.storedEarly]: stored,
-      [CONTROL.maxEarly]: this.#mostEarly(room),
-    });
+    const chunks = Math.ceil((to - from) / dimensions.statesPerChunk);
+    control[CONTROL.from] = from;
+    control[CONTROL.to] = to;
+    control[CONTROL.chunks] = chunks;
+    control[CONTROL.stored] = stored;
+    control[CONTROL.earlyChunks] = 0;
+    control[CONTROL.storedEarly] = stored;
+    control[CONTROL.maxEarly] = this.#computeEarlyLimit(limits);
     control[CONTROL.firstEvent] = chunks;
     control[CONTROL.window]++;
-    yield* this.#all("expand", chunks);
-    yield* this.#try(control[CONTROL.firstEvent]);
-    yield* this.#claim(Math.min(chunks, control[CONTROL.firstEvent]), room);
-    const settled = this.#keep(room);
-    yield* this.#all("store", settled);
-    this.#commit(this.#clear(Math.min(settled, control[CONTROL.firstEvent]), settled), from, to);
-    this.#resize(performance.now() - began, kernel.head - from, to - from);
-    // Now, so that the next window can store early.
-    Object.assign(control, {
-      [CONTROL.from]: kernel.head,
-      [CONTROL.stored]: kernel.count,
-      [CONTROL.storedEarly]: kernel.count,
-    });
-    yield* this.#grow(kernel.count, room);
+    yield* this.#runPhase("expand", chunks);
+    yield* this.#probe(control[CONTROL.firstEvent]);
+    yield* this.#claim(Math.min(chunks, control[CONTROL.firstEvent]), limits);
+    const storedChunks = this.#assignIndexes(limits);
+    yield* this.#runPhase("store", storedChunks);
+    this.#commit(
+      this.#releaseClaims(Math.min(storedChunks, control[CONTROL.firstEvent]), storedChunks),
+      from,
+      to,
+    );
+    this.#resize(performance.now() - start, kernel.head - from, to - from);
+    // Grow the index now, so that the next window can store chunks early.
+    control[CONTROL.from] = kernel.head;
+    control[CONTROL.stored] = kernel.count;
+    control[CONTROL.storedEarly] = kernel.count;
+    yield* this.#grow(kernel.count, limits);
   }
 
-  /** How many states there may be through chunks that are stored early. The arena may grow once for them; the index does not. */
-  #mostEarly(room: WindowLimits): number {
+  /** Returns the limit on states for early storing. The arena may grow once; the index may not. */
+  #computeEarlyLimit(limits: WindowLimits): number {
     const capacity = this.#window.memory.parents.length;
     const fitting = [nextCapacity(capacity), capacity].find(
-      (states) => this.#bytesFor(states) <= room.bytes(),
+      (states) => this.#bytesFor(states) <= limits.bytes(),
     );
-    return Math.min(room.states, fitting ?? 0);
+    return Math.min(limits.states, fitting ?? 0);
   }
 
-  /** Has all threads take the same steps: what comes of them must be the same. */
-  *#try(kept: number): Generator<void, void> {
-    if (kept === 0) return;
-    yield* this.#all("probe", kept);
-    const { probes: tried } = this.#board;
-    for (let i = PROBES_PER_WINDOW; i < tried.length; i++) {
-      if (tried[i] !== tried[i % PROBES_PER_WINDOW])
+  /** Has all threads expand the same few states, and checks that the results agree. */
+  *#probe(chunkCount: number): Generator<void, void> {
+    if (chunkCount === 0) return;
+    yield* this.#runPhase("probe", chunkCount);
+    const { probes } = this.#block;
+    for (let i = PROBES_PER_WINDOW; i < probes.length; i++) {
+      if (probes[i] !== probes[i % PROBES_PER_WINDOW])
         throw createModelMismatchError(this.#stepper.model);
     }
   }
 
-  /** Has all threads do something about the first chunks, and does its own share. */
-  *#all(duty: Phase, kept: number): Generator<void, void> {
-    const { control } = this.#board;
-    control[CONTROL.activeChunks] = kept;
+  /** Runs a phase over the first `chunkCount` chunks on all threads, including this one. */
+  *#runPhase(phase: Phase, chunkCount: number): Generator<void, void> {
+    const { control } = this.#block;
+    control[CONTROL.activeChunks] = chunkCount;
     control[CONTROL.cursor] = control[CONTROL.earlyChunks];
-    this.#renew();
-    this.#crew.startPhase(duty);
-    for (let isThrough = this.#own(duty, "start"); !isThrough; isThrough = this.#own(duty, "resume"))
+    this.#shareMemory();
+    this.#pool.startPhase(phase);
+    for (
+      let isDone = this.#runOwnShare(phase, "start");
+      !isDone;
+      isDone = this.#runOwnShare(phase, "resume")
+    )
       yield;
-    while (!this.#crew.waitForPhase(this.#until)) yield;
+    while (!this.#pool.waitForPhase(this.#deadline)) yield;
   }
 
-  /** Whether its share is done. The search may be asked, or ended, before the window is through: what it tells is as it was before. */
-  #own(duty: Phase, how: "start" | "resume"): boolean {
-    const { control } = this.#board;
+  /**
+   * Runs this thread's share of a phase, and returns whether it is done. The search may be queried
+   * or stopped at any pause, so its counters and position are reset to the start of the window.
+   */
+  #runOwnShare(phase: Phase, method: "start" | "resume"): boolean {
+    const { control } = this.#block;
     const { kernel } = this.#stepper;
-    const isThrough = withoutCounting(kernel, () => {
-      if (duty === "expand") clearCounters(kernel);
-      return this.#part[how](duty, this.#until);
+    const isDone = withoutCounting(kernel, () => {
+      if (phase === "expand") clearCounters(kernel);
+      return this.#runner[method](phase, this.#deadline);
     });
     this.#window.setPosition(control[CONTROL.stored], control[CONTROL.from]);
-    this.#restore();
-    return isThrough;
+    this.#restoreListener();
+    return isDone;
   }
 
-  #renew(): void {
+  /** Sends the state table to the workers if it has been replaced. */
+  #shareMemory(): void {
     const { memory } = this;
     if (isSameMemory(memory, this.#memory)) return;
     this.#memory = memory;
-    this.#crew.sendMemory(memory);
+    this.#pool.sendMemory(memory);
   }
 
-  /** Has the candidates put into the index. Few of them may be new: it is made larger for all only when there was no room. */
-  *#claim(surveyed: number, room: WindowLimits): Generator<void, void> {
-    const { control, chunks, dimensions: extent } = this.#board;
+  /**
+   * Enters the candidates into the index. Often few of them are new, so the index grows to hold
+   * them all only if the first attempt overflows.
+   */
+  *#claim(expandedChunks: number, limits: WindowLimits): Generator<void, void> {
+    const { control, chunks, dimensions } = this.#block;
     const [early, stored] = [control[CONTROL.earlyChunks], control[CONTROL.storedEarly]];
-    this.#board.candidates.wonBefore.fill(0, early * extent.threads, (early + 1) * extent.threads);
+    this.#block.candidates.wonBefore.fill(
+      0,
+      early * dimensions.threads,
+      (early + 1) * dimensions.threads,
+    );
     let candidates = 0;
-    for (let row = early * CHUNK.rowLength; row < surveyed * CHUNK.rowLength; row += CHUNK.rowLength)
+    for (
+      let row = early * CHUNK.rowLength;
+      row < expandedChunks * CHUNK.rowLength;
+      row += CHUNK.rowLength
+    )
       candidates += chunks[row + CHUNK.end] - chunks[row + CHUNK.begin];
     for (const expected of [stored, stored + candidates]) {
-      const kept = (yield* this.#grow(expected, room)) ? surveyed : early;
+      const chunkCount = (yield* this.#grow(expected, limits)) ? expandedChunks : early;
       control[CONTROL.overflows] = 0;
-      yield* this.#all("claim", kept);
+      yield* this.#runPhase("claim", chunkCount);
       if (control[CONTROL.overflows] === 0) return;
-      this.#clear(early, kept);
+      this.#releaseClaims(early, chunkCount);
     }
     control[CONTROL.activeChunks] = early;
   }
 
-  /** Makes the index large enough for so many states; false if that would take more room than there is. */
-  *#grow(states: number, room: WindowLimits): Generator<void, boolean> {
-    const former = this.#window.memory.table;
+  /** Grows the index for this many states. Returns false if the memory limit does not allow it. */
+  *#grow(states: number, limits: WindowLimits): Generator<void, boolean> {
+    const oldIndex = this.#window.memory.table;
     while (
       this.#window.needsLargerIndex(states) &&
-      this.#stepper.kernel.bytes(states) + this.#window.indexGrowthBytes() <= room.bytes()
+      this.#stepper.kernel.bytes(states) + this.#window.indexGrowthBytes() <= limits.bytes()
     )
       this.#window.growIndex();
-    this.#board.control[CONTROL.oldRegionLength] = former.length / REGIONS;
-    if (former !== this.#window.memory.table) yield* this.#all("reindex", 0);
+    this.#block.control[CONTROL.oldRegionLength] = oldIndex.length / REGIONS;
+    if (oldIndex !== this.#window.memory.table) yield* this.#runPhase("reindex", 0);
     return !this.#window.needsLargerIndex(states);
   }
 
-  /** Says where the new states of each chunk are stored. How many chunks fit. */
-  #keep(room: WindowLimits): number {
-    const { control, chunks } = this.#board;
+  /** Assigns indexes to each chunk's new states. Returns how many chunks fit within the limits. */
+  #assignIndexes(limits: WindowLimits): number {
+    const { control, chunks } = this.#block;
     const claimed = control[CONTROL.activeChunks];
     let base = control[CONTROL.storedEarly];
     let fits = control[CONTROL.earlyChunks];
     for (; fits < claimed; fits++) {
       chunks[fits * CHUNK.rowLength + CHUNK.base] = base;
-      const next = base + countNewStates(this.#board, fits);
-      if (next > room.states || this.#bytesFor(next) > room.bytes()) break;
+      const next = base + countNewStates(this.#block, fits);
+      if (next > limits.states || this.#bytesFor(next) > limits.bytes()) break;
       base = next;
     }
     if (this.#window.needsLargerArena(base)) this.#window.growArena(base);
-    return this.#clear(fits, claimed);
+    return this.#releaseClaims(fits, claimed);
   }
 
-  /** What is allocated with room for so many states. */
+  /** Returns the bytes in use once the table has capacity for `stored` states. */
   #bytesFor(stored: number): number {
     const { arena, parents } = this.#window.memory;
     let capacity = parents.length;
     while (stored > capacity) capacity = nextCapacity(capacity);
-    const wider = (capacity - parents.length) * (arena.length / parents.length + 1) * 4;
-    return this.#stepper.kernel.bytes(stored) + wider;
+    const extraBytes = (capacity - parents.length) * (arena.length / parents.length + 1) * 4;
+    return this.#stepper.kernel.bytes(stored) + extraBytes;
   }
 
-  /** Undoes the chunks between; gives the first of them. */
-  #clear(kept: number, claimed: number): number {
-    if (kept < claimed) this.#window.releaseClaims(kept, claimed);
-    return kept;
+  /** Releases the claims of the chunks from `chunkCount` up to `claimed`. Returns `chunkCount`. */
+  #releaseClaims(chunkCount: number, claimed: number): number {
+    if (chunkCount < claimed) this.#window.releaseClaims(chunkCount, claimed);
+    return chunkCount;
   }
 
-  /** The first chunks have become part of the search. */
-  #commit(kept: number, from: number, to: number): void {
-    const { control, chunks, counts, dimensions: extent } = this.#board;
+  /** Makes the first `chunkCount` chunks part of the search, with their counters and flags. */
+  #commit(chunkCount: number, from: number, to: number): void {
+    const { control, chunks, counts, dimensions } = this.#block;
     const { kernel } = this.#stepper;
     const stored =
-      kept > control[CONTROL.earlyChunks]
-        ? chunks[(kept - 1) * CHUNK.rowLength + CHUNK.base] + countNewStates(this.#board, kept - 1)
+      chunkCount > control[CONTROL.earlyChunks]
+        ? chunks[(chunkCount - 1) * CHUNK.rowLength + CHUNK.base] +
+          countNewStates(this.#block, chunkCount - 1)
         : control[CONTROL.storedEarly];
-    for (let chunk = 0; chunk < kept; chunk++) {
-      let at = chunk * extent.counts;
-      for (const counted of getCounters(kernel))
-        for (let i = 0; i < counted.length; i++) counted[i] += counts[at++];
+    for (let chunk = 0; chunk < chunkCount; chunk++) {
+      let at = chunk * dimensions.counts;
+      for (const counters of getCounters(kernel))
+        for (let i = 0; i < counters.length; i++) counters[i] += counts[at++];
     }
-    if (kept > 0) this.#noteFlags();
-    const head = Math.min(to, from + kept * extent.statesPerChunk);
+    if (chunkCount > 0) this.#mergeFlags();
+    const head = Math.min(to, from + chunkCount * dimensions.statesPerChunk);
     this.#window.setPosition(stored, head);
-    this.#window.setWitnessed(this.#board.witnessed);
-    if (kept < control[CONTROL.chunks]) this.#forget();
-    this.#aloneUntil =
-      kept < control[CONTROL.chunks] ? Math.min(to, head + extent.statesPerChunk) : head;
+    this.#window.setWitnessed(this.#block.witnessed);
+    if (chunkCount < control[CONTROL.chunks]) this.#invalidateRecentStates();
+    this.#singleThreadUntil =
+      chunkCount < control[CONTROL.chunks] ? Math.min(to, head + dimensions.statesPerChunk) : head;
   }
 
-  /** What was met in chunks that were undone is not stored. */
-  #forget(): void {
-    const { control } = this.#board;
+  /** Invalidates the caches of recent states, which hold unstored states from discarded chunks. */
+  #invalidateRecentStates(): void {
+    const { control } = this.#block;
     control[CONTROL.validSince] = control[CONTROL.window] + 1;
     this.#window.setEpoch(control[CONTROL.validSince], control[CONTROL.validSince]);
   }
 
-  #noteFlags(): void {
-    const { flags, dimensions: extent } = this.#board;
+  #mergeFlags(): void {
+    const { flags, dimensions } = this.#block;
     const { falsified, evaluated, premisesHeld } = this.#stepper.kernel;
-    for (let thread = 0; thread < extent.threads; thread++) {
-      let at = thread * extent.flags;
-      for (const noted of [falsified, evaluated, premisesHeld])
-        for (let i = 0; i < noted.length; i++) noted[i] |= flags[at++];
+    for (let thread = 0; thread < dimensions.threads; thread++) {
+      let at = thread * dimensions.flags;
+      for (const ownFlags of [falsified, evaluated, premisesHeld])
+        for (let i = 0; i < ownFlags.length; i++) ownFlags[i] |= flags[at++];
     }
   }
 
-  #resize(milliseconds: number, dealtWith: number, states: number): void {
-    if (dealtWith < states) this.#states = Math.max(this.#least, dealtWith);
-    else if (states < this.#states) return;
-    else if (milliseconds < this.#crew.tuning.minWindowMs) this.#states *= 2;
-    else if (milliseconds > this.#crew.tuning.maxWindowMs)
-      this.#states = Math.max(this.#least, this.#states >>> 1);
+  /** Adapts the window size, so that a window takes between `minWindowMs` and `maxWindowMs`. */
+  #resize(elapsedMs: number, committed: number, states: number): void {
+    if (committed < states) this.#size = Math.max(this.#minSize, committed);
+    else if (states < this.#size) return;
+    else if (elapsedMs < this.#pool.tuning.minWindowMs) this.#size *= 2;
+    else if (elapsedMs > this.#pool.tuning.maxWindowMs)
+      this.#size = Math.max(this.#minSize, this.#size >>> 1);
   }
 }

@@ -1,105 +1,107 @@
+// The interface of the worker pool, and its tuning. workers/thread-pool.ts implements it.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import type { SharedTable } from "../kernel/window-kernel.ts";
 import type { ControlBlock, Phase } from "./control-block.ts";
 
-// The other threads of a search, as it sees them. What they are made of is for others to say.
-
-/** What went wrong where a thread expanded states, up to this one. */
+/** An error that a thread hit while it expanded states up to `state`. */
 export interface ExpansionError {
   readonly state: number;
   readonly error: unknown;
 }
 
-/** What a thread says of the model that it has built, or why it could not. */
+/** The fingerprint of the model that a worker built, or the reason why it failed. */
 export type BuildResult = { readonly fingerprint: string } | { readonly failed: string };
 
-/** What a thread needs to take part. */
+/** Everything that a worker needs to join the search. */
 export interface JoinRequest {
   readonly block: ControlBlock;
   readonly memory: SharedTable;
-  /** What all threads make of these states must be the same. */
+  /** States for which all threads must compute the same steps. */
   readonly probeStates: readonly number[];
-  /** States before this one are expanded, and may be again for practice. */
+  /** The number of states already expanded, which the worker may use to warm up. */
   readonly expanded: number;
   readonly warmUp: WarmUpBudget;
 }
 
-/** Milliseconds that a thread practises: at least so many, and at most so many while it is mostly warming up. */
+/** A worker warms up for at least `minMs`, and for up to `maxMs` while it is still slow. */
 export interface WarmUpBudget {
   readonly minMs: number;
   readonly maxMs: number;
 }
 
-/** A thread has ended before the search did. */
+/** A worker exited before the search ended. */
 export class WorkerLost extends SpecError {}
 
-/** A thread has not come back from what it was asked to do. What it met the search will meet, too, and tell of. */
+/** A worker hit its watchdog timeout. The main thread repeats the work and reports the cause. */
 export class WorkerStuck extends SpecError {}
 
-/** A search has so many crews one after another, at most. */
+/** After this many pools got stuck, the search continues in one thread. */
 export const MAX_POOLS = 3;
 
 export interface WorkerPool {
-  /** Threads beside the search's own. */
+  /** The number of threads besides the main one. */
   readonly workerCount: number;
-  /** When to begin, and how large a share is. */
   readonly tuning: PoolTuning;
-  /** Has the threads made. Nothing is waited for. */
+  /** Starts the workers without waiting for them. */
   start(): void;
-  /** What each has built, once all have; undefined before. Throws when one has ended. */
+  /** Returns the workers' build results, or undefined while they build. Throws if one exited. */
   pollBuilds(): readonly BuildResult[] | undefined;
-  /** Hands over what is shared. They practise, and wait for their first duty then. */
-  join(invitation: JoinRequest): void;
-  /** What they made of the states that were rehearsed, once all have; throws likewise. */
+  /** Sends the shared memory. The workers then warm up and wait for the first phase. */
+  join(request: JoinRequest): void;
+  /** Returns the workers' probe digests, or undefined while they warm up. Throws if one exited. */
   pollProbes(): readonly (readonly number[])[] | undefined;
-  /** The state table was replaced: tells them before their next duty. */
+  /** Sends a replaced state table. The workers adopt it before their next phase. */
   sendMemory(memory: SharedTable): void;
-  startPhase(duty: Phase): void;
-  /** Whether all are through, waited for until that time; throws when one has ended. */
-  waitForPhase(until: number): boolean;
-  /** What went wrong since it was asked last. */
+  startPhase(phase: Phase): void;
+  /** Returns whether all workers finished the phase by the deadline. Throws if one exited. */
+  waitForPhase(deadline: number): boolean;
+  /** Returns the errors reported since the last call. */
   takeErrors(): readonly ExpansionError[];
-  /** Of a search up to symmetry: what they checked on samples only. */
+  /** With symmetry: the actions and properties whose symmetry the workers only sampled. */
   sampled(): readonly string[];
   end(): Promise<void>;
-  /** Others in their place, not yet begun. */
+  /** Returns a new pool with the same settings, which has not been started. */
   createReplacement(): WorkerPool;
 }
 
+/** When to start the workers, and how to divide the work among them. */
 export interface PoolTuning {
-  /** The threads are made no sooner than so many states wait to be expanded and so many milliseconds were spent on more than warming up. */
+  /** Workers normally start only with this many queued states and this much time after warm-up. */
   readonly minQueue: number;
   readonly minSteadyMs: number;
-  /** With so many waiting they are made at once: many more states follow, and the threads learn the spec while the search does. */
+  /** With this many queued states they start at once, and learn the spec while the search does. */
   readonly longQueue: number;
-  /** The same for a shorter queue that still grows after so many milliseconds: such a search mostly takes several times as long. */
+  /**
+   * They also start if a queue of this length still grows after `growingMs`, because such a search
+   * usually takes several times as long.
+   */
   readonly growingQueue: number;
   readonly growingMs: number;
   /**
-   * Milliseconds that the search loses by having them made, and for each that it took itself to warm up: until they are fast as
-   * well, they compete with it for memory and for whoever optimises code.
+   * The time that the search loses by starting workers is `startCostMs`, plus `warmUpCostFactor`
+   * times its own warm-up. Until they are warm, they compete for memory and for V8's optimizer.
    */
   readonly startCostMs: number;
   readonly warmUpCostFactor: number;
-  /** Milliseconds more where the spec is TypeScript, which each of them has to be taught first. */
+  /** The extra cost if the spec is TypeScript, because each worker must first set up a loader. */
   readonly loaderCostMs: number;
   /**
-   * The cost must not be more than it is worth: so much of what the states to come would take one thread, and so much of the time
-   * spent, so that a search that ends right after is not slower by more than that.
+   * Workers start if their cost is at most this share of the estimated remaining time plus this
+   * share of the elapsed time. The second share bounds the slowdown if the search ends right away.
    */
   readonly shareOfRemaining: number;
   readonly shareOfElapsed: number;
-  /** States left at a depth that are worth a window. */
+  /** A window is opened only if at least this many states are left at the current depth. */
   readonly minWindow: number;
   readonly statesPerChunk: number;
-  /** States of the first window, or fewer where they would take too long. */
+  /** The number of states in the first window, unless they would take too long. */
   readonly firstWindow: number;
-  /** Windows take between so many milliseconds: much longer than threads need to find together, and not so long that progress seems to stall. */
+  /** A window should take much longer than a synchronization, but progress must not stall. */
   readonly minWindowMs: number;
   readonly maxWindowMs: number;
   readonly minWarmUpMs: number;
-  /** At most so many candidates of each thread wait to be stored; fewer where states are wide. */
+  /** The most candidates that one thread can hold. It holds fewer if states are large. */
   readonly maxCandidates: number;
 }
 export const DEFAULT_POOL_TUNING: PoolTuning = {
@@ -122,8 +124,8 @@ export const DEFAULT_POOL_TUNING: PoolTuning = {
   maxCandidates: 2 ** 19,
 };
 
-/** Threads that were to search one model have come by several. */
+/** Creates the error for threads that disagree about the model. */
 export const createModelMismatchError = ({ target }: Model): SpecError =>
   new SpecError(
-    `${target}: a worker that imported it once more came by another model. A module must give the same instances each time that it is imported, and a recipe must do the same in every thread.`,
+    `${target}: a worker thread imported the spec again and got a different model. The module must export the same instances on every import, and guards and effects must behave the same in every thread.`,
   );

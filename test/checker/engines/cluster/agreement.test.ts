@@ -80,7 +80,7 @@ test.for<[string, (file: string, other: string) => void, RegExp]>([
   [
     "replaced",
     (file, other) => copyFileSync(other, file),
-    /is damaged: \d+ states were written, and 1 are read/,
+    /is damaged: \d+ states were written, but 1 were read/,
   ],
 ])("a file that is %s is an error", async ([, damage, said]) => {
   const beforeJob = (job: Job, folder: string) => {

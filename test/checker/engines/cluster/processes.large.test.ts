@@ -138,7 +138,7 @@ describe.skipIf(realServer === undefined)("with a server of Redis", () => {
     });
     const checking = check("grid.mts");
     await says(checking, "waiting for a worker");
-    await Promise.all([says(checking, "lost Redis"), redis.close()]);
+    await Promise.all([says(checking, "lost the connection to Redis"), redis.close()]);
     checking.child.kill("SIGINT");
     expect(told(await checking.ended)).toMatchObject({ status: 3, stoppedBy: "interrupted" });
   });

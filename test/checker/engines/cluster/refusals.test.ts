@@ -30,9 +30,9 @@ test.for<[string, CheckOptions]>([
   ["combined with memory", { memory: 100 }],
   ["combined with hash", { hash: true }],
   ["combined with checkpoint", { checkpoint: "kept" }],
-  ["needs an address and a folder", { cluster: { ...cluster, store: "" } }],
-  ["cannot write into the store", { cluster: { ...cluster, store: file } }],
-  ["no address of Redis", {}],
+  ["needs a Redis address and a shared folder", { cluster: { ...cluster, store: "" } }],
+  ["cannot write to the store", { cluster: { ...cluster, store: file } }],
+  ["not a valid Redis URL", {}],
 ])("%s", async ([said, options]) => {
   expect(await check(two, { cluster, ...options })).toMatchObject(refusal(said));
   expect(readdirSync(cluster.store)).toEqual([]);
@@ -40,7 +40,7 @@ test.for<[string, CheckOptions]>([
 
 test("an instance that workers cannot import", async () => {
   expect(await check(instance(twoPhaseCommit, { resourceManagers: 2 }), { cluster })).toMatchObject(
-    refusal("has no address"),
+    refusal("cannot be imported by workers"),
   );
 });
 
@@ -54,7 +54,7 @@ test("liveness, with the flags that check the rest", async () => {
       liveness: { lit: eventually((s) => s.on) },
     });
   const { message } = await check(instance(lamp, {}), { cluster });
-  expect(message).toMatch(/^a cluster cannot decide liveness: lit .* --property deadlock$/);
+  expect(message).toMatch(/^a cluster cannot check liveness: lit .* --property deadlock$/);
 });
 
 test("a package that is missing", async () => {

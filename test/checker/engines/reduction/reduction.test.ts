@@ -125,14 +125,14 @@ test("liveness is decided by a full search", async () => {
   );
   expect(result).toMatchObject({
     states: 27,
-    partialOrder: { unused: "liveness needs every step" },
+    partialOrder: { unused: "liveness properties need every step" },
   });
 });
 
 test("a proof that is cut short is not used, and says what is too broad", () => {
   const model = buildModel(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
   expect(createReducedSearch(model, {}, 30).reduction().unused).toBe(
-    "the proof needs more than 30 cases, the most for sum",
+    "the proof needs more than 30 cases, and sum has the most",
   );
 });
 
@@ -158,7 +158,7 @@ describe("a proof keeps to the limits", () => {
     const { verdict, partialOrder } = await check(one, { partialOrder: true, memory: 4 });
     expect([verdict, partialOrder?.unused]).toEqual([
       "verified",
-      "the proof needs more than 4000 cases, the most for sum",
+      "the proof needs more than 4000 cases, and sum has the most",
     ]);
   });
 
@@ -223,7 +223,7 @@ test("few cases that each read very much use up the proof's budget, too", () => 
     invariants: { few: (s: Untyped) => s.a + s.wide.size < 9 },
   };
   expect(createReducedSearch(buildModel(counters(parts)), {}, 100).reduction().unused).toContain(
-    "the most for few",
+    "few has the most",
   );
 });
 

@@ -135,7 +135,7 @@ describe("a checkpoint", () => {
     const again = "Delete the folder to start again.";
     const messageOf = async () => (await check(three, { checkpoint: folder })).message;
     expect(await messageOf()).toBe(
-      `the checkpoint in ${place} is damaged: its checksum is another. ${again}`,
+      `the checkpoint in ${place} is damaged: its checksum does not match. ${again}`,
     );
     writeFileSync(fileIn(states), bytes.subarray(0, 100));
     expect(await messageOf()).toBe(
@@ -151,13 +151,13 @@ describe("a checkpoint", () => {
     await check(three, { checkpoint: folder });
     const messageOf = async (...args: Parameters<typeof check>) => (await check(...args)).message;
     expect(await messageOf(counting({ step: 3 }, 32), { checkpoint: folder })).toMatch(
-      /^the checkpoint in .* is of another search: the layout of a state differs\./,
+      /^the checkpoint in .* belongs to a different search: the layout of a state differs\./,
     );
     expect(await messageOf(counting({ step: 2 }), { checkpoint: folder })).toMatch(
-      /: what its actions do differs\./,
+      /: the behavior of its actions differs\./,
     );
     expect(await messageOf(three, { checkpoint: folder, engine: "reference" })).toBe(
-      "the reference engine keeps no checkpoints. Leave out the engine or the checkpoint.",
+      "the reference engine does not support checkpoints. Remove the engine option or the checkpoint option.",
     );
   });
 
@@ -166,7 +166,7 @@ describe("a checkpoint", () => {
     const { verdict, message } = await check(three, { checkpoint: join(folder, "file") });
     expect([verdict, message]).toEqual([
       "error",
-      expect.stringMatching(/^no checkpoint can be kept in .*file.*: E/),
+      expect.stringMatching(/^cannot write checkpoints to .*file.*: E/),
     ]);
   });
 });

@@ -111,13 +111,13 @@ test("what cannot decide liveness does not verify a fair refinement", async () =
     "jobs cannot be decided with symmetry",
   );
   expect((await check(one, { cluster: { redis: "unused", store: "unused" } })).message).toContain(
-    "cannot decide liveness: jobs",
+    "cannot check liveness: jobs",
   );
   expect((await check(one, { partialOrder: true })).verdict).toBe("violated");
   const bounded = await check(
     instance(flaky, { each: false, fair: "weak" }, { fairRefinement: true, within: (s) => !s.up }),
   );
-  expect(bounded.message).toContain("jobs cannot be decided, since within cut the search");
+  expect(bounded.message).toContain("cannot check jobs, because within cut the search");
   expect(bounded.properties.jobs.verdict).toBe("incomplete");
 });
 

@@ -1,7 +1,11 @@
+// Lets code that a spec's module calls find out that it runs inside a worker of a search.
 import { isMainThread, workerData } from "node:worker_threads";
 import type { WorkerTask } from "./messages.ts";
 
-/** Whether this thread is a worker of a search: it imports an author's module to find an instance there, not to run it once more. */
+/**
+ * Whether this thread is a search worker. A worker imports the user's module only to get an
+ * instance from it, so checks that the module starts must not run again there.
+ */
 export const isWorker = (): boolean =>
   !isMainThread &&
   (workerData as { readonly task?: WorkerTask } | undefined)?.task?.where !== undefined;

@@ -1,22 +1,22 @@
-// What a search and its workers say to each other, beside what lies on the board.
+// The messages between the main thread and its workers. Everything else is in shared memory.
 
 import type { SpecStamp } from "../../../../loader/digest/spec-digest.ts";
 import type { InstanceLocator } from "../../../../loader/instance-locator.ts";
 import type { SharedTable } from "../../kernel/window-kernel.ts";
 import type { JoinRequest } from "../worker-pool.ts";
 
-/** What a worker is to build. */
+/** Tells a worker which model to build. */
 export interface WorkerTask {
   readonly where: InstanceLocator;
   readonly properties: readonly string[] | undefined;
   readonly symmetry: boolean | undefined;
   readonly stamp?: SpecStamp | undefined;
   readonly thread: number;
-  /** Milliseconds that a duty may take. */
+  /** The watchdog timeout for the worker's phases. */
   readonly timeoutMs: number;
 }
 
-/** An error's class is lost on its way: whether it is the spec's is said beside it. */
+/** An error loses its class between threads, so a flag says whether it was a SpecError. */
 export interface SerializedError {
   readonly message: string;
   readonly isSpecError: boolean;
@@ -38,9 +38,10 @@ export type ToWorker =
     }
   | { readonly kind: "memory"; readonly memory: SerializedMemory };
 
-// The state table on its way to a worker. Node 20 sends the size of a typed array in 32 bits, so one of 4 GiB or more would arrive
-// cut short, without an error. Its buffer arrives whole.
-
+/**
+ * A typed array in transit. Node 20 sends a typed array's size in 32 bits, and silently truncates
+ * one of 4 GiB or more. Its buffer arrives intact, so the receiver rebuilds the array from that.
+ */
 interface BufferSpan {
   readonly buffer: ArrayBufferLike;
   readonly byteOffset: number;

@@ -1,4 +1,5 @@
-// The crew of a search: threads of Node's.
+// The worker pool, implemented with Node's worker threads. Each thread runs worker.ts, and
+// exchanges the messages of messages.ts with this pool.
 import {
   MessageChannel,
   type MessagePort,
@@ -41,147 +42,152 @@ export class ThreadPool implements WorkerPool {
   readonly workerCount: number;
   readonly tuning: PoolTuning;
   readonly #task: Omit<WorkerTask, "thread">;
-  readonly #givenPace: PoolTuning;
-  #members: readonly WorkerHandle[] = [];
-  #board: ControlBlock | undefined;
-  readonly #mishaps: ExpansionError[] = [];
+  /** The tuning without the loader's cost, for a replacement pool. */
+  readonly #baseTuning: PoolTuning;
+  #workers: readonly WorkerHandle[] = [];
+  #block: ControlBlock | undefined;
+  readonly #errors: ExpansionError[] = [];
   readonly #sampled = new Set<string>();
-  #lost: WorkerLost | WorkerStuck | undefined;
+  #failure: WorkerLost | WorkerStuck | undefined;
   #isEnding = false;
 
   constructor(
-    others: number,
+    workerCount: number,
     task: Omit<WorkerTask, "thread" | "timeoutMs">,
-    pace = DEFAULT_POOL_TUNING,
+    tuning = DEFAULT_POOL_TUNING,
     timeoutMs = WATCHDOG_MS,
   ) {
-    this.workerCount = others;
-    this.#givenPace = pace;
+    this.workerCount = workerCount;
+    this.#baseTuning = tuning;
     this.#task = { ...task, timeoutMs };
     this.tuning = needsLoader(task.where.module)
-      ? { ...pace, startCostMs: pace.startCostMs + pace.loaderCostMs }
-      : pace;
+      ? { ...tuning, startCostMs: tuning.startCostMs + tuning.loaderCostMs }
+      : tuning;
   }
 
   start(): void {
-    this.#members = Array.from({ length: this.workerCount }, (_, i) => this.#member(i + 1));
+    this.#workers = Array.from({ length: this.workerCount }, (_, i) => this.#spawn(i + 1));
   }
 
-  #member(thread: number): WorkerHandle {
+  #spawn(thread: number): WorkerHandle {
     const { port1, port2 } = new MessageChannel();
     const task: WorkerTask = { ...this.#task, thread };
     const worker = startWorker(new URL("./worker.ts", import.meta.url), {
       workerData: { task, port: port2 },
       transferList: [port2],
     });
-    worker.on("error", (error) => this.#lose(`ended with an error: ${error.message}`));
-    worker.on("exit", (status) => this.#lose(`ended before the search did, with status ${status}`));
+    worker.on("error", (error) => this.#recordLoss(`failed with an error: ${error.message}`));
+    worker.on("exit", (status) =>
+      this.#recordLoss(`exited with status ${status} during the search`),
+    );
     worker.unref();
     port1.unref();
     return { worker, port: port1 };
   }
 
-  #lose(how: string): void {
+  #recordLoss(reason: string): void {
     if (!this.#isEnding)
-      this.#lost ??= new WorkerLost(
-        `a worker ${how}. Nothing is decided; search again, or with one worker.`,
+      this.#failure ??= new WorkerLost(
+        `a worker ${reason}. The search has no result. Run it again, or use only one worker.`,
       );
   }
 
-  /** Hears what was said until now. What a worker says last it says before it ends. */
-  #hear(): void {
-    for (const member of this.#members) {
+  /** Handles all waiting messages. A worker's last message arrives before its exit event. */
+  #drainMessages(): void {
+    for (const handle of this.#workers) {
       for (
-        let next = receiveMessageOnPort(member.port);
+        let next = receiveMessageOnPort(handle.port);
         next;
-        next = receiveMessageOnPort(member.port)
+        next = receiveMessageOnPort(handle.port)
       )
-        this.#heard(member, next.message as FromWorker);
+        this.#handleMessage(handle, next.message as FromWorker);
     }
   }
 
-  #heard(member: WorkerHandle, said: FromWorker): void {
-    if (said.kind === "built") member.built = { fingerprint: said.fingerprint };
-    else if (said.kind === "unbuilt") member.built = { failed: said.message };
-    else if (said.kind === "probed") member.digests = said.digests;
-    else if (said.kind === "sampled") for (const name of said.names) this.#sampled.add(name);
-    else if (said.kind === "stuck") this.#lost = new WorkerStuck("a worker has not come back");
+  #handleMessage(handle: WorkerHandle, received: FromWorker): void {
+    if (received.kind === "built") handle.built = { fingerprint: received.fingerprint };
+    else if (received.kind === "unbuilt") handle.built = { failed: received.message };
+    else if (received.kind === "probed") handle.digests = received.digests;
+    else if (received.kind === "sampled")
+      for (const name of received.names) this.#sampled.add(name);
+    else if (received.kind === "stuck")
+      this.#failure = new WorkerStuck("a worker is not responding");
     else {
-      const { message, isSpecError } = said.error;
-      this.#mishaps.push({
-        state: said.state,
+      const { message, isSpecError } = received.error;
+      this.#errors.push({
+        state: received.state,
         error: isSpecError ? new SpecError(message) : new Error(message),
       });
     }
   }
 
-  #say(message: ToWorker): void {
-    for (const { port } of this.#members) port.postMessage(message);
+  #broadcast(message: ToWorker): void {
+    for (const { port } of this.#workers) port.postMessage(message);
   }
 
   pollBuilds(): readonly BuildResult[] | undefined {
-    this.#hear();
-    const built = this.#members.map((member) => member.built);
+    this.#drainMessages();
+    const built = this.#workers.map((handle) => handle.built);
     const failed = built.filter((one) => one !== undefined && "failed" in one) as BuildResult[];
     if (failed.length > 0) return failed;
-    this.#mustBeThere();
+    this.#throwIfFailed();
     return built.every((one) => one !== undefined) ? built : undefined;
   }
 
   join({ memory, ...request }: JoinRequest): void {
-    this.#board = request.block;
-    this.#say({ kind: "join", request, memory: serializeMemory(memory) });
+    this.#block = request.block;
+    this.#broadcast({ kind: "join", request, memory: serializeMemory(memory) });
   }
 
   pollProbes(): readonly (readonly number[])[] | undefined {
-    this.#mustBeThere();
-    this.#hear();
-    const digests = this.#members.map((member) => member.digests);
+    this.#throwIfFailed();
+    this.#drainMessages();
+    const digests = this.#workers.map((handle) => handle.digests);
     return digests.every((one) => one !== undefined) ? digests : undefined;
   }
 
   sendMemory(memory: SharedTable): void {
-    this.#say({ kind: "memory", memory: serializeMemory(memory) });
-    this.#board!.control[CONTROL.memory]++;
+    this.#broadcast({ kind: "memory", memory: serializeMemory(memory) });
+    this.#block!.control[CONTROL.memory]++;
   }
 
-  startPhase(duty: Phase): void {
-    this.#mustBeThere();
-    announcePhase(this.#board!, duty);
+  startPhase(phase: Phase): void {
+    this.#throwIfFailed();
+    announcePhase(this.#block!, phase);
   }
 
-  waitForPhase(until: number): boolean {
-    this.#mustBeThere();
-    if (waitForWorkers(this.#board!, until)) return true;
-    this.#hear();
-    this.#mustBeThere();
+  waitForPhase(deadline: number): boolean {
+    this.#throwIfFailed();
+    if (waitForWorkers(this.#block!, deadline)) return true;
+    this.#drainMessages();
+    this.#throwIfFailed();
     return false;
   }
 
   takeErrors(): readonly ExpansionError[] {
-    this.#hear();
-    return this.#mishaps.splice(0);
+    this.#drainMessages();
+    return this.#errors.splice(0);
   }
 
   sampled(): readonly string[] {
-    this.#hear();
+    this.#drainMessages();
     return [...this.#sampled];
   }
 
-  #mustBeThere(): void {
-    if (this.#lost) throw this.#lost;
+  #throwIfFailed(): void {
+    if (this.#failure) throw this.#failure;
   }
 
   createReplacement(): ThreadPool {
-    return new ThreadPool(this.workerCount, this.#task, this.#givenPace, this.#task.timeoutMs);
+    return new ThreadPool(this.workerCount, this.#task, this.#baseTuning, this.#task.timeoutMs);
   }
 
   async end(): Promise<void> {
     this.#isEnding = true;
     await Promise.all(
-      this.#members.map(({ worker, port }) => {
+      this.#workers.map(({ worker, port }) => {
         port.close();
-        // Whoever waits for this is not to end first.
+        // Keep the process alive until the worker has terminated.
         worker.ref();
         return worker.terminate();
       }),

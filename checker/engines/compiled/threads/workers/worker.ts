@@ -1,4 +1,4 @@
-// A worker: builds the model once more, and takes part in a search until it is ended.
+// The entry point of a worker thread. It builds the model again, then joins the search.
 import { type MessagePort, receiveMessageOnPort, workerData } from "node:worker_threads";
 import { SpecError } from "../../../../../specs/language/spec-error.ts";
 import { compareWithStamp } from "../../../../loader/digest/spec-digest.ts";
@@ -34,11 +34,11 @@ const build = async ({
   }
 };
 
-/** What was sent before a duty was given out is there, or on its way. */
+/** Spins, because the table was sent before the phase was announced and must arrive soon. */
 const waitForMemory = (): SharedTable => {
   for (;;) {
-    const heard = receiveMessageOnPort(port)?.message as ToWorker | undefined;
-    if (heard?.kind === "memory") return deserializeMemory(heard.memory);
+    const message = receiveMessageOnPort(port)?.message as ToWorker | undefined;
+    if (message?.kind === "memory") return deserializeMemory(message.memory);
   }
 };
 
@@ -49,18 +49,18 @@ const serializeError = (error: unknown): SerializedError => ({
 const sendError = ({ state, error }: ExpansionError) =>
   send({ kind: "error", state, error: serializeError(error) });
 
-const joinSearch = (member: SearchWorker, request: JoinRequest): void => {
+const joinSearch = (worker: SearchWorker, request: JoinRequest): void => {
   try {
     send({
       kind: "probed",
-      digests: runWithWatchdog(() => member.join(request, task.thread), task.timeoutMs),
+      digests: runWithWatchdog(() => worker.join(request, task.thread), task.timeoutMs),
     });
-    const tellSampled = (names: readonly string[]) => send({ kind: "sampled", names });
-    runWorkerLoop(member, request, {
+    const sendSampled = (names: readonly string[]) => send({ kind: "sampled", names });
+    runWorkerLoop(worker, request, {
       receiveMemory: waitForMemory,
       sendError,
-      sendSampled: tellSampled,
-      withWatchdog: (duties) => runWithWatchdog(duties, task.timeoutMs),
+      sendSampled,
+      withWatchdog: (runPhases) => runWithWatchdog(runPhases, task.timeoutMs),
       sliceMs: task.timeoutMs / 100,
     });
   } catch (error) {
@@ -69,15 +69,16 @@ const joinSearch = (member: SearchWorker, request: JoinRequest): void => {
   }
 };
 
-// The module may await a check of its own, which comes to no end in a worker: this thread is to stay all the same.
+// The user's module may await a check, which never resolves in a worker. Without a timer, Node
+// would then find nothing to wait for and end the thread.
 const keepAlive = setInterval(() => {}, 2 ** 30);
-const member = await build(task);
+const worker = await build(task);
 clearInterval(keepAlive);
-if (member !== undefined) {
-  port.once("message", (heard: ToWorker) => {
-    if (heard.kind === "join")
-      joinSearch(member, { ...heard.request, memory: deserializeMemory(heard.memory) });
+if (worker !== undefined) {
+  port.once("message", (message: ToWorker) => {
+    if (message.kind === "join")
+      joinSearch(worker, { ...message.request, memory: deserializeMemory(message.memory) });
     port.close();
   });
-  send({ kind: "built", fingerprint: member.fingerprint });
+  send({ kind: "built", fingerprint: worker.fingerprint });
 }

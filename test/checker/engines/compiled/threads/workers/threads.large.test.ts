@@ -175,12 +175,12 @@ describe("what is told", () => {
 describe("threads that fail", () => {
   test("one that throws where the search does not is an error: with what it threw, or as another model if it joins late", async () => {
     const { came } = await searched(grids.throwingInAWorker, 2);
-    expect(came).toMatch(/^SpecError: .*(there is trouble|came by another model)/s);
+    expect(came).toMatch(/^SpecError: .*(there is trouble|got a different model)/s);
   });
 
   test("one that ends is an error", async () => {
     const { came } = await searched(grids.ending, 2);
-    expect(came).toMatch(/a worker ended before the search did, with status 3/);
+    expect(came).toMatch(/a worker exited with status 3 during the search/);
   });
 
   test("one that never comes back is left, and its share done again", async () => {
@@ -213,7 +213,7 @@ describe("threads that fail", () => {
 
   test("one that takes other steps is found out before it takes part", async () => {
     const { came } = await searched(grids.another, 2);
-    expect(came).toMatch(/grid\/.*: a worker that imported it once more came by another model/);
+    expect(came).toMatch(/grid\/.*: a worker thread imported the spec again and got a different model/);
   });
 
   test("a random recipe is an error", async () => {
