@@ -111,11 +111,11 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   ],
   "a predicate for an obligation": [
     () => ({ liveness: { no: ((s: Untyped) => s.client[Client.values[0]].done === 0) as never } }),
-    /^liveness property no: it returned true\. Liveness is promised by eventually\(p\)/,
+    /^liveness property no: it returned true\. A liveness property must return eventually\(p\)/,
   ],
   "an obligation that was never asked of the state": [
     () => ({ liveness: { no: (() => eventually(() => true)) as never } }),
-    /^liveness property no: it returned a function\. Liveness is promised by eventually\(p\)/,
+    /^liveness property no: it returned a function\. A liveness property must return eventually\(p\)/,
   ],
   "another obligation in another state": [
     () => ({
@@ -126,7 +126,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
             : infinitelyOften(() => true)(s),
       },
     }),
-    /^liveness property no: it is eventually in some states and infinitelyOften in others\./,
+    /^liveness property no: it returns eventually in some states and infinitelyOften in others\./,
   ],
 };
 

@@ -23,7 +23,7 @@ const interruptedAt = async (nth: number) => {
     }
     return yield* search.buildGraph(labelOf);
   };
-  const interrupted = Object.assign(Object.create(search) as typeof search, { graph });
+  const interrupted = Object.assign(Object.create(search) as typeof search, { buildGraph: graph });
   const {
     findings,
     isComplete: isThrough,

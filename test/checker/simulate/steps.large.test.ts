@@ -40,7 +40,8 @@ const compared = (
 };
 
 /** A spec may be wrong: some are, so that its error is seen. That the engines disagree may not be. */
-const DISAGREE = /one engine|leads to another state|does not offer|other steps/;
+const DISAGREE =
+  /one engine|one of the two engines|produced a different state|leads to another state|does not offer|other steps/;
 
 describe("the language", () => {
   const specimens = [...values, ...sets, ...nested, ...networks, ...wideNetworks, ...parameters];

@@ -168,7 +168,10 @@ export const waitForNextPhase = (
   for (let spin = 0; spin < SPIN_COUNT; spin++)
     if (Atomics.load(control, CONTROL.sequence) !== sequence) return PHASES[control[CONTROL.phase]];
   while (Atomics.load(control, CONTROL.sequence) === sequence)
-    if (Atomics.wait(control, CONTROL.sequence, sequence, deadline - performance.now()) === "timed-out")
+    if (
+      Atomics.wait(control, CONTROL.sequence, sequence, deadline - performance.now()) ===
+      "timed-out"
+    )
       return undefined;
   return PHASES[control[CONTROL.phase]];
 };

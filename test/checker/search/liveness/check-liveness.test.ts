@@ -197,7 +197,7 @@ describe("nothing is decided in silence", () => {
     );
     const result = await check(cut);
     expect(result.verdict).toBe("error");
-    expect(result.message).toContain(", because calm cut the search");
+    expect(result.message).toMatch(/cannot check .*firstEnters.*, because calm cut the search/);
     expect(result.properties.firstEnters.verdict).toBe("incomplete");
     expect(await check(cut, { properties: ["deadlock"] })).toMatchObject({ verdict: "verified" });
   });

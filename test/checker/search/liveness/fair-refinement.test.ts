@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
+import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { resultText } from "../../../../checker/report/result-text.ts";
 import {
   boolean,
@@ -137,8 +138,9 @@ const graphSpec = (name: string, actions: readonly Action[], refines = {}) =>
         `a${i}`,
         {
           params: { to: range(0, 3) },
-          guard: (s: any, args: any) => edges.some(([from, to]) => from === s.at && to === args.to),
-          effect: (s: any, { to }: any) => {
+          guard: (s: Untyped, args: Untyped) =>
+            edges.some(([from, to]) => from === s.at && to === args.to),
+          effect: (s: Untyped, { to }: Untyped) => {
             s.at = to;
           },
         },
@@ -147,7 +149,7 @@ const graphSpec = (name: string, actions: readonly Action[], refines = {}) =>
     terminal: () => true,
     fairness: Object.fromEntries(actions.flatMap(({ fair }, i) => (fair ? [[`a${i}`, fair]] : []))),
     refines,
-  } as any);
+  } as Untyped);
 
 const reachable = (start: number, edges: readonly Edge[]) => {
   const found = new Set([start]);
@@ -213,7 +215,9 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
       );
       const upper = [...fairPart, { edges: mapped, fair: undefined }];
       const abstract = instance(() => graphSpec("upper", upper), {});
-      const refines = { upper: refinement(abstract, (s: any) => ({ at: image[s.at] }) as any) };
+      const refines = {
+        upper: refinement(abstract, (s: Untyped) => ({ at: image[s.at] }) as Untyped),
+      };
       const one = instance(() => graphSpec("lower", lower, refines), {}, { fairRefinement: true });
       const { verdict, violations } = await check(one);
       expect(verdict).toBe(hasUnfairImage(lower, upper, image) ? "violated" : "verified");

@@ -213,7 +213,9 @@ describe("threads that fail", () => {
 
   test("one that takes other steps is found out before it takes part", async () => {
     const { came } = await searched(grids.another, 2);
-    expect(came).toMatch(/grid\/.*: a worker thread imported the spec again and got a different model/);
+    expect(came).toMatch(
+      /grid\/.*: a worker thread imported the spec again and got a different model/,
+    );
   });
 
   test("a random recipe is an error", async () => {
