@@ -1,4 +1,5 @@
-// The disks of the nodes, seen as specs/clocks/lamport-mutex.ts. A letter is on its way until its receiver has it on disk.
+// Maps the nodes' durable state to specs/clocks/lamport-mutex.ts, for conformance tests. A message
+// counts as in flight until its receiver has it on disk.
 import type { lamportMutex as specOf } from "../../specs/clocks/lamport-mutex.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";
@@ -17,12 +18,13 @@ export const lamportMutexMapping = (
   const statesOf = durableStates(lamportMutex, nodes);
   return {
     view: (cluster) => {
-      const all = statesOf(cluster).map(({ process }) => process);
+      const processes = statesOf(cluster).map(({ process }) => process);
       return {
         process: (p) => {
-          const { clock, request, critical, peers } = all[ids.indexOf(p)];
+          const { clock, request, critical, peers } = processes[ids.indexOf(p)];
           return {
-            ...{ clock, critical },
+            clock,
+            critical,
             request: (q) => (q === p ? request : peers[nodes[ids.indexOf(q)]].request),
             acknowledged: ids.filter((q, i) =>
               q === p ? request > 0 : peers[nodes[i]].acknowledged,
@@ -30,11 +32,11 @@ export const lamportMutexMapping = (
             asked: unobserved,
           };
         },
-        network: all.flatMap(({ peers }, i) =>
+        network: processes.flatMap(({ peers }, i) =>
           Object.entries(peers).flatMap(([other, { outbox, confirmed }]) => {
             const j = nodes.indexOf(other);
             return outbox
-              .slice(all[j].peers[nodes[i]].received - confirmed)
+              .slice(processes[j].peers[nodes[i]].received - confirmed)
               .map((letter) => ({ ...letter, from: ids[i], to: ids[j] }));
           }),
         ),

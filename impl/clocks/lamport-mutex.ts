@@ -1,48 +1,56 @@
 /**
- * One lock that no node is in charge of. Nodes get it in the order of their requests, by Lamport's clocks.
+ * Lamport's mutual exclusion: one lock, without a lock server. Nodes get the lock in the order of
+ * their requests' Lamport timestamps.
  *
- * A node asks all others for the first of its clients that wait. It enters when all have acknowledged and it knows of no older request.
- * The algorithm needs links that lose nothing and keep the order. So its messages are numbered letters, which are sent until the
- * receiver has them on disk. A node that restarts goes on where it was; while it is down, no new request is granted.
+ * A node sends a request to all others on behalf of its first waiting client. It enters the
+ * critical section once all have acknowledged and it knows of no older request.
  *
- * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978.
+ * The algorithm needs reliable FIFO links. So its messages ("letters") are numbered, and are resent
+ * until the receiver has them on disk. A node that restarts resumes where it stopped. While it is
+ * down, no new request is granted.
+ *
+ * Source: Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7),
+ *         1978.
  * Spec:   specs/clocks/lamport-mutex.ts, with the same names.
  */
 import { interval, name, natural, node as nodeName, z } from "../kit/fields.ts";
 import { type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema } from "../kit/schema.ts";
 
-const owner = name().describe("who wants the lock: a name that no other client of this node uses");
+const owner = name().describe("name of the client; must be unique among this node's clients");
 const letter = z.discriminatedUnion("type", [
   z.object({ type: z.literal("Request"), clock: natural }),
   z.object({ type: z.literal("Acknowledge") }),
   z.object({ type: z.literal("Release") }),
 ]);
 const peer = z.object({
-  /** The clock of its request, or 0. */
+  /** Timestamp of the peer's pending request, or 0 if it has none. */
   request: natural,
+  /** Whether the peer has acknowledged this node's request. */
   acknowledged: z.boolean(),
-  /** Letters that came from it, and that it has confirmed. Those in `outbox` follow the latter. */
+  /** Number of letters received from the peer. */
   received: natural,
+  /** Number of our letters that the peer has confirmed. `outbox` holds the later ones. */
   confirmed: natural,
   outbox: z.array(letter),
 });
 const process = z.object({
   clock: natural,
+  /** Timestamp of this node's pending request, or 0 if it has none. */
   request: natural,
   critical: z.boolean(),
-  /** The node's clients. The first has the lock when the node has. */
+  /** The queue of this node's clients. When the node holds the lock, the first one owns it. */
   line: z.array(owner),
   peers: z.record(nodeName, peer),
 });
 
 const lamportMutexSchema = schema({
   config: {
-    again: interval(200, 400).describe("milliseconds after which a message is sent again"),
-    patience: interval(5_000, 5_000).describe("milliseconds after which acquire answers `waiting`"),
+    again: interval(200, 400).describe("milliseconds before an unconfirmed message is resent"),
+    patience: interval(5_000, 5_000).describe("milliseconds before acquire returns `waiting`"),
   },
   messages: {
-    /** `after` letters came before these. */
+    /** `after` is the number of letters that precede these. */
     Letters: { after: natural, letters: z.array(letter) },
     Confirmed: { count: natural },
   },
@@ -57,7 +65,7 @@ const lamportMutexSchema = schema({
   commands: { acquire: { owner }, release: { owner } },
   results: {
     granted: {},
-    /** The owner keeps its place in line. It must ask again, or release. */
+    /** The client keeps its position in the queue. It must call `acquire` again, or `release`. */
     waiting: {},
     released: {},
   },
@@ -68,9 +76,9 @@ type Letter = z.infer<typeof letter>;
 type Process = z.infer<typeof process>;
 
 export interface LamportMutexState {
-  /** On disk. */
+  /** Durable. */
   process: Process;
-  /** Lost in a crash. */
+  /** Volatile: `acquire` requests that have no reply yet. */
   waiting: { readonly owner: string; readonly request: RequestId }[];
 }
 type MutexNode = Node<typeof lamportMutexSchema, LamportMutexState>;
@@ -148,8 +156,8 @@ export const lamportMutex = protocol(
         const { critical, line } = node.state.process;
         if (critical && line[0] === owner) node.append({ type: "Left" });
         else if (line.includes(owner))
-          node.append({ type: "Line", line: line.filter((one) => one !== owner) });
-        replyToWaiting(node, (one) => one.owner === owner, "released");
+          node.append({ type: "Line", line: line.filter((client) => client !== owner) });
+        replyToWaiting(node, (client) => client.owner === owner, "released");
         node.reply(request, { type: "released" });
         advance(node);
         sendAllOutboxes(node);
@@ -159,13 +167,13 @@ export const lamportMutex = protocol(
     receive: {
       Letters: (node, { after, letters }, from) => {
         const peer = node.state.process.peers[from];
-        const fresh = letters.slice(peer.received - after);
-        for (const letter of fresh) node.append({ type: "Received", from, letter });
+        const unseen = letters.slice(peer.received - after);
+        for (const letter of unseen) node.append({ type: "Received", from, letter });
         node.send(from, { type: "Confirmed", count: peer.received });
         if (advance(node)) sendAllOutboxes(node);
-        else if (fresh.some(({ type }) => type === "Request")) sendOutbox(node, from);
+        else if (unseen.some(({ type }) => type === "Request")) sendOutbox(node, from);
       },
-      // This needs no record: after a restart the letters are sent and confirmed again.
+      // This needs no log record: after a restart the letters are resent and confirmed again.
       Confirmed: ({ state }, { count }, from) => {
         const peer = state.process.peers[from];
         if (count <= peer.confirmed) return;
@@ -208,35 +216,37 @@ const sendAllOutboxes = (node: MutexNode): void => {
   for (const to of Object.keys(node.state.process.peers)) sendOutbox(node, to);
 };
 
+/** Whether all peers have acknowledged, and none has an older request. Names break ties. */
 const canEnter = ({ request: own, peers }: Process, self: string): boolean =>
   Object.entries(peers).every(
     ([id, { acknowledged, request }]) =>
       acknowledged && (request === 0 || own < request || (own === request && self < id)),
   );
 
-/** Asks and enters as far as it can. Says whether there are new letters. */
+/** Requests, enters and leaves as far as possible. Returns whether new letters were queued. */
 const advance = (node: MutexNode): boolean => {
   const { process } = node.state;
-  const asks = process.request === 0 && process.line.length > 0;
-  if (asks) node.append({ type: "Asked" });
+  const shouldRequest = process.request === 0 && process.line.length > 0;
+  if (shouldRequest) node.append({ type: "Asked" });
   if (process.request > 0 && !process.critical && canEnter(process, node.self))
     node.append({ type: "Entered" });
-  // A request cannot be taken back. If its clients have given up, the node leaves at once.
-  const leaves = process.critical && process.line.length === 0;
-  if (leaves) node.append({ type: "Left" });
+  // A request cannot be withdrawn, so if all clients have given up, the node leaves at once.
+  const shouldLeave = process.critical && process.line.length === 0;
+  if (shouldLeave) node.append({ type: "Left" });
   if (process.critical) replyToWaiting(node, ({ owner }) => owner === process.line[0], "granted");
-  return asks || leaves;
+  return shouldRequest || shouldLeave;
 };
 
+/** Replies to the matching `acquire` requests, and stops waiting for them. */
 const replyToWaiting = (
   node: MutexNode,
-  isMeant: (one: LamportMutexState["waiting"][number]) => boolean,
+  matches: (client: LamportMutexState["waiting"][number]) => boolean,
   type: "granted" | "waiting" | "released",
 ): void => {
   const { state } = node;
-  for (const { request } of state.waiting.filter(isMeant)) {
+  for (const { request } of state.waiting.filter(matches)) {
     node.cancel(waitTimer(request));
     node.reply(request, { type });
   }
-  state.waiting = state.waiting.filter((one) => !isMeant(one));
+  state.waiting = state.waiting.filter((client) => !matches(client));
 };

@@ -1,37 +1,54 @@
 /**
- * Commit wait: timestamps from clocks that disagree, by no more than is stated, in an order that nobody can find fault with. If one
- * transaction has committed before another begins, wherever that is, its timestamp is smaller.
+ * Commit wait: externally consistent timestamps from clocks whose error is bounded. If one
+ * transaction commits before another begins, on any node, its timestamp is smaller.
  *
- * A clock answers with an interval that contains the true time. A transaction takes the latest end as its timestamp, and says that
- * it has committed only once the earliest end has passed that. So it waits for about twice the uncertainty.
+ * The clock returns an interval that contains the true time. A transaction takes the upper bound as
+ * its timestamp, and reports its commit only after the lower bound has passed that timestamp. So it
+ * waits for about twice the uncertainty.
  *
- * Source: Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, sections 3 and 4.1.2.
+ * Source: Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, sections 3
+ *         and 4.1.2.
  * Spec:   specs/transactions/commit-wait.ts
  */
+
+/** A time interval that contains the true time. */
 export interface Interval {
+  /** The lower bound, in milliseconds. */
   readonly earliest: number;
+  /** The upper bound, in milliseconds. */
   readonly latest: number;
 }
 
+/** Options of `uncertainClock`. */
 export interface UncertainClockOptions {
-  /** How far the clock may be off, ahead or behind, in milliseconds. If it ever is further off, the order is not guaranteed. */
+  /**
+   * The clock's greatest error in either direction, in milliseconds. If the real error ever exceeds
+   * it, the order of timestamps is not guaranteed.
+   */
   readonly uncertainty: number;
-  /** The clock (default: `Date.now`). */
+  /** Reads the physical clock (default: `Date.now`). */
   readonly now?: () => number;
-  /** Waits for some milliseconds by that clock (default: a timer). */
+  /** Waits for the given time on that clock (default: `setTimeout`). */
   readonly sleep?: (milliseconds: number) => Promise<void>;
 }
 
+/** A physical clock with a known error bound, like Spanner's TrueTime. */
 export interface UncertainClock {
-  /** The true time lies in it. */
+  /** Returns an interval that contains the true time. */
   now(): Interval;
-  /** For a transaction that holds all its locks: greater than the timestamp of any that has committed, and of any given here before. */
+  /**
+   * Returns a commit timestamp. Call it while the transaction holds all its locks. It is greater
+   * than the timestamp of every committed transaction, and than any that this clock gave before.
+   */
   timestamp(): number;
-  /** Done when the timestamp is in the past for every clock. Only then tell anybody that the transaction has committed. */
+  /** Resolves once the timestamp is in the past on every clock. Report the commit only then. */
   passed(timestamp: number): Promise<void>;
 }
 
-/** @throws RangeError if the uncertainty is not a number of milliseconds. */
+/**
+ * Creates a clock for commit wait.
+ * @throws RangeError if `uncertainty` is negative or not finite.
+ */
 export const uncertainClock = (options: UncertainClockOptions): UncertainClock => {
   const { uncertainty, now: read = Date.now, sleep = sleepWithTimer } = options;
   if (!(uncertainty >= 0 && uncertainty < Number.POSITIVE_INFINITY))

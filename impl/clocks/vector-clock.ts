@@ -1,44 +1,44 @@
 /**
- * Vector clocks: they tell whether one event could have influenced another, or neither knows of the other.
+ * Vector clocks. Comparing two stamps tells whether one event happened before the other, or the two
+ * are concurrent.
  *
- * Stamps are immutable and plain JSON.
- *
- * Source: Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering", 1988; Mattern, "Virtual Time and Global
- *         States of Distributed Systems", 1989.
+ * Source: Fidge, "Timestamps in Message-Passing Systems That Preserve the Partial Ordering", 1988;
+ *         Mattern, "Virtual Time and Global States of Distributed Systems", 1989.
  * Spec:   specs/clocks/logical-clocks.ts, with the clock `vector`.
  */
 
-/** How many events of each node are known. A node that is not named has none. */
+/** The number of known events of each node; a missing node has 0. It is immutable, plain JSON. */
 export type VectorStamp = Readonly<Record<string, number>>;
 
-/** What every node has before its first event. */
+/** The stamp that every node holds before its first event. */
 const start: VectorStamp = {};
 
 const getCount = (stamp: VectorStamp, node: string): number =>
   Object.hasOwn(stamp, node) ? stamp[node] : 0;
 
-/** A stamp that is after both, or equal to the later one. */
-const merge = (one: VectorStamp, other: VectorStamp): VectorStamp =>
+/** Returns the element-wise maximum: the earliest stamp that is not before either argument. */
+const merge = (a: VectorStamp, b: VectorStamp): VectorStamp =>
   Object.fromEntries(
-    Object.keys({ ...one, ...other })
+    Object.keys({ ...a, ...b })
       .sort()
-      .map((node) => [node, Math.max(getCount(one, node), getCount(other, node))]),
+      .map((node) => [node, Math.max(getCount(a, node), getCount(b, node))]),
   );
 
-/** The stamp of the node's next event: after its last one, and after that of the message received, if there is one. */
+/**
+ * Returns the stamp of a node's next event. It is after the node's `last` stamp and after the stamp
+ * of the `received` message, if any.
+ */
 const next = (last: VectorStamp, node: string, received: VectorStamp = start): VectorStamp =>
   merge(merge(last, received), { [node]: getCount(last, node) + 1 });
 
-/** How the first event is related to the second one. */
-const compare = (
-  one: VectorStamp,
-  other: VectorStamp,
-): "before" | "after" | "equal" | "concurrent" => {
-  const nodes = Object.keys({ ...one, ...other });
-  const isLess = nodes.some((node) => getCount(one, node) < getCount(other, node));
-  const isGreater = nodes.some((node) => getCount(one, node) > getCount(other, node));
+/** Returns how event `a` relates to event `b`. */
+const compare = (a: VectorStamp, b: VectorStamp): "before" | "after" | "equal" | "concurrent" => {
+  const nodes = Object.keys({ ...a, ...b });
+  const isLess = nodes.some((node) => getCount(a, node) < getCount(b, node));
+  const isGreater = nodes.some((node) => getCount(a, node) > getCount(b, node));
   if (isLess) return isGreater ? "concurrent" : "before";
   return isGreater ? "after" : "equal";
 };
 
+/** A vector clock: its stamps tell whether two events are causally ordered or concurrent. */
 export const vectorClock = { start, next, merge, compare } as const;

@@ -1,4 +1,5 @@
-// The disks of the sites, for one transaction, seen as specs/commit/paxos-commit-faults.ts. Leaders are not observed.
+// Maps the sites' durable state for one transaction to specs/commit/paxos-commit-faults.ts, for
+// conformance tests. Leaders are not observed.
 import type { paxosCommit as specOf } from "../../specs/commit/paxos-commit-faults.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import { type Ballot, ZERO_BALLOT } from "../consensus/ballot.ts";
@@ -16,7 +17,7 @@ export const paxosCommitMapping = (
 ): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
   const ids = spec.state.rm.keys.values;
   const statesOf = durableStates(paxosCommit, nodes);
-  const numberOf = ({ round, leader }: Ballot) =>
+  const ballotNumber = ({ round, leader }: Ballot) =>
     round === 0 ? 0 : (round - 1) * nodes.length + nodes.indexOf(leader) + 1;
   return {
     view: (cluster) => {
@@ -26,10 +27,12 @@ export const paxosCommitMapping = (
           state: sites[ids.indexOf(rm)]?.outcome ?? sites[ids.indexOf(rm)]?.vote ?? "working",
         }),
         acceptor: (id) => {
-          // A site that knows the outcome drops what it has accepted. The spec keeps it.
+          // Read the log, since a site drops its accepted votes once it knows the outcome.
           const { records } =
             cluster.nodes[nodes[spec.state.acceptor.keys.values.indexOf(id)]].disk;
-          const mbal = numberOf(records.findLast((record) => "bal" in record)?.bal ?? ZERO_BALLOT);
+          const mbal = ballotNumber(
+            records.findLast((record) => "bal" in record)?.bal ?? ZERO_BALLOT,
+          );
           const votes = records.filter((record) => record.type === "Accepted");
           return {
             up: true,
@@ -38,7 +41,7 @@ export const paxosCommitMapping = (
               const vote = votes.findLast(({ values }) => site in values);
               return {
                 mbal,
-                bal: vote === undefined ? -1 : numberOf(vote.bal),
+                bal: vote === undefined ? -1 : ballotNumber(vote.bal),
                 val: vote?.values[site] ?? "none",
               };
             },

@@ -1,15 +1,16 @@
 /**
- * Sites commit a transaction together, or all abort it, and no minority that crashes can keep the others waiting. At each site a client
- * says whether its part is prepared, and is told the outcome. The transaction commits if every site is prepared.
+ * Paxos Commit: atomic commit that does not block when a minority of the sites crashes. At each
+ * site a client votes with `prepare` or `abort` and receives the outcome. The transaction commits
+ * if every site is prepared.
  *
- * For each site there is an instance of Paxos, which chooses how that site has voted. The site proposes its vote in ballot 0, which
- * needs no first phase. Whoever waits for too long begins a greater ballot: there the votes that acceptors report are proposed again,
- * and `aborted` for sites of which they know nothing.
+ * One instance of Paxos per site chooses that site's vote. The site proposes its vote in ballot 0,
+ * which needs no phase 1. A site that times out starts a higher ballot. In it, the site proposes
+ * the votes that the acceptors report, and `aborted` for each site without a reported vote.
  *
  * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 4.
  * Spec:       specs/commit/paxos-commit.ts, with the same names.
- * Simplified: Each node is a resource manager, an acceptor and a leader. A ballot after the first is for all instances of a transaction
- *             at once. Outcomes are kept for ever.
+ * Simplified: Each node is a resource manager, an acceptor and a leader. A ballot after the first
+ *             covers all instances of a transaction at once. Outcomes are never deleted.
  */
 import { z } from "zod";
 import { type Ballot, ballot, isBefore, isSame, ZERO_BALLOT } from "../consensus/ballot.ts";
@@ -20,15 +21,16 @@ import { schema, type Union } from "../kit/schema.ts";
 const transaction = name();
 const vote = z.enum(["prepared", "aborted"]);
 const outcome = z.enum(["committed", "aborted"]);
-/** By resource manager. */
+/** The votes, keyed by resource manager (`rm`). */
 const values = z.record(z.string(), vote);
+/** The latest ballot and vote that an acceptor has accepted, keyed by resource manager. */
 const reports = z.record(z.string(), z.object({ bal: ballot, val: vote }));
 type Vote = z.infer<typeof vote>;
 
 const paxosCommitSchema = schema({
   config: {
     patience: interval(3_000, 5_000).describe(
-      "milliseconds after which a site that waits asks for a decision",
+      "milliseconds a site waits for the outcome before it starts a new ballot",
     ),
   },
   messages: {
@@ -36,7 +38,7 @@ const paxosCommitSchema = schema({
     Phase1b: { transaction, bal: ballot, reports },
     Phase2a: { transaction, bal: ballot, values },
     Phase2b: { transaction, bal: ballot, values },
-    /** To whoever still asks. */
+    /** Sent in reply to a phase 1a or 2a message about a transaction that is already decided. */
     Decided: { transaction, outcome },
   },
   records: {
@@ -52,18 +54,18 @@ const paxosCommitSchema = schema({
 });
 
 interface Transaction {
-  // On disk.
+  // Durable.
   vote: Vote | null;
   outcome: z.infer<typeof outcome> | null;
-  /** An acceptor's: the greatest ballot that it has taken part in, and of each instance the latest vote. */
+  /** The highest ballot that this acceptor has taken part in. */
   mbal: Ballot;
   accepted: z.infer<typeof reports>;
 
-  // Lost in a crash.
+  // Volatile.
   waiting: RequestId[];
-  /** Of each instance, which acceptors have accepted what in the latest ballot. */
+  /** For each instance, the latest ballot seen, its value, and the acceptors that accepted it. */
   heard: Record<string, { readonly bal: Ballot; readonly val: Vote; readonly from: string[] }>;
-  /** The ballot that this node leads, until it has proposed. */
+  /** The ballot that this node leads, while it collects promises in phase 1. */
   leads: {
     readonly bal: Ballot;
     readonly promises: Record<string, z.infer<typeof reports>>;
@@ -73,6 +75,7 @@ interface Transaction {
 export type PaxosCommitState = Record<string, Transaction>;
 type PaxosCommitNode = Node<typeof paxosCommitSchema, PaxosCommitState>;
 
+/** Paxos Commit: atomic commit across sites that continues while a majority of them is up. */
 export const paxosCommit = protocol(
   { name: "paxos-commit", version: 1, schema: paxosCommitSchema },
   {
@@ -91,10 +94,10 @@ export const paxosCommit = protocol(
         ensureTransaction(state, transaction).mbal = bal;
       },
       Accepted: (state, { transaction, bal, values }) => {
-        const one = ensureTransaction(state, transaction);
-        // The votes of a checkpoint may be older than the last promise.
-        if (isBefore(one.mbal, bal)) one.mbal = bal;
-        for (const [rm, val] of Object.entries(values)) one.accepted[rm] = { bal, val };
+        const txn = ensureTransaction(state, transaction);
+        // A vote replayed from a checkpoint may be older than the last promise.
+        if (isBefore(txn.mbal, bal)) txn.mbal = bal;
+        for (const [rm, val] of Object.entries(values)) txn.accepted[rm] = { bal, val };
       },
       Decided: (state, { transaction, outcome }) => {
         const { vote, waiting } = ensureTransaction(state, transaction);
@@ -137,21 +140,21 @@ export const paxosCommit = protocol(
         node.sendAll(node.config.nodes, { type: "Phase2b", transaction, bal, values });
       },
 
-      // The leader of a greater ballot.
+      // The leader of a higher ballot.
       Phase1b: (node, { transaction, bal, reports }, from) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (one.leads === null || !isSame(one.leads.bal, bal)) return;
-        one.leads.promises[from] = reports;
-        const promises = Object.values(one.leads.promises);
+        const txn = ensureTransaction(node.state, transaction);
+        if (txn.leads === null || !isSame(txn.leads.bal, bal)) return;
+        txn.leads.promises[from] = reports;
+        const promises = Object.values(txn.leads.promises);
         if (promises.length <= node.config.nodes.length / 2) return;
-        one.leads = null;
+        txn.leads = null;
         const values = Object.fromEntries(
           node.config.nodes.map((rm) => [rm, pickSafeVote(rm, promises)]),
         );
         node.sendAll(node.config.nodes, { type: "Phase2a", transaction, bal, values });
       },
 
-      // Everyone learns the outcome.
+      // Every site learns the outcome.
       Phase2b: (node, { transaction, bal, values }, from) => {
         const { heard, outcome } = ensureTransaction(node.state, transaction);
         if (outcome !== null) return;
@@ -175,14 +178,14 @@ export const paxosCommit = protocol(
     },
 
     expire: {
-      /** Phase 1 of a greater ballot. */
+      /** Starts phase 1 of a higher ballot. */
       patience: (node, { transaction }) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (one.outcome !== null) return;
-        const bal = { round: one.mbal.round + 1, leader: node.self };
-        // On disk before anybody hears of it: after a crash this node must not lead the same ballot again.
+        const txn = ensureTransaction(node.state, transaction);
+        if (txn.outcome !== null) return;
+        const bal = { round: txn.mbal.round + 1, leader: node.self };
+        // Log the ballot before sending it, so that this node cannot reuse it after a crash.
         node.append({ type: "Promised", transaction, bal });
-        one.leads = { bal, promises: {} };
+        txn.leads = { bal, promises: {} };
         node.sendAll(node.config.nodes, { type: "Phase1a", transaction, bal });
         node.expireIn({ type: "patience", transaction }, node.config.patience);
       },
@@ -201,15 +204,13 @@ export const paxosCommit = protocol(
 );
 
 const createTransaction = (): Transaction => ({
-  ...{
-    vote: null,
-    outcome: null,
-    mbal: ZERO_BALLOT,
-    accepted: {},
-    waiting: [],
-    heard: {},
-    leads: null,
-  },
+  vote: null,
+  outcome: null,
+  mbal: ZERO_BALLOT,
+  accepted: {},
+  waiting: [],
+  heard: {},
+  leads: null,
 });
 
 const ensureTransaction = (state: PaxosCommitState, transaction: string): Transaction => {
@@ -217,17 +218,17 @@ const ensureTransaction = (state: PaxosCommitState, transaction: string): Transa
   return state[transaction];
 };
 
-/** The site's vote, in ballot 0. The first one counts. */
+/** Proposes this site's vote in ballot 0. Only the site's first vote counts. */
 const proposeVote = (
   node: PaxosCommitNode,
   transaction: string,
   vote: Vote,
   request: RequestId,
 ): void => {
-  const one = ensureTransaction(node.state, transaction);
-  if (one.outcome !== null) return node.reply(request, { type: one.outcome });
-  one.waiting.push(request);
-  if (one.vote !== null) return;
+  const txn = ensureTransaction(node.state, transaction);
+  if (txn.outcome !== null) return node.reply(request, { type: txn.outcome });
+  txn.waiting.push(request);
+  if (txn.vote !== null) return;
   node.append({ type: "Voted", transaction, vote });
   node.expireIn({ type: "patience", transaction }, node.config.patience);
   node.sendAll(node.config.nodes, {
@@ -238,12 +239,15 @@ const proposeVote = (
   });
 };
 
-/** What may have been chosen for a site: the latest vote that is reported. If there is none, nothing has. */
+/**
+ * Returns the vote to propose for a site: the latest reported one, which may have been chosen. If
+ * none was reported, nothing has been chosen, and it is safe to abort.
+ */
 const pickSafeVote = (rm: string, promises: readonly z.infer<typeof reports>[]): Vote => {
-  const votes = promises.flatMap((each) => (each[rm] === undefined ? [] : [each[rm]]));
+  const votes = promises.flatMap((promise) => (promise[rm] === undefined ? [] : [promise[rm]]));
   return (
-    votes.reduce((latest, one) => (isBefore(latest.bal, one.bal) ? one : latest), votes[0])?.val ??
-    "aborted"
+    votes.reduce((latest, next) => (isBefore(latest.bal, next.bal) ? next : latest), votes[0])
+      ?.val ?? "aborted"
   );
 };
 

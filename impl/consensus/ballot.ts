@@ -1,4 +1,4 @@
-// Ballots of Paxos. Each has one leader, so that two nodes never propose in the same.
+// Paxos ballot numbers. Each ballot names its leader, so two nodes never propose in the same one.
 import { z } from "zod";
 import { natural } from "../kit/fields.ts";
 
@@ -8,7 +8,7 @@ export interface Ballot {
 }
 
 export const ballot: z.ZodType<Ballot> = z.object({ round: natural, leader: z.string() });
-/** Before all others. */
+/** The ballot that precedes all others. */
 export const ZERO_BALLOT: Ballot = { round: 0, leader: "" };
 
 export const isBefore = (a: Ballot, b: Ballot): boolean =>

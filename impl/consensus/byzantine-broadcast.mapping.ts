@@ -1,5 +1,5 @@
-// The disks of the correct nodes, which come first, seen as specs/consensus/byzantine-broadcast.ts. There is one broadcast, and its
-// values are "0" and "1".
+// Maps the durable state of the correct nodes to specs/consensus/byzantine-broadcast.ts, for
+// conformance tests. Correct nodes are listed first. There is one broadcast, of "0" or "1".
 import type { byzantineBroadcast as specOf } from "../../specs/consensus/byzantine-broadcast.ts";
 import { type Instance, ids as idsOf, type Mapping } from "../../specs/language/index.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";

@@ -1,36 +1,39 @@
 /**
- * Reliable broadcast though some nodes lie: either all correct nodes deliver the same value, or none delivers any. The value that a
- * correct sender broadcasts is delivered. Fewer than a third of the nodes may be faulty, in whatever way.
+ * Bracha's reliable broadcast, which tolerates arbitrary faults in fewer than a third of the nodes.
+ * Either all correct nodes deliver the same value, or none delivers. If the sender is correct, its
+ * value is delivered.
  *
- * The sender sends its value to all, and each node echoes the first value that it gets. A node says that it is ready for a value when
- * enough nodes have echoed it, or when so many are ready that one of them must be correct. It delivers the value when so many are
- * ready that all correct nodes will be.
+ * The sender sends its value to all, and each node echoes the first value that it receives. With n
+ * nodes of which f may be faulty, a node becomes ready for a value after more than (n + f) / 2
+ * echoes, or once f + 1 nodes are ready, since one of those must be correct. It delivers once
+ * 2f + 1 are ready, which guarantees that all correct nodes will become ready.
  *
- * Source:     Bracha, "Asynchronous Byzantine Agreement Protocols", Information and Computation 75(2), 1987.
+ * Source:     Bracha, "Asynchronous Byzantine Agreement Protocols", Information and Computation
+ *             75(2), 1987.
  * Spec:       specs/consensus/byzantine-broadcast.ts, with the same names.
- * Simplified: What has been delivered is kept for ever. Nodes are known by their connections, so that only mutual TLS keeps a liar
- *             from speaking for others.
+ * Simplified: Delivered values are never deleted. Nodes are identified by their connections, so
+ *             only mutual TLS keeps a faulty node from impersonating others.
  */
 import { dictionary, interval, name, node, text } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
 
 const value = text(65_536);
-/** Each sender names its broadcasts. Under one name it broadcasts one value. */
+/** A broadcast is identified by its sender and a name. Each has only one value. */
 const broadcast = { sender: node, name: name() };
 
 const broadcastSchema = schema({
   config: {
     again: interval(500, 1_000).describe(
-      "milliseconds after which nodes that were not heard are asked again",
+      "milliseconds before nodes that are not known to be ready are asked again",
     ),
   },
   messages: {
-    /** From the sender itself. */
+    /** The initial message, from the broadcast's sender. */
     Send: { name: name(), value },
     Echo: { ...broadcast, value },
     Ready: { ...broadcast, value },
-    /** Messages can be lost: what have you said of this broadcast? */
+    /** Asks the receiver to repeat its messages about this broadcast, which may have been lost. */
     Ask: broadcast,
   },
   records: {
@@ -47,12 +50,12 @@ interface Broadcast {
   readonly sender: string;
   readonly name: string;
 
-  // On disk: after a restart, too, a node says the same to everyone.
+  // Durable, so that a node tells everyone the same even after a restart.
   echoed: string | null;
   ready: string | null;
   delivered: string | null;
 
-  // Lost in a crash. By node, the first value that it has echoed, or is ready for.
+  // Volatile. `echoes` and `readies` hold the first value received from each node.
   echoes: Record<string, string>;
   readies: Record<string, string>;
   waiting: RequestId[];
@@ -61,6 +64,7 @@ interface Broadcast {
 export type ByzantineBroadcastState = Record<string, Broadcast>;
 type BroadcastNode = Node<typeof broadcastSchema, ByzantineBroadcastState>;
 
+/** Bracha's Byzantine reliable broadcast. */
 export const byzantineBroadcast = protocol(
   { name: "byzantine-broadcast", version: 1, schema: broadcastSchema },
   {
@@ -93,14 +97,14 @@ export const byzantineBroadcast = protocol(
     }),
 
     serve: {
-      /** Answered once this node has delivered it. */
+      /** The reply comes once this node has delivered the value. */
       broadcast: (node, { name, value }, request) => {
-        const one = trackBroadcast(node, node.self, name);
-        if (one.delivered !== null)
-          return node.reply(request, { type: "delivered", value: one.delivered });
-        one.waiting.push(request);
-        if (one.echoed === null) echo(node, one, value);
-        node.sendAll(node.config.nodes, { type: "Send", name, value: one.echoed ?? value });
+        const instance = trackBroadcast(node, node.self, name);
+        if (instance.delivered !== null)
+          return node.reply(request, { type: "delivered", value: instance.delivered });
+        instance.waiting.push(request);
+        if (instance.echoed === null) echo(node, instance, value);
+        node.sendAll(node.config.nodes, { type: "Send", name, value: instance.echoed ?? value });
       },
       read: (node, { sender, name }, request) => {
         const delivered = node.state[broadcastKey(sender, name)]?.delivered ?? null;
@@ -113,18 +117,18 @@ export const byzantineBroadcast = protocol(
 
     receive: {
       Send: (node, { name, value }, from) => {
-        const one = trackBroadcast(node, from, name);
-        if (one.echoed === null) echo(node, one, value);
+        const instance = trackBroadcast(node, from, name);
+        if (instance.echoed === null) echo(node, instance, value);
       },
       Echo: (node, { sender, name, value }, from) => {
-        const one = trackBroadcast(node, sender, name);
-        one.echoes[from] ??= value;
-        advance(node, one, value);
+        const instance = trackBroadcast(node, sender, name);
+        instance.echoes[from] ??= value;
+        advance(node, instance, value);
       },
       Ready: (node, { sender, name, value }, from) => {
-        const one = trackBroadcast(node, sender, name);
-        one.readies[from] ??= value;
-        advance(node, one, value);
+        const instance = trackBroadcast(node, sender, name);
+        instance.readies[from] ??= value;
+        advance(node, instance, value);
       },
       Ask: (node, { sender, name }, from) => {
         const { echoed, ready } = trackBroadcast(node, sender, name);
@@ -136,10 +140,10 @@ export const byzantineBroadcast = protocol(
     },
 
     expire: {
-      /** Until every node is ready. So those hear of the broadcast, too, that have missed all messages so far. */
+      /** Repeats until every node is ready, which also reaches nodes that missed all messages. */
       again: (node, { sender, name }) => {
         const { readies } = trackBroadcast(node, sender, name);
-        const missing = node.config.nodes.filter((one) => readies[one] === undefined);
+        const missing = node.config.nodes.filter((id) => readies[id] === undefined);
         if (missing.length === 0) return;
         node.sendAll(missing, { type: "Ask", sender, name });
         node.expireIn({ type: "again", sender, name }, node.config.again);
@@ -149,7 +153,10 @@ export const byzantineBroadcast = protocol(
       const all = Object.values(state);
       return {
         role: "member",
-        also: { broadcasts: all.length, open: all.filter((one) => one.delivered === null).length },
+        also: {
+          broadcasts: all.length,
+          open: all.filter((instance) => instance.delivered === null).length,
+        },
       };
     },
   },
@@ -163,12 +170,19 @@ const ensureBroadcast = (
   name: string,
 ): Broadcast => {
   state[broadcastKey(sender, name)] ??= {
-    ...{ sender, name, echoed: null, ready: null, delivered: null },
-    ...{ echoes: dictionary(), readies: dictionary(), waiting: [] },
+    sender,
+    name,
+    echoed: null,
+    ready: null,
+    delivered: null,
+    echoes: dictionary(),
+    readies: dictionary(),
+    waiting: [],
   };
   return state[broadcastKey(sender, name)];
 };
 
+/** Returns a broadcast's state, and starts its retry timer if it is new. */
 const trackBroadcast = (node: BroadcastNode, sender: string, name: string): Broadcast => {
   if (node.state[broadcastKey(sender, name)] === undefined)
     node.expireIn({ type: "again", sender, name }, node.config.again);
@@ -180,21 +194,22 @@ const echo = (node: BroadcastNode, { sender, name }: Broadcast, value: string): 
   node.sendAll(node.config.nodes, { type: "Echo", sender, name, value });
 };
 
-/** What follows from another node's word for this value. */
-const advance = (node: BroadcastNode, one: Broadcast, value: string): void => {
-  const { sender, name } = one;
-  const count = (said: Record<string, string>) =>
-    Object.values(said).filter((each) => each === value).length;
-  const all = node.config.nodes.length;
-  const faulty = Math.floor((all - 1) / 3);
-  // Any two sets of so many nodes have a correct node in common, which has echoed one value only.
-  const isEchoed = count(one.echoes) > (all + faulty) / 2;
-  if (one.ready === null && (isEchoed || count(one.readies) > faulty)) {
+/** Becomes ready for a value, or delivers it, if enough nodes now support it. */
+const advance = (node: BroadcastNode, instance: Broadcast, value: string): void => {
+  const { sender, name } = instance;
+  const count = (valuesByNode: Record<string, string>) =>
+    Object.values(valuesByNode).filter((other) => other === value).length;
+  const total = node.config.nodes.length;
+  const faulty = Math.floor((total - 1) / 3);
+  // Any two quorums of this size share a correct node, which has echoed only one value.
+  const isEchoed = count(instance.echoes) > (total + faulty) / 2;
+  if (instance.ready === null && (isEchoed || count(instance.readies) > faulty)) {
     node.append({ type: "BecameReady", sender, name, value });
     node.sendAll(node.config.nodes, { type: "Ready", sender, name, value });
   }
-  if (one.delivered === null && count(one.readies) > 2 * faulty) {
+  if (instance.delivered === null && count(instance.readies) > 2 * faulty) {
     node.append({ type: "Delivered", sender, name, value });
-    for (const request of one.waiting.splice(0)) node.reply(request, { type: "delivered", value });
+    for (const request of instance.waiting.splice(0))
+      node.reply(request, { type: "delivered", value });
   }
 };

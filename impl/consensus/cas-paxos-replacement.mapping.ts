@@ -1,5 +1,6 @@
-// CAS Paxos with a node that loses its disk, seen as specs/consensus/cas-paxos-replacement.ts. In the spec the node holds nothing until
-// it has joined, and the others have done their part when their answers leave.
+// Maps a CASPaxos cluster in which one node loses its disk to
+// specs/consensus/cas-paxos-replacement.ts. In the spec that node holds nothing until it has
+// rejoined, and the other nodes take their steps at the moment when their replies are sent.
 import type { casPaxos as paxosSpec } from "../../specs/consensus/cas-paxos.ts";
 import type { casPaxosReplacement } from "../../specs/consensus/cas-paxos-replacement.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
@@ -14,7 +15,10 @@ type Spec = ReturnType<typeof casPaxosReplacement>;
 type Types = RuntimeTypes<(typeof casPaxos)["schema"], CasPaxosState>;
 type Replacement = Mapping<Spec, Cluster<Types>, ClusterEvent<Types>>;
 
-/** `paxos` is the mapping without a loss. `proposers` are the nodes of the spec's operations, one each; `lost` is none of them. */
+/**
+ * `paxos` is the mapping for a cluster without disk loss. `proposers` lists the node of each of the
+ * spec's operations, and must not include `lost`.
+ */
 export const replacementMapping = (
   { spec }: Instance<Spec>,
   paxos: Mapping<ReturnType<typeof paxosSpec>, Cluster<Types>, ClusterEvent<Types>>,
@@ -50,17 +54,17 @@ export const replacementMapping = (
       (node, before, after) => {
         if (phaseOf(before) !== phaseOf(after))
           return phaseOf(after) === "joined" ? "join" : "loseDisk";
-        const leaves = (type: string): boolean => {
-          const [was, is] = [before, after].map(
+        const wasSent = (type: string): boolean => {
+          const [countBefore, countAfter] = [before, after].map(
             ({ network }) => network.filter(({ message }) => message.type === type).length,
           );
-          return is > was;
+          return countAfter > countBefore;
         };
         const op = spec.state.proposal.keys.values[proposers.indexOf(node)];
-        // An answer may be a repeated one, or never be heard.
-        if (leaves("Recalled"))
+        // The reply may be a duplicate or may never arrive, so the step may also stutter.
+        if (wasSent("Recalled"))
           return [{ action: "tell", args: { node: idOf(after, node) } }, "stutter"];
-        return leaves("Fenced") && op !== undefined
+        return wasSent("Fenced") && op !== undefined
           ? [{ action: "fence", args: { op } }, "stutter"]
           : "stutter";
       },

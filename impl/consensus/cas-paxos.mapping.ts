@@ -1,9 +1,9 @@
 /**
- * The nodes of CAS Paxos, as far as they keep one key, seen as specs/consensus/cas-paxos.ts.
+ * Maps one key of a CASPaxos cluster to specs/consensus/cas-paxos.ts, for conformance tests.
  *
- * A node of the spec has promised and accepted what is durable at the node: what is not can still be lost, and nobody was told of it.
- * What proposers know is not observed. A node hears itself at once, so that one of its steps can be several of the spec's, and the
- * spec may do anything in between that leads to what is seen.
+ * Only durable promises and votes count, since the rest can still be lost and has not been sent.
+ * Proposers are not observed. A node receives its own messages at once, so one of its steps can be
+ * several steps of the spec, which may take any hidden steps that lead to the observed state.
  */
 
 import type { casPaxos as specOf } from "../../specs/consensus/cas-paxos.ts";
@@ -17,13 +17,16 @@ import { type CasPaxosState, casPaxos } from "./cas-paxos.ts";
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<(typeof casPaxos)["schema"], CasPaxosState>;
 
-/** What each client asks for, in the order of the spec's operations; the value that it writes names it. */
+/** One client's operation, in the spec's order. The value that it writes identifies it. */
 export interface PlannedOperation {
   readonly session: string;
   readonly value?: string;
 }
 
-/** The spec's ballots stand for `rounds`, or for 1, 2, 3, …: each proposer has one in each, in the order of their names. */
+/**
+ * The spec's ballots stand for `rounds`, or for rounds 1, 2, 3 and so on. Each round has one ballot
+ * per proposer, in the order of their names.
+ */
 export const casPaxosMapping =
   (
     nodes: readonly NodeId[],
@@ -34,7 +37,7 @@ export const casPaxosMapping =
   ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
     const operations = spec.state.proposal.keys.values;
     const writerOf = (value: string | null) =>
-      value === null ? null : operations[plan.findIndex((one) => one.value === value)];
+      value === null ? null : operations[plan.findIndex((operation) => operation.value === value)];
     const ballotOf = ({
       round,
       proposer,
@@ -49,8 +52,15 @@ export const casPaxosMapping =
           1;
     const step = (): typeof unobserved => unobserved;
     const steps: Record<ClusterActionName, typeof step> = {
-      ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
-      ...{ choice: step, sync: step, crash: step, restart: step },
+      request: step,
+      deliver: step,
+      lose: step,
+      duplicate: step,
+      timer: step,
+      choice: step,
+      sync: step,
+      crash: step,
+      restart: step,
     };
     return {
       view: (cluster) => ({
@@ -70,7 +80,9 @@ export const casPaxosMapping =
         messages: unobserved,
         history: {
           observed: (operation) => ({
-            ...{ client: unobserved, call: unobserved, after: unobserved },
+            client: unobserved,
+            call: unobserved,
+            after: unobserved,
             result: viewResult(cluster, plan[operations.indexOf(operation)], writerOf),
           }),
         },

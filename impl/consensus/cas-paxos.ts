@@ -1,6 +1,7 @@
 /**
- * A register for each key, changed by compare-and-set, that survives the loss of any minority of its nodes. It needs neither
- * a leader nor a log of commands: each change runs both phases of Paxos and overwrites the value that the first one found.
+ * CASPaxos: one compare-and-set register per key, which survives the loss of any minority of the
+ * nodes. It needs neither a leader nor a command log. Each change runs both phases of Paxos, and
+ * overwrites the value that phase 1 found.
  *
  * Source: Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
  * Spec:   specs/consensus/cas-paxos.ts, for one key.
@@ -12,11 +13,11 @@ import { schema, type Union } from "../kit/schema.ts";
 
 export const ballot = z.object({ round: natural, proposer: z.string() });
 const key = name(256);
-/** So that the two values of a `cas` fit into a frame. */
+/** The limit ensures that both values of a `cas` fit into one network frame. */
 const MAX_VALUE_LENGTH = 2_500_000;
 const value = text(MAX_VALUE_LENGTH)
   .nullable()
-  .describe("text of up to 65536 UTF-16 units, or the node's --max-value; without it, no value");
+  .describe("text of up to 65536 UTF-16 units, or the node's --max-value; omit it for no value");
 const vote = z.object({ key, accepted: ballot, value });
 const rejoinFields = rejoiningWords(key, vote);
 export type Ballot = z.infer<typeof ballot>;
@@ -36,12 +37,12 @@ export const casPaxosSchema = schema({
     Promise: { key, ballot, accepted: ballot, value },
     Accept: { key, ballot, value },
     Accepted: { key, ballot },
-    /** A later ballot was promised. */
+    /** The acceptor has promised a higher ballot. */
     Conflict: { key, ballot, promised: ballot },
     ...rejoinFields.messages,
   },
   records: {
-    /** Rounds up to this one may have been used. */
+    /** Reserves all rounds up to this one, so that none is reused after a restart. */
     Round: { round: natural },
     Promised: { key, ballot },
     Accepted: { key, ballot, value },
@@ -54,16 +55,16 @@ export const casPaxosSchema = schema({
   },
   results: {
     value: { value },
-    /** Nothing was changed. */
+    /** The `cas` found a value other than `expected`, and changed nothing. */
     different: { value },
-    /** Too few nodes answered in time. The change may have happened, or may happen yet. */
+    /** Too few nodes replied in time. The change may have happened, or may still happen. */
     unknown: {},
     refused: { why: z.string() },
   },
   timers: { retry: { round: natural }, ...rejoinFields.timers },
 });
 
-/** What an acceptor keeps for a key. */
+/** An acceptor's state for one key. */
 export interface Register {
   promised: Ballot;
   accepted: Ballot;
@@ -75,16 +76,18 @@ export interface Proposal {
   readonly key: string;
   readonly ballot: Ballot;
   readonly request: RequestId;
-  /** What the value must be for the change to happen; undefined if anything will do. */
+  /** The value that the change requires, or undefined if it is unconditional. */
   readonly expected?: string | null | undefined;
-  /** What it becomes; undefined if it stays. */
+  /** The new value, or undefined for a read. */
   readonly value?: string | null | undefined;
   phase: "prepare" | "accept";
   /** Whether a value other than the one found is being written. */
   changes: boolean;
+  /** The acceptors that have replied in the current phase. */
   answered: string[];
+  /** In phase 1, the highest-ballot value reported. In phase 2, the value being written. */
   newest: { ballot: Ballot; value: string | null };
-  /** How often it has begun anew. */
+  /** The number of earlier attempts. */
   readonly tries: number;
 }
 
@@ -92,11 +95,11 @@ export type Change = Pick<Proposal, "key" | "request" | "expected" | "value">;
 
 export interface CasPaxosState extends Rejoining<Register> {
   proposals: Record<number, Proposal>;
-  /** Changes that wait for the one of their key that this node proposes: two of them would keep outbidding each other. */
+  /** Changes queued behind this node's proposal for their key. Two would outbid each other. */
   waiting: Record<string, Change[]>;
-  /** Rounds up to this one may have been used, also before a restart. */
+  /** Rounds up to this one may have been used, possibly before a restart. */
   reserved: number;
-  /** How many of them have not been used since. */
+  /** The number of reserved rounds that are still unused. */
   left: number;
 }
 
@@ -109,20 +112,22 @@ export const isBefore = (a: Ballot, b: Ballot): boolean =>
 export const getRegister = (state: CasPaxosState, key: string): Register =>
   state.registers[key] ?? { promised: ZERO_BALLOT, accepted: ZERO_BALLOT, value: null };
 
-/** After so many tries a client is told that nothing is known. Each waits twice as long as the one before, up to 16 times the first. */
+/** After this many retries the client gets `unknown`. */
 const MAX_RETRIES = 8;
+/** The retry interval doubles each time, up to this multiple of the first. */
 const MAX_BACKOFF_FACTOR = 16;
 
-/** Rounds are reserved in blocks: to log each one would make every change wait for the disk once more. */
+/** Rounds are reserved in blocks, since logging each one would cost every change another sync. */
 const ROUNDS_PER_RESERVATION = 1000;
 
+/** Lets a node that lost its disk rejoin by copying the other acceptors' votes. */
 export const rejoin = rejoining<z.infer<typeof vote>, CasPaxosNode>({
   fence: ({ state: { proposals, registers, reserved } }, lost) => {
     for (const proposal of Object.values(proposals))
-      proposal.answered = proposal.answered.filter((one) => one !== lost);
-    // What the lost node proposed is known by what this one has promised.
+      proposal.answered = proposal.answered.filter((id) => id !== lost);
+    // This node's promises bound the rounds that the lost node has proposed in.
     return Object.values(registers).reduce(
-      (most, { promised }) => Math.max(most, promised.round),
+      (max, { promised }) => Math.max(max, promised.round),
       reserved,
     );
   },
@@ -137,11 +142,16 @@ export const rejoin = rejoining<z.infer<typeof vote>, CasPaxosNode>({
   },
 });
 
+/** CASPaxos: replicated registers with `get`, `put` and `cas`, without a leader. */
 export const casPaxos = protocol(
   { name: "cas-paxos", version: 1, schema: casPaxosSchema },
   {
     initial: (): CasPaxosState => ({
-      ...{ registers: dictionary(), proposals: {}, waiting: dictionary(), reserved: 0, left: 0 },
+      registers: dictionary(),
+      proposals: {},
+      waiting: dictionary(),
+      reserved: 0,
+      left: 0,
       ...rejoin.initial,
     }),
     longestCommand: ({ maxValue }) => 2 * maxValue,
@@ -157,7 +167,8 @@ export const casPaxos = protocol(
       },
       Accepted: (state, { key, ballot, value }) => {
         const { promised } = getRegister(state, key);
-        // The vote in a checkpoint may be older than the last promise, and a crash may cut the checkpoint off after it.
+        // Never lower the promise: a vote in a checkpoint may be older than it, and a crash may
+        // truncate the checkpoint right after that vote.
         state.registers[key] = {
           promised: isBefore(promised, ballot) ? ballot : promised,
           accepted: ballot,
@@ -227,7 +238,7 @@ export const casPaxos = protocol(
         if (promised.round > node.state.reserved)
           node.append({ type: "Round", round: promised.round });
         node.state.left = Math.min(node.state.left, node.state.reserved - promised.round);
-        // To begin again at once would let two proposers keep each other from ever finishing.
+        // Back off, because retrying at once could livelock two proposers.
         node.expireIn({ type: "retry", round: ballot.round }, retryInterval(node, proposal.tries));
       },
       ...rejoin.receive,
@@ -237,7 +248,7 @@ export const casPaxos = protocol(
       retry: (node, { round }) => {
         const proposal = node.state.proposals[round];
         if (proposal === undefined) return;
-        // The new value may have been chosen already, and changed again since. To write it once more could undo that.
+        // The new value may have been chosen and then overwritten. A retry could undo that.
         if (proposal.changes || proposal.tries === MAX_RETRIES)
           return finish(node, proposal, { type: "unknown" });
         delete node.state.proposals[round];
@@ -248,7 +259,10 @@ export const casPaxos = protocol(
   },
 );
 
-/** Whether the node does not answer to this ballot. Who proposes a later one is answered. */
+/**
+ * Returns true if the acceptor must not act on this ballot, because it is still rejoining or the
+ * ballot is fenced off. In the latter case, it tells the proposer which round to exceed.
+ */
 export const rejectIfFenced = (
   node: CasPaxosNode,
   from: string,
@@ -284,8 +298,8 @@ const retryInterval = (
   { config: { retry } }: CasPaxosNode,
   tries: number,
 ): [least: number, most: number] => {
-  const times = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
-  return [retry[0] * times, retry[1] * times];
+  const factor = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
+  return [retry[0] * factor, retry[1] * factor];
 };
 
 const propose = (
@@ -294,7 +308,7 @@ const propose = (
   tries = 0,
 ): void => {
   const round = nextRound(node);
-  // No earlier life of the node has proposed under this name.
+  // A replacement node adds a suffix, so that it cannot repeat a ballot of the lost node.
   const ballot = {
     round,
     proposer: node.state.start === 0 ? node.self : `${node.self}+${node.state.start}`,
@@ -310,7 +324,10 @@ const propose = (
   node.sendAll(node.config.nodes, { type: "Prepare", key, ballot });
 };
 
-/** Phase 2. A value that stays is written too: a minority may hold it alone, and nobody may be told what could still be lost. */
+/**
+ * Phase 2. Even an unchanged value is written back: only a minority may hold it, and a client must
+ * not see a value that can still be lost.
+ */
 const beginAcceptPhase = (node: CasPaxosNode, proposal: Proposal): void => {
   const { key, ballot, expected, value, newest } = proposal;
   proposal.changes = value !== undefined && (expected === undefined || expected === newest.value);
@@ -329,11 +346,13 @@ const nextRound = (node: CasPaxosNode): number => {
   return state.reserved - --state.left;
 };
 
+/** Records an acceptor's reply. Returns whether a majority has now replied. */
 const countResponse = ({ config }: CasPaxosNode, proposal: Proposal, from: string): boolean => {
   if (!proposal.answered.includes(from)) proposal.answered.push(from);
   return proposal.answered.length > config.nodes.length / 2;
 };
 
+/** Replies to the client, and proposes the next change that is queued for the key. */
 const finish = (
   node: CasPaxosNode,
   { key, ballot, request }: Proposal,

@@ -1,4 +1,5 @@
-// The disks of the acceptors, for one name, seen as specs/consensus/paxos.ts. Proposers are not observed.
+// Maps the acceptors' durable state for one name to specs/consensus/paxos.ts, for conformance
+// tests. Proposers are not observed.
 import type { paxos as specOf } from "../../specs/consensus/paxos.ts";
 import {
   type Instance,
@@ -15,7 +16,7 @@ import { type PaxosState, paxos } from "./paxos.ts";
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof paxos.schema, PaxosState>;
 
-/** The spec has a value for each node. Clients propose their numbers: "0", "1". */
+/** The spec has one value per node. Clients propose the values' indexes: "0", "1" and so on. */
 export const paxosMapping = (
   { spec }: Instance<Spec>,
   nodes: readonly string[],
@@ -23,7 +24,7 @@ export const paxosMapping = (
   const ids = spec.state.acceptor.keys.values;
   const { values } = idsOf("value", nodes.length);
   const statesOf = durableStates(paxos, nodes);
-  const numberOf = ({ round, leader }: Ballot) =>
+  const ballotNumber = ({ round, leader }: Ballot) =>
     round === 0 ? -1 : (round - 1) * nodes.length + nodes.indexOf(leader);
   return {
     view: (cluster) => {
@@ -34,8 +35,8 @@ export const paxosMapping = (
             { promised, voted, value } = { promised: ZERO_BALLOT, voted: ZERO_BALLOT, value: null },
           ] = Object.values(states[ids.indexOf(id)].acceptors);
           return {
-            maxBal: numberOf(promised),
-            maxVBal: numberOf(voted),
+            maxBal: ballotNumber(promised),
+            maxVBal: ballotNumber(voted),
             maxVal: value === null ? null : values[Number(value)],
           };
         },

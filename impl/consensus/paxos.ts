@@ -1,23 +1,24 @@
 /**
- * Single-decree Paxos: for each name the nodes choose one of the values that are proposed, once and for all. It needs a majority of the
- * nodes, and no leader.
+ * Single-decree Paxos. For each name, the nodes choose one of the proposed values, permanently. It
+ * needs a majority of the nodes, and no leader.
  *
  * Source:     Lamport, "Paxos Made Simple", 2001, section 2.
  * Spec:       specs/consensus/paxos.ts, for one name.
- * Simplified: Each node is proposer, acceptor and learner. It learns a value by a ballot of its own. Names are kept for ever.
+ * Simplified: Each node is proposer, acceptor and learner. It learns a value by running a ballot of
+ *             its own. Names are never deleted.
  */
 import { dictionary, interval, name as nameOf, text } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
 import { schema, type Union } from "../kit/schema.ts";
 import { type Ballot, ballot, isBefore, isSame, ZERO_BALLOT } from "./ballot.ts";
 
-const name = nameOf().describe("what is to be decided");
+const name = nameOf().describe("name of the decision");
 const value = text(65_536);
 
 const paxosSchema = schema({
   config: {
     retry: interval(150, 450).describe(
-      "milliseconds after which a proposer begins a greater ballot",
+      "milliseconds before a proposer retries with a higher ballot",
     ),
   },
   messages: {
@@ -25,7 +26,7 @@ const paxosSchema = schema({
     Promise: { name, ballot, voted: ballot, value: value.nullable() },
     Accept: { name, ballot, value },
     Accepted: { name, ballot },
-    /** A greater ballot was promised. */
+    /** The acceptor has promised a higher ballot. */
     Conflict: { name, promised: ballot },
   },
   records: { Promised: { name, ballot }, Voted: { name, ballot, value } },
@@ -40,7 +41,7 @@ interface Acceptor {
   value: string | null;
 }
 
-/** A client. One that only wants to learn has no value. */
+/** A waiting `propose`, or a waiting `learn` if the value is null. */
 interface ClientRequest {
   readonly request: RequestId;
   readonly value: string | null;
@@ -48,26 +49,28 @@ interface ClientRequest {
 
 interface Proposal {
   readonly ballot: Ballot;
-  /** Clients that asked before the ballot began, and since. The promises may be older than the questions of the latter. */
+  /** Requests that arrived before the ballot began. */
   readonly asked: ClientRequest[];
+  /** Requests that arrived later. The promises may predate them, so they never get `undecided`. */
   readonly late: ClientRequest[];
   phase: "prepare" | "accept";
   answered: string[];
-  /** The latest vote that was reported; then what is proposed. */
+  /** In phase 1, the latest vote reported. In phase 2, the value being proposed. */
   latest: { readonly voted: Ballot; readonly value: string | null };
-  /** The greatest round that it has heard of. */
+  /** The highest round seen in a Conflict. */
   heard: number;
 }
 
 export interface PaxosState {
-  /** On disk. */
+  /** Durable. */
   acceptors: Record<string, Acceptor>;
-  // Lost in a crash.
+  // Volatile.
   proposals: Record<string, Proposal>;
   chosen: Record<string, string>;
 }
 type PaxosNode = Node<typeof paxosSchema, PaxosState>;
 
+/** Single-decree Paxos: agrees on one value for each name. */
 export const paxos = protocol(
   { name: "paxos", version: 1, schema: paxosSchema, repeatable: true },
   {
@@ -82,7 +85,7 @@ export const paxos = protocol(
         state.acceptors[name] = { ...getAcceptor(state, name), promised: ballot };
       },
       Voted: (state, { name, ballot, value }) => {
-        // The vote of a checkpoint may be older than the last promise.
+        // A vote replayed from a checkpoint may be older than the last promise.
         const { promised } = getAcceptor(state, name);
         state.acceptors[name] = {
           promised: isBefore(promised, ballot) ? ballot : promised,
@@ -130,7 +133,9 @@ export const paxos = protocol(
         if (isBefore(proposal.latest.voted, voted)) proposal.latest = { voted, value: reported };
         if (!countResponse(node, proposal, from)) return;
         const value =
-          proposal.latest.value ?? proposal.asked.find((one) => one.value !== null)?.value ?? null;
+          proposal.latest.value ??
+          proposal.asked.find((client) => client.value !== null)?.value ??
+          null;
         if (value === null) return finish(node, name, { type: "undecided" });
         proposal.phase = "accept";
         proposal.answered = [];
@@ -149,7 +154,7 @@ export const paxos = protocol(
         node.state.chosen[name] = value;
         finish(node, name, { type: "chosen", value });
       },
-      // To begin again at once would let two proposers keep each other from ever finishing.
+      // Wait for the retry timer, because retrying at once could livelock two proposers.
       Conflict: ({ state }, { name, promised }) => {
         const proposal = state.proposals[name];
         if (proposal !== undefined) proposal.heard = Math.max(proposal.heard, promised.round);
@@ -158,8 +163,8 @@ export const paxos = protocol(
 
     expire: {
       retry: (node, { name }) => {
-        const { asked, late, heard } = node.state.proposals[name];
-        beginBallot(node, name, [...asked, ...late], heard);
+        const { asked, late, heard: highestRound } = node.state.proposals[name];
+        beginBallot(node, name, [...asked, ...late], highestRound);
       },
     },
     standing: ({ acceptors, proposals }) => ({
@@ -183,13 +188,13 @@ const beginBallot = (
   node: PaxosNode,
   name: string,
   asked: ClientRequest[],
-  heard: number,
+  highestRound: number,
 ): void => {
   const ballot = {
-    round: Math.max(getAcceptor(node.state, name).promised.round, heard) + 1,
+    round: Math.max(getAcceptor(node.state, name).promised.round, highestRound) + 1,
     leader: node.self,
   };
-  // On disk before anybody hears of it: after a crash this node must not lead the same ballot again.
+  // Log the ballot before sending it, so that this node cannot reuse it after a crash.
   node.append({ type: "Promised", name, ballot });
   const latest = { voted: ZERO_BALLOT, value: null };
   node.state.proposals[name] = {
@@ -199,12 +204,13 @@ const beginBallot = (
     phase: "prepare",
     answered: [],
     latest,
-    heard,
+    heard: highestRound,
   };
   node.sendAll(node.config.nodes, { type: "Prepare", name, ballot });
   node.expireIn({ type: "retry", name }, node.config.retry);
 };
 
+/** Records an acceptor's reply. Returns whether a majority has now replied. */
 const countResponse = ({ config }: PaxosNode, proposal: Proposal, from: string): boolean => {
   if (!proposal.answered.includes(from)) proposal.answered.push(from);
   return proposal.answered.length > config.nodes.length / 2;

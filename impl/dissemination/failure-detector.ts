@@ -1,13 +1,15 @@
 /**
- * A failure detector: every node says which of the others it suspects to have crashed.
+ * An eventually perfect failure detector: each node lists the nodes that it suspects have crashed.
  *
- * Nodes send heartbeats to each other. One that is silent for longer than its timeout is suspected. If it is heard again, it had not
- * crashed, or is back: it is trusted again, and its timeout grows. So a crashed node is suspected from some time on, and, if messages
- * are not delayed more and more, one that stays up is trusted from some time on: the detector is eventually perfect.
+ * Nodes send each other heartbeats, and suspect a node that is silent for longer than its timeout.
+ * If that node is heard from again, it is trusted again and its timeout grows. So a crashed node is
+ * eventually suspected permanently. If message delays are bounded, a live node is eventually
+ * trusted permanently.
  *
- * Source:     Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", JACM 43(2), 1996.
+ * Source:     Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems",
+ *             JACM 43(2), 1996.
  * Spec:       specs/dissemination/failure-detector.ts, with the detector `eventually-perfect`.
- * Simplified: Timeouts are kept in memory. One also grows when a node was down and is back.
+ * Simplified: Timeouts are not durable. A timeout also grows when its node restarts after a crash.
  */
 import { dictionary, interval, natural, node as nodeName, z } from "../kit/fields.ts";
 import { type Node, protocol } from "../kit/protocol.ts";
@@ -19,10 +21,10 @@ const failureDetectorSchema = schema({
     timeout: natural
       .min(1)
       .default(1_000)
-      .describe("milliseconds of silence after which a node is suspected at first"),
+      .describe("initial milliseconds of silence after which a node is suspected"),
     longer: natural
       .default(500)
-      .describe("milliseconds by which a node's timeout grows when it was suspected wrongly"),
+      .describe("milliseconds added to a node's timeout after each false suspicion"),
   },
   messages: { Heartbeat: {} },
   records: {},
@@ -33,21 +35,22 @@ const failureDetectorSchema = schema({
 
 export interface FailureDetectorState {
   suspects: string[];
-  /** By node, in milliseconds. */
+  /** The timeout of each other node, in milliseconds. */
   timeouts: Record<string, number>;
 }
 type DetectorNode = Node<typeof failureDetectorSchema, FailureDetectorState>;
 
+/** A heartbeat failure detector with growing timeouts. */
 export const failureDetector = protocol(
   { name: "failure-detector", version: 1, schema: failureDetectorSchema },
   {
     initial: (config, self): FailureDetectorState => {
       const timeouts = dictionary<number>();
-      for (const one of config.nodes) if (one !== self) timeouts[one] = config.timeout;
+      for (const id of config.nodes) if (id !== self) timeouts[id] = config.timeout;
       return { suspects: [], timeouts };
     },
     start: (node) => {
-      for (const one of Object.keys(node.state.timeouts)) resetTimeout(node, one);
+      for (const id of Object.keys(node.state.timeouts)) resetTimeout(node, id);
       sendHeartbeats(node);
     },
 
@@ -63,7 +66,7 @@ export const failureDetector = protocol(
       Heartbeat: (node, _, from) => {
         const { state, config } = node;
         if (state.suspects.includes(from)) {
-          state.suspects = state.suspects.filter((one) => one !== from);
+          state.suspects = state.suspects.filter((id) => id !== from);
           state.timeouts[from] += config.longer;
         }
         resetTimeout(node, from);
@@ -72,8 +75,8 @@ export const failureDetector = protocol(
 
     expire: {
       heartbeat: (node) => sendHeartbeats(node),
-      silence: (node, { of }) => {
-        if (!node.state.suspects.includes(of)) node.state.suspects.push(of);
+      silence: (node, { of: peer }) => {
+        if (!node.state.suspects.includes(peer)) node.state.suspects.push(peer);
       },
     },
     standing: ({ suspects }) => ({
@@ -88,7 +91,7 @@ const sendHeartbeats = (node: DetectorNode): void => {
   node.expireIn({ type: "heartbeat" }, node.config.heartbeat);
 };
 
-const resetTimeout = (node: DetectorNode, of: string): void => {
-  const timeout = node.state.timeouts[of];
-  node.expireIn({ type: "silence", of }, [timeout, timeout]);
+const resetTimeout = (node: DetectorNode, peer: string): void => {
+  const timeout = node.state.timeouts[peer];
+  node.expireIn({ type: "silence", of: peer }, [timeout, timeout]);
 };

@@ -1,18 +1,20 @@
 /**
- * Gossip membership: nodes learn from each other who belongs to the cluster, who has crashed and who has joined. There is no leader,
- * and each node pings one other at a time, however many there are.
+ * SWIM group membership: nodes learn by gossip who belongs to the cluster, who has crashed and who
+ * has joined. There is no leader, and each node pings one member per period, at any cluster size.
  *
- * If a node does not answer, some others are asked to ping it, since only one connection may be broken. If they do not reach it either,
- * it is suspected. The suspicion travels with the pings. A node that hears of its own suspicion, or of its death, increases its
- * incarnation number and says that it is alive, which overrides everything said of the old incarnation. If it does not do so in time,
- * it is declared dead.
+ * If a member does not reply, some others are asked to ping it, since only one link may be broken.
+ * If they fail too, it is suspected, and the suspicion spreads with the pings. A node that hears
+ * that it is suspected or dead refutes this by announcing a higher incarnation number, which
+ * overrides all updates about the old one. If it does not do so in time, it is declared dead.
  *
- * A new node is announced to any member, the seed, and the others hear of it as they hear of everything else.
+ * A new node is announced to any one member, the seed, and that update spreads like all others.
  *
- * Source:     Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol", DSN 2002.
+ * Source:     Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process
+ *             Group Membership Protocol", DSN 2002.
  * Spec:       specs/dissemination/gossip-membership.ts.
- * Simplified: Each message carries all that its sender knows, which is some 100 bytes for each member. Dead members are pinged, too, so
- *             that both sides of a partition find each other again. Members that have left are remembered for ever.
+ * Simplified: Each message carries the sender's whole member list, about 100 bytes per member. Dead
+ *             members are pinged too, so that the sides of a partition find each other again.
+ *             Members that have left are never forgotten.
  */
 
 import { dictionary, interval, natural, node as nodeName, z } from "../kit/fields.ts";
@@ -21,7 +23,7 @@ import { type Node, protocol } from "../kit/protocol.ts";
 import { schema } from "../kit/schema.ts";
 import type { Member as ClusterMember } from "../runtime/core.ts";
 
-/** Of the same incarnation, a later one of these overrides an earlier one. */
+/** Within one incarnation, a status overrides those before it in this list. */
 const statuses = ["alive", "suspect", "dead", "left"] as const;
 const updateFields = {
   id: nodeName,
@@ -33,33 +35,35 @@ const members = z.array(z.object(updateFields));
 
 const membershipSchema = schema({
   config: {
-    period: interval(200, 300).describe("milliseconds between the pings of a node"),
+    period: interval(200, 300).describe("milliseconds between a node's pings"),
     patience: interval(300, 300).describe(
-      "milliseconds in which a node can answer; as long again when others ping it",
+      "milliseconds to wait for the reply to a ping, and again for indirect pings",
     ),
-    helpers: natural.default(3).describe("nodes that are asked to ping one that does not answer"),
+    helpers: natural.default(3).describe("number of nodes asked to ping an unresponsive member"),
     suspicion: interval(3_000, 3_000).describe(
       "milliseconds after which a suspected node is declared dead",
     ),
   },
   messages: {
-    /** `origin` wants to know whether the receiver is alive; it may have asked the sender to find out. */
+    /** Probes the receiver for `origin`, which is the sender unless the ping is indirect. */
     Ping: { origin: nodeName, members },
     /** `id` is alive. */
     Ack: { origin: nodeName, id: nodeName, members },
+    /** Asks the receiver to ping `id` on the sender's behalf. */
     PingForMe: { id: nodeName },
   },
   records: { Learned: updateFields },
   commands: {
     members: {},
     "add-member": clusterCommands["add-member"],
-    "remove-member": { id: nodeName.describe("name of the node that leaves; stop it then") },
+    "remove-member": { id: nodeName.describe("name of the node to remove; stop it afterwards") },
   },
   results: { members: { members } },
   timers: {
     period: {},
+    /** The direct ping has timed out. */
     patience: { id: nodeName },
-    /** The others do not reach it either. */
+    /** The indirect pings have timed out too. */
     silence: { id: nodeName },
     suspicion: { id: nodeName, incarnation: natural },
   },
@@ -70,19 +74,20 @@ type MemberUpdate = z.infer<typeof members>[number];
 export interface GossipMembershipState {
   readonly self: string;
 
-  // On disk.
+  // Durable.
   members: Record<string, MemberUpdate>;
-  /** Those that have not left: the same list until that changes. */
+  /** The members that have not left. It stays the same array until its content changes. */
   list: readonly ClusterMember[];
 
-  // Lost in a crash.
-  /** Pings so far: the members are pinged in turn. */
+  // Volatile.
+  /** The number of pings so far, which selects the next member in round-robin order. */
   pings: number;
-  /** Those for which `patience` or `silence` is running. */
+  /** The members with an unanswered ping. */
   awaited: Record<string, true>;
 }
 type MembershipNode = Node<typeof membershipSchema, GossipMembershipState>;
 
+/** SWIM group membership. */
 export const gossipMembership = protocol(
   { name: "gossip-membership", version: 1, schema: membershipSchema },
   {
@@ -103,8 +108,8 @@ export const gossipMembership = protocol(
             status: "alive",
             incarnation: 0,
           });
-      for (const one of Object.values(state.members))
-        if (one.status === "suspect") startSuspicionTimer(node, one);
+      for (const member of Object.values(state.members))
+        if (member.status === "suspect") startSuspicionTimer(node, member);
       node.expireIn({ type: "period" }, config.period);
     },
     members: ({ list }) => list,
@@ -116,17 +121,20 @@ export const gossipMembership = protocol(
         const isSame =
           before?.address === address && (before.status === "left") === (status === "left");
         if (!isSame)
-          state.list = listPresent(state).map((one) => ({ id: one.id, address: one.address }));
+          state.list = listPresent(state).map((member) => ({
+            id: member.id,
+            address: member.address,
+          }));
       },
     },
     *checkpoint({ members }) {
-      for (const one of Object.values(members)) yield { type: "Learned", ...one };
+      for (const member of Object.values(members)) yield { type: "Learned", ...member };
     },
 
     serve: {
       members: (node, _, request) =>
         node.reply(request, { type: "members", members: listKnown(node) }),
-      /** Also for a member that has moved to another address. */
+      /** Also updates the address of a member that has moved. */
       "add-member": (node, { id, address }, request) => {
         const before = node.state.members[id];
         recordUpdate(node, {
@@ -176,7 +184,7 @@ export const gossipMembership = protocol(
       },
       patience: (node, { id }) => {
         const { state, config } = node;
-        const others = listOthers(node).filter((one) => one !== id);
+        const others = listOthers(node).filter((other) => other !== id);
         const first = others.length === 0 ? 0 : state.pings % others.length;
         const helpers = [...others.slice(first), ...others.slice(0, first)].slice(
           0,
@@ -187,18 +195,18 @@ export const gossipMembership = protocol(
       },
       silence: (node, { id }) => {
         delete node.state.awaited[id];
-        const one = node.state.members[id];
-        if (one?.status === "alive") recordUpdate(node, { ...one, status: "suspect" });
+        const member = node.state.members[id];
+        if (member?.status === "alive") recordUpdate(node, { ...member, status: "suspect" });
       },
       suspicion: (node, { id, incarnation }) => {
-        const one = node.state.members[id];
-        if (one?.status === "suspect" && one.incarnation === incarnation)
-          recordUpdate(node, { ...one, status: "dead" });
+        const member = node.state.members[id];
+        if (member?.status === "suspect" && member.incarnation === incarnation)
+          recordUpdate(node, { ...member, status: "dead" });
       },
     },
     standing: ({ members }) => {
       const count = (status: MemberUpdate["status"]) =>
-        Object.values(members).filter((one) => one.status === status).length;
+        Object.values(members).filter((member) => member.status === status).length;
       return {
         role: "member",
         also: { alive: count("alive"), suspect: count("suspect"), dead: count("dead") },
@@ -208,7 +216,7 @@ export const gossipMembership = protocol(
 );
 
 const listKnown = ({ state }: MembershipNode): MemberUpdate[] =>
-  Object.values(state.members).sort((one, other) => (one.id < other.id ? -1 : 1));
+  Object.values(state.members).sort((a, b) => (a.id < b.id ? -1 : 1));
 const listPresent = ({ members }: GossipMembershipState): MemberUpdate[] =>
   Object.values(members).filter(({ status }) => status !== "left");
 const isPresent = ({ state }: MembershipNode, id: string): boolean =>
@@ -222,32 +230,34 @@ const listOthers = ({ state, self }: MembershipNode): string[] =>
 const ping = (node: MembershipNode, id: string): void => {
   if (id === node.self) return;
   node.send(id, { type: "Ping", origin: node.self, members: listKnown(node) });
-  // In a small cluster the next ping comes before the timeout, and must not put it off.
+  // In a small cluster the next ping comes before the timeout, and must not postpone it.
   if (node.state.awaited[id] === true) return;
   node.state.awaited[id] = true;
   node.expireIn({ type: "patience", id }, node.config.patience);
 };
 
+/** Applies the updates that are news, and refutes any that doubt this node itself. */
 const mergeUpdates = (node: MembershipNode, members: readonly MemberUpdate[]): void => {
-  for (const one of members) {
-    const before = node.state.members[one.id];
-    if (before !== undefined && !overrides(one, before)) continue;
-    const isWrong = one.id === node.self && (one.status === "suspect" || one.status === "dead");
+  for (const member of members) {
+    const before = node.state.members[member.id];
+    if (before !== undefined && !overrides(member, before)) continue;
+    const mustRefute =
+      member.id === node.self && (member.status === "suspect" || member.status === "dead");
     recordUpdate(
       node,
-      isWrong ? { ...one, status: "alive", incarnation: one.incarnation + 1 } : one,
+      mustRefute ? { ...member, status: "alive", incarnation: member.incarnation + 1 } : member,
     );
   }
 };
 
-const overrides = (one: MemberUpdate, before: MemberUpdate): boolean =>
-  one.incarnation > before.incarnation ||
-  (one.incarnation === before.incarnation &&
-    statuses.indexOf(one.status) > statuses.indexOf(before.status));
+const overrides = (member: MemberUpdate, before: MemberUpdate): boolean =>
+  member.incarnation > before.incarnation ||
+  (member.incarnation === before.incarnation &&
+    statuses.indexOf(member.status) > statuses.indexOf(before.status));
 
-const recordUpdate = (node: MembershipNode, one: MemberUpdate): void => {
-  node.append({ type: "Learned", ...one });
-  if (one.status === "suspect") startSuspicionTimer(node, one);
+const recordUpdate = (node: MembershipNode, member: MemberUpdate): void => {
+  node.append({ type: "Learned", ...member });
+  if (member.status === "suspect") startSuspicionTimer(node, member);
 };
 
 const startSuspicionTimer = (node: MembershipNode, { id, incarnation }: MemberUpdate): void =>

@@ -1,4 +1,5 @@
-// The disks of the nodes, for one key, seen as specs/dissemination/gossip.ts. Clients write at the times 1, 2, …: the spec's versions.
+// Maps the nodes' durable state for one key to specs/dissemination/gossip.ts, for conformance
+// tests. Clients write at times 1, 2, 3 and so on, which are the spec's versions.
 import type { gossip as specOf } from "../../specs/dissemination/gossip.ts";
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { RuntimeTypes } from "../kit/create-core.ts";

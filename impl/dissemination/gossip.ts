@@ -1,13 +1,17 @@
 /**
- * Items that are written at any node, and spread because nodes talk in pairs. Of two versions of an item the later one stays.
+ * Epidemic replication: an item can be written at any node, and spreads through pairwise exchanges.
+ * The later of two versions wins.
  *
- * A node tells what is new to it as a rumour, to one node in each round, until enough of them knew already. A rumour can stop before all
- * have heard it. Anti-entropy does not: from time to time a node compares a tree of digests with another, and pushes what that lacks,
- * pulls what it lacks itself, or both.
+ * With rumour mongering, a node sends each new item to one partner per round, until enough partners
+ * already had it. A rumour can die out early, so anti-entropy backs it up: a node periodically
+ * compares Merkle trees with a partner, and pushes what the partner lacks, pulls what it lacks
+ * itself, or both.
  *
- * Source:     Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, sections 1.3 and 1.4.
+ * Source:     Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987,
+ *             sections 1.3 and 1.4.
  * Spec:       specs/dissemination/gossip.ts, for one item.
- * Simplified: The nodes are fixed, and take turns as partners of anti-entropy. Deleted keys are remembered for ever.
+ * Simplified: The nodes are fixed, and anti-entropy picks partners round-robin. Tombstones of
+ *             deleted keys are never removed.
  */
 import { clock } from "../kit/clock.ts";
 import { dictionary, interval, name, natural, node as nodeName, text, z } from "../kit/fields.ts";
@@ -27,7 +31,7 @@ const key = name(1_024);
 const value = text(65_536);
 const version = z.object({ key, time: natural, by: nodeName });
 const item = version.extend({ value: value.nullable() });
-/** A node of the tree, and whether the sender gives and takes what is newer below it. */
+/** A subtree to compare, and whether the sender pushes (`gives`) and pulls (`takes`) in it. */
 const comparisonFields = {
   path: z.string().regex(/^[0-9a-f]{0,3}$/),
   gives: z.boolean(),
@@ -39,18 +43,21 @@ const gossipSchema = schema({
     antiEntropy: z
       .enum(["push", "pull", "push-pull", "none"])
       .default("push-pull")
-      .describe("what a node does when it compares: push, pull, push-pull, or none"),
+      .describe("anti-entropy mode: push, pull, push-pull, or none"),
     rumour: natural
       .default(2)
-      .describe("a node spreads news until so many others knew already; 0 for no rumours"),
-    round: interval(100, 200).describe("milliseconds between two rounds of rumours"),
-    compare: interval(1_000, 2_000).describe("milliseconds between two comparisons"),
+      .describe(
+        "a node drops a rumour after this many partners already knew it; 0 disables rumours",
+      ),
+    round: interval(100, 200).describe("milliseconds between rounds of rumours"),
+    compare: interval(1_000, 2_000).describe("milliseconds between anti-entropy exchanges"),
   },
   messages: {
     Rumour: { item },
+    /** The receiver of a rumour already had this version. */
     Knew: { version },
     Digests: { ...comparisonFields, digests: z.record(z.string(), z.string()) },
-    /** Of all keys of a leaf. */
+    /** The versions of all keys in one leaf of the tree. */
     Versions: { ...comparisonFields, versions: z.array(version) },
     Want: { key },
     Item: { item },
@@ -65,20 +72,20 @@ type Version = z.infer<typeof version>;
 type Item = z.infer<typeof item>;
 
 export interface GossipState {
-  // On disk, by leaf of the tree and by key.
+  // Durable. Items are grouped by their leaf of the Merkle tree, and then by key.
   items: Record<string, Record<string, Item>>;
   digests: DigestTree;
-  // Lost in a crash.
-  /** By key: how many more nodes may know already before the rumour stops here. */
+  // Volatile.
+  /** For each active rumour: how many more Knew replies it takes to drop it. */
   interest: Record<string, number>;
   rounds: number;
   comparisons: number;
 }
 type GossipNode = Node<typeof gossipSchema, GossipState>;
 
-/** Rumours in a round. */
 const MAX_RUMOURS_PER_ROUND = 100;
 
+/** An eventually consistent key-value store that spreads writes by rumours and anti-entropy. */
 export const gossip = protocol(
   { name: "gossip", version: 1, schema: gossipSchema },
   {
@@ -153,12 +160,12 @@ export const gossip = protocol(
         }
       },
       Versions: (node, { path, versions, gives, takes }, from) => {
-        const theirs = new Map(versions.map((one) => [one.key, one]));
+        const theirs = new Map(versions.map((remote) => [remote.key, remote]));
         for (const item of takes ? listLeafItems(node.state, path) : [])
           if (isLater(item, theirs.get(item.key))) node.send(from, { type: "Item", item });
-        for (const one of gives ? versions : [])
-          if (isLater(one, getItem(node.state, one.key)))
-            node.send(from, { type: "Want", key: one.key });
+        for (const remote of gives ? versions : [])
+          if (isLater(remote, getItem(node.state, remote.key)))
+            node.send(from, { type: "Want", key: remote.key });
       },
       Want: (node, { key }, from) => {
         const item = getItem(node.state, key);
@@ -170,7 +177,7 @@ export const gossip = protocol(
     expire: {
       round: (node) => {
         const { state, self } = node;
-        // A hash stands in for chance: handlers are deterministic.
+        // Handlers must be deterministic, so a hash stands in for a random number.
         const partner = pickPartner(node, hashText(`${self} ${state.rounds++}`));
         for (const key of Object.keys(state.interest).slice(0, MAX_RUMOURS_PER_ROUND))
           node.send(partner, { type: "Rumour", item: getItem(state, key) as Item });
@@ -192,7 +199,10 @@ export const gossip = protocol(
       },
     },
     standing: ({ items, interest }) => {
-      const keys = Object.values(items).reduce((sum, some) => sum + Object.keys(some).length, 0);
+      const keys = Object.values(items).reduce(
+        (sum, leafItems) => sum + Object.keys(leafItems).length,
+        0,
+      );
       return { role: "member", also: { keys, rumours: Object.keys(interest).length } };
     },
   },
@@ -204,13 +214,13 @@ const listLeafItems = ({ items }: GossipState, leaf: string): Item[] =>
   Object.values(items[leaf] ?? {});
 const toVersion = ({ key, time, by }: Version): Version => ({ key, time, by });
 const formatVersion = ({ time, by }: Version): string => `${time} ${by}`;
-const isLater = (one: Version, other: Version | undefined): boolean =>
-  other === undefined || one.time > other.time || (one.time === other.time && one.by > other.by);
+const isLater = (a: Version, b: Version | undefined): boolean =>
+  b === undefined || a.time > b.time || (a.time === b.time && a.by > b.by);
 
 const pickPartner = ({ config: { nodes }, self }: GossipNode, turn: number): string =>
   nodes[(nodes.indexOf(self) + 1 + (turn % (nodes.length - 1))) % nodes.length];
 
-/** Says whether it was news. */
+/** Stores a newer item and starts a rumour about it. Returns whether it was newer. */
 const storeIfNewer = (node: GossipNode, item: Item): boolean => {
   if (!isLater(item, getItem(node.state, item.key))) return false;
   node.append({ type: "Stored", item });
@@ -225,7 +235,7 @@ const write = (
   now: number,
   request: RequestId,
 ): void => {
-  // A write replaces what this node knows, even if its clock is behind.
+  // A write must supersede the local version, even if this node's clock is behind.
   storeIfNewer(node, {
     key,
     value,

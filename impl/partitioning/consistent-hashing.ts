@@ -1,30 +1,33 @@
 /**
- * A ring for consistent hashing: it says which nodes are responsible for a key. When a node joins or leaves, only the keys next to its
- * positions move.
+ * A consistent-hashing ring, which assigns keys to nodes. When a node joins or leaves, only the
+ * keys next to its positions move.
  *
- * Rings are immutable. Two rings with the same nodes and options agree on every key, in whichever order the nodes were given.
- *
- * Source: Karger et al., "Consistent Hashing and Random Trees", STOC 1997; DeCandia et al., "Dynamo: Amazon's Highly Available Key-value
- *         Store", SOSP 2007, sections 4.2 and 4.3, for virtual nodes and replicas on distinct nodes.
- * Spec:   specs/partitioning/consistent-hashing.ts, which also says how keys move while the ring changes.
+ * Source: Karger et al., "Consistent Hashing and Random Trees", STOC 1997; DeCandia et al.,
+ *         "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, sections 4.2 and 4.3, for
+ *         virtual nodes and replicas on distinct nodes.
+ * Spec:   specs/partitioning/consistent-hashing.ts, which also covers moving keys during a change.
  */
 import { hashText } from "./hash.ts";
 
+/** Options of `hashRing`. */
 export interface HashRingOptions {
-  /** The positions of each node (default: 128). More of them share the keys more evenly. */
+  /** The number of positions per node (default: 128). More of them spread keys more evenly. */
   readonly virtualNodes?: number;
-  /** The position of a text on the ring (default: a 32-bit hash). */
+  /** Maps a string to a position on the ring (default: a 32-bit hash). */
   readonly hash?: (text: string) => number;
 }
 
+/** An immutable ring. Rings with the same nodes, in any order, and options agree on every key. */
 export interface HashRing {
+  /** The names of the nodes, sorted. */
   readonly nodes: readonly string[];
-  /** The node that a key belongs to. Throws a RangeError if the ring has no nodes. */
+  /** Returns the node that owns a key. Throws a RangeError if the ring has no nodes. */
   ownerOf(key: string): string;
-  /** The first `count` distinct nodes for a key, or all if there are fewer. The owner comes first. */
+  /** Returns a key's first `count` distinct nodes, owner first, or all if there are fewer. */
   replicasOf(key: string, count: number): string[];
-  /** The ring with these nodes, too. */
+  /** Returns a ring with these nodes added. */
   with(...nodes: readonly string[]): HashRing;
+  /** Returns a ring with these nodes removed. */
   without(...nodes: readonly string[]): HashRing;
 }
 
@@ -33,12 +36,15 @@ interface Token {
   readonly node: string;
 }
 
-/** @throws RangeError where the number of virtual nodes is no whole number from 1. */
+/**
+ * Creates a consistent-hashing ring of the named nodes.
+ * @throws RangeError if `virtualNodes` is not a positive integer.
+ */
 export const hashRing = (names: Iterable<string>, options: HashRingOptions = {}): HashRing => {
   const { virtualNodes = 128, hash = hashText } = options;
   validateCount("number of virtual nodes", virtualNodes);
   if (typeof names === "string")
-    throw new TypeError(`the nodes are the text ${JSON.stringify(names)}. Give a list of names.`);
+    throw new TypeError(`expected a list of node names, got the string ${JSON.stringify(names)}.`);
   const nodes = [...new Set(names)].sort();
   const tokens = nodes
     .flatMap((node) =>
@@ -47,8 +53,8 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
         (_, i): Token => ({ position: hash(`${node}#${i}`), node }),
       ),
     )
-    // Sorting is stable: of two nodes at the same position the first by name is first.
-    .sort((one, other) => one.position - other.position);
+    // The sort is stable, so nodes at the same position stay in the order of their names.
+    .sort((a, b) => a.position - b.position);
 
   const replicasOf = (key: string, count: number): string[] => {
     validateCount("number of replicas", count);
@@ -64,25 +70,25 @@ export const hashRing = (names: Iterable<string>, options: HashRingOptions = {})
     ownerOf: (key) => {
       const [owner] = replicasOf(key, 1);
       if (owner === undefined)
-        throw new RangeError("the ring has no nodes, so that no key has an owner.");
+        throw new RangeError("the ring has no nodes. Add one before looking up a key.");
       return owner;
     },
     replicasOf,
-    with: (...more) => hashRing([...nodes, ...more], options),
-    without: (...gone) =>
+    with: (...added) => hashRing([...nodes, ...added], options),
+    without: (...removed) =>
       hashRing(
-        nodes.filter((node) => !gone.includes(node)),
+        nodes.filter((node) => !removed.includes(node)),
         options,
       ),
   };
 };
 
-const validateCount = (what: string, count: number): void => {
+const validateCount = (label: string, count: number): void => {
   if (!Number.isSafeInteger(count) || count < 1)
-    throw new RangeError(`the ${what} is ${count}. Give a whole number from 1.`);
+    throw new RangeError(`the ${label} must be a positive integer, got ${count}.`);
 };
 
-/** The place of the first token at or after a position. Past the last one it is their number. */
+/** Returns the index of the first token at or after a position, or the length if there is none. */
 const lowerBound = (tokens: readonly Token[], position: number): number => {
   let from = 0;
   let to = tokens.length;

@@ -1,10 +1,11 @@
+// The hash function that spreads keys over partitions.
 import { fnv1aUtf8 } from "../runtime/fnv1a.ts";
 
 /**
- * A 32-bit hash of a text, the same on every machine. It spreads keys; it does not withstand somebody who looks for collisions.
+ * Returns a 32-bit hash that is the same on every machine. It is not collision-resistant.
  *
- * Source: FNV-1a (Fowler, Noll and Vo) over the UTF-8 bytes, with the finalizer of MurmurHash3 (Appleby), since similar keys have similar
- *         FNV-1a hashes.
+ * Source: FNV-1a (Fowler, Noll and Vo) over the UTF-8 bytes, followed by the finalizer of
+ *         MurmurHash3 (Appleby), because similar keys have similar FNV-1a hashes.
  */
 export const hashText = (text: string): number => {
   let hash = fnv1aUtf8(text);

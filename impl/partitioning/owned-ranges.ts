@@ -1,39 +1,40 @@
 /**
- * What an owner of ranges knows of them. It stops serving a range before the next owner takes it, and takes one only under a newer
- * epoch than it ever had there: a message that comes late or twice never makes it an owner again.
+ * The owner's side of range partitioning; range-table.ts is the directory's side. An owner stops
+ * serving a range before the next owner takes it. It takes a range only under a newer epoch than it
+ * has ever had there, so a late or duplicate message never makes it the owner again.
  *
- * The list is plain JSON that the functions edit in place.
- *
- * Spec: specs/partitioning/range-partitioning.ts, the nodes; `range-table.ts` is the directory's side.
+ * Spec: specs/partitioning/range-partitioning.ts, the nodes.
  */
 import { overlap, type Span } from "../transactions/lock-manager.ts";
 
+/** The keys from `from` up to the next segment, which all have the same state and epoch. */
 export interface RangeSegment {
   readonly from: string;
-  /** Under which it was last taken or given away; 0 if never. */
+  /** The epoch under which the segment was last taken or given away, or 0 if it never was. */
   epoch: number;
   /**
-   * `closing`: whoever has begun something there may end it, and then it is given away. `coming`: it is given back, and some of its data is
-   * here already.
+   * `closing`: work in progress may finish, and then the segment is given away.
+   * `coming`: the segment is being handed to this owner, and some of its data has arrived.
    */
   state: "served" | "closing" | "away" | "coming";
 }
 
-/** In the order of their keys, from the empty key on. */
+/** One owner's view of all keys, as sorted segments. It is plain JSON that is edited in place. */
 export type OwnedRanges = RangeSegment[];
 
+/** Returns the state of an owner that serves no keys. */
 const initial = (): OwnedRanges => [{ from: "", epoch: 0, state: "away" }];
 
-/** Sees to it that a piece begins at the key. */
+/** Ensures that a segment begins at the key. */
 const splitAt = (ranges: OwnedRanges, key: string | null): void => {
   if (key === null) return;
-  const place = ranges.findLastIndex(({ from }) => from <= key);
-  if (ranges[place].from !== key) ranges.splice(place + 1, 0, { ...ranges[place], from: key });
+  const index = ranges.findLastIndex(({ from }) => from <= key);
+  if (ranges[index].from !== key) ranges.splice(index + 1, 0, { ...ranges[index], from: key });
 };
 
 const segmentsIn = (ranges: OwnedRanges, span: Span): RangeSegment[] =>
-  ranges.filter((piece, i) =>
-    overlap(span, { from: piece.from, until: ranges[i + 1]?.from ?? null }),
+  ranges.filter((segment, i) =>
+    overlap(span, { from: segment.from, until: ranges[i + 1]?.from ?? null }),
   );
 
 const isolateSpan = (ranges: OwnedRanges, span: Span): RangeSegment[] => {
@@ -42,14 +43,14 @@ const isolateSpan = (ranges: OwnedRanges, span: Span): RangeSegment[] => {
   return segmentsIn(ranges, span);
 };
 
-/** Joins neighbours that do not differ. */
+/** Merges adjacent segments that have the same state and epoch. */
 const mergeNeighbours = (ranges: OwnedRanges): void => {
   for (let i = ranges.length - 1; i > 0; i--)
     if (ranges[i].state === ranges[i - 1].state && ranges[i].epoch === ranges[i - 1].epoch)
       ranges.splice(i, 1);
 };
 
-/** Of a span that lies in several pieces, the state that leaves the least to do there. */
+/** Returns the most restrictive state of the segments that the span overlaps. */
 const stateOf = (ranges: OwnedRanges, span: Span): Exclude<RangeSegment["state"], "coming"> => {
   const states = segmentsIn(ranges, span).map(({ state }) => state);
   return states.includes("away") || states.includes("coming")
@@ -59,41 +60,45 @@ const stateOf = (ranges: OwnedRanges, span: Span): Exclude<RangeSegment["state"]
       : "served";
 };
 
-/** Whether it can still take the whole span under this epoch. */
+/** Whether the epoch is newer than any that the owner has had in the span. */
 const isNews = (ranges: OwnedRanges, span: Span, epoch: number): boolean =>
-  segmentsIn(ranges, span).every((piece) => piece.epoch < epoch);
+  segmentsIn(ranges, span).every((segment) => segment.epoch < epoch);
 
-/** Data of the span arrives. What is there now must not be dropped as if it were left over from before. */
+/** Marks a span whose data is arriving, so that the data is not dropped as a leftover. */
 const expect = (ranges: OwnedRanges, span: Span): void => {
-  for (const piece of isolateSpan(ranges, span)) if (piece.state === "away") piece.state = "coming";
+  for (const segment of isolateSpan(ranges, span))
+    if (segment.state === "away") segment.state = "coming";
   mergeNeighbours(ranges);
 };
 
+/** Starts serving a span, unless the epoch is outdated. */
 const take = (ranges: OwnedRanges, span: Span, epoch: number): void => {
   if (isNews(ranges, span, epoch))
-    for (const piece of isolateSpan(ranges, span)) Object.assign(piece, { epoch, state: "served" });
+    for (const segment of isolateSpan(ranges, span))
+      Object.assign(segment, { epoch, state: "served" });
   mergeNeighbours(ranges);
 };
 
-/** The directory gives the span to another owner under this epoch. */
+/** Starts closing a span that the directory has given to another owner under this epoch. */
 const close = (ranges: OwnedRanges, span: Span, epoch: number): void => {
-  for (const piece of isolateSpan(ranges, span))
-    if (piece.state === "served" && piece.epoch < epoch) piece.state = "closing";
+  for (const segment of isolateSpan(ranges, span))
+    if (segment.state === "served" && segment.epoch < epoch) segment.state = "closing";
   mergeNeighbours(ranges);
 };
 
-/** Nothing is left to end there. */
+/** Gives a closing span away. Call it once no work is in progress there. */
 const leave = (ranges: OwnedRanges, span: Span, epoch: number): void => {
-  for (const piece of isolateSpan(ranges, span))
-    if (piece.state === "closing" && piece.epoch < epoch)
-      Object.assign(piece, { epoch, state: "away" });
+  for (const segment of isolateSpan(ranges, span))
+    if (segment.state === "closing" && segment.epoch < epoch)
+      Object.assign(segment, { epoch, state: "away" });
   mergeNeighbours(ranges);
 };
 
-/** Whether it gave all of the span away under this epoch, and has not got it back. */
+/** Whether the owner gave the whole span away under this epoch, and has not got it back. */
 const hasLeft = (ranges: OwnedRanges, span: Span, epoch: number): boolean =>
-  segmentsIn(ranges, span).every((piece) => piece.state === "away" && piece.epoch === epoch);
+  segmentsIn(ranges, span).every((segment) => segment.state === "away" && segment.epoch === epoch);
 
+/** Tracks which key ranges one owner serves while ranges move between owners. */
 export const ownedRanges = {
   initial,
   stateOf,

@@ -1,30 +1,34 @@
 /**
- * A table that says which range of keys belongs to which owner. Ranges are split, merged, and moved to other owners under a new epoch.
+ * The directory's side of range partitioning: a table of which owner has which range of keys.
+ * Ranges can be split, merged, and moved under a new epoch. owned-ranges.ts is the owner's side.
  *
- * Tables are immutable plain JSON: each function returns a new one. Owners are numbers. The keys of a range go from its `from` up
- * to the start of the next range.
- *
- * Source: Chang et al., "Bigtable: A Distributed Storage System for Structured Data", OSDI 2006, section 5.
- * Spec:   specs/partitioning/range-partitioning.ts, the directory; `owned-ranges.ts` is the owner's side.
+ * Source: Chang et al., "Bigtable: A Distributed Storage System for Structured Data", OSDI 2006,
+ *         section 5.
+ * Spec:   specs/partitioning/range-partitioning.ts, the directory.
  */
+
+/** A range of keys and its owner. */
 export interface OwnedRange {
+  /** The first key. The range extends up to the start of the next range. */
   readonly from: string;
+  /** The number of the owner. */
   readonly owner: number;
   /** Increases with each change of owner. */
   readonly epoch: number;
 }
 
-/** In the order of their keys. The first range starts at the empty key, so every key has a range. */
+/** Sorted ranges, as immutable, plain JSON. The first starts at "", so every key has a range. */
 export type RangeTable<R extends OwnedRange = OwnedRange> = readonly R[];
 
+/** Returns the range that contains a key. */
 const rangeOf = <R extends OwnedRange>(table: RangeTable<R>, key: string): R =>
   table.findLast(({ from }) => from <= key) ?? table[0];
 
-/** The first key after the range; null for the last range. */
+/** Returns the first key after the range, or null for the last range. */
 const untilOf = (table: RangeTable, { from }: OwnedRange): string | null =>
   table.find((other) => other.from > from)?.from ?? null;
 
-/** Both halves keep the owner and the epoch. */
+/** Splits a range at the key. Both halves keep the owner and the epoch. */
 const split = <R extends OwnedRange>(table: RangeTable<R>, key: string): RangeTable<R> => {
   const whole = rangeOf(table, key);
   return whole.from === key
@@ -32,12 +36,15 @@ const split = <R extends OwnedRange>(table: RangeTable<R>, key: string): RangeTa
     : table.flatMap((range) => (range === whole ? [range, { ...range, from: key }] : [range]));
 };
 
-/** Merges the range that starts at the key into the one before it, if both have the same owner. The greater epoch counts for both. */
+/**
+ * Merges the range that starts at the key into the one before it, if both have the same owner. The
+ * merged range gets the greater epoch.
+ */
 const merge = <R extends OwnedRange>(table: RangeTable<R>, key: string): RangeTable<R> => {
-  const place = table.findIndex(({ from }) => from === key);
-  if (place < 1 || table[place - 1].owner !== table[place].owner) return table;
-  const epoch = Math.max(table[place - 1].epoch, table[place].epoch);
-  return [...table.slice(0, place - 1), { ...table[place - 1], epoch }, ...table.slice(place + 1)];
+  const index = table.findIndex(({ from }) => from === key);
+  if (index < 1 || table[index - 1].owner !== table[index].owner) return table;
+  const epoch = Math.max(table[index - 1].epoch, table[index].epoch);
+  return [...table.slice(0, index - 1), { ...table[index - 1], epoch }, ...table.slice(index + 1)];
 };
 
 /** Gives the range that starts at the key to another owner. */
@@ -48,4 +55,5 @@ const move = <R extends OwnedRange>(
 ): RangeTable<R> =>
   table.map((range) => (range.from === key ? { ...range, owner, epoch: range.epoch + 1 } : range));
 
+/** Looks up, splits, merges and moves key ranges. Each change returns a new table. */
 export const rangeTable = { rangeOf, untilOf, split, merge, move } as const;

@@ -1,4 +1,5 @@
-// What an array asks of the files that are its disks. Tests put others under it, which fail and lose what was not synced.
+// The disk interface under a RAID array, and its implementation with files. Tests substitute disks
+// that fail and that lose unsynced writes.
 import { type FileHandle, open } from "node:fs/promises";
 import { dirname } from "node:path";
 import { requireSupportedPlatform } from "../runtime/platform.ts";
@@ -7,15 +8,15 @@ import { realFiles, writeFully } from "../runtime/wal/real-files.ts";
 export interface Disk {
   read(offset: number, length: number): Promise<Uint8Array>;
   write(bytes: Uint8Array, offset: number): Promise<void>;
-  /** What was written before is on disk. */
+  /** Makes all earlier writes durable. */
   sync(): Promise<void>;
   close(): Promise<void>;
 }
 
 export interface Disks {
-  /** An empty file, also where there was one. Its name is on disk. */
+  /** Creates an empty file, replacing any existing one, and makes its directory entry durable. */
   create(path: string): Promise<Disk>;
-  /** Nothing if there is no such file. */
+  /** Resolves to undefined if the file does not exist. */
   open(path: string): Promise<Disk | undefined>;
 }
 
@@ -36,7 +37,7 @@ export const fileDisks: Disks = {
   },
 };
 
-/** What was never written reads as zeros. */
+/** Bytes that were never written read as zeros. */
 const wrapFileHandle = (handle: FileHandle): Disk => ({
   read: async (offset, length) => {
     const bytes = Buffer.alloc(length);

@@ -1,10 +1,10 @@
-// The journal closes the write hole: the new block and its new parity are in it before either disk is touched.
+// The on-disk format of a RAID array: the layout of blocks, the disk header, and the journal.
 import { checksum, formatChecksum } from "../runtime/crc32c.ts";
 import type { Disk } from "./disks.ts";
 
-// Where the blocks of an array are, as in specs/storage/raid-layout.ts. Disks, blocks and stripes are numbered from 0.
+// Block layout, as in specs/storage/raid-layout.ts. Disks, blocks and stripes count from 0.
 
-/** 1: every disk has a mirror. 4: one disk has the parity of all others. 5: the parity is spread over all disks. */
+/** Level 1 mirrors every disk, 4 keeps all parity on one disk, and 5 spreads parity over all. */
 export type RaidLevel = 1 | 4 | 5;
 
 export interface BlockLocation {
@@ -14,7 +14,7 @@ export interface BlockLocation {
   readonly check: number;
 }
 
-/** How many of the disks the data alone would fill. */
+/** Returns the number of disks that the data would fill without redundancy. */
 export const countDataDisks = (level: RaidLevel, disks: number): number =>
   level === 1 ? disks / 2 : disks - 1;
 
@@ -27,13 +27,13 @@ export const locateBlock = (level: RaidLevel, disks: number, block: number): Blo
   return { stripe, disk: disk < check ? disk : disk + 1, check };
 };
 
-/** The disks whose exclusive or is the content of a lost one. */
+/** Returns the disks whose XOR is the content of a lost one. */
 export const recoveryDisks = (level: RaidLevel, disks: number, lost: number): readonly number[] =>
   level === 1
     ? [(lost + disks / 2) % disks]
     : Array.from({ length: disks }, (_, disk) => disk).filter((disk) => disk !== lost);
 
-// The first bytes of each disk: to which array it belongs, and which disk the array has lost.
+// The header at the start of each disk, which names its array and the array's lost disk.
 
 export interface RaidHeader {
   readonly array: string;
@@ -42,17 +42,17 @@ export interface RaidHeader {
   readonly disk: number;
   readonly blocks: number;
   readonly blockSize: number;
-  /** Grows with each disk that is lost or rebuilt. The latest header counts. */
+  /** Increases whenever a disk is lost or rebuilt. The header with the highest one is valid. */
   readonly generation: number;
   readonly lost: number | null;
 }
 
 const HEADER_SLOT_BYTES = 512;
 const MAGIC = "quorate-raid-1";
-/** The data begins here. */
+/** The offset at which the data begins. */
 export const HEADER_BYTES = 4096;
 
-/** There are two slots, written in turn: a header that a crash tears leaves the one before it. */
+/** Alternates between two slots, so that a torn write leaves the previous header intact. */
 export const writeHeader = async (disk: Disk, header: RaidHeader): Promise<void> => {
   const text = JSON.stringify(header);
   const slot = Buffer.alloc(HEADER_SLOT_BYTES);
@@ -73,6 +73,9 @@ export const readHeader = async (disk: Disk): Promise<RaidHeader | undefined> =>
   return found.sort((a, b) => b.generation - a.generation)[0];
 };
 
+// The journal. It closes the write hole: a new block and its new parity are durable in the journal
+// before either disk is touched.
+
 export interface WriteIntent {
   readonly stripe: number;
   readonly disk: number;
@@ -84,7 +87,7 @@ export interface WriteIntent {
 const INTENT_HEADER_BYTES = 64;
 const ARRAY_ID_BYTES = 36;
 
-/** It takes the place of the one before, whose write is over. */
+/** Overwrites the previous intent, whose write has completed. */
 export const writeIntent = async (
   journal: Disk,
   array: string,
@@ -103,7 +106,7 @@ export const writeIntent = async (
   await journal.sync();
 };
 
-/** Nothing if the journal is new, or was being written when the machine stopped: then no disk was touched. */
+/** Resolves to undefined if the journal is new or torn. No disk was touched in that case. */
 export const readIntent = async (
   journal: Disk,
   array: string,

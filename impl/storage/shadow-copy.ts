@@ -1,4 +1,5 @@
-// Replaces a file as a whole, as specs/storage/shadow-copy.ts says: new content in a second file, synced, renamed, folder synced.
+// Replaces a file atomically, as in specs/storage/shadow-copy.ts: write a temporary file, sync it,
+// rename it over the original, and sync the folder.
 import { realpathSync } from "node:fs";
 import { chmod, stat, writeFile } from "node:fs/promises";
 import { basename, dirname, resolve } from "node:path";
@@ -7,12 +8,13 @@ import type { Files } from "../runtime/wal/files.ts";
 import { replaceFile as replaceIn, UNFINISHED_SUFFIX } from "../runtime/wal/files.ts";
 import { realFiles } from "../runtime/wal/real-files.ts";
 
-/** The latest save of each file that is being written. Two at once would write to the same second file. */
+/** The latest save of each file. Saves are queued, because they share one temporary file. */
 const pendingSaves = new Map<string, Promise<void>>();
 
 /**
- * When the promise is fulfilled, the new content is on disk. Whenever the machine or the process stops before, the file has either
- * its old content or the new one, and so it looks to readers. One process at a time may replace a file.
+ * Replaces a file's content atomically, and resolves once the new content is durable. Readers, and
+ * a crash at any point, see either the old content or the new. Only one process at a time may
+ * replace a given file.
  */
 export const replaceFile = async (path: string, content: string | Uint8Array): Promise<void> => {
   requireSupportedPlatform("replaceFile");
@@ -31,7 +33,7 @@ export const replaceFile = async (path: string, content: string | Uint8Array): P
   }
 };
 
-/** A link stays, and the file that it leads to is replaced. At once, so that saves keep the order in which they were asked for. */
+/** Keeps a symlink by replacing its target. It is synchronous, to keep saves in call order. */
 const resolveSymlinks = (path: string): string => {
   try {
     return realpathSync(path);
@@ -48,7 +50,7 @@ export const saveAs = (files: Files, path: string, content: string | Uint8Array)
     typeof content === "string" ? Buffer.from(content) : content,
   );
 
-/** Whoever could not read the old content cannot read the new one, not even while it is being written. */
+/** Gives the temporary file the original's mode first, so that the content is never exposed. */
 const copyPermissions = async (path: string): Promise<void> => {
   const old = await stat(path).catch(() => undefined);
   if (old === undefined) return;

@@ -1,5 +1,6 @@
-// The disks of the sites, seen as specs/transactions/deadlock-detection.ts, whose names clients use. There a transaction ends at all
-// sites in one step: here when the first site has that on disk.
+// Maps the sites' durable state to specs/transactions/deadlock-detection.ts, for conformance tests.
+// Clients use the spec's names. The spec ends a transaction at all sites in one step, which here is
+// when the first site has logged the end.
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { deadlockDetection as specOf } from "../../specs/transactions/deadlock-detection.ts";
 import type { Txn } from "../../specs/transactions/programs.ts";
@@ -23,7 +24,7 @@ export const deadlockDetectionMapping =
       view: (cluster) => {
         const records = nodes.flatMap((node) => cluster.nodes[node].disk.records);
         const has = (type: "Aborted" | "Released", t: Txn) =>
-          records.some((one) => one.type === type && one.transaction === nameOf(t));
+          records.some((record) => record.type === type && record.transaction === nameOf(t));
         const stateOf = (t: Txn) =>
           has("Aborted", t) ? "aborted" : has("Released", t) ? "committed" : "running";
         const granted = statesOf(cluster).flatMap(({ locks }) =>

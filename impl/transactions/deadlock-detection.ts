@@ -1,18 +1,20 @@
 /**
- * Lock managers at several sites, which find the deadlocks that none of them sees alone. Each node has keys of its own. A transaction
- * locks keys at any nodes, and at its end releases at each of them.
+ * Distributed deadlock detection. Each site runs a lock manager for its own keys, and together they
+ * find deadlocks that no site sees alone. A transaction locks keys at any sites, and releases at
+ * each of them when it ends. There are three methods:
  *
- * probes:   a transaction that waits sends a probe along the edges of the wait-for graph. Only transactions with lesser names pass it
- *           on, so it comes back to the greatest of a cycle, which is the victim.
- * central:  all nodes report who waits for whom to the first by name, which looks for cycles.
- * timeouts: whoever waits for a whole period is a victim, in a deadlock or not.
+ * probes:   A waiting transaction sends a probe along the edges of the wait-for graph. Only
+ *           transactions with smaller names forward it, so it returns only to the greatest one in
+ *           a cycle, which becomes the victim.
+ * central:  All sites report their wait-for edges to the first site by name, which finds cycles.
+ * timeouts: A transaction that waits for a whole period becomes a victim, deadlocked or not.
  *
- * A victim keeps the locks that it has, since its client must undo its work first.
+ * A victim keeps its granted locks, because its client must undo its work first.
  *
- * Source:     Chandy, Misra and Haas, "Distributed Deadlock Detection", ACM TOCS 1(2), 1983; Knapp, "Deadlock Detection in Distributed
- *             Databases", ACM Computing Surveys 19(4), 1987.
+ * Source:     Chandy, Misra and Haas, "Distributed Deadlock Detection", ACM TOCS 1(2), 1983; Knapp,
+ *             "Deadlock Detection in Distributed Databases", ACM Computing Surveys 19(4), 1987.
  * Spec:       specs/transactions/deadlock-detection.ts.
- * Simplified: Nobody knows where a transaction waits, so a probe goes to all nodes. Locks do not expire.
+ * Simplified: No site knows where a transaction waits, so probes go to all. Locks do not expire.
  */
 import { dictionary, interval, name, natural, node as nodeName, z } from "../kit/fields.ts";
 import { type Node, protocol, type RequestId } from "../kit/protocol.ts";
@@ -20,7 +22,7 @@ import { schema } from "../kit/schema.ts";
 import { type LockTable, lockManager, onKey, type Wait } from "./lock-manager.ts";
 
 const transaction = name().describe(
-  "a name that is not used again; the greatest in a deadlock is its victim",
+  "unique transaction name; the greatest name in a deadlock is the victim",
 );
 const lockRequest = {
   transaction,
@@ -40,12 +42,12 @@ const deadlockDetectionSchema = schema({
     detection: z
       .enum(["probes", "central", "timeouts"])
       .default("probes")
-      .describe("probes, central or timeouts"),
-    period: interval(500, 1_000).describe("milliseconds between two searches for deadlocks"),
-    patience: interval(5_000, 5_000).describe("milliseconds after which lock answers `waiting`"),
+      .describe("how deadlocks are detected: probes, central or timeouts"),
+    period: interval(500, 1_000).describe("milliseconds between searches for deadlocks"),
+    patience: interval(5_000, 5_000).describe("milliseconds before lock returns `waiting`"),
   },
   messages: {
-    /** `from` waits for `to`, directly or through others. It waits at `site`. */
+    /** Transaction `from`, which is blocked at `site`, waits for `to` directly or transitively. */
     Probe: { from: transaction, to: transaction, site: nodeName },
     Report: { waits: z.array(z.object({ from: transaction, to: transaction })) },
     Victim: { transaction },
@@ -59,7 +61,7 @@ const deadlockDetectionSchema = schema({
   commands: { lock: lockRequest, release: { transaction } },
   results: {
     granted: {},
-    /** The transaction keeps its place in line. It must ask again, or release. */
+    /** The transaction keeps its position in the queue. It must call `lock` again, or `release`. */
     waiting: {},
     /** The transaction must undo its work, and release at all nodes. */
     victim: {},
@@ -74,19 +76,21 @@ interface WaitingRequest {
 }
 
 export interface DeadlockDetectionState {
-  // On disk.
+  // Durable.
   locks: LockTable;
   victims: string[];
-  // Lost in a crash.
+  // Volatile.
   waiting: WaitingRequest[];
-  /** Probes that were passed on in this period: each once, however many ways lead here. */
+  /** The probes forwarded in this period. Each is forwarded once, even if it arrives again. */
   passed: Record<string, true>;
+  /** At the central detector: the latest wait-for edges of each site. */
   reports: Record<string, Wait[]>;
-  /** Who has waited since the last search. */
+  /** The transactions that have been blocked since the last search. */
   overdue: string[];
 }
 type LockSiteNode = Node<typeof deadlockDetectionSchema, DeadlockDetectionState>;
 
+/** Lock managers at several sites that detect deadlocks among them. */
 export const deadlockDetection = protocol(
   { name: "deadlock-detection", version: 1, schema: deadlockDetectionSchema },
   {
@@ -109,7 +113,7 @@ export const deadlockDetection = protocol(
       },
       Released: (state, { transaction }) => {
         lockManager.release(state.locks, transaction);
-        state.victims = state.victims.filter((one) => one !== transaction);
+        state.victims = state.victims.filter((victim) => victim !== transaction);
       },
       Checkpoint: (state, { locks, victims }) => void Object.assign(state, { locks, victims }),
     },
@@ -136,7 +140,7 @@ export const deadlockDetection = protocol(
       Probe: (node, { from, to, site }) => {
         const id = JSON.stringify([from, to, site]);
         if (id in node.state.passed) return;
-        for (const wait of lockManager.waits(node.state.locks).filter((one) => one.from === to)) {
+        for (const wait of lockManager.waits(node.state.locks).filter((edge) => edge.from === to)) {
           node.state.passed[id] = true;
           sendProbe(node, from, wait.to, site);
         }
@@ -206,23 +210,27 @@ const abortVictim = (node: LockSiteNode, transaction: string): void => {
   endWait(node, transaction, "victim");
 };
 
-/** The transaction waits no more, and those behind it may have their locks. */
-const endWait = (node: LockSiteNode, transaction: string, how: "victim" | "released"): void => {
+/** Replies to the transaction's waiting requests, and to any others that are now granted. */
+const endWait = (
+  node: LockSiteNode,
+  transaction: string,
+  resultType: "victim" | "released",
+): void => {
   const waiters = blockedTransactions(node.state);
-  replyToWaiting(node, (one) => one.transaction === transaction, how);
-  replyToWaiting(node, (one) => !waiters.has(one.transaction), "granted");
-  node.state.overdue = node.state.overdue.filter((one) => waiters.has(one));
+  replyToWaiting(node, (waiter) => waiter.transaction === transaction, resultType);
+  replyToWaiting(node, (waiter) => !waiters.has(waiter.transaction), "granted");
+  node.state.overdue = node.state.overdue.filter((other) => waiters.has(other));
 };
 
 const replyToWaiting = (
   node: LockSiteNode,
-  isMeant: (one: WaitingRequest) => boolean,
+  matches: (waiter: WaitingRequest) => boolean,
   type: keyof (typeof deadlockDetectionSchema)["results"],
 ): void => {
   const { state } = node;
-  for (const { request } of state.waiting.filter(isMeant)) {
+  for (const { request } of state.waiting.filter(matches)) {
     node.cancel(waitTimer(request));
     node.reply(request, { type });
   }
-  state.waiting = state.waiting.filter((one) => !isMeant(one));
+  state.waiting = state.waiting.filter((waiter) => !matches(waiter));
 };

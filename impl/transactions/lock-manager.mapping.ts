@@ -1,8 +1,9 @@
 /**
- * Transactions that use the lock manager, seen as specs/transactions/two-phase-locking.ts.
+ * Maps transactions that use the lock manager to specs/transactions/two-phase-locking.ts, for
+ * conformance tests.
  *
- * There a lock is taken and used in one step. Here it can be granted while the transaction is about to ask again, so that a lock counts
- * from its first use.
+ * The spec takes and uses a lock in one step. Here a lock can be granted before its transaction
+ * retries, so it counts only from its first use.
  */
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { twoPhaseLocking } from "../../specs/transactions/two-phase-locking.ts";
@@ -13,18 +14,18 @@ type Spec = ReturnType<typeof twoPhaseLocking>;
 export interface KeyAccess {
   readonly kind: "read" | "write";
   readonly key: string;
-  /** Whose version a read has found, by number; null for the first one. */
+  /** The number of the transaction whose version was read, or null for the initial version. */
   readonly from: number | null;
 }
 
-/** Transactions have numbers, in the order of the spec's programs. */
+/** Transactions are numbered in the order of the spec's programs. */
 export interface LockingRun {
   readonly locks: LockTable;
   readonly transactions: readonly {
     readonly state: "running" | "committed" | "aborted";
     readonly used: readonly KeyAccess[];
   }[];
-  /** Who wrote each key, the latest last, but for those who aborted. */
+  /** The writers of each key in order, without those that aborted. */
   readonly store: Readonly<Record<string, readonly number[]>>;
 }
 
@@ -44,10 +45,14 @@ export const lockManagerMapping = ({
   const names = spec.state.txn.keys.values;
   const holdersOf = ({ locks, transactions }: LockingRun, key: string, kind: KeyAccess["kind"]) =>
     names.filter((_, i) => {
-      const isUsed = transactions[i].used.some((one) => one.kind === kind && one.key === key);
-      const isIts = (lock: LockTable[number]) =>
+      const isUsed = transactions[i].used.some(
+        (access) => access.kind === kind && access.key === key,
+      );
+      const isHeld = (lock: LockTable[number]) =>
         lock.transaction === String(i) && lock.isGranted && overlap(lock, onKey(key));
-      return isUsed && locks.some((lock) => isIts(lock) && lock.isExclusive === (kind === "write"));
+      return (
+        isUsed && locks.some((lock) => isHeld(lock) && lock.isExclusive === (kind === "write"))
+      );
     });
   return {
     view: (run) => ({
@@ -71,7 +76,10 @@ export const lockManagerMapping = ({
                 ({ key, from }) => [key, from === null ? null : names[from], "read"] as const,
               );
         },
-        ...{ committed: unobserved, aborted: unobserved, after: unobserved, versions: unobserved },
+        committed: unobserved,
+        aborted: unobserved,
+        after: unobserved,
+        versions: unobserved,
       },
     }),
     actions: {

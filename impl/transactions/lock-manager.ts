@@ -1,57 +1,68 @@
 /**
- * A lock manager: shared and exclusive locks on keys and on spans of keys, for strict two-phase locking. Whoever cannot have a lock
- * waits in line. Transactions can wait for one another in a circle: the graph of who waits for whom shows it, also when it is put
- * together from several sites.
+ * A lock manager for strict two-phase locking, with shared and exclusive locks on keys and on spans
+ * of keys. Requests that cannot be granted are queued. A deadlock shows as a cycle in the wait-for
+ * graph, which may be combined from several sites.
  *
- * The table is plain JSON that the functions edit in place, so that a replicated state machine can hold it. A lock on a span also
- * excludes keys that do not exist yet, which is what keeps phantoms out.
+ * A lock on a span also covers keys that do not exist yet, which prevents phantoms.
  *
- * Source: Eswaran, Gray, Lorie and Traiger, "The Notions of Consistency and Predicate Locks in a Database System", CACM 19(11), 1976;
- *         Knapp, "Deadlock Detection in Distributed Databases", ACM Computing Surveys 19(4), 1987, for the graph.
- * Spec:   specs/transactions/two-phase-locking.ts and specs/transactions/deadlock-detection.ts, with a centre.
+ * Source: Eswaran, Gray, Lorie and Traiger, "The Notions of Consistency and Predicate Locks in a
+ *         Database System", CACM 19(11), 1976; Knapp, "Deadlock Detection in Distributed
+ *         Databases", ACM Computing Surveys 19(4), 1987, for the graph.
+ * Spec:   specs/transactions/two-phase-locking.ts, and specs/transactions/deadlock-detection.ts
+ *         with a central detector.
  */
 
-/** The keys from `from` up to `until`, which is not one of them. Without it, all keys from there on. */
+/** A range of keys. */
 export interface Span {
+  /** The first key. */
   readonly from: string;
+  /** The end, exclusive, or null for no end. */
   readonly until: string | null;
 }
 
+/** A granted or queued lock on a span of keys. */
 export interface Lock extends Span {
+  /** The name of the transaction that requested the lock. */
   readonly transaction: string;
+  /** True for an exclusive (write) lock, and false for a shared (read) lock. */
   readonly isExclusive: boolean;
+  /** False while the request is queued. */
   isGranted: boolean;
 }
 
-/** Those that wait are served in this order, unless they do not concern each other. */
+/**
+ * All locks. Conflicting requests are granted in the order of this list. It is plain JSON that is
+ * edited in place, so a replicated state machine can hold it.
+ */
 export type LockTable = Lock[];
 
-/** One transaction waits until another has ended. */
+/** An edge of the wait-for graph. */
 export interface Wait {
+  /** The transaction that waits. */
   readonly from: string;
+  /** The transaction that it waits for. */
   readonly to: string;
 }
 
+/** Returns the span that contains only this key. */
 export const onKey = (key: string): Span => ({ from: key, until: `${key}\0` });
 
 const endsAfter = (until: string | null, key: string): boolean => until === null || key < until;
 
-export const overlap = (one: Span, other: Span): boolean =>
-  endsAfter(one.until, other.from) && endsAfter(other.until, one.from);
+export const overlap = (a: Span, b: Span): boolean =>
+  endsAfter(a.until, b.from) && endsAfter(b.until, a.from);
 
-const covers = (one: Span, other: Span): boolean =>
-  one.from <= other.from &&
-  (one.until === null || (other.until !== null && other.until <= one.until));
+const covers = (outer: Span, inner: Span): boolean =>
+  outer.from <= inner.from &&
+  (outer.until === null || (inner.until !== null && inner.until <= outer.until));
 
-const conflicts = (one: Lock, other: Lock): boolean =>
-  one.transaction !== other.transaction &&
-  (one.isExclusive || other.isExclusive) &&
-  overlap(one, other);
+const conflicts = (a: Lock, b: Lock): boolean =>
+  a.transaction !== b.transaction && (a.isExclusive || b.isExclusive) && overlap(a, b);
 
-/** Locks that have to go first: those that are granted, and those that wait in front. */
+/** Returns the conflicting locks that are granted, or queued ahead of this one. */
 const findBlockers = (locks: LockTable, lock: Lock): Lock[] => {
-  const place = locks.indexOf(lock);
-  return locks.filter((other, i) => (other.isGranted || i < place) && conflicts(other, lock));
+  const position = locks.indexOf(lock);
+  return locks.filter((other, i) => (other.isGranted || i < position) && conflicts(other, lock));
 };
 
 const grantWaiting = (locks: LockTable): void => {
@@ -60,8 +71,8 @@ const grantWaiting = (locks: LockTable): void => {
 };
 
 /**
- * Whether the transaction has the lock now. If not, it stands in line and can ask again: the answer changes once others have
- * released theirs.
+ * Requests a lock, and returns whether it is granted. If not, the request is queued: call again
+ * after other transactions have released their locks.
  */
 const acquire = (
   locks: LockTable,
@@ -70,28 +81,28 @@ const acquire = (
   isExclusive: boolean,
 ): boolean => {
   const own = locks.filter((lock) => lock.transaction === transaction);
-  const enough = own.filter((lock) => covers(lock, span) && (lock.isExclusive || !isExclusive));
-  if (enough.length > 0) return enough.some(({ isGranted }) => isGranted);
+  const covering = own.filter((lock) => covers(lock, span) && (lock.isExclusive || !isExclusive));
+  if (covering.length > 0) return covering.some(({ isGranted }) => isGranted);
   const lock = { transaction, from: span.from, until: span.until, isExclusive, isGranted: false };
-  // Whoever holds a part goes before those who wait for it: behind them it would wait for itself.
-  const holdsPart = own.some((one) => one.isGranted && overlap(one, lock));
-  const line = holdsPart ? locks.findIndex(({ isGranted }) => !isGranted) : -1;
-  locks.splice(line === -1 ? locks.length : line, 0, lock);
-  // Read back, since a table that is a draft holds a copy.
-  const stored = locks[line === -1 ? locks.length - 1 : line];
+  // A holder of part of the span jumps the queue, or it would wait for those that wait for it.
+  const holdsPart = own.some((held) => held.isGranted && overlap(held, lock));
+  const insertAt = holdsPart ? locks.findIndex(({ isGranted }) => !isGranted) : -1;
+  locks.splice(insertAt === -1 ? locks.length : insertAt, 0, lock);
+  // Read the lock back, because a table that is a draft stores a copy.
+  const stored = locks[insertAt === -1 ? locks.length - 1 : insertAt];
   stored.isGranted = findBlockers(locks, stored).length === 0;
   return stored.isGranted;
 };
 
-/** The transaction has ended: all its locks go to those who wait, and it waits for nothing. */
+/** Removes all granted and queued locks of a transaction that has ended. */
 const release = (locks: LockTable, transaction: string): void => {
-  const left = locks.filter((lock) => lock.transaction !== transaction);
-  if (left.length === locks.length) return;
-  locks.splice(0, locks.length, ...left);
+  const remaining = locks.filter((lock) => lock.transaction !== transaction);
+  if (remaining.length === locks.length) return;
+  locks.splice(0, locks.length, ...remaining);
   grantWaiting(locks);
 };
 
-/** The transaction waits no more, and keeps the locks that it has. */
+/** Cancels a transaction's queued requests, and keeps its granted locks. */
 const withdraw = (locks: LockTable, transaction: string): void => {
   locks.splice(
     0,
@@ -101,7 +112,7 @@ const withdraw = (locks: LockTable, transaction: string): void => {
   grantWaiting(locks);
 };
 
-/** The graph of who waits for whom. */
+/** Returns the edges of the wait-for graph. */
 const waits = (locks: LockTable): Wait[] =>
   locks
     .filter(({ isGranted }) => !isGranted)
@@ -112,7 +123,7 @@ const waits = (locks: LockTable): Wait[] =>
     )
     .map(([{ transaction: from }, to]) => ({ from, to }));
 
-/** The shortest circle of transactions that wait for one another and include this one, which comes first. Empty if there is none. */
+/** Returns the shortest cycle through the transaction, starting with it, or [] if there is none. */
 const deadlockOf = (graph: readonly Wait[], transaction: string): string[] => {
   const paths = [[transaction]];
   const seen = new Set<string>();
@@ -128,9 +139,11 @@ const deadlockOf = (graph: readonly Wait[], transaction: string): string[] => {
 };
 
 /**
- * Whom to abort: the one whose name is the greatest. Where names begin with the time of the transaction's start, that is the youngest,
- * which has the least to lose. Each transaction of a deadlock can find this out for itself, and at least one finds that it is the victim.
+ * Picks the transaction to abort: the one with the greatest name. If names begin with the start
+ * time, that is the youngest, which has the least to lose. Each transaction in a deadlock can
+ * compute this on its own, and at least one finds that it is the victim.
  */
 const victimOf = (deadlock: readonly string[]): string | undefined => [...deadlock].sort().at(-1);
 
+/** Shared and exclusive locks with queueing and deadlock detection, on a `LockTable`. */
 export const lockManager = { acquire, release, withdraw, waits, deadlockOf, victimOf } as const;

@@ -1,37 +1,41 @@
 /**
- * A lock service with leases and fencing tokens, as a state machine that Raft carries: it survives the loss of any minority of its
- * nodes. What a lock protects has to refuse every token that is smaller than one it has seen.
+ * A lock service with leases and fencing tokens, as a state machine. On Raft it survives the loss
+ * of any minority of its nodes. A protected resource must reject every token that is smaller than
+ * one it has seen.
  *
- * State machines have no clock, and those of clients need not agree. So a lease ends when another client says that it has waited for
- * it: it was told of the lease, and has since counted its whole length, by its own clock. The holder counts from before it asked, so
- * that its lease is over first, as long as the two clocks run equally fast. If they do not, the tokens still protect the data.
+ * A state machine has no clock, and the clocks of clients need not agree. So a lease ends when
+ * another client states that it has waited out the lease's whole length, by its own clock, since it
+ * learned of the lease. The holder counts from before its request, so its lease ends first if both
+ * clocks run at the same rate. If they do not, the tokens still protect the data.
  *
- * Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", 1989; Burrows,
- *         "The Chubby Lock Service for Loosely-Coupled Distributed Systems", 2006, for the tokens (sequencers).
- * Spec:   specs/transactions/lock-service.ts. There a lease may end at any time.
+ * Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File
+ *         Cache Consistency", 1989; Burrows, "The Chubby Lock Service for Loosely-Coupled
+ *         Distributed Systems", 2006, for the tokens (sequencers).
+ * Spec:   specs/transactions/lock-service.ts, in which a lease may end at any time.
  */
 import { z } from "zod";
 import { dictionary, name as nameField, natural } from "../kit/fields.ts";
 import { replicated } from "../kit/state-machine.ts";
 
 const name = nameField(1_024);
-const token = natural.describe("the token that came with the lock");
+const token = natural.describe("fencing token, as returned by acquire");
 const milliseconds = z.int().min(1);
 
 interface Lock {
   readonly token: number;
-  /** Each renewal is a new lease, with a number of its own. The first one's is the token. */
+  /** The current lease's number. It starts equal to the token, and each renewal changes it. */
   lease: number;
   readonly milliseconds: number;
 }
 
 interface LockService {
-  /** Those that are held. */
+  /** The locks that are held, by name. */
   locks: Record<string, Lock>;
-  /** The last lease of any lock. As locks share the numbers, one that is free need not be remembered. */
+  /** The last lease number. All locks share this counter, so free locks need no state. */
   lease: number;
 }
 
+/** A state machine of locks with leases and fencing tokens. Run it as `raft(lockService)`. */
 export const lockService = replicated({
   name: "lock-service",
   commands: {
@@ -40,19 +44,19 @@ export const lockService = replicated({
       milliseconds: milliseconds.default(30_000).describe("length of the lease"),
       waited: natural
         .optional()
-        .describe("the lease that kept you out, if you have waited for its whole length since"),
+        .describe("lease number from a `held` result, once you have waited out its whole length"),
     },
     renew: { name, token },
     release: { name, token },
     holder: { name },
   },
   results: {
-    /** The lock is the client's for this long, counted from before it asked. */
+    /** The client holds the lock for this long, counted from before it sent the request. */
     granted: { token, milliseconds },
-    /** Another client has it. Wait for this long from now, then ask again, and name the lease as `waited`. */
+    /** Another client holds the lock. Wait this long, then retry with `lease` as `waited`. */
     held: { lease: natural, milliseconds },
     free: {},
-    /** The token is not the holder's, or no longer. */
+    /** The token is not that of the current holder. */
     lost: {},
   },
   reads: ["holder"],
@@ -60,7 +64,7 @@ export const lockService = replicated({
   apply: {
     acquire: (service, { name, milliseconds, waited }) => {
       const lock = getLock(service, name);
-      // A lease that was renewed meanwhile has another number.
+      // A lease that was renewed in the meantime has a different number.
       if (lock !== undefined && lock.lease !== waited) return heldResult(lock);
       const token = ++service.lease;
       service.locks[name] = { token, lease: token, milliseconds };
@@ -90,5 +94,7 @@ const heldResult = ({
   lease,
   milliseconds,
 }: Lock): { type: "held"; lease: number; milliseconds: number } => ({
-  ...{ type: "held", lease, milliseconds },
+  type: "held",
+  lease,
+  milliseconds,
 });

@@ -1,17 +1,18 @@
-// Transactions on the versioned store, seen as specs/transactions/snapshot-isolation.ts with one node.
+// Maps transactions on the versioned store to specs/transactions/snapshot-isolation.ts with one
+// node, for conformance tests.
 import { type Instance, type Mapping, unobserved } from "../../specs/language/index.ts";
 import type { snapshotIsolationStore } from "../../specs/transactions/snapshot-isolation.ts";
 
 type Spec = ReturnType<typeof snapshotIsolationStore>;
 
-/** Transactions have numbers, in the order of the spec's programs. Values are the numbers of those who wrote them. */
+/** Transactions are numbered like the spec's programs. Each writes its own number as the value. */
 export interface SnapshotRun {
   readonly transactions: readonly {
     readonly state: "waiting" | "running" | "committed" | "aborted";
     readonly snapshot: number;
     readonly found: readonly { readonly key: string; readonly value: string | null }[];
   }[];
-  /** In the order of their timestamps. */
+  /** The committed transactions, in timestamp order. */
   readonly commits: readonly number[];
 }
 
@@ -44,7 +45,10 @@ export const versionedStoreMapping = ({
               [key, value === null ? null : names[Number(value)], "read"] as const,
           );
         },
-        ...{ committed: unobserved, aborted: unobserved, after: unobserved, versions: unobserved },
+        committed: unobserved,
+        aborted: unobserved,
+        after: unobserved,
+        versions: unobserved,
       },
     }),
     actions: {

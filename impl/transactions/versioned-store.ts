@@ -1,32 +1,36 @@
 /**
- * A store that keeps versions of each key, so that a transaction can read everything as it was at one moment, its snapshot, while
- * others write. A transaction may commit if nobody has committed a version of what it writes since its snapshot: the first
- * committer wins.
+ * A multi-version store for snapshot isolation. A transaction reads everything as of one moment,
+ * its snapshot, while others write. It may commit only if no key that it writes has got a new
+ * version since its snapshot: the first committer wins.
  *
- * The store is plain JSON that the functions edit in place. Versions have timestamps, which say what belongs to a snapshot. How they
- * are given is for others to say; those of one key have to increase.
+ * Timestamps determine which versions belong to a snapshot. The caller assigns them, and those of
+ * one key must increase.
  *
  * Source: Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995.
  * Spec:   specs/transactions/snapshot-isolation.ts
  */
 import type { Span } from "./lock-manager.ts";
 
+/** One committed value of a key. */
 export interface Version {
+  /** The commit timestamp. */
   readonly at: number;
-  /** null: the key was deleted. */
+  /** The value, or null if the key was deleted. */
   readonly value: string | null;
 }
 
+/** A key with its retained versions. */
 export interface Row {
+  /** The key. */
   readonly key: string;
-  /** The newest last; there is at least one. */
+  /** The versions, oldest first. There is at least one. */
   readonly versions: Version[];
 }
 
-/** In the order of their keys. */
+/** The rows, sorted by key. It is plain JSON that is edited in place. */
 export type VersionedStore = Row[];
 
-/** The place of the first row whose key is not less. */
+/** Returns the index of the first row whose key is at least `key`. */
 const lowerBound = (store: VersionedStore, key: string): number => {
   let [from, to] = [0, store.length];
   while (from < to) {
@@ -42,7 +46,7 @@ const findRow = (store: VersionedStore, key: string): Row | undefined => {
   return row?.key === key ? row : undefined;
 };
 
-/** The value of a key in a snapshot, or the latest one. null if there is none. */
+/** Returns a key's value in a snapshot (default: the latest), or null if it has none. */
 const read = (
   store: VersionedStore,
   key: string,
@@ -50,44 +54,45 @@ const read = (
 ): string | null =>
   findRow(store, key)?.versions.findLast(({ at }) => at <= snapshot)?.value ?? null;
 
-/** The rows of a span, with all their versions. */
+/** Returns the rows of a span, with all their versions. */
 const rowsIn = (store: VersionedStore, { from, until }: Span): Row[] =>
   store.slice(lowerBound(store, from), until === null ? store.length : lowerBound(store, until));
 
-/** Whether a version was committed since the snapshot: then another committer was first. */
+/** Whether the key has a version newer than the snapshot, so that another committer won. */
 const isChanged = (store: VersionedStore, key: string, snapshot: number): boolean =>
   (findRow(store, key)?.versions.at(-1)?.at ?? 0) > snapshot;
 
-/** Adds a version, and drops those that no snapshot from `oldest` on can show. */
+/** Adds a version, and drops those that no snapshot at or after `oldest` can see. */
 const write = (
   store: VersionedStore,
   key: string,
   version: Version,
   oldest = Number.POSITIVE_INFINITY,
 ): void => {
-  const place = lowerBound(store, key);
-  if (store[place]?.key !== key) store.splice(place, 0, { key, versions: [] });
-  const { versions } = store[place];
+  const index = lowerBound(store, key);
+  if (store[index]?.key !== key) store.splice(index, 0, { key, versions: [] });
+  const { versions } = store[index];
   versions.push(version);
-  const shown = versions.findLastIndex(({ at }) => at <= oldest);
-  if (shown > 0) versions.splice(0, shown);
-  // Where a deletion is all that is left, no snapshot shows the key.
+  const oldestVisible = versions.findLastIndex(({ at }) => at <= oldest);
+  if (oldestVisible > 0) versions.splice(0, oldestVisible);
+  // If only a deletion is left, no snapshot can see the key.
   if (versions.length === 1 && versions[0].value === null && versions[0].at <= oldest)
-    store.splice(place, 1);
+    store.splice(index, 1);
 };
 
-/** Takes all rows of a span out of the store. */
+/** Removes and returns all rows of a span. */
 const cut = (store: VersionedStore, { from, until }: Span): Row[] => {
   const first = lowerBound(store, from);
   return store.splice(first, (until === null ? store.length : lowerBound(store, until)) - first);
 };
 
-/** Puts in rows that were cut from another store. */
+/** Inserts rows that were cut from another store. */
 const paste = (store: VersionedStore, rows: readonly Row[]): void => {
   for (const row of rows) {
-    const place = lowerBound(store, row.key);
-    store.splice(place, store[place]?.key === row.key ? 1 : 0, row);
+    const index = lowerBound(store, row.key);
+    store.splice(index, store[index]?.key === row.key ? 1 : 0, row);
   }
 };
 
+/** Reads and writes a `VersionedStore`, a multi-version store for snapshot isolation. */
 export const versionedStore = { read, rowsIn, isChanged, write, cut, paste } as const;

@@ -1,4 +1,5 @@
-// Runs two-phase commit over resource managers. It keeps nothing itself: if its process dies, any other finishes its transactions.
+// Drives two-phase commit over resource managers, and logs each step in the replicated coordinator
+// (coordinator.ts). The driver is stateless: if its process dies, any other can finish its work.
 import type { Calls } from "../../kit/client.ts";
 import type { MachineSchema } from "../../kit/state-machine.ts";
 import type { ResourceManager } from "../two-phase-commit/resource-manager.ts";
@@ -9,33 +10,46 @@ export type Coordinator = Calls<
   MachineSchema<typeof coordinator.commands, typeof coordinator.results>
 >;
 
+/** The result of a transaction. */
 export interface Outcome {
+  /** Whether the transaction committed or aborted. */
   readonly type: "committed" | "aborted";
-  /** What participants threw in `prepare`. */
+  /** The errors that participants threw in `prepare`. */
   readonly refusals: readonly unknown[];
-  /** Participants that could not be told. `recover` tells them. */
+  /** Participants that have not confirmed the outcome. `recover` delivers it to them. */
   readonly unfinished: readonly string[];
 }
 
+/** Runs and recovers transactions over a fixed set of named resource managers. */
 export interface Coordinated<Name extends string> {
-  /** Rejects with `RequestFailed` if the coordinator does not answer. Then the transaction may have committed. */
+  /**
+   * Runs one transaction. `work` holds each participant's part, and `patienceMs` is the time in
+   * which all must vote. Rejects with `RequestFailed` if the coordinator does not respond; the
+   * transaction may have committed in that case.
+   */
   transaction(
     work: Readonly<Partial<Record<Name, string>>>,
     options?: { readonly patienceMs?: number },
   ): Promise<Outcome>;
-  /** Finishes what is decided or overdue. If some participants fail, it serves the others, and rejects with an AggregateError. */
+  /**
+   * Finishes all transactions that are decided or past their deadline. If some participants fail,
+   * it still finishes the others, and then rejects with an `AggregateError`.
+   */
   recover(): Promise<void>;
 }
 
-/** Resource managers know transaction 7 as `quorate-7`. What they have prepared under other names is left alone. */
+/** Resource managers know transaction 7 as `quorate-7`. Recovery ignores all other names. */
 const formatTransactionName = (transaction: number): string => `quorate-${transaction}`;
 const parseTransactionNames = (names: readonly string[]): number[] =>
   names.flatMap((name) => /^quorate-(\d+)$/.exec(name)?.[1] ?? []).map(Number);
 
 const collectRejections = (settled: readonly PromiseSettledResult<unknown>[]): unknown[] =>
-  settled.flatMap((one) => (one.status === "rejected" ? [one.reason] : []));
+  settled.flatMap((result) => (result.status === "rejected" ? [result.reason] : []));
 
-/** A resource manager has the same name in all processes, and one coordinator. */
+/**
+ * Creates a driver for transactions over `managers`, with `log` as their coordinator. A resource
+ * manager must have the same name in all processes, and must be used with only one coordinator.
+ */
 export const coordinated = <Name extends string>(
   log: Coordinator,
   managers: Readonly<Record<Name, ResourceManager>>,
@@ -71,10 +85,10 @@ export const coordinated = <Name extends string>(
   return {
     transaction: async (work, { patienceMs } = {}) => {
       const participants = Object.keys(work) as Name[];
-      const stranger = participants.find((name) => !Object.hasOwn(managers, name));
-      if (stranger !== undefined)
+      const unknownName = participants.find((name) => !Object.hasOwn(managers, name));
+      if (unknownName !== undefined)
         throw new RangeError(
-          `${JSON.stringify(stranger)} is none of the participants: ${Object.keys(managers).join(", ")}`,
+          `${JSON.stringify(unknownName)} is not a participant. Use one of: ${Object.keys(managers).join(", ")}`,
         );
       const begun = await log.begin({ participants, patience: patienceMs });
       if (begun.type !== "begun") throw new RangeError("why" in begun ? begun.why : begun.type);
@@ -86,15 +100,15 @@ export const coordinated = <Name extends string>(
         refusals.length > 0
           ? [log.abort({ transaction })]
           : participants.map((participant) => log.prepared({ transaction, participant }));
-      // If it commits, the vote that is the last in the log says so.
+      // If the transaction commits, the reply to the last vote in the log says so.
       const isCommitted = (await Promise.all(votes)).some(({ type }) => type === "committed");
-      const told = await Promise.allSettled(
+      const deliveries = await Promise.allSettled(
         participants.map((name) => finish(transaction, name, isCommitted)),
       );
       return {
         type: isCommitted ? "committed" : "aborted",
         refusals,
-        unfinished: participants.filter((_, i) => told[i].status === "rejected"),
+        unfinished: participants.filter((_, i) => deliveries[i].status === "rejected"),
       };
     },
     recover: async () => {

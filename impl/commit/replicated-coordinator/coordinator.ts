@@ -1,55 +1,61 @@
 /**
- * The coordinator of two-phase commit as a state machine. As `raft(coordinator)` its log is on several nodes, so that the loss of a
- * minority of them blocks nobody.
+ * The coordinator of two-phase commit as a state machine. Run as `raft(coordinator)`, its log is
+ * replicated, so losing a minority of its nodes blocks no participant. coordinated.ts is the client
+ * side, which calls the resource managers.
  *
- * A transaction commits with the last vote. Until then anybody may abort it, and whoever asks for it after its deadline does. It is
- * forgotten when all participants have acknowledged the outcome. Its number never comes again.
+ * A transaction commits with the last vote. Until then any client may abort it, and asking for its
+ * outcome after the deadline aborts it too. It is forgotten once all participants have acknowledged
+ * the outcome. Transaction numbers are never reused.
  *
- * Source: Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3; Corbett et al., "Spanner: Google's
- *         Globally-Distributed Database", OSDI 2012, section 2.1, for a coordinator whose state is replicated.
+ * Source: Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3;
+ *         Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, section
+ *         2.1, for a coordinator whose state is replicated.
  * Spec:   specs/commit/two-phase-commit.ts, of which this is the transaction manager.
  */
 import { clock } from "../../kit/clock.ts";
 import { name, natural, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
 
-const transaction = natural.describe("its number, as begin gave it");
+const transaction = natural.describe("transaction number, as returned by begin");
 const participant = name();
 
 interface Transaction {
   outcome: "undecided" | "committed" | "aborted";
   readonly deadline: number;
-  /** Participants that have not voted, and that have not acknowledged. */
+  /** Participants that have not voted. */
   unprepared: string[];
+  /** Participants that have not acknowledged the outcome. */
   unfinished: string[];
 }
 
 export interface CoordinatorState {
+  /** The number of the most recent transaction. */
   last: number;
   transactions: Record<number, Transaction>;
 }
 
-/** Of the answer `pending`. */
+/** The most transactions that one `pending` result lists. */
 const MAX_PENDING_LISTED = 10_000;
 
-/** Changes a transaction, and says how it stands then. */
+/** Edits a transaction, forgets it if all have acknowledged, and returns its status. */
 const updateTransaction = (
   state: CoordinatorState,
   number: number,
-  edit: (one: Transaction) => void,
+  edit: (txn: Transaction) => void,
 ) => {
-  const one = state.transactions[number];
-  if (one === undefined)
+  const txn = state.transactions[number];
+  if (txn === undefined)
     return { type: number > state.last ? "never-begun" : "forgotten" } as const;
-  edit(one);
-  if (one.unfinished.length === 0) delete state.transactions[number];
-  return { type: one.outcome };
+  edit(txn);
+  if (txn.unfinished.length === 0) delete state.transactions[number];
+  return { type: txn.outcome };
 };
 
-const decide = (one: Transaction, outcome: "committed" | "aborted"): void => {
-  if (one.outcome === "undecided") one.outcome = outcome;
+const decide = (txn: Transaction, outcome: "committed" | "aborted"): void => {
+  if (txn.outcome === "undecided") txn.outcome = outcome;
 };
 
+/** The state machine of a two-phase commit coordinator. Run it as `raft(coordinator)`. */
 export const coordinator = replicated({
   name: "commit-coordinator",
   commands: {
@@ -58,16 +64,16 @@ export const coordinator = replicated({
         .array(participant)
         .min(1)
         .max(1_000)
-        .describe('their names, as ["bank","shop"]'),
-      patience: natural.default(10_000).describe("milliseconds in which all must have voted"),
+        .describe('names of the participants, such as ["bank","shop"]'),
+      patience: natural.default(10_000).describe("milliseconds within which all must vote"),
       now: clock,
     },
     prepared: { transaction, participant },
     abort: { transaction },
     outcome: { transaction, now: clock },
-    /** The participant has committed or aborted, as it was told. */
+    /** Records that the participant has applied the outcome. */
     acknowledge: { transaction, participant },
-    /** What the participant has not acknowledged. */
+    /** Lists the transactions whose outcome the participant has not acknowledged. */
     pending: { participant },
   },
   results: {
@@ -75,7 +81,7 @@ export const coordinator = replicated({
     undecided: {},
     committed: {},
     aborted: {},
-    /** All have acknowledged. A participant that is still prepared did so too late, and aborts. */
+    /** All have acknowledged. A participant that is still prepared was too late, and aborts. */
     forgotten: {},
     "never-begun": {},
     pending: { transactions: z.array(transaction) },
@@ -94,21 +100,21 @@ export const coordinator = replicated({
       return { type: "begun", transaction: state.last };
     },
     prepared: (state, { transaction, participant }) =>
-      updateTransaction(state, transaction, (one) => {
-        if (one.outcome !== "undecided") return;
-        one.unprepared = one.unprepared.filter((other) => other !== participant);
-        if (one.unprepared.length === 0) decide(one, "committed");
+      updateTransaction(state, transaction, (txn) => {
+        if (txn.outcome !== "undecided") return;
+        txn.unprepared = txn.unprepared.filter((other) => other !== participant);
+        if (txn.unprepared.length === 0) decide(txn, "committed");
       }),
     abort: (state, { transaction }) =>
-      updateTransaction(state, transaction, (one) => decide(one, "aborted")),
+      updateTransaction(state, transaction, (txn) => decide(txn, "aborted")),
     outcome: (state, { transaction, now = 0 }) =>
-      updateTransaction(state, transaction, (one) => {
-        if (now >= one.deadline) decide(one, "aborted");
+      updateTransaction(state, transaction, (txn) => {
+        if (now >= txn.deadline) decide(txn, "aborted");
       }),
     acknowledge: (state, { transaction, participant }) =>
-      updateTransaction(state, transaction, (one) => {
-        if (one.outcome !== "undecided")
-          one.unfinished = one.unfinished.filter((other) => other !== participant);
+      updateTransaction(state, transaction, (txn) => {
+        if (txn.outcome !== "undecided")
+          txn.unfinished = txn.unfinished.filter((other) => other !== participant);
       }),
     pending: ({ transactions }, { participant }) => {
       const numbers = Object.keys(transactions).map(Number);

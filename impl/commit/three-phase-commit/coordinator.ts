@@ -1,4 +1,5 @@
-// What the coordinator of a transaction does: the first site, or the next one that has not crashed.
+// The coordinator's side of three-phase commit, including the termination protocol. The first site
+// by name coordinates; if it crashes, the next site that is up takes over.
 import {
   ensureTransaction,
   isDecided,
@@ -7,67 +8,73 @@ import {
   type Transaction,
 } from "./schema.ts";
 
-/** The order in which sites coordinate. By name: each may list its peers in another order. */
+/** The order in which sites coordinate. It is sorted, since sites may list peers in any order. */
 export const coordinatorOrder = ({ config }: ThreePhaseCommitNode): readonly string[] =>
   [...config.nodes].sort();
 
 export const findCoordinator = (
   node: ThreePhaseCommitNode,
   { crashed }: Transaction,
-): string | undefined => coordinatorOrder(node).find((one) => !crashed.includes(one));
+): string | undefined => coordinatorOrder(node).find((site) => !crashed.includes(site));
 
-/** Goes on as far as it can. To be called whenever something is heard, or a site has crashed. */
+/** Takes the coordinator's next step, if any. Call it after each message or detected crash. */
 export const advanceCoordinator = (node: ThreePhaseCommitNode, transaction: string): void => {
-  const one = ensureTransaction(node.state, transaction);
+  const txn = ensureTransaction(node.state, transaction);
   const nodes = coordinatorOrder(node);
-  if (isDecided(one) || one.isBack || findCoordinator(node, one) !== node.self) return;
-  const everyOther = (holds: (site: string) => boolean) =>
-    nodes.every((site) => site === node.self || one.crashed.includes(site) || holds(site));
+  if (isDecided(txn) || txn.isBack || findCoordinator(node, txn) !== node.self) return;
+  const everyOtherLiveSite = (predicate: (site: string) => boolean) =>
+    nodes.every((site) => site === node.self || txn.crashed.includes(site) || predicate(site));
 
-  if (one.state === "preCommitted" && one.acks.length > 0) {
-    if (everyOther((site) => one.acks.includes(site))) decide(node, transaction, "committed");
+  if (txn.state === "preCommitted" && txn.acks.length > 0) {
+    if (everyOtherLiveSite((site) => txn.acks.includes(site)))
+      decide(node, transaction, "committed");
   } else if (node.self === nodes[0]) {
-    const cannot = (site: string) =>
-      one.votes[site] === false || (one.crashed.includes(site) && !one.votes[site]);
-    if (nodes.some(cannot)) decide(node, transaction, "aborted");
-    else if (nodes.every((site) => one.votes[site])) preCommit(node, transaction);
-  } else runTermination(node, transaction, everyOther);
+    const preventsCommit = (site: string) =>
+      txn.votes[site] === false || (txn.crashed.includes(site) && !txn.votes[site]);
+    if (nodes.some(preventsCommit)) decide(node, transaction, "aborted");
+    else if (nodes.every((site) => txn.votes[site])) preCommit(node, transaction);
+  } else runTermination(node, transaction, everyOtherLiveSite);
 };
 
-/** The termination rule. Nobody can have committed if no site that is up has heard that all can. */
+/**
+ * The termination protocol: collects the states of all live sites and decides from them. If no live
+ * site is pre-committed, no site can have committed.
+ */
 const runTermination = (
   node: ThreePhaseCommitNode,
   transaction: string,
-  everyOther: (holds: (site: string) => boolean) => boolean,
+  everyOtherLiveSite: (predicate: (site: string) => boolean) => boolean,
 ): void => {
-  const one = ensureTransaction(node.state, transaction);
-  if (one.states === null) {
-    one.states = {};
+  const txn = ensureTransaction(node.state, transaction);
+  if (txn.states === null) {
+    txn.states = {};
     node.sendAll(otherSites(node), { type: "StateRequest", transaction });
   }
-  const { states } = one;
-  if (!everyOther((site) => states[site] !== undefined)) return;
-  const outcome = applyTerminationRule([one.state, ...Object.values(states)]);
-  // Those that are uncertain must know first that all can commit: this coordinator may crash, too.
+  const { states } = txn;
+  if (!everyOtherLiveSite((site) => states[site] !== undefined)) return;
+  const outcome = applyTerminationRule([txn.state, ...Object.values(states)]);
+  // Uncertain sites must be pre-committed first, because this coordinator may crash too.
   if (outcome === "committed" && !Object.values(states).includes("committed"))
     preCommit(node, transaction);
   else decide(node, transaction, outcome);
 };
 
+/** Commits if some site is committed or pre-committed and none has aborted; aborts otherwise. */
 export const applyTerminationRule = (states: readonly SiteState[]): "committed" | "aborted" =>
   !states.includes("aborted") && (states.includes("committed") || states.includes("preCommitted"))
     ? "committed"
     : "aborted";
 
 const preCommit = (node: ThreePhaseCommitNode, transaction: string): void => {
-  const one = ensureTransaction(node.state, transaction);
-  if (one.state !== "preCommitted")
+  const txn = ensureTransaction(node.state, transaction);
+  if (txn.state !== "preCommitted")
     node.append({ type: "Became", transaction, state: "preCommitted" });
-  one.acks = [node.self];
+  txn.acks = [node.self];
   node.sendAll(otherSites(node), { type: "PreCommit", transaction });
   advanceCoordinator(node, transaction);
 };
 
+/** Records the decision here and announces it to the other sites. */
 export const decide = (
   node: ThreePhaseCommitNode,
   transaction: string,
@@ -77,18 +84,19 @@ export const decide = (
   node.sendAll(otherSites(node), { type: "Decided", transaction, state });
 };
 
+/** Logs the decision and replies to the clients that wait for it. */
 export const recordDecision = (
   node: ThreePhaseCommitNode,
   transaction: string,
   state: "committed" | "aborted",
 ): void => {
-  const one = ensureTransaction(node.state, transaction);
-  if (isDecided(one)) return;
+  const txn = ensureTransaction(node.state, transaction);
+  if (isDecided(txn)) return;
   node.append({ type: "Became", transaction, state });
   node.cancel({ type: "patience", transaction });
   node.cancel({ type: "askAgain", transaction });
-  for (const request of one.waiting.splice(0)) node.reply(request, { type: state });
+  for (const request of txn.waiting.splice(0)) node.reply(request, { type: state });
 };
 
 export const otherSites = ({ config, self }: ThreePhaseCommitNode): readonly string[] =>
-  config.nodes.filter((one) => one !== self);
+  config.nodes.filter((site) => site !== self);

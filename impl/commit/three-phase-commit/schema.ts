@@ -1,4 +1,4 @@
-// What the sites of three-phase commit say and know.
+// The settings, messages, log records and state of a site in three-phase commit.
 import { dictionary, interval, name, node, z } from "../../kit/fields.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
 import { schema } from "../../kit/schema.ts";
@@ -9,9 +9,9 @@ export type SiteState = z.infer<typeof siteState>;
 
 export const threePhaseCommitSchema = schema({
   config: {
-    heartbeat: interval(200, 200).describe("milliseconds between signs of life"),
+    heartbeat: interval(200, 200).describe("milliseconds between heartbeats"),
     silence: interval(2_000, 2_000).describe(
-      "milliseconds without one after which a site counts as crashed",
+      "milliseconds without a heartbeat after which a site counts as crashed",
     ),
     patience: interval(3_000, 5_000).describe(
       "milliseconds after which the coordinator aborts if votes are missing",
@@ -19,12 +19,12 @@ export const threePhaseCommitSchema = schema({
   },
   messages: {
     Alive: {},
-    /** This site has crashed, is back, and takes no part in the transaction any more. */
+    /** The sender has restarted. It asks for the outcome, and takes no other part any more. */
     Back: { transaction, state: siteState },
     Vote: { transaction, yes: z.boolean() },
     PreCommit: { transaction },
     Ack: { transaction },
-    /** From a site that has taken over. */
+    /** Sent by a site that has taken over as coordinator. */
     StateRequest: { transaction },
     State: { transaction, state: siteState },
     Decided: { transaction, state: siteState },
@@ -41,26 +41,26 @@ export const threePhaseCommitSchema = schema({
 });
 
 export interface Transaction {
-  /** On disk. Who is uncertain has voted yes, and does not know how the others voted. */
+  /** Durable. An `uncertain` site has voted yes, and does not know how the others voted. */
   state: SiteState;
 
-  // Lost in a crash.
-  /** This site has crashed since it voted: from then on it only learns the outcome. */
+  // Volatile.
+  /** Whether this site has restarted since it voted. If so, it only waits for the outcome. */
   isBack: boolean;
-  /** Sites that have crashed since the transaction began, as far as this one knows. */
+  /** Sites that this one believes to have crashed since the transaction began. */
   crashed: string[];
   waiting: RequestId[];
 
-  // Of a coordinator.
+  // Volatile, and used only by the coordinator.
   votes: Record<string, boolean>;
   acks: string[];
-  /** What the others have reported to a site that took over. Null as long as it has not asked. */
+  /** The states that other sites reported for termination. Null until this site asks for them. */
   states: Record<string, SiteState> | null;
 }
 
 export interface ThreePhaseCommitState {
   transactions: Record<string, Transaction>;
-  /** Lost in a crash. */
+  /** Volatile: the sites whose heartbeats have stopped. */
   silent: string[];
 }
 export type ThreePhaseCommitNode = Node<typeof threePhaseCommitSchema, ThreePhaseCommitState>;
@@ -70,8 +70,13 @@ export const ensureTransaction = (
   transaction: string,
 ): Transaction => {
   state.transactions[transaction] ??= {
-    ...{ state: "working", isBack: false, crashed: [...state.silent], waiting: [] },
-    ...{ votes: dictionary(), acks: [], states: null },
+    state: "working",
+    isBack: false,
+    crashed: [...state.silent],
+    waiting: [],
+    votes: dictionary(),
+    acks: [],
+    states: null,
   };
   return state.transactions[transaction];
 };

@@ -1,4 +1,5 @@
-// The disks of the sites, for one transaction, seen as specs/commit/three-phase-commit/. There the first site has no vote of its own.
+// Maps the sites' durable state for one transaction to specs/commit/three-phase-commit/, for
+// conformance tests. In the spec, the first site has no vote of its own.
 import type { threePhaseCommit as specOf } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";

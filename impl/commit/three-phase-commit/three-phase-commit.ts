@@ -1,17 +1,23 @@
 /**
- * Sites commit a transaction together, or all abort it, and no crash keeps the others waiting. At each site a client says whether its
- * part is prepared, and is told the outcome. The transaction commits if every site is prepared.
+ * Three-phase commit: atomic commit that does not block when sites crash. At each site a client
+ * votes with `prepare` or `abort` and receives the outcome. The transaction commits if every site
+ * is prepared.
  *
- * The first site by name coordinates. If all have voted yes, it tells everybody so (pre-commit), and commits once they have acknowledged it.
- * If it crashes, the next site asks the others how far they are, and decides by that.
+ * The first site by name coordinates. If all vote yes, it sends a pre-commit, and commits once all
+ * have acknowledged that. If it crashes, the next site collects the others' states and decides from
+ * them. This file has the handlers, coordinator.ts the coordinator's logic, and schema.ts the
+ * messages and state.
  *
- * This holds only if silence means a crash. In a partition, or if a site stands still for longer than `silence`, one side can commit
- * while the other aborts. Where that can happen, use Paxos Commit.
+ * The protocol is safe only if silence means a crash. During a partition, or if a site stalls for
+ * longer than `silence`, one side can commit while the other aborts. Use Paxos Commit where that
+ * can happen.
  *
- * Source:     Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the termination protocol as in Bernstein, Hadzilacos and Goodman,
- *             "Concurrency Control and Recovery in Database Systems", 1987, section 7.5.
- * Spec:       specs/commit/three-phase-commit/three-phase-commit.ts, with the same names; `lateVotes` of non-blocking.ts.
- * Simplified: Outcomes are kept for ever.
+ * Source:     Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the termination protocol follows
+ *             Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database
+ *             Systems", 1987, section 7.5.
+ * Spec:       specs/commit/three-phase-commit/three-phase-commit.ts, with the same names, and
+ *             `lateVotes` of non-blocking.ts.
+ * Simplified: Outcomes are never deleted.
  */
 import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol, type RequestId } from "../../kit/protocol.ts";
@@ -33,6 +39,7 @@ import {
   threePhaseCommitSchema,
 } from "./schema.ts";
 
+/** Three-phase commit: non-blocking atomic commit for networks that do not partition. */
 export const threePhaseCommit = protocol(
   { name: "three-phase-commit", version: 1, schema: threePhaseCommitSchema },
   {
@@ -41,10 +48,10 @@ export const threePhaseCommit = protocol(
       node.expireIn({ type: "heartbeat" }, [1, 1]);
       for (const site of otherSites(node))
         node.expireIn({ type: "silence", node: site }, node.config.silence);
-      for (const [transaction, one] of Object.entries(node.state.transactions)) {
-        if (isDecided(one)) continue;
-        one.isBack = true;
-        one.states = {};
+      for (const [transaction, txn] of Object.entries(node.state.transactions)) {
+        if (isDecided(txn)) continue;
+        txn.isBack = true;
+        txn.states = {};
         requestOutcome(node, transaction);
       }
     },
@@ -70,22 +77,22 @@ export const threePhaseCommit = protocol(
 
     receive: {
       Alive: (node, _, from) => {
-        node.state.silent = node.state.silent.filter((one) => one !== from);
+        node.state.silent = node.state.silent.filter((site) => site !== from);
         node.expireIn({ type: "silence", node: from }, node.config.silence);
       },
       Vote: (node, { transaction, yes }, from) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (isDecided(one))
-          return node.send(from, { type: "Decided", transaction, state: one.state });
-        if (Object.keys(one.votes).length === 0)
+        const txn = ensureTransaction(node.state, transaction);
+        if (isDecided(txn))
+          return node.send(from, { type: "Decided", transaction, state: txn.state });
+        if (Object.keys(txn.votes).length === 0)
           node.expireIn({ type: "patience", transaction }, node.config.patience);
-        one.votes[from] = yes;
+        txn.votes[from] = yes;
         advanceCoordinator(node, transaction);
       },
       PreCommit: (node, { transaction }, from) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (one.isBack || one.crashed.includes(from) || isDecided(one)) return;
-        if (one.state !== "preCommitted")
+        const txn = ensureTransaction(node.state, transaction);
+        if (txn.isBack || txn.crashed.includes(from) || isDecided(txn)) return;
+        if (txn.state !== "preCommitted")
           node.append({ type: "Became", transaction, state: "preCommitted" });
         node.send(from, { type: "Ack", transaction });
       },
@@ -94,30 +101,30 @@ export const threePhaseCommit = protocol(
         advanceCoordinator(node, transaction);
       },
       StateRequest: (node, { transaction }, from) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (one.isBack) return;
-        // Whoever takes over has noticed that all sites before it have crashed. They are not listened to any more.
+        const txn = ensureTransaction(node.state, transaction);
+        if (txn.isBack) return;
+        // The sender took over because all sites before it crashed. Ignore those from now on.
         const nodes = coordinatorOrder(node);
         for (const site of nodes.slice(0, nodes.indexOf(from)))
-          if (!one.crashed.includes(site)) one.crashed.push(site);
-        node.send(from, { type: "State", transaction, state: one.state });
+          if (!txn.crashed.includes(site)) txn.crashed.push(site);
+        node.send(from, { type: "State", transaction, state: txn.state });
       },
       State: (node, { transaction, state }, from) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (one.states !== null) one.states[from] = state;
+        const txn = ensureTransaction(node.state, transaction);
+        if (txn.states !== null) txn.states[from] = state;
         advanceCoordinator(node, transaction);
       },
       Decided: (node, { transaction, state }) => {
         if (state === "committed" || state === "aborted") recordDecision(node, transaction, state);
       },
       Back: (node, { transaction, state }, from) => {
-        const one = ensureTransaction(node.state, transaction);
-        if (isDecided(one))
-          return node.send(from, { type: "Decided", transaction, state: one.state });
-        if (one.isBack && one.states !== null) {
-          one.states[from] = state;
-          // All have crashed and are back, and none has decided. So each comes to the same decision by itself.
-          const states = [one.state, ...Object.values(one.states)];
+        const txn = ensureTransaction(node.state, transaction);
+        if (isDecided(txn))
+          return node.send(from, { type: "Decided", transaction, state: txn.state });
+        if (txn.isBack && txn.states !== null) {
+          txn.states[from] = state;
+          // If all sites have restarted and none has decided, each reaches the same decision.
+          const states = [txn.state, ...Object.values(txn.states)];
           if (states.length === node.config.nodes.length)
             decide(node, transaction, applyTerminationRule(states));
         } else markCrashed(node, transaction, from);
@@ -126,19 +133,19 @@ export const threePhaseCommit = protocol(
 
     expire: {
       heartbeat: (node) => {
-        // A slow disk is no crash.
+        // Do not wait for the log, or a slow disk would look like a crash.
         for (const site of otherSites(node)) node.send(site, { type: "Alive" }, { early: true });
         node.expireIn({ type: "heartbeat" }, node.config.heartbeat);
       },
       silence: (node, { node: site }) => {
         node.state.silent.push(site);
-        for (const [transaction, one] of Object.entries(node.state.transactions))
-          if (!isDecided(one)) markCrashed(node, transaction, site);
+        for (const [transaction, txn] of Object.entries(node.state.transactions))
+          if (!isDecided(txn)) markCrashed(node, transaction, site);
       },
       patience: (node, { transaction }) => {
-        const one = ensureTransaction(node.state, transaction);
-        const isVoting = one.state === "working" || one.state === "uncertain";
-        if (isVoting && !one.isBack && node.self === coordinatorOrder(node)[0])
+        const txn = ensureTransaction(node.state, transaction);
+        const isVoting = txn.state === "working" || txn.state === "uncertain";
+        if (isVoting && !txn.isBack && node.self === coordinatorOrder(node)[0])
           decide(node, transaction, "aborted");
       },
       askAgain: (node, { transaction }) => requestOutcome(node, transaction),
@@ -147,7 +154,7 @@ export const threePhaseCommit = protocol(
       const all = Object.values(transactions);
       return {
         role: "site",
-        also: { transactions: all.length, open: all.filter((one) => !isDecided(one)).length },
+        also: { transactions: all.length, open: all.filter((txn) => !isDecided(txn)).length },
       };
     },
   },
@@ -159,25 +166,25 @@ const castVote = (
   yes: boolean,
   request: RequestId,
 ): void => {
-  const one = ensureTransaction(node.state, transaction);
-  if (one.state === "committed" || one.state === "aborted")
-    return node.reply(request, { type: one.state });
-  one.waiting.push(request);
-  if (one.state !== "working" || one.isBack) return;
+  const txn = ensureTransaction(node.state, transaction);
+  if (txn.state === "committed" || txn.state === "aborted")
+    return node.reply(request, { type: txn.state });
+  txn.waiting.push(request);
+  if (txn.state !== "working" || txn.isBack) return;
   if (yes) node.append({ type: "Became", transaction, state: "uncertain" });
   else recordDecision(node, transaction, "aborted");
-  const coordinator = findCoordinator(node, one);
+  const coordinator = findCoordinator(node, txn);
   if (coordinator !== undefined) node.send(coordinator, { type: "Vote", transaction, yes });
 };
 
 const markCrashed = (node: ThreePhaseCommitNode, transaction: string, site: string): void => {
-  const one = ensureTransaction(node.state, transaction);
-  if (one.crashed.includes(site)) return;
-  one.crashed.push(site);
-  // The next coordinator may not know the transaction yet.
-  const coordinator = findCoordinator(node, one);
-  const hasVoted = one.state === "uncertain" || one.state === "preCommitted";
-  if (hasVoted && !one.isBack && coordinator !== undefined)
+  const txn = ensureTransaction(node.state, transaction);
+  if (txn.crashed.includes(site)) return;
+  txn.crashed.push(site);
+  // Repeat the vote, since the next coordinator may not know of the transaction yet.
+  const coordinator = findCoordinator(node, txn);
+  const hasVoted = txn.state === "uncertain" || txn.state === "preCommitted";
+  if (hasVoted && !txn.isBack && coordinator !== undefined)
     node.send(coordinator, { type: "Vote", transaction, yes: true });
   advanceCoordinator(node, transaction);
 };

@@ -1,4 +1,5 @@
-// A transaction as it can be seen in a cluster, and the spec's names for what the implementation calls otherwise.
+// Helpers for mapping.ts and actions.mapping.ts. They find one transaction in a cluster, and
+// translate its nodes, log records and messages into the spec's names.
 
 import type { twoPhaseCommitRecovery } from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.ts";
 import type { Instance } from "../../../specs/language/index.ts";
@@ -16,26 +17,26 @@ export type CommitSpec = ReturnType<typeof twoPhaseCommitRecovery>;
 export type CommitCluster = Cluster<TwoPhaseCommit>;
 type Constants = Parameters<typeof twoPhaseCommitRecovery>[0];
 
-/** The transfer that is looked at, and what its transaction is called. */
+/** The transfer that a conformance test follows, and the id of its transaction. */
 export interface TrackedTransfer {
   readonly config: CommitConfig;
   readonly transfer: Transfer;
   readonly tx: TransactionId;
 }
 
-/** The spec's participants: those that change something first. */
+/** Lists the stores in the spec's order: writers first, then read-only stores. */
 const listParticipants = (transfer: Transfer): readonly NodeId[] => {
   const work = splitByStore(transfer);
   const writers = listWriters(work, commitRules);
   return [...writers, ...listStores(work).filter((store) => !writers.includes(store))];
 };
 
-/** The spec that a transfer must conform to. */
+/** Returns the constants of the spec instance that a transfer must conform to. */
 export const commitConstants = (
   { presumed, takesOverAfter }: Pick<CommitConfig, "presumed" | "takesOverAfter">,
-  given: Transfer,
+  requested: Transfer,
 ): Constants => {
-  const work = splitByStore(given);
+  const work = splitByStore(requested);
   const readers = work.length - listWriters(work, commitRules).length;
   const transfer = takesOverAfter !== null;
   return {
@@ -50,6 +51,7 @@ export const commitConstants = (
 export type SpecNames = ReturnType<typeof createSpecNames>;
 export type ParticipantId = ReturnType<SpecNames["participant"]>;
 
+/** Builds the translation between the cluster's names and the spec's, for one transfer. */
 export const createSpecNames = (
   { spec }: Instance<CommitSpec>,
   { config, transfer, tx }: TrackedTransfer,
@@ -58,24 +60,26 @@ export const createSpecNames = (
   const writers = listWriters(splitByStore(transfer), commitRules);
   const ids = spec.state.participant.keys.values;
   const key = toKey(tx);
-  const isIts = (one: TransactionId) => toKey(one) === key;
+  const isIts = (other: TransactionId) => toKey(other) === key;
   return {
     tx,
     key,
+    /** Whether an id is that of the tracked transaction. */
     isIts,
     coordinator: config.coordinator,
     participants: nodes,
-    /** Whether a store may take over: otherwise the spec knows nothing of it. */
+    /** Whether stores may take over coordination. If not, the spec lacks those actions. */
     areTransferred: config.takesOverAfter !== null,
     isReader: (node: NodeId) => !writers.includes(node),
     participant: (node: NodeId) => ids[nodes.indexOf(node)],
     node: (participant: (typeof ids)[number]) => nodes[ids.indexOf(participant)],
     isTransfer: ({ id }: Transfer) => id === transfer.id,
-    /** Whether its client has asked, that is, whether anybody has heard of it. */
+    /** Whether the client has requested the transfer yet. */
     isAsked: ({ requests, replies }: CommitCluster) =>
       [...requests, ...replies].some(
         ({ command }) => command.type === "transfer" && command.id === transfer.id,
       ),
+    /** Translates the tracked transaction's log records, and skips all others. */
     words: (records: readonly CommitRecord[]) =>
       records.flatMap((record) => toSpecRecords(record, isIts)),
   };
@@ -93,7 +97,7 @@ const toSpecRecords = (
   return [record.type === "carriedOut" ? record.decision : record.type];
 };
 
-/** The transaction at the coordinator; undefined as well when the coordinator is down. */
+/** Returns the coordinator's entry for the transaction, unless it has none or is down. */
 export const coordinatorTransaction = (
   { key, coordinator }: SpecNames,
   { nodes }: CommitCluster,
@@ -111,13 +115,13 @@ export const participantEntry = (
   return core?.role === "participant" ? core.transactions[key] : undefined;
 };
 
-/** What the disk says of the transaction, and what is on its way there. */
+/** Returns the transaction's records at a node: the durable ones, and those still buffered. */
 export const viewLog = ({ words }: SpecNames, { nodes }: CommitCluster, node: NodeId) => {
   const { records, pending } = nodes[node].disk;
   return { stable: words(records), buffer: words(pending) };
 };
 
-/** What a step makes durable at a node. */
+/** Returns the transaction's records that a step makes durable at a node. */
 export const flushedRecords = (
   { words }: SpecNames,
   before: CommitCluster,
@@ -128,7 +132,7 @@ export const flushedRecords = (
   return words(pending.slice(0, Math.max(0, after.nodes[node].disk.lsn - lsn)));
 };
 
-/** A message, in the spec's words. Prepare goes to all of them at once. */
+/** Translates a message. In the spec, one Prepare goes to all participants at once. */
 export const toSpecMessage = (names: SpecNames, from: NodeId, to: NodeId, message: Message) => {
   switch (message.type) {
     case "Prepare":
@@ -153,7 +157,7 @@ export const toSpecMessage = (names: SpecNames, from: NodeId, to: NodeId, messag
         state: message.state,
       } as const;
     default:
-      throw new RangeError(`${message.type} is of no transaction; see replacement.mapping.ts`);
+      throw new RangeError(`${message.type} belongs to no transaction; see replacement.mapping.ts`);
   }
 };
 

@@ -1,4 +1,5 @@
-// What the spec may have done while something happened at the coordinator.
+// Translates one step of a node into the sequences of spec actions that it may stand for. A step
+// is described as a list of choices, and `toHints` multiplies them out.
 import type { Mapping } from "../../../specs/language/index.ts";
 import type { ClusterEvent } from "../../runtime/cluster.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -15,16 +16,14 @@ import {
 import type { TwoPhaseCommit } from "./node.ts";
 import type { Message } from "./schema.ts";
 
-// What the spec may have done while something happened at a site: at a participant here, at the coordinator in its own file.
-
 export type Hints = ReturnType<
   Mapping<CommitSpec, CommitCluster, ClusterEvent<TwoPhaseCommit>>["actions"]["sync"]
 >;
 type ActionSequence = Extract<Hints, { readonly inOrder: unknown }>["inOrder"];
-/** What happens next, in one of some ways. */
+/** Alternative sequences of spec actions, of which exactly one happened. */
 export type Choice = readonly ActionSequence[];
 
-/** A node before and after a step. */
+/** One step of a node, with the cluster before and after it. */
 export interface NodeStep {
   readonly names: SpecNames;
   readonly node: NodeId;
@@ -33,71 +32,84 @@ export interface NodeStep {
   readonly step: ClusterEvent<TwoPhaseCommit>;
 }
 
-export const toHints = (slots: readonly Choice[]): Hints => {
-  const ways = slots.reduce<readonly ActionSequence[]>(
-    (begun, slot) => begun.flatMap((way) => slot.map((more) => [...way, ...more])),
+/** Returns every sequence that results from picking one alternative of each choice, in order. */
+export const toHints = (choices: readonly Choice[]): Hints => {
+  const sequences = choices.reduce<readonly ActionSequence[]>(
+    (prefix, choice) => prefix.flatMap((sequence) => choice.map((more) => [...sequence, ...more])),
     [[]],
   );
-  return ways.map((inOrder) => (inOrder.length === 0 ? "stutter" : { inOrder }));
+  return sequences.map((inOrder) => (inOrder.length === 0 ? "stutter" : { inOrder }));
 };
 
-export const required = (...way: ActionSequence): Choice => [way];
-/** What may have been sent before: the spec sends each message once, and the view tells which it must have sent. */
-export const optional = (...way: ActionSequence): Choice => [way, []];
+/** Actions that must have happened. */
+export const required = (...sequence: ActionSequence): Choice => [sequence];
+/**
+ * Actions that may have happened. The spec sends each message only once, so a repeated send is no
+ * action. The view decides which alternative fits.
+ */
+export const optional = (...sequence: ActionSequence): Choice => [sequence, []];
 
-/** The messages about the transaction that leave a node in a step, each once: the spec sends none twice. */
+/** Returns the transaction's messages that leave the node in this step, without duplicates. */
 export const releasedMessages = ({ names, node, before, after, step }: NodeStep) => {
   const held = step.action === "crash" ? [] : [...before.nodes[node].held, ...step.effects];
-  const isFree = ({ after: lsn }: { readonly after: number }) => isDurable(after, node, lsn);
+  const isReleased = ({ after: lsn }: { readonly after: number }) => isDurable(after, node, lsn);
   const sends = held.flatMap((effect) =>
-    effect.kind === "send" && isFree(effect) ? [effect] : [],
+    effect.kind === "send" && isReleased(effect) ? [effect] : [],
   );
   const distinct = new Map(sends.map((send) => [JSON.stringify([send.to, send.message]), send]));
   return [...distinct.values()].filter(({ message }) => names.isIts(message.tx));
 };
 
-export const participantChoices = (sight: NodeStep): readonly Choice[] => {
-  const { names, node, after, step } = sight;
+/** Describes a step of a participant. */
+export const participantChoices = (nodeStep: NodeStep): readonly Choice[] => {
+  const { names, node, after, step } = nodeStep;
   const p = names.participant(node);
-  const isKept = viewLog(names, after, node).stable.length > 0 && !names.isReader(node);
+  const hasDurableRecord = viewLog(names, after, node).stable.length > 0 && !names.isReader(node);
   if (step.action === "restart")
-    return isKept ? [required({ action: "participantRestarts", args: { p } })] : [];
+    return hasDurableRecord ? [required({ action: "participantRestarts", args: { p } })] : [];
   return [
-    ...flushChoices(sight),
-    ...appendChoices(sight),
-    ...releasedMessages(sight)
-      .filter(({ message }) => !(isDecidedBeforeFlush(sight) && isSentInDoubt(message)))
-      .map(({ to, message }) => participantSendChoice(sight, to, message)),
-    ...(step.action === "crash" && isKept
+    ...flushChoices(nodeStep),
+    ...appendChoices(nodeStep),
+    ...releasedMessages(nodeStep)
+      .filter(({ message }) => !(isDecidedBeforeFlush(nodeStep) && isSentInDoubt(message)))
+      .map(({ to, message }) => participantSendChoice(nodeStep, to, message)),
+    ...(step.action === "crash" && hasDurableRecord
       ? [required({ action: "participantCrashes", args: { process: p } })]
       : []),
   ];
 };
 
 /**
- * A participant's first record counts when it is durable: before that a crash leaves nothing of it, nobody has heard of it, and
- * the work may come again, where the spec's participant would have aborted.
+ * A participant's first record counts only once it is durable. Before that, a crash leaves no trace
+ * of it and Prepare may be accepted again, whereas the spec's participant would have aborted.
  */
-const flushChoices = (sight: NodeStep): readonly Choice[] => {
-  const { names, node, before, after } = sight;
+const flushChoices = (nodeStep: NodeStep): readonly Choice[] => {
+  const { names, node, before, after } = nodeStep;
   const p = names.participant(node);
   const flush = { action: "participantFlushes", args: { p } } as const;
   const isFirst = viewLog(names, before, node).stable.length === 0;
-  return flushedRecords(names, before, after, node).flatMap((word, i): readonly Choice[] => {
+  return flushedRecords(names, before, after, node).flatMap((record, i): readonly Choice[] => {
     if (!isFirst) return [names.isReader(node) ? optional(flush) : required(flush)];
     if (i > 0)
-      return [...staleSendChoices(sight), learnDecisionChoice(sight, word), required(flush)];
-    if (word === "prepared")
+      return [
+        ...staleSendChoices(nodeStep),
+        learnDecisionChoice(nodeStep, record),
+        required(flush),
+      ];
+    if (record === "prepared")
       return [required({ action: "participantPrepares", args: { p } }, flush)];
     const aborts = { action: "participantAborts", args: { p } } as const;
     return [names.isReader(node) ? optional(aborts, flush) : required(aborts, flush)];
   });
 };
 
-/** Of a participant that was prepared and decided before either was durable, what it said in doubt leaves late, out of date. */
-const staleSendChoices = (sight: NodeStep): readonly Choice[] =>
-  releasedMessages(sight).flatMap(({ to, message }) =>
-    isSentInDoubt(message) ? [participantSendChoice(sight, to, message)] : [],
+/**
+ * If a participant prepared and learned the decision before either record was durable, the messages
+ * that it queued while in doubt leave late. In the spec they belong between the two records.
+ */
+const staleSendChoices = (nodeStep: NodeStep): readonly Choice[] =>
+  releasedMessages(nodeStep).flatMap(({ to, message }) =>
+    isSentInDoubt(message) ? [participantSendChoice(nodeStep, to, message)] : [],
   );
 
 const isSentInDoubt = (message: Message): boolean =>
@@ -109,38 +121,40 @@ const isDecidedBeforeFlush = ({ names, node, before, after }: NodeStep): boolean
   return viewLog(names, before, node).stable.length === 0 && stable.length + buffer.length > 1;
 };
 
-/** What is written after the first record is done when it is written. */
-const appendChoices = (sight: NodeStep): readonly Choice[] => {
-  const { names, node, before, after, step } = sight;
+/** Records after the first one count as soon as they are appended. */
+const appendChoices = (nodeStep: NodeStep): readonly Choice[] => {
+  const { names, node, before, after, step } = nodeStep;
   if (step.action === "crash" || names.isReader(node)) return [];
-  const is = viewLog(names, after, node);
-  if (is.stable.length === 0) return [];
-  const was = viewLog(names, before, node);
+  const current = viewLog(names, after, node);
+  if (current.stable.length === 0) return [];
+  const previous = viewLog(names, before, node);
   const fresh =
-    was.stable.length === 0
-      ? is.buffer
+    previous.stable.length === 0
+      ? current.buffer
       : names.words(step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])));
-  return fresh.flatMap((word) => [
-    ...(was.stable.length === 0 ? staleSendChoices(sight) : []),
-    learnDecisionChoice(sight, word),
+  return fresh.flatMap((record) => [
+    ...(previous.stable.length === 0 ? staleSendChoices(nodeStep) : []),
+    learnDecisionChoice(nodeStep, record),
   ]);
 };
 
-const learnDecisionChoice = ({ names, node, step }: NodeStep, word: string): Choice => {
-  const decision = word === "commit" ? "commit" : "abort";
+const learnDecisionChoice = ({ names, node, step }: NodeStep, record: string): Choice => {
+  const decision = record === "commit" ? "commit" : "abort";
   const to = names.participant(node);
-  const told: ActionSequence = [
+  const fromCoordinator: ActionSequence = [
     { action: "participantReceivesDecision", args: { m: { type: "Decision", to, decision } } },
   ];
-  const answered: ActionSequence =
+  const fromPeer: ActionSequence =
     names.participants.length > 1
       ? [{ action: "participantReceivesAnswer", args: { m: { type: "Answer", to, decision } } }]
-      : told;
+      : fromCoordinator;
   const tookOver: ActionSequence = [{ action: "newCoordinatorDecides", args: { c: to, decision } }];
-  const either = names.areTransferred ? [told, answered, tookOver] : [told, answered];
+  const either = names.areTransferred
+    ? [fromCoordinator, fromPeer, tookOver]
+    : [fromCoordinator, fromPeer];
   if (step.action !== "deliver") return either;
   const { type } = step.args.message;
-  return [type === "Answer" ? answered : type === "Agreement" ? tookOver : told];
+  return [type === "Answer" ? fromPeer : type === "Agreement" ? tookOver : fromCoordinator];
 };
 
 const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: Message): Choice => {
@@ -149,7 +163,7 @@ const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: M
     case "Vote":
       if (message.vote === "yes") return optional({ action: "participantVotesYes", args: { p } });
       if (message.vote === "no") return optional({ action: "participantVotesNo", args: { p } });
-      // Where all have something to change, the spec has no such vote, and will not have sent it.
+      // If all stores are writers, the spec has no action for a read-only vote.
       return names.participants.some(names.isReader)
         ? optional({ action: "participantVotesReadOnly", args: { p } })
         : [[]];
@@ -186,28 +200,29 @@ const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: M
   }
 };
 
-export const coordinatorChoices = (sight: NodeStep): readonly Choice[] => {
-  const { names, node, before, after, step } = sight;
+/** Describes a step of the coordinator. */
+export const coordinatorChoices = (nodeStep: NodeStep): readonly Choice[] => {
+  const { names, node, before, after, step } = nodeStep;
   const flushes = flushedRecords(names, before, after, node).map(() =>
     required({ action: "coordinatorFlushes" }),
   );
   if (step.action === "crash")
-    return [...flushes, ...ifRequested(sight, { action: "coordinatorCrashes" })];
-  const begun =
-    step.action === "restart" ? ifRequested(sight, { action: "coordinatorRestarts" }) : [];
+    return [...flushes, ...ifRequested(nodeStep, { action: "coordinatorCrashes" })];
+  const prefix =
+    step.action === "restart" ? ifRequested(nodeStep, { action: "coordinatorRestarts" }) : [];
   return [
-    ...begun,
+    ...prefix,
     ...flushes,
-    ...prepareChoices(sight),
-    ...receiveChoices(sight),
-    ...sendChoices(sight),
-    ...endChoices(sight),
+    ...prepareChoices(nodeStep),
+    ...receiveChoices(nodeStep),
+    ...sendChoices(nodeStep),
+    ...endChoices(nodeStep),
   ];
 };
 
 type CrashAction = { readonly action: "coordinatorCrashes" | "coordinatorRestarts" };
 
-/** As long as nobody has asked for the transfer there is nothing that a crash could take away. */
+/** A crash or restart matters to the spec only once a client has requested the transfer. */
 const ifRequested = ({ names, before }: NodeStep, action: CrashAction): readonly Choice[] =>
   names.isAsked(before) ? [required(action)] : [];
 
@@ -215,54 +230,54 @@ const prepareChoices = ({ names, node, before, after, step }: NodeStep): readonl
   const written = names.words(
     step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])),
   );
-  const slots: Choice[] = written.includes("collecting")
+  const choices: Choice[] = written.includes("collecting")
     ? [required({ action: "coordinatorInitiates" })]
     : [];
-  const was = coordinatorTransaction(names, before);
-  const is = coordinatorTransaction(names, after) ?? was;
-  const hadAsked = was !== undefined && isDurable(before, node, was.asksAfter);
+  const previous = coordinatorTransaction(names, before);
+  const current = coordinatorTransaction(names, after) ?? previous;
+  const hadAsked = previous !== undefined && isDurable(before, node, previous.asksAfter);
   if (
     step.action === "restart" ||
     hadAsked ||
-    is === undefined ||
-    !isDurable(after, node, is.asksAfter)
+    current === undefined ||
+    !isDurable(after, node, current.asksAfter)
   )
-    return slots;
-  return [...slots, required({ action: "coordinatorAsksForVotes" })];
+    return choices;
+  return [...choices, required({ action: "coordinatorAsksForVotes" })];
 };
 
-/** Votes and acknowledgements, and that the time for votes is up. */
+/** Covers received votes and acknowledgements, and the vote timeout. */
 const receiveChoices = ({ names, before, after, step }: NodeStep): readonly Choice[] => {
-  const was = coordinatorTransaction(names, before);
-  const is = coordinatorTransaction(names, after);
-  if (was === undefined) return [];
-  const decides = was.outcome === null && (is === undefined || is.outcome !== null);
+  const previous = coordinatorTransaction(names, before);
+  const current = coordinatorTransaction(names, after);
+  if (previous === undefined) return [];
+  const decides = previous.outcome === null && (current === undefined || current.outcome !== null);
   if (step.action === "timer") return decides ? [required({ action: "coordinatorTimesOut" })] : [];
   if (step.action !== "deliver" || !names.isIts(step.args.message.tx)) return [];
   const { from, message } = step.args;
   const p = names.participant(from);
   if (message.type === "Ack") {
-    const isNew = was.outcome !== null && !was.done.includes(from);
+    const isNew = previous.outcome !== null && !previous.done.includes(from);
     return isNew
       ? [required({ action: "coordinatorReceivesAck", args: { m: { type: "Ack", from: p } } })]
       : [];
   }
-  if (message.type !== "Vote" || was.outcome !== null) return [];
+  if (message.type !== "Vote" || previous.outcome !== null) return [];
   const m = { type: "Vote", from: p, vote: message.vote } as const;
   if (message.vote === "no") return [required({ action: "coordinatorReceivesNo", args: { m } })];
-  const isHeard = (message.vote === "yes" ? was.yes : was.done).includes(from);
+  const isDuplicate = (message.vote === "yes" ? previous.yes : previous.done).includes(from);
   const receives =
     message.vote === "yes" ? "coordinatorReceivesYes" : "coordinatorReceivesReadOnly";
   return [
-    ...(isHeard ? [] : [required({ action: receives, args: { m } })]),
+    ...(isDuplicate ? [] : [required({ action: receives, args: { m } })]),
     ...(decides ? [required({ action: "coordinatorDecidesCommit" })] : []),
   ];
 };
 
 type RequestKey = { readonly session: string; readonly seq: number };
 
-const sendChoices = (sight: NodeStep): readonly Choice[] => {
-  const { names, before, after } = sight;
+const sendChoices = (nodeStep: NodeStep): readonly Choice[] => {
+  const { names, before, after } = nodeStep;
   const isSame = (one: RequestKey, other: RequestKey) =>
     one.session === other.session && one.seq === other.seq;
   const fresh = after.replies.filter(
@@ -274,13 +289,13 @@ const sendChoices = (sight: NodeStep): readonly Choice[] => {
     const decision = result.type === "committed" ? "commit" : "abort";
     return [required({ action: "coordinatorTellsClient", args: { decision } })];
   });
-  const decisions = releasedMessages(sight).flatMap(({ to, message }) =>
-    message.type === "Decision" ? [sendDecisionChoice(sight, to, message)] : [],
+  const decisions = releasedMessages(nodeStep).flatMap(({ to, message }) =>
+    message.type === "Decision" ? [sendDecisionChoice(nodeStep, to, message)] : [],
   );
   return [...replies, ...decisions];
 };
 
-/** As long as the coordinator knows it tells what was decided; then what it presumes. */
+/** The coordinator sends its decision while it remembers it, and the presumed one afterwards. */
 const sendDecisionChoice = (
   { names, before, after }: NodeStep,
   to: string,

@@ -1,14 +1,24 @@
 /**
- * Two-phase commit with recovery: a coordinator moves money between stores, each of which holds accounts, locks and a log of its
- * own, so that all of a transfer happens or nothing, though sites crash and messages get lost. The coordinator and the stores
- * are one protocol, since they share a wire and a cluster; which of them a node is its name says, and nothing of
- * one runs in the other. A store that is in doubt, and has asked in vain, takes over from a coordinator that stays away, if the
- * other stores agree.
+ * Two-phase commit with recovery. A coordinator moves money between stores, each with its own
+ * accounts, locks and log. A transfer is atomic even if nodes crash and messages are lost. A store
+ * that stays in doubt takes over from an unresponsive coordinator, if the other stores agree.
  *
- * Spec:   specs/commit/two-phase-commit-recovery/, for one transaction; the sources are named there.
- * Beyond: Many transactions, whose names must not come again (`started` in the log), and old ones that participants forget
- *         (`low` of Prepare); the data, with locks that do not wait, so that there is no deadlock; redo values in the log; a
- *         log that starts over; clients that ask twice. The work comes with Prepare, so that there is no abort before it.
+ * Coordinator and stores are one protocol, because they share a wire format and a cluster. A node's
+ * name determines its role. This file dispatches each input to the code for that role:
+ *
+ * - requests.ts takes client commands, using validation.ts and deduplication.ts.
+ * - coordinator.ts and participant.ts run the two phases.
+ * - termination.ts gets a store out of doubt.
+ * - records.ts replays and checkpoints the log.
+ * - store-replacement.ts and coordinator-replacement.ts replace a node that lost its disk.
+ *
+ * schema.ts and state.ts declare the data, and embedded.ts is the API for programs.
+ *
+ * Spec:   specs/commit/two-phase-commit-recovery/, for one transaction. It names the sources.
+ * Beyond: Many transactions, whose ids are never reused (the `started` record) and which stores
+ *         eventually forget (`low` in Prepare). Account data, with no-wait locks that rule out
+ *         deadlock. Redo values in the log, checkpoints, and retried client requests. The work
+ *         arrives with Prepare, so a store cannot abort before that message.
  */
 
 import { protocol } from "../../kit/protocol.ts";
@@ -52,7 +62,7 @@ import { parseKey, type TransactionKey } from "./transaction-id.ts";
 const isCoordinator = ({ state }: SiteNode): boolean => state.role === "coordinator";
 const isJoining = ({ state }: SiteNode): boolean =>
   state.role === "participant" && state.joining !== undefined;
-// `refuses` lets a message through only to the role that it is for.
+// These casts are safe, because `refuses` lets a message through only to the role that it is for.
 const asCoordinator = (node: SiteNode) => node as CoordinatorNode;
 const asStore = (node: SiteNode) => node as ParticipantNode;
 
@@ -63,9 +73,9 @@ export const commit = protocol(
     name: "two-phase-commit",
     version: 3,
     schema: frozenSchema(commitSchema),
-    configure: (given: CommitOptions & { readonly nodes: readonly NodeId[] }) => ({
-      ...commitConfig(given),
-      nodes: given.nodes,
+    configure: (options: CommitOptions & { readonly nodes: readonly NodeId[] }) => ({
+      ...commitConfig(options),
+      nodes: options.nodes,
     }),
     checks: { isMessage, isCommand, isResult },
     repeatable: true,
@@ -97,7 +107,9 @@ export const commit = protocol(
           low: { start: 0, number: 0 },
         };
       const all = [config.coordinator, ...config.participants].join(", ");
-      throw new RangeError(`${JSON.stringify(self)} is none of the nodes ${all}`);
+      throw new RangeError(
+        `${JSON.stringify(self)} is not a node of this cluster. Use one of: ${all}`,
+      );
     },
     start: (node) => {
       if (isCoordinator(node)) startCoordinator(asCoordinator(node));
@@ -129,7 +141,7 @@ export const commit = protocol(
       const isFromStore = node.config.participants.includes(from);
       const isForCoordinator = type === "Vote" || type === "Ack" || type === "Report";
       if (isCoordinator(node)) {
-        if (!isFromStore) return `${JSON.stringify(from)} is none of the stores`;
+        if (!isFromStore) return `${JSON.stringify(from)} is not one of the stores`;
         return isForCoordinator || type === "Inquiry"
           ? undefined
           : `${type} is for stores, and this is the coordinator`;
@@ -146,7 +158,7 @@ export const commit = protocol(
     },
     receive: {
       Prepare: (node, prepare, from) => onPrepare(asStore(node), from, prepare),
-      // `isMessage` has checked that a no has a reason.
+      // `isMessage` has checked that a "no" vote has a reason.
       Vote: (node, vote, from) =>
         onVote(asCoordinator(node), from, vote as Extract<Message, { type: "Vote" }>),
       Decision: (node, decision, from) =>
@@ -154,10 +166,9 @@ export const commit = protocol(
           ? onNextId(asStore(node), decision)
           : onDecision(asStore(node), from, decision),
       Ack: (node, { tx }, from) => onAck(asCoordinator(node), from, tx),
-      // A store is in doubt.
       Inquiry: (node, { tx }, from) => {
         if (!isCoordinator(node)) return onStoreInquiry(asStore(node), from, tx);
-        // Nothing can be presumed before all stores have reported.
+        // A replacement coordinator cannot presume an outcome until all stores have reported.
         if (asCoordinator(node).state.reports !== undefined) return;
         if (isControlId(tx)) sendNextId(asCoordinator(node), from, tx);
         else onInquiry(asCoordinator(node), from, tx);
@@ -199,22 +210,25 @@ export const commit = protocol(
   },
 );
 
-/** For a store, which an empty one can replace. Its accounts are nowhere else, so only an operator decides that. */
+/**
+ * The protocol for a store that an empty one may replace. No other node has its accounts, so only
+ * an operator can decide to replace it.
+ */
 export const replaceableStore: typeof commit = {
   ...commit,
   replacing: createStoreReplacementRecord,
   isRedundant: () => false,
   ifLost:
-    "If the newest folder of this store is gone, start it once on an empty folder with --replace (in a program: replace: true, " +
+    "If this store's latest data folder is lost, start it once on an empty folder with --replace (in a program: replace: true, " +
     "with its resource manager). No other node has its accounts: open them again from your own records.",
 };
 
-/** The same for the coordinator, which alone has the ids of earlier transfers. */
+/** The same for the coordinator, which is the only node that knows the ids of past transfers. */
 export const replaceableCoordinator: typeof commit = {
   ...commit,
   replacing: createCoordinatorReplacementRecord,
   isRedundant: () => false,
   ifLost:
-    "If the newest folder of the coordinator is gone, start it once on an empty folder with --replace (in a program: " +
-    "replace: true). Then quorate in-doubt list names the transfers whose outcome no store knows.",
+    "If the coordinator's latest data folder is lost, start it once on an empty folder with --replace (in a program: " +
+    "replace: true). Then run quorate in-doubt list to see the transfers whose outcome no store knows.",
 };

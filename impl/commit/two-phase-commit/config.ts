@@ -1,4 +1,4 @@
-// How coordinator and stores are set up, and what is wrong with a set-up. All of them are given the same.
+// The configuration of two-phase commit. The coordinator and all stores must get the same one.
 
 import { parseSettings } from "../../kit/config.ts";
 import type { Frozen, Shape } from "../../kit/schema.ts";
@@ -6,14 +6,17 @@ import { commitSchema } from "./schema.ts";
 
 export type CommitConfig = Frozen<Shape<typeof commitSchema.config>>;
 
-/** What may be left out is replaced by these: abort is presumed. */
+/** The configuration as users write it. Omitted settings get defaults, such as presumed abort. */
 export type CommitOptions = Pick<CommitConfig, "coordinator" | "participants"> &
   Partial<Pick<CommitConfig, "presumed" | "cooperative" | "takesOverAfter" | "lockedTries">> & {
     readonly milliseconds?: Partial<CommitConfig["milliseconds"]>;
     readonly limits?: Partial<CommitConfig["limits"]>;
   };
 
-/** @throws RangeError that says what is wrong, and what was allowed. */
+/**
+ * Validates the options and fills in the defaults.
+ * @throws RangeError that names the invalid setting and the allowed values.
+ */
 export const commitConfig = (options: CommitOptions): CommitConfig => {
   const config = parseSettings(commitSchema.config, options);
   const { coordinator, participants } = config;

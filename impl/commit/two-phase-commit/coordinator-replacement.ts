@@ -1,4 +1,13 @@
-// What a coordinator that replaces a lost one answers to operators, and to clients of the lost one.
+/**
+ * Replaces a coordinator that lost its disk with an empty one.
+ *
+ * The new coordinator fences off the old one at every store, and each store reports the
+ * transactions that it knows. The new coordinator inherits them, and finishes each one whose
+ * outcome the reports prove. The rest stay in doubt until an operator resolves them, because a
+ * client may have been told either outcome.
+ *
+ * Spec: specs/commit/two-phase-commit-replacement.ts.
+ */
 import { getValue } from "../../runtime/buckets.ts";
 import type { NodeId } from "../../runtime/core.ts";
 import {
@@ -32,25 +41,30 @@ import {
 } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
-// What a store does for a coordinator that replaces a lost one: it stops obeying the lost one, and reports all that it knows.
+// The store's side: fencing and reporting.
 
+/** Whether a message comes from a coordinator that has been replaced. */
 export const isFencedOff = ({ term = 0 }: Participant, message: Message): boolean => {
   if (message.type === "Fence") return message.tx.number < term;
   return (message.type === "Prepare" || message.type === "Decision") && (message.term ?? 0) < term;
 };
 
+/** Makes the store ignore coordinators of earlier terms from now on. */
 export const raiseFence = (node: ParticipantNode, term = 0): void => {
   if (term <= (node.state.term ?? 0)) return;
   node.append({ type: "fenced", term });
-  // What other stores have said is not in the report, so nothing may be decided by it.
+  // The report omits what other stores have agreed to, so it must not lead to a decision later.
   node.state.doubts = {};
 };
 
-export const onFence = (node: ParticipantNode, from: NodeId, question: TransactionId): void => {
-  raiseFence(node, question.number);
+export const onFence = (node: ParticipantNode, from: NodeId, controlId: TransactionId): void => {
+  raiseFence(node, controlId.number);
   const { accounts, transactions } = node.state;
   const entries = Object.values(transactions).map(({ tx, id, state, writers, redo }) => ({
-    ...{ tx, id: id ?? null, state, writers },
+    tx,
+    id: id ?? null,
+    state,
+    writers,
     changes: (state === "prepared" ? redo : []).map(({ account, balance }) => ({
       store: node.self,
       account,
@@ -59,35 +73,35 @@ export const onFence = (node: ParticipantNode, from: NodeId, question: Transacti
   }));
   node.send(from, {
     type: "Report",
-    tx: question,
+    tx: controlId,
     ended: endedBefore(node.state),
     since: votesKnownSince(node.state),
     entries,
   });
 };
 
-// What the reports of all stores prove about the transactions of a lost coordinator.
+// Inferring outcomes from the reports.
 
 type Reports = Readonly<Record<NodeId, Report>>;
 type ReportedEntry = Report["entries"][number] & { readonly store: NodeId };
 
-/** Those that need a coordinator still, the earliest first. */
+/** Lists the transactions that still need a coordinator, earliest first, with proven outcomes. */
 export const inferInherited = (
   reports: Reports,
   presumed: Decision,
 ): readonly InheritedTransaction[] => {
   const ended = Object.values(reports).reduce(
-    (most, report) => latest(most, report.ended),
+    (max, report) => latest(max, report.ended),
     BEFORE_ALL,
   );
-  return groupByTransaction(reports).flatMap((known) => {
-    const [{ tx }] = known;
+  return groupByTransaction(reports).flatMap((entries) => {
+    const [{ tx }] = entries;
     const some = (state: ReportedEntry["state"]): boolean =>
-      known.some((one) => one.state === state);
+      entries.some((one) => one.state === state);
     const hasEnded = isBefore(tx, ended);
-    // Until a commit is acknowledged, a resource manager may have it still to do.
+    // Keep a commit until it is acknowledged, since a resource manager may not have applied it yet.
     if (!some("prepared") && (hasEnded || !some("committed"))) return [];
-    const stores = known.map(({ store }) => store);
+    const stores = entries.map(({ store }) => store);
     const neverVoted = (store: NodeId): boolean =>
       !stores.includes(store) &&
       Object.hasOwn(reports, store) &&
@@ -95,13 +109,13 @@ export const inferInherited = (
     const proven = (): Decision | null => {
       if (some("committed")) return "commit";
       if (some("aborted")) return "abort";
-      // Any other outcome would have been kept until all had acknowledged it.
+      // The old coordinator would have kept any other outcome until all stores acknowledged it.
       if (hasEnded) return presumed;
-      return known.some(({ writers }) => writers.some(neverVoted)) ? "abort" : null;
+      return entries.some(({ writers }) => writers.some(neverVoted)) ? "abort" : null;
     };
-    const id = known.find((one) => one.id !== null)?.id ?? null;
+    const id = entries.find((one) => one.id !== null)?.id ?? null;
     return [
-      { tx, id, stores, changes: known.flatMap(({ changes }) => changes), decision: proven() },
+      { tx, id, stores, changes: entries.flatMap(({ changes }) => changes), decision: proven() },
     ];
   });
 };
@@ -114,29 +128,27 @@ const groupByTransaction = (reports: Reports): readonly (readonly ReportedEntry[
   return [...all.values()].sort(([one], [other]) => (isBefore(one.tx, other.tx) ? -1 : 1));
 };
 
-// An empty coordinator takes the place of one that lost its disk. It fences the lost one at all stores, and finishes each transaction
-// whose outcome their reports prove. The others stay in doubt until an operator resolves them: a client may have been told either.
-//
-// Spec: specs/commit/two-phase-commit-replacement.ts.
+// The new coordinator's side.
 
+/** Creates the first log record of a replacement coordinator. */
 export const createCoordinatorReplacementRecord = (term: number): CommitRecord => ({
   type: "succeeding",
   term,
 });
 
-/** As that of a new store, see joining.ts. It also names the timer. */
+/** The control id (see store-replacement.ts) of Fence messages. It also names their timer. */
 const fenceId = ({ state }: CoordinatorNode): TransactionId => ({
   start: 0,
   number: state.term ?? 0,
 });
 
-/** The stores whose reports are missing. */
+/** Lists the stores that have not reported yet. */
 export const missingReports = ({ config, reports }: Coordinator): readonly NodeId[] =>
   reports === undefined
     ? []
     : config.participants.filter((store) => !Object.hasOwn(reports, store));
 
-/** Asks and tells whoever has not answered, and again later. */
+/** Sends outstanding fences and inherited decisions, and schedules their retry. */
 export const advanceReplacement = (node: CoordinatorNode): void => {
   const { state, config } = node;
   for (const store of missingReports(state)) node.send(store, { type: "Fence", tx: fenceId(node) });
@@ -151,10 +163,10 @@ export const onReport = (node: CoordinatorNode, from: NodeId, report: Report): v
   if (state.reports === undefined || report.tx.number !== state.term) return;
   state.reports = { ...state.reports, [from]: report };
   if (missingReports(state).length > 0) return;
-  // The term is a time in milliseconds, so it is past all earlier starts unless a clock was wrong.
+  // The term is a time in milliseconds, so it exceeds all earlier starts unless a clock was wrong.
   const start = Object.values(state.reports)
     .flatMap(({ ended, entries }) => [ended, ...entries.map(({ tx }) => tx)])
-    .reduce((most, tx) => Math.max(most, tx.start), state.term);
+    .reduce((max, tx) => Math.max(max, tx.start), state.term);
   node.append({
     type: "succeeded",
     start,
@@ -184,7 +196,7 @@ export const onInheritedAck = (
   else node.state.inherited[toKey(one.tx)] = { ...one, stores };
 };
 
-/** Nobody acknowledges the outcome that is presumed: it is forgotten once it is on disk. */
+/** Stores do not acknowledge the presumed outcome, so it is released once it is durable. */
 export const releasePresumed = (node: CoordinatorNode): void => {
   if ((node.state.inheritedAt ?? 0) > node.durable) return;
   for (const { tx, decision } of Object.values(node.state.inherited))
@@ -192,11 +204,19 @@ export const releasePresumed = (node: CoordinatorNode): void => {
       node.append({ type: "released", tx });
 };
 
-/** Of the ids that it takes. No client knew it before the loss, so the lost coordinator has done none of them. */
+// Replies to clients and operators.
+
+/**
+ * Returns the prefix that new transfer ids must have. No client knew it before the replacement, so
+ * the old coordinator cannot have executed such a transfer.
+ */
 export const requiredIdPrefix = ({ term }: Coordinator): string =>
   term === undefined ? "" : `r${term.toString(36)}-`;
 
-/** Why a transfer cannot begin. An old id is never just `unavailable`, which would say that no money has moved. */
+/**
+ * Returns the reply for a transfer that cannot begin, if any. An old id never gets `unavailable`,
+ * because that would tell the client that no money has moved.
+ */
 export const checkCanBegin = (state: Coordinator, id: string): Result | undefined => {
   const prefix = requiredIdPrefix(state);
   if (id.startsWith(prefix)) return checkReady(state);
@@ -227,6 +247,7 @@ export const describeInDoubt = (state: Coordinator): Result =>
     })),
   };
 
+/** Applies an operator's decision to an in-doubt transaction. The decision is final. */
 export const resolveInDoubt = (
   node: CoordinatorNode,
   { transaction, decision }: Extract<Command, { type: "resolve" }>,

@@ -1,4 +1,5 @@
-// The coordinator of transactions: it asks for votes, decides, tells, and forgets when nobody needs to be told any more.
+// The coordinator's side of two-phase commit. It splits a transfer by store, collects the votes,
+// decides, sends the decision, and forgets the transaction once no store needs the decision.
 
 import type { Lsn, NodeId, Request } from "../../runtime/core.ts";
 import {
@@ -22,14 +23,14 @@ import type { Message, Operation, Outcome, Transfer } from "./schema.ts";
 import type { PendingRetry, Transaction } from "./state.ts";
 import { earliest, type TransactionId, type TransactionKey, toKey } from "./transaction-id.ts";
 
-// What a transfer is to each store.
+// Splitting a transfer into each store's operations.
 
 export interface StoreWork {
   readonly store: NodeId;
   readonly operations: readonly Operation[];
 }
 
-/** By store, in the order in which the transfer names them. */
+/** Groups a transfer's operations by store, in the order in which it names the stores. */
 export const splitByStore = ({
   from,
   to,
@@ -56,28 +57,29 @@ export const splitByStore = ({
 export const listStores = (work: readonly StoreWork[]): readonly NodeId[] =>
   work.map(({ store }) => store);
 
-/** The stores to which it makes a difference whether it commits. */
+/** Lists the stores that change something, as opposed to those that only check a balance. */
 export const listWriters = (
   work: readonly StoreWork[],
   { hasOnlyRead }: Pick<CommitRules, "hasOnlyRead">,
 ): readonly NodeId[] => listStores(work.filter(({ operations }) => !hasOnlyRead(operations)));
 
-// Transfers that have met a lock. Stores do not wait for locks, so that there is no deadlock: the transaction aborts, and the transfer
-// is tried again a little later as another one. Its client hears of the last alone.
+// Retrying after a lock conflict. Stores never wait for locks, which rules out deadlock. Instead
+// the transaction aborts, and the transfer is retried as a new transaction after a backoff. The
+// client learns only the outcome of the last attempt.
 
-/** The longest time between two tries is so many times the shortest. */
+/** The backoff doubles with each attempt, up to this multiple of the first. */
 const MAX_BACKOFF_FACTOR = 16;
 
-/** The transaction without its clients, if these wait for another try. */
+/** Schedules another attempt if any is left, and then returns the transaction without clients. */
 export const scheduleRetry = (node: CoordinatorNode, transaction: Transaction): Transaction => {
   const { config } = node;
-  const { tx, transfer, askers, tries } = transaction;
+  const { tx, transfer, askers: clients, tries } = transaction;
   if (tries >= config.lockedTries) return transaction;
   const key = toKey(tx);
-  putRetry(node, key, { transfer, askers, tries: tries + 1 });
-  const [least, most] = config.milliseconds.locked;
-  const times = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
-  node.expireIn({ type: "locked", key }, [least * times, most * times]);
+  putRetry(node, key, { transfer, askers: clients, tries: tries + 1 });
+  const [least, maxMs] = config.milliseconds.locked;
+  const factor = Math.min(2 ** tries, MAX_BACKOFF_FACTOR);
+  node.expireIn({ type: "locked", key }, [least * factor, maxMs * factor]);
   return { ...transaction, askers: [] };
 };
 
@@ -97,14 +99,19 @@ export const putRetry = (
   node.state.waiting[key] = waiting;
 };
 
-/** What waited is to be tried again now. */
+/** Removes a pending retry and returns it. */
 export const takeRetry = (node: CoordinatorNode, key: TransactionKey): PendingRetry | undefined => {
   const waiting = node.state.waiting[key];
   delete node.state.waiting[key];
   return waiting;
 };
 
-/** What was not decided when it stopped is aborted; what has to be acknowledged is told again, and the rest is forgotten. */
+// The two phases.
+
+/**
+ * Recovers after a restart: aborts undecided transactions, resends the decisions that need an
+ * acknowledgement, and forgets the rest.
+ */
 export const startCoordinator = (node: CoordinatorNode): void => {
   for (const known of Object.values(node.state.transactions)) {
     const { transfer } = known;
@@ -125,22 +132,23 @@ export const startCoordinator = (node: CoordinatorNode): void => {
   releasePresumed(node);
 };
 
-/** A transfer that makes sense and is not known. */
+/** Begins the first attempt of a transfer that is valid and not a duplicate. */
 export const beginTransfer = (
   node: CoordinatorNode,
   { session, seq }: Request<TwoPhaseCommit>,
   transfer: Transfer,
 ): void => beginAttempt(node, transfer, [{ session, seq }], 0);
 
+/** Phase 1: gives the attempt a transaction id and sends Prepare to its stores. */
 export const beginAttempt = (
   node: CoordinatorNode,
   transfer: Transfer,
-  askers: Transaction["askers"],
+  clients: Transaction["askers"],
   tries: number,
 ): void => {
   const rules = getRules(node);
   const { state } = node;
-  // Nothing leaves under the name of this start before the log has it, so that no later start can take the same name.
+  // No message may use this start number before it is durable, or a restart could reuse it.
   state.startedAt ??= node.append({ type: "started", start: rules.nextStart(state.start) });
   const { start, startedAt } = state;
   const number = ++state.begun;
@@ -166,7 +174,7 @@ export const beginAttempt = (
     transfer,
     stores,
     writers,
-    askers,
+    askers: clients,
     tries,
     asksAfter,
     outcome: null,
@@ -198,7 +206,7 @@ export const dropTransaction = (
   delete state.transactions[toKey(tx)];
 };
 
-/** Votes that nobody waits for any more are ignored. */
+/** Counts a vote and decides if possible. Votes for decided transactions are ignored. */
 export const onVote = (
   node: CoordinatorNode,
   from: NodeId,
@@ -209,7 +217,7 @@ export const onVote = (
   if (transaction === undefined || transaction.outcome !== null) return;
   const { stores } = transaction;
   if (!stores.includes(from))
-    return node.reject(from, `transaction ${toKey(message.tx)} is none of this store`);
+    return node.reject(from, `this store is not part of transaction ${toKey(message.tx)}`);
   if (message.vote === "no") {
     const outcome = { type: "aborted", reason: message.reason, store: from } as const;
     const refused = { ...transaction, done: [...transaction.done, from] };
@@ -221,18 +229,19 @@ export const onVote = (
   }
   const list = message.vote === "yes" ? "yes" : "done";
   if (!rules.isNew(from, transaction[list])) return;
-  const heard = { ...transaction, [list]: [...transaction[list], from] };
-  if (!rules.everyoneVoted([...heard.yes, ...heard.done], stores))
-    return putTransaction(node, heard);
-  decide(node, heard, { type: "committed" });
+  const updated = { ...transaction, [list]: [...transaction[list], from] };
+  if (!rules.everyoneVoted([...updated.yes, ...updated.done], stores))
+    return putTransaction(node, updated);
+  decide(node, updated, { type: "committed" });
 };
 
+/** Phase 2: logs the outcome, replies to the clients and sends the decision to the stores. */
 const decide = (node: CoordinatorNode, transaction: Transaction, outcome: Outcome): void => {
   const rules = getRules(node);
-  const { tx, transfer, askers } = transaction;
+  const { tx, transfer, askers: clients } = transaction;
   const hasRecord = outcome.type === "committed" || !getVariant(node).collects;
   const decidedAt = hasRecord ? node.append({ type: "decided", tx, transfer, outcome }) : 0;
-  for (const asker of askers) node.reply(asker, outcome, { after: rules.toldAfter(decidedAt) });
+  for (const client of clients) node.reply(client, outcome, { after: rules.toldAfter(decidedAt) });
   const decided = { ...transaction, outcome, decidedAt, askers: [] };
   sendDecision(node, decided);
   if (!hasRecord) rememberOutcome(node, toRemembered({ transfer, outcome }, 0));
@@ -240,7 +249,7 @@ const decide = (node: CoordinatorNode, transaction: Transaction, outcome: Outcom
   endIfDone(node, decided);
 };
 
-/** Whom a decision concerns: a commit those who change something, an abort everybody. */
+/** A commit goes only to the writers; an abort goes to all stores of the transaction. */
 const storesToNotify = ({ stores, writers }: Transaction, { type }: Outcome): readonly NodeId[] =>
   type === "committed" ? writers : stores;
 
@@ -249,6 +258,7 @@ const toDecision = ({ type }: Outcome) => (type === "committed" ? "commit" : "ab
 export const needsAcknowledgement = (node: CoordinatorNode, outcome: Outcome): boolean =>
   getVariant(node).acknowledged.includes(toDecision(outcome));
 
+/** Returns the log position that must be durable before the decision is sent. */
 const decisionSendLsn = (
   node: CoordinatorNode,
   { decidedAt }: Transaction,
@@ -256,7 +266,7 @@ const decisionSendLsn = (
 ): Lsn =>
   getRules(node).sentAfter(decidedAt, getVariant(node).forced.includes(toDecision(outcome)));
 
-/** Tells a decision to all that have not acknowledged it. */
+/** Sends the decision to every store that needs it and has not acknowledged it. */
 export const sendDecision = (node: CoordinatorNode, transaction: Transaction): void => {
   const { tx, outcome, done } = transaction;
   if (outcome === null) return;
@@ -270,7 +280,7 @@ export const sendDecision = (node: CoordinatorNode, transaction: Transaction): v
   if (needsAcknowledgement(node, outcome)) setTimer(node, tx, "again");
 };
 
-/** What is presumed is forgotten at once; the rest when all have acknowledged it. */
+/** Forgets a presumed outcome at once, and any other once all stores have acknowledged it. */
 export const endIfDone = (node: CoordinatorNode, transaction: Transaction): void => {
   const { tx, outcome, done, decidedAt } = transaction;
   if (outcome === null || decidedAt > node.durable) return;
@@ -288,14 +298,14 @@ export const onAck = (node: CoordinatorNode, from: NodeId, tx: TransactionId): v
   if (transaction === undefined || transaction.outcome === null || transaction.done.includes(from))
     return;
   if (!storesToNotify(transaction, transaction.outcome).includes(from)) {
-    return node.reject(from, `transaction ${toKey(tx)} is none of this store`);
+    return node.reject(from, `this store is not part of transaction ${toKey(tx)}`);
   }
-  const heard = { ...transaction, done: [...transaction.done, from] };
-  putTransaction(node, heard);
-  endIfDone(node, heard);
+  const updated = { ...transaction, done: [...transaction.done, from] };
+  putTransaction(node, updated);
+  endIfDone(node, updated);
 };
 
-/** A store is in doubt. What is not decided it hears when it is. */
+/** Answers a store that is in doubt. If nothing is decided yet, it gets the decision later. */
 export const onInquiry = (node: CoordinatorNode, from: NodeId, tx: TransactionId): void => {
   const inherited = node.state.inherited[toKey(tx)];
   if (inherited !== undefined) return sendInheritedDecision(node, inherited, [from]);
@@ -315,18 +325,18 @@ export const onInquiry = (node: CoordinatorNode, from: NodeId, tx: TransactionId
   node.send(from, { type: "Decision", tx, decision, ...termField(node) }, { after });
 };
 
-/** The time for votes is up; or, when it is decided, for acknowledgements. */
+/** Aborts if votes are missing, or resends the decision if acknowledgements are missing. */
 export const onTimeout = (node: CoordinatorNode, tx: TransactionId): void => {
   const { self, durable } = node;
   const rules = getRules(node);
   const transaction = getTransaction(node, tx);
   if (transaction === undefined) return;
   const { stores, outcome, asksAfter, decidedAt } = transaction;
-  // What still waits for the disk need not be said twice.
+  // Messages that are still waiting for the log have not been sent, so they need no retry.
   if (outcome !== null)
     return decidedAt > durable ? setTimer(node, tx, "again") : sendDecision(node, transaction);
   if (asksAfter > durable) return setTimer(node, tx, "votes");
-  const heard = [...transaction.yes, ...transaction.done];
-  const missing = stores.find((store) => !heard.includes(store));
+  const voted = [...transaction.yes, ...transaction.done];
+  const missing = stores.find((store) => !voted.includes(store));
   decide(node, transaction, rules.silence(missing ?? self));
 };

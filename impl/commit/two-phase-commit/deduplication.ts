@@ -1,5 +1,10 @@
-// What transfers came to, for clients that ask again. The latest alone: they are kept in two generations. Of the others the
-// coordinator knows that there were such.
+/**
+ * Lets the coordinator recognize a transfer id that it has seen, so that no transfer runs twice.
+ *
+ * Recent outcomes are remembered in two generations. When the young one is full, the old one is
+ * forgotten: only a 16-byte hash of each id remains, permanently. A new id whose hash collides with
+ * a forgotten one is refused, which is safe.
+ */
 
 import { bucketEntries, getValue, setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
@@ -8,7 +13,10 @@ import type { CoordinatorNode } from "./node.ts";
 import type { AccountRef, Outcome, Transfer } from "./schema.ts";
 import type { CoordinatorState, ForgottenIds, RememberedOutcome } from "./state.ts";
 
-/** What tells transfers apart, in whatever order their fields stand: a client that has given two the same id by mistake finds out. */
+/**
+ * Hashes a transfer's content, independently of the order of its fields. This detects a client that
+ * gives the same id to two different transfers by mistake.
+ */
 export const digestTransfer = ({
   from,
   to,
@@ -21,20 +29,17 @@ export const digestTransfer = ({
     JSON.stringify([
       ...[toPair(from), toPair(to), amount],
       also.map((paid) => [...toPair(paid), paid.amount]),
-      provided.map((one) => [...toPair(one), one.atLeast]),
-      ...(work ? [work.map((one) => [one.store, one.work])] : []),
+      provided.map((item) => [...toPair(item), item.atLeast]),
+      ...(work ? [work.map((item) => [item.store, item.work])] : []),
     ]),
   );
 
 const toPair = ({ store, account }: AccountRef) => [store, account];
 
-// Transfers that are too old for the coordinator to know what they came to. It still knows that there were such, so that none is done
-// twice: of each id a hash is kept, in 16 bytes, for ever. Should a new id have the hash of an old one, it is refused, which is safe.
+// Forgotten ids. A hash's first digits select a bucket, which is one string of the remainders.
 
 const HASH_DIGITS = 16;
-/** Of the digits that say in which text the others stand. */
 const BUCKET_DIGITS = 3;
-/** Hashes in a record of the log. */
 const MAX_HASHES_PER_RECORD = 65_536;
 
 export const NO_FORGOTTEN_IDS: ForgottenIds = Object.freeze({ size: 0, hashes: Object.freeze({}) });
@@ -63,20 +68,20 @@ const addHashes = (known: ForgottenIds, more: readonly string[]): ForgottenIds =
   const hashes: Record<string, string> = { ...known.hashes };
   let { size } = known;
   for (const hash of more) {
-    const [slot, rest] = [bucketKey(hash), hash.slice(BUCKET_DIGITS)];
-    const text = hashes[slot] ?? "";
-    // A log may say again what a checkpoint has said.
+    const [bucket, rest] = [bucketKey(hash), hash.slice(BUCKET_DIGITS)];
+    const text = hashes[bucket] ?? "";
+    // The log may repeat ids that a checkpoint already holds.
     if (bucketContains(text, rest)) continue;
-    hashes[slot] = text + rest;
+    hashes[bucket] = text + rest;
     size++;
   }
   return { size, hashes };
 };
 
-/** As texts for the log. Each is of use alone, so that it does not matter which of them a crash leaves. */
+/** Encodes the ids for log records. Each string stands alone, so a crash may cut off any. */
 export const encodeForgottenIds = ({ hashes }: ForgottenIds): readonly string[] => {
-  const all = Object.entries(hashes).flatMap(([slot, text]) =>
-    splitEvery(text, HASH_DIGITS - BUCKET_DIGITS).map((rest) => slot.slice(1) + rest),
+  const all = Object.entries(hashes).flatMap(([bucket, text]) =>
+    splitEvery(text, HASH_DIGITS - BUCKET_DIGITS).map((rest) => bucket.slice(1) + rest),
   );
   return Array.from({ length: Math.ceil(all.length / MAX_HASHES_PER_RECORD) }, (_, i) =>
     all.slice(i * MAX_HASHES_PER_RECORD, (i + 1) * MAX_HASHES_PER_RECORD).join(""),
@@ -89,6 +94,8 @@ export const addEncodedIds = (known: ForgottenIds, text: string): ForgottenIds =
 const splitEvery = (text: string, length: number): string[] =>
   Array.from({ length: text.length / length }, (_, i) => text.slice(i * length, (i + 1) * length));
 
+// Remembered outcomes.
+
 type Generations = CoordinatorState["remembered"];
 
 export const findOutcome = (
@@ -96,16 +103,17 @@ export const findOutcome = (
   id: string,
 ): RememberedOutcome | undefined => getValue(young, id) ?? getValue(old, id);
 
+/** Adds an outcome to the young generation, and rotates the generations if that is full. */
 export const rememberOutcome = (
   { state }: Pick<CoordinatorNode, "state">,
-  one: RememberedOutcome,
+  item: RememberedOutcome,
 ): void => {
-  const { id } = one;
+  const { id } = item;
   const { young, size, old, gone } = state.remembered;
   const isKnown = getValue(young, id) !== undefined;
   const isFull = !isKnown && size >= state.config.limits.results;
   state.remembered = {
-    young: setValueCopyOnWrite(isFull ? {} : young, id, one),
+    young: setValueCopyOnWrite(isFull ? {} : young, id, item),
     size: isFull ? 1 : isKnown ? size : size + 1,
     old: isFull ? young : old,
     gone: isFull ? addForgottenIds(gone, listIds(old)) : gone,
@@ -130,6 +138,6 @@ interface DecidedTransfer {
 const listIds = (generation: Generations["old"]): readonly string[] =>
   bucketEntries(generation).map(([id]) => id);
 
-/** The older generation first. */
+/** Lists all remembered outcomes, the old generation first. */
 export const listRemembered = ({ young, old }: Generations): readonly RememberedOutcome[] =>
-  [old, young].flatMap((generation) => bucketEntries(generation)).map(([, one]) => one);
+  [old, young].flatMap((generation) => bucketEntries(generation)).map(([, item]) => item);

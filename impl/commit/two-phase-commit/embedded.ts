@@ -1,4 +1,5 @@
-// Coordinator and stores inside a program, and clients of those elsewhere. All are asked alike; which node can answer its role decides.
+// The API for programs: `startCommitNode` runs a coordinator or a store in this process, and
+// `connectCommit` connects to one elsewhere. Both offer the same calls.
 
 import { type ClientOptions, connect } from "../../kit/client.ts";
 import { buildNodeOptions, type CommonStartOptions, resolveStartOptions } from "../../kit/start.ts";
@@ -24,110 +25,127 @@ type CommandReply<T extends Result["type"]> = Promise<
   Extract<Result, { type: T | "unavailable" | "refused" }>
 >;
 
-/** Each rejects with `RequestFailed` when there is no answer. Asked again, with the same `id`, none does anything twice. */
+/**
+ * The calls of a two-phase commit node. Its role determines which of them it serves. Each rejects
+ * with `RequestFailed` if there is no reply. Retrying is safe: a transfer with the same `id` runs
+ * only once.
+ */
 export interface Transactions {
-  /** At the coordinator. */
+  /** Moves money between accounts atomically. Call it on the coordinator. */
   readonly transfer: (
-    asked: Omit<CommandFields<"transfer">, "work">,
+    fields: Omit<CommandFields<"transfer">, "work">,
   ) => CommandReply<"committed" | "aborted">;
-  /** A transfer, and work of resource managers: all of it happens, or nothing. At the coordinator. */
+  /** Runs a transfer and work of resource managers atomically. Call it on the coordinator. */
   readonly transaction: (
-    asked: CommandFields<"transaction">,
+    fields: CommandFields<"transaction">,
   ) => CommandReply<"committed" | "aborted">;
-  /** At a store. */
-  readonly open: (asked: CommandFields<"open">) => CommandReply<"opened">;
-  /** At a store. */
-  readonly balance: (asked: CommandFields<"balance">) => CommandReply<"balance" | "locked">;
-  /** At a coordinator that replaces a lost one: the transactions whose outcome no store knows, and how new ids must begin. */
+  /** Opens an account. Call it on the store that is to hold the account. */
+  readonly open: (fields: CommandFields<"open">) => CommandReply<"opened">;
+  /** Reads a balance. Call it on the store that holds the account. */
+  readonly balance: (fields: CommandFields<"balance">) => CommandReply<"balance" | "locked">;
+  /**
+   * Lists the transactions whose outcome no store knows, and the prefix that new ids must have.
+   * Call it on a coordinator that replaced a lost one.
+   */
   readonly inDoubt: () => CommandReply<"inDoubt">;
-  /** Gives one of them its outcome: commit if its client was told `committed`, or else abort. */
-  readonly resolve: (asked: CommandFields<"resolve">) => CommandReply<"resolved">;
+  /** Decides an in-doubt transaction. Commit if its client was told `committed`, else abort. */
+  readonly resolve: (fields: CommandFields<"resolve">) => CommandReply<"resolved">;
+  /** Closes the connection, or stops the node if it runs in this process. */
   readonly close: () => Promise<void>;
 }
 
+/** Options of `startCommitNode`. */
 export interface CommitNodeOptions extends Omit<CommonStartOptions, "replace"> {
+  /** The addresses of the coordinator and all stores, by name. */
   readonly peers: NonNullable<CommonStartOptions["peers"]>;
-  /** For a node whose disk was lost, on a folder without a log. A store starts without accounts, a coordinator without ids. */
+  /**
+   * Replaces a node whose disk was lost. The data folder must not hold a log. A store starts
+   * without accounts, and a coordinator without the ids of past transfers.
+   */
   readonly replace?: boolean;
-  /** Which of `peers` coordinates. All others are stores. */
+  /** The name of the coordinator among `peers`. All other peers are stores. */
   readonly coordinator: NodeId;
-  /** Takes part in transactions with data of its own, for a store. */
+  /** For a store: an external system, such as a database, that takes part in transactions. */
   readonly resource?: ResourceManager;
-  /** The same for all nodes. What is left out has its default. */
+  /** Protocol settings, which must be the same on all nodes. Omitted ones get defaults. */
   readonly config?: Omit<CommitOptions, "coordinator" | "participants">;
 }
 
+/** A coordinator or store that runs in this process. */
 export interface StartedCommitNode extends Transactions {
-  /** The node itself: its address, its state, and when it ends. */
+  /** The running node, which gives its address and state and tells when it stops. */
   readonly node: RunningNode<TwoPhaseCommit>;
 }
 
-/** What all starts of a node have in common. */
+/** Returns the settings that must not change between runs on one data folder. */
 export const commitSettings = ({ coordinator, presumed }: CommitConfig): FixedSettings => ({
   "--coordinator": {
     value: coordinator,
-    why: "Transactions that are not decided would be asked for elsewhere.",
+    why: "Stores would ask the wrong node for the outcome of undecided transactions.",
   },
   "--presumed": {
     value: presumed,
-    why: "What was decided and forgotten would be presumed to be otherwise.",
+    why: "Forgotten transactions would be presumed to have had a different outcome.",
   },
 });
 
-/** Rejects with a `LogError`, or the system's error, when the node cannot start, or with what `resource.recover` threw. */
+/**
+ * Starts a coordinator or a store in this process. Rejects with a `LogError` or a system error if
+ * the node cannot start, or with the error that `resource.recover` threw.
+ */
 export const startCommitNode = async (options: CommitNodeOptions): Promise<StartedCommitNode> => {
   const { coordinator, resource: manager, log = () => undefined, timeoutMs } = options;
-  const place = resolveStartOptions(options);
-  const participants = Object.keys(place.peers).filter((node) => node !== coordinator);
+  const resolved = resolveStartOptions(options);
+  const participants = Object.keys(resolved.peers).filter((node) => node !== coordinator);
   const config = commitConfig({ ...options.config, coordinator, participants });
-  const usual = buildNodeOptions(
-    place.self === coordinator ? replaceableCoordinator : replaceableStore,
+  const nodeOptions = buildNodeOptions(
+    resolved.self === coordinator ? replaceableCoordinator : replaceableStore,
     {
-      ...place,
+      ...resolved,
       config,
     },
   ) as unknown as NodeOptions<KitTwoPhaseCommit>;
-  const started = (all: NodeOptions<KitTwoPhaseCommit>) =>
+  const startWith = (finalOptions: NodeOptions<KitTwoPhaseCommit>) =>
     withSettings(
-      place.data,
+      resolved.data,
       commitSettings(config),
-      () => startNode(all),
+      () => startNode(finalOptions),
       (node) => node.stop(),
     );
   if (manager === undefined) {
-    const node = await started(usual);
+    const node = await startWith(nodeOptions);
     return {
       ...createCalls((command) => node.request(command, timeoutMs), node.stop),
       node: withStateView(node, flattenState),
     };
   }
-  if (place.self === coordinator)
-    throw new RangeError("resource: the coordinator holds no data; give it to one of the stores");
+  if (resolved.self === coordinator)
+    throw new RangeError("resource: the coordinator holds no data; pass it to one of the stores");
   if (config.presumed === "commit")
     throw new RangeError(
-      'presumed: with "commit" nobody waits until a resource manager has committed; take "abort" or "nothing"',
+      'presumed: "commit" cannot be used with a resource manager, because commits would not be acknowledged; use "abort" or "nothing"',
     );
   const resource = createResourceAdapter(manager, coordinator, log);
   const { between } = resource;
-  // Also without `replace`: an earlier start with it may have ended before it wrote its first record.
-  const held = await recoverPrepared(manager);
+  // Needed even without `replace`: an earlier start with it may have died before its first record.
+  const prepared = await recoverPrepared(manager);
   const core = {
     ...resource.core,
-    replacing: (at: number) => createStoreReplacementRecord(at, held),
+    replacing: (at: number) => createStoreReplacementRecord(at, prepared),
   };
   let failure: Error | undefined;
-  const onEvent: typeof place.onEvent = (event) => {
+  const onEvent: typeof resolved.onEvent = (event) => {
     if (event.kind === "failed") failure = event.error;
     resource.event(event as Parameters<typeof resource.event>[0]);
-    place.onEvent(event);
+    resolved.onEvent(event);
   };
-  const node = await started({ ...usual, core, between, onEvent });
+  const node = await startWith({ ...nodeOptions, core, between, onEvent });
   const close = async (): Promise<void> => {
     await resource.end();
     await node.stop();
   };
   try {
-    // An older copy of the folder would abort work that the store has voted for since.
+    // Do not recover from an outdated folder: it would abort work that the store has voted for.
     if (failure !== undefined) throw failure;
     await resource.begin(node.state);
   } catch (error) {
@@ -140,6 +158,7 @@ export const startCommitNode = async (options: CommitNodeOptions): Promise<Start
   };
 };
 
+/** Connects to a coordinator or a store that runs in another process. */
 export const connectCommit = (options: ClientOptions): Transactions => {
   const client = connect(commit, options);
   return createCalls((command) => client[command.type](command as never), client.close);

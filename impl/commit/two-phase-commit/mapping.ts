@@ -1,9 +1,11 @@
 /**
- * A transfer, seen as the transaction of specs/commit/two-phase-commit-recovery/: one of however many the sites have under way.
+ * Maps one transfer, among all that are running, to the single transaction of
+ * specs/commit/two-phase-commit-recovery/, for conformance tests. This file maps states, and
+ * actions.mapping.ts maps steps.
  *
- * A site of the spec is down from when it crashes until it restarts, if it had anything to do with the transfer: the coordinator
- * when its client had asked, a store when it had a record on its disk. Otherwise it is as if it had taken its time. So it is with
- * a store that has only read, which keeps nothing: of it only the messages are seen.
+ * A crashed node counts as down in the spec only if it was involved in the transfer: the
+ * coordinator once the client has asked, and a store once it has a durable record. Otherwise the
+ * crash looks like a delay. A read-only store keeps nothing, so only its messages are observed.
  */
 import {
   type Instance,
@@ -34,59 +36,59 @@ import { isBefore } from "./transaction-id.ts";
 export { commitConstants, type TrackedTransfer as Looked } from "./abstraction.mapping.ts";
 
 export const twoPhaseCommitMapping =
-  (looked: TrackedTransfer) =>
+  (tracked: TrackedTransfer) =>
   (
     instance: Instance<CommitSpec>,
   ): Mapping<CommitSpec, CommitCluster, ClusterEvent<TwoPhaseCommit>> => {
-    const names = createSpecNames(instance, looked);
-    const at = (
+    const names = createSpecNames(instance, tracked);
+    const hintsForStep = (
       node: NodeId,
       before: CommitCluster,
       after: CommitCluster,
       step: ClusterEvent<TwoPhaseCommit>,
     ) => {
-      const sight = { names, node, before, after, step };
-      if (node === names.coordinator) return toHints(coordinatorChoices(sight));
-      return names.participants.includes(node) ? toHints(participantChoices(sight)) : "stutter";
+      const nodeStep = { names, node, before, after, step };
+      if (node === names.coordinator) return toHints(coordinatorChoices(nodeStep));
+      return names.participants.includes(node) ? toHints(participantChoices(nodeStep)) : "stutter";
     };
     return {
-      view: (sites) => viewCluster(names, sites),
-      actions: actionsByNode(at),
+      view: (cluster) => viewCluster(names, cluster),
+      actions: actionsByNode(hintsForStep),
     };
   };
 
-const viewCluster = (names: SpecNames, sites: CommitCluster): View<CommitSpec["state"]> => ({
-  coordinator: viewCoordinator(names, sites),
+const viewCluster = (names: SpecNames, cluster: CommitCluster): View<CommitSpec["state"]> => ({
+  coordinator: viewCoordinator(names, cluster),
   participant: ((p: ParticipantId) =>
-    viewParticipant(names, sites, names.node(p))) as SpecView["participant"],
-  messages: viewMessages(names, sites),
+    viewParticipant(names, cluster, names.node(p))) as SpecView["participant"],
+  messages: viewMessages(names, cluster),
   history: unobserved,
 });
 
 type SpecView = View<CommitSpec["state"]>;
 
-const viewCoordinator = (names: SpecNames, sites: CommitCluster): SpecView["coordinator"] => {
-  const transaction = coordinatorTransaction(names, sites);
-  const { stable, buffer } = viewLog(names, sites, names.coordinator);
+const viewCoordinator = (names: SpecNames, cluster: CommitCluster): SpecView["coordinator"] => {
+  const transaction = coordinatorTransaction(names, cluster);
+  const { stable, buffer } = viewLog(names, cluster, names.coordinator);
   return {
-    state: viewCoordinatorState(names, sites),
+    state: viewCoordinatorState(names, cluster),
     yes: (transaction?.yes ?? []).map(names.participant),
     done: (transaction?.done ?? []).map(names.participant),
-    stable: stable.filter((word) => word !== "prepared"),
-    buffer: buffer.filter((word) => word !== "prepared"),
+    stable: stable.filter((record) => record !== "prepared"),
+    buffer: buffer.filter((record) => record !== "prepared"),
   };
 };
 
-const viewCoordinatorState = (names: SpecNames, sites: CommitCluster) => {
-  if (!names.isAsked(sites)) return "working";
-  if (!sites.nodes[names.coordinator].up) return "down";
-  const transaction = coordinatorTransaction(names, sites);
+const viewCoordinatorState = (names: SpecNames, cluster: CommitCluster) => {
+  if (!names.isAsked(cluster)) return "working";
+  if (!cluster.nodes[names.coordinator].up) return "down";
+  const transaction = coordinatorTransaction(names, cluster);
   if (transaction === undefined) return "noInformation";
   if (transaction.outcome !== null) return transaction.outcome.type;
-  return isDurable(sites, names.coordinator, transaction.asksAfter) ? "waiting" : "working";
+  return isDurable(cluster, names.coordinator, transaction.asksAfter) ? "waiting" : "working";
 };
 
-const viewParticipant = (names: SpecNames, sites: CommitCluster, node: NodeId) => {
+const viewParticipant = (names: SpecNames, cluster: CommitCluster, node: NodeId) => {
   if (names.isReader(node))
     return {
       state: unobserved,
@@ -94,43 +96,46 @@ const viewParticipant = (names: SpecNames, sites: CommitCluster, node: NodeId) =
       stable: unobserved,
       buffer: unobserved,
     };
-  // A store that agrees to another without having voted has refused, on its disk: that fences it better.
-  return { ...viewParticipantLog(names, sites, node), ...fencedField(names, false) };
+  // A store that agrees to a takeover before it votes logs an abort, which is a stronger fence.
+  return { ...viewParticipantLog(names, cluster, node), ...fencedField(names, false) };
 };
 
-/** Without transfer of coordination the spec has no such field. */
+/** The spec has the field `fenced` only if stores may take over coordination. */
 const fencedField = <F>(names: SpecNames, value: F) =>
   names.areTransferred ? { fenced: value } : {};
 
-const viewParticipantLog = (names: SpecNames, sites: CommitCluster, node: NodeId) => {
-  const { stable, buffer } = viewLog(names, sites, node);
+const viewParticipantLog = (names: SpecNames, cluster: CommitCluster, node: NodeId) => {
+  const { stable, buffer } = viewLog(names, cluster, node);
   if (stable.length === 0) return { state: "working" as const, stable: [], buffer: [] };
-  const isRecord = (word: string) => word === "prepared" || word === "commit" || word === "abort";
-  const { core } = sites.nodes[node];
-  // What is decided, and nobody asks about any more, its log alone remembers.
+  const isRecord = (record: string) =>
+    record === "prepared" || record === "commit" || record === "abort";
+  const { core } = cluster.nodes[node];
+  // Once a store has forgotten a decided transaction, only its log shows the outcome.
   const isForgotten = core?.role === "participant" && isBefore(names.tx, core.low);
   const last =
     [...stable, ...buffer].at(-1) === "commit" ? ("committed" as const) : ("aborted" as const);
   const known =
-    participantEntry(names, sites, node)?.state ?? (isForgotten ? last : ("working" as const));
+    participantEntry(names, cluster, node)?.state ?? (isForgotten ? last : ("working" as const));
   const state = core === undefined ? ("down" as const) : known;
   return { state, stable: stable.filter(isRecord), buffer: buffer.filter(isRecord) };
 };
 
-/** What is in flight was sent; and the client is told what it was told, and nothing else. */
+/** Every message in flight must have been sent in the spec. Client replies must match exactly. */
 const viewMessages = (names: SpecNames, { network, replies }: CommitCluster) => {
   const sent = network
     .filter(({ message }) => names.isIts(message.tx))
     .map(({ from, to, message }) => toSpecMessage(names, from, to, message));
-  const told = replies.filter(
+  const transferReplies = replies.filter(
     ({ command }) => command.type === "transfer" && names.isTransfer(command),
   );
   const reply = (decision: "commit" | "abort") => ({ type: "Reply", decision }) as const;
-  const isTold = (decision: "commit" | "abort") =>
-    told.some(({ result }) => result.type === (decision === "commit" ? "committed" : "aborted"));
+  const wasReplied = (decision: "commit" | "abort") =>
+    transferReplies.some(
+      ({ result }) => result.type === (decision === "commit" ? "committed" : "aborted"),
+    );
   const decisions = ["commit", "abort"] as const;
   return {
-    has: [...sent, ...decisions.filter(isTold).map(reply)],
-    lacks: decisions.filter((decision) => !isTold(decision)).map(reply),
+    has: [...sent, ...decisions.filter(wasReplied).map(reply)],
+    lacks: decisions.filter((decision) => !wasReplied(decision)).map(reply),
   };
 };

@@ -1,4 +1,4 @@
-// The kit's node, with the types of one role.
+// The node types that the handlers of each role receive, and helpers that both roles use.
 import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { NodeOf } from "../../kit/protocol.ts";
 import type { Union } from "../../kit/schema.ts";
@@ -16,8 +16,7 @@ import type {
 import { type TransactionId, toKey } from "./transaction-id.ts";
 import { type PresumptionVariant, variants } from "./variants.ts";
 
-// Two-phase commit's types by role, as every protocol's core has them.
-
+/** The protocol's types as the runtime sees them, with the kit's fields inside the state. */
 export interface TwoPhaseCommit extends Protocol {
   readonly config: CommitConfig;
   readonly state: CoordinatorState | ParticipantState;
@@ -28,7 +27,7 @@ export interface TwoPhaseCommit extends Protocol {
   readonly timer: Timer;
 }
 
-/** The same, as the kit runs it. */
+/** The same types as the kit runs them. */
 export interface KitTwoPhaseCommit extends Omit<TwoPhaseCommit, "state" | "timer"> {
   readonly state: NodeMemory<Site>;
   readonly timer: string;
@@ -38,7 +37,7 @@ export type CommitTimer = Union<typeof commitSchema.timers>;
 
 export interface SiteNode<S extends Site = Site>
   extends NodeOf<Omit<TwoPhaseCommit, "timer"> & { readonly timer: CommitTimer }, S> {
-  /** Only `twoPhaseCommit(rules)` gives them. */
+  /** Overrides the protocol's rules. Only `twoPhaseCommit(rules)` sets it. */
   readonly rules?: CommitRules;
 }
 
@@ -50,10 +49,11 @@ export const getRules = ({ rules = commitRules }: SiteNode): CommitRules => rule
 export const getVariant = ({ config }: Pick<SiteNode, "config">): PresumptionVariant =>
   variants[config.presumed];
 
-/** For Prepare and Decision. */
+/** Returns the `term` field of Prepare and Decision. Only a replacement coordinator sends it. */
 export const termField = ({ state: { term } }: Pick<SiteNode, "state">) =>
   term === undefined ? undefined : { term };
 
+/** Sets a transaction's only timer to the named interval. */
 export const setTimer = (
   node: SiteNode,
   tx: TransactionId,

@@ -1,4 +1,4 @@
-// A store in a transaction: it prepares or refuses, and carries out what is decided.
+// A store's side of two-phase commit: it votes on Prepare, locks accounts, and applies decisions.
 import { getValue, setValueCopyOnWrite } from "../../runtime/buckets.ts";
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import { cancelTimer, getRules, getVariant, type ParticipantNode, setTimer } from "./node.ts";
@@ -11,9 +11,9 @@ import type { Decision } from "./variants.ts";
 
 type MessageOfType<T extends Message["type"]> = Extract<Message, { type: T }>;
 
-/** What was prepared and not decided is in doubt, and its accounts are locked. */
+/** Recovers after a restart: prepared transactions are in doubt, and lock their accounts again. */
 export const startParticipant = (node: ParticipantNode): void => {
-  // Once, and not with each record: it looks at all that is known.
+  // This scans all transactions, so it runs once here instead of for each replayed record.
   forgetEnded(node.state);
   for (const { tx, state, redo } of Object.values(node.state.transactions)) {
     if (state !== "prepared") continue;
@@ -22,6 +22,7 @@ export const startParticipant = (node: ParticipantNode): void => {
   }
 };
 
+/** Phase 1: checks the operations, logs the result and votes. */
 export const onPrepare = (
   node: ParticipantNode,
   from: NodeId,
@@ -29,37 +30,40 @@ export const onPrepare = (
   rules = getRules(node),
 ): void => {
   forgetBefore(node, low);
-  // The lost store may have refused what its resource manager had prepared.
+  // The store that this one replaced may have voted no, even if its resource manager prepared.
   if (isBefore(tx, votesKnownSince(node.state))) return;
   const entry = getEntry(node, tx);
   if (rules.isKnown(entry)) return repeatVote(node, from, entry);
-  const known = node.state.low;
-  if (rules.isStale(tx, known)) return;
-  const found = evaluateOperations(node, tx, operations, rules);
-  if (typeof found === "string") {
+  const knownLow = node.state.low;
+  if (rules.isStale(tx, knownLow)) return;
+  const evaluation = evaluateOperations(node, tx, operations, rules);
+  if (typeof evaluation === "string") {
     const at = abortUnprepared(node, tx);
     return node.send(
       from,
-      { type: "Vote", tx, vote: "no", reason: found },
+      { type: "Vote", tx, vote: "no", reason: evaluation },
       { after: rules.votesAfter("no", at) },
     );
   }
   if (rules.hasOnlyRead(operations))
-    return node.send(from, { type: "Vote", tx, vote: "readOnly" }, { after: found.at });
+    return node.send(from, { type: "Vote", tx, vote: "readOnly" }, { after: evaluation.at });
   const at = node.append({
     type: "prepared",
     tx,
-    low: known,
-    redo: found.redo,
+    low: knownLow,
+    redo: evaluation.redo,
     writers,
     ...(id !== undefined && { id }),
   });
-  if (rules.keepsLocks()) lockAccounts(node, found.redo, toKey(tx));
+  if (rules.keepsLocks()) lockAccounts(node, evaluation.redo, toKey(tx));
   setTimer(node, tx, "inDoubt");
   node.send(from, { type: "Vote", tx, vote: "yes" }, { after: rules.votesAfter("yes", at) });
 };
 
-/** Who has refused says so again, though not why. What else has been decided is decided without this vote. */
+/**
+ * Answers a duplicate Prepare. A repeated "no" lacks the original reason. A transaction that was
+ * prepared and is now decided needs no vote.
+ */
 const repeatVote = (
   node: ParticipantNode,
   to: NodeId,
@@ -78,7 +82,10 @@ const repeatVote = (
     );
 };
 
-/** What the operations make of the accounts, and where the log says what they rest on; or why they cannot be done. */
+/**
+ * Returns the new balances and the log position of the data that they depend on, or the reason why
+ * the operations cannot be done.
+ */
 const evaluateOperations = (
   node: ParticipantNode,
   tx: TransactionId,
@@ -107,10 +114,11 @@ const evaluateOperations = (
   return { redo: [...balances].map(([account, balance]) => ({ account, balance })), at };
 };
 
-/** Whoever is not prepared needs no reason to abort. */
+/** Aborts a transaction that this store has not prepared, which it may always do on its own. */
 export const abortUnprepared = (node: ParticipantNode, tx: TransactionId): Lsn =>
   node.append({ type: "carriedOut", tx, decision: "abort" });
 
+/** Phase 2: applies the coordinator's decision and acknowledges it. */
 export const onDecision = (
   node: ParticipantNode,
   from: NodeId,
@@ -129,7 +137,7 @@ export const onDecision = (
   }
   if (rules.isUndecided(entry))
     return acknowledge(node, from, tx, decision, logDecision(node, entry, decision));
-  // What is presumed for an inquiry that comes late can be wrong, and does no harm here.
+  // A late inquiry can be answered with a wrong presumed outcome. It is harmless, so ignore it.
   const isDone = entry.state === (decision === "commit" ? "committed" : "aborted");
   if (isDone) acknowledge(node, from, tx, decision, entry.at);
 };
@@ -145,6 +153,7 @@ const acknowledge = (
   node.send(to, { type: "Ack", tx }, { after: getRules(node).acknowledgesAfter(at) });
 };
 
+/** Logs the decision of a prepared transaction. Appending the record calls `applyDecision`. */
 export const logDecision = (
   node: ParticipantNode,
   entry: ParticipantEntry,
@@ -156,7 +165,7 @@ export const logDecision = (
   return at;
 };
 
-/** The balances become what was written down when it was prepared. */
+/** Releases the transaction's locks and, on commit, installs the balances from its redo list. */
 export const applyDecision = (
   node: Pick<ParticipantNode, "state">,
   entry: ParticipantEntry,
@@ -203,7 +212,10 @@ export const putEntry = (
   state.transactions[toKey(entry.tx)] = entry;
 };
 
-/** The coordinator has ended them. What is in doubt nevertheless can still learn from it what it presumes. */
+/**
+ * Forgets the decided transactions before `low`, which the coordinator has ended. One that is still
+ * in doubt stays, and can still get the presumed outcome from the coordinator.
+ */
 export const forgetBefore = ({ state }: ParticipantNode, low: TransactionId): void => {
   if (!isBefore(state.low, low)) return;
   state.low = low;

@@ -1,4 +1,4 @@
-// What each record of the log means, and which records say the same as a whole log.
+// The log of two-phase commit: how each record changes the state, and how checkpoints are written.
 import { bucketEntries } from "../../runtime/buckets.ts";
 import type { Lsn } from "../../runtime/core.ts";
 import { dropTransaction, putTransaction } from "./coordinator.ts";
@@ -19,6 +19,7 @@ type RecordHandlers = {
   readonly [R in CommitRecord as R["type"]]: (state: Site, record: R, at?: Lsn) => void;
 };
 
+/** Wraps a record handler so that it fails on a log that the other role wrote. */
 const forRole =
   <Role extends Site["role"], R extends CommitRecord>(
     role: Role,
@@ -27,12 +28,12 @@ const forRole =
   (state: Site, record: R, at = 0): void => {
     if (state.role !== role)
       throw new RangeError(
-        `the log has a record of a ${role}, ${record.type}: this node was no ${state.role}`,
+        `this node is a ${state.role}, but its log has a ${role}'s record (${record.type}). Check the node's name and data folder.`,
       );
     apply(state as Extract<Site, { role: Role }>, record, at);
   };
 
-/** As far as the log knows it. The coordinator adds who takes part, and what it has heard. */
+/** Rebuilds the logged part of a transaction. The coordinator fills in the stores and votes. */
 const restoreTransaction = (
   { tx, transfer, outcome }: CoordinatorCheckpoint["transactions"][number],
   decidedAt: Lsn,
@@ -51,7 +52,7 @@ const restoreTransaction = (
 });
 
 const indexByKey = (all: readonly InheritedTransaction[]): Coordinator["inherited"] =>
-  Object.fromEntries(all.map((one) => [toKey(one.tx), one]));
+  Object.fromEntries(all.map((item) => [toKey(item.tx), item]));
 
 export const apply: RecordHandlers = {
   started: forRole("coordinator", (state, { start }) => {
@@ -77,8 +78,8 @@ export const apply: RecordHandlers = {
     state.start = record.start;
     state.transactions = {};
     state.remembered = { ...state.remembered, young: {}, size: 0, old: {} };
-    for (const one of record.transactions) putTransaction({ state }, restoreTransaction(one, 0));
-    for (const one of record.remembered) rememberOutcome({ state }, { ...one, at: 0 });
+    for (const item of record.transactions) putTransaction({ state }, restoreTransaction(item, 0));
+    for (const item of record.remembered) rememberOutcome({ state }, { ...item, at: 0 });
     if (record.successor === undefined) return;
     const { term, isReady, inherited, resolved } = record.successor;
     Object.assign(state, { term, resolved, inherited: indexByKey(inherited) });
@@ -97,8 +98,8 @@ export const apply: RecordHandlers = {
     state.inheritedAt = at;
   }),
   resolved: forRole("coordinator", (state, { tx, decision }, at) => {
-    const one = state.inherited[toKey(tx)];
-    if (one !== undefined) state.inherited[toKey(tx)] = { ...one, decision };
+    const item = state.inherited[toKey(tx)];
+    if (item !== undefined) state.inherited[toKey(tx)] = { ...item, decision };
     state.inheritedAt = at;
     state.resolved = [...(state.resolved ?? []), { tx, decision }];
   }),
@@ -120,7 +121,7 @@ export const apply: RecordHandlers = {
     );
   }),
   carriedOut: forRole("participant", (state, { tx, decision }, at) => {
-    // Of one that refused there is nothing to undo; and a log that keeps what it may forget can begin in between.
+    // There may be no entry: the store voted no, or the log was truncated after `prepared`.
     const { redo = [], writers = [] } = getEntry({ state }, tx) ?? {};
     applyDecision({ state }, { tx, state: "prepared", redo, writers, at }, decision);
   }),
@@ -137,18 +138,21 @@ export const apply: RecordHandlers = {
       state.transactions = {};
       for (const { account, opened, balance } of accounts)
         putAccount({ state }, account, { opened, balance, at: 0, lock: null });
-      for (const one of transactions) putEntry({ state }, { ...one, at: 0 });
+      for (const item of transactions) putEntry({ state }, { ...item, at: 0 });
     },
   ),
 };
 
-/** What is written again is at most a few times what was written since, however many ids there are. */
+/**
+ * The threshold grows with the number of forgotten ids, which every checkpoint rewrites. This keeps
+ * a checkpoint within a small multiple of what was logged since the last one.
+ */
 export const needsCheckpoint = (state: Site, records: number): boolean =>
   records >
   state.config.limits.log +
     (state.role === "coordinator" ? Math.floor(state.remembered.gone.size / 8) : 0);
 
-/** All but the forgotten ids is one record, so that it is on disk as a whole or not at all. */
+/** Everything except the forgotten ids goes into one record, so that it is written atomically. */
 export function* checkpoint(state: Site, rules = commitRules): Iterable<CommitRecord> {
   if (state.role === "coordinator") {
     for (const ids of encodeForgottenIds(state.remembered.gone)) yield { type: "forgotten", ids };

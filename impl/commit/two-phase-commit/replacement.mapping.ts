@@ -1,5 +1,5 @@
-// The first transaction of sites that lose their disks, seen as specs/commit/two-phase-commit-replacement.ts. A site has taken a step
-// when the record of it is on its disk.
+// Maps the first transaction of a cluster whose nodes lose their disks to
+// specs/commit/two-phase-commit-replacement.ts. A step counts once its log record is durable.
 import type { twoPhaseCommitReplacement } from "../../../specs/commit/two-phase-commit-replacement.ts";
 import { type Id, type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
@@ -20,7 +20,7 @@ type Records = readonly CommitRecord[];
 
 const isFirstTransaction = ({ tx }: { readonly tx: TransactionId }): boolean => toKey(tx) === "1.1";
 
-/** Logs are too short for any other checkpoint. */
+/** Whether a log is a replacement node's. The tests' logs are too short for other checkpoints. */
 export const isReplaced = ([first]: Records): boolean =>
   first?.type === "participantCheckpoint" || first?.type === "succeeding";
 
@@ -32,7 +32,7 @@ export const viewLog = (records: Records) =>
     return record.type === "carriedOut" && isFirstTransaction(record) ? record.decision : log;
   }, "empty");
 
-/** What the client of this transfer was told. */
+/** Returns the outcomes that the transfer's client has received. */
 export const clientOutcomes = ({ replies }: Sites, id: string): readonly Decision[] =>
   replies.flatMap(({ command, result: { type } }): Decision[] => {
     if (command.type !== "transfer" || command.id !== id) return [];
@@ -64,7 +64,7 @@ const storeSteps = (
   return [{ action: "vote", args: { store, yes: record.type === "prepared" } }];
 };
 
-/** `id` is that of the first transfer, which has all stores as writers. */
+/** `id` names the first transfer, in which every store must be a writer. */
 export const replacementMapping = (
   { spec }: Instance<Spec>,
   { coordinator, participants }: CommitConfig,
@@ -86,18 +86,27 @@ export const replacementMapping = (
     }),
     actions: actionsByNode(
       (node: NodeId, before: Sites, after: Sites, { effects }: ClusterEvent<TwoPhaseCommit>) => {
-        const [was, is] = [before, after].map(({ nodes }) => nodes[node].disk.records);
-        const kept = isReplaced(was) === isReplaced(is) ? was.length : 0;
-        const inOrder = is
-          .slice(kept)
+        const [oldRecords, newRecords] = [before, after].map(
+          ({ nodes }) => nodes[node].disk.records,
+        );
+        const unchanged = isReplaced(oldRecords) === isReplaced(newRecords) ? oldRecords.length : 0;
+        const inOrder = newRecords
+          .slice(unchanged)
           .flatMap((record, i) =>
             node === coordinator
               ? coordinatorSteps(record)
-              : storeSteps(stores[participants.indexOf(node)], record, is.slice(0, kept + i)),
+              : storeSteps(
+                  stores[participants.indexOf(node)],
+                  record,
+                  newRecords.slice(0, unchanged + i),
+                ),
           );
         if (
           effects.some(
-            (one) => one.kind === "send" && one.message.type === "Prepare" && one.message.id === id,
+            (effect) =>
+              effect.kind === "send" &&
+              effect.message.type === "Prepare" &&
+              effect.message.id === id,
           )
         )
           inOrder.push("begin");

@@ -1,4 +1,4 @@
-// What clients ask: whether it makes sense here, and whether it was asked before.
+// Handles client commands at the coordinator and at a store: validates, deduplicates and replies.
 
 import { EARLY } from "../../kit/protocol.ts";
 import { getValue } from "../../runtime/buckets.ts";
@@ -26,35 +26,37 @@ import type { TransactionKey } from "./transaction-id.ts";
 import { validateCommand } from "./validation.ts";
 
 /**
- * A transfer that is known is not begun again: it gets what it came to, or will. One that the coordinator does not know, and was
- * asked to do before it crashed, has not been committed and never will be, so that it can be begun anew.
+ * Handles a command at the coordinator. A known transfer is not begun again: the client gets its
+ * outcome, now or once it is decided. A transfer that the coordinator lost in a crash was never
+ * committed and never will be, so it can safely begin anew.
  */
 export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommit>): void => {
   const { config } = node;
   const rules = getRules(node);
-  const asked = request.command;
+  const received = request.command;
   const prefix = requiredIdPrefix(node.state);
   const refuse = (why: string) =>
     node.reply(request, { type: "refused", why, ...(prefix !== "" && { prefix }) }, EARLY);
-  const complaint = validateCommand(asked, config);
-  if (complaint !== null) return refuse(complaint);
-  if (asked.type === "inDoubt") return node.reply(request, describeInDoubt(node.state));
-  if (asked.type === "resolve") return node.reply(request, resolveInDoubt(node, asked));
-  const command: Command = asked.type === "transaction" ? { ...asked, type: "transfer" } : asked;
+  const error = validateCommand(received, config);
+  if (error !== null) return refuse(error);
+  if (received.type === "inDoubt") return node.reply(request, describeInDoubt(node.state));
+  if (received.type === "resolve") return node.reply(request, resolveInDoubt(node, received));
+  const command: Command =
+    received.type === "transaction" ? { ...received, type: "transfer" } : received;
   if (command.type !== "transfer") {
     return refuse(
       `the coordinator holds no accounts; ask one of the stores ${config.participants.join(", ")}`,
     );
   }
-  const obstacle = checkCanBegin(node.state, command.id);
-  if (obstacle !== undefined) return node.reply(request, obstacle, EARLY);
+  const rejection = checkCanBegin(node.state, command.id);
+  if (rejection !== undefined) return node.reply(request, rejection, EARLY);
 
   const transactions = Object.values(node.state.transactions);
-  const underWay = transactions.find(({ outcome, transfer }) => {
+  const running = transactions.find(({ outcome, transfer }) => {
     return outcome === null && rules.isSameTransfer(transfer, command);
   });
-  const waits = underWay === undefined ? findRetry(node, command) : undefined;
-  const pending = underWay ?? waits?.[1];
+  const retry = running === undefined ? findRetry(node, command) : undefined;
+  const pending = running ?? retry?.[1];
   const remembered =
     pending === undefined ? findOutcome(node.state.remembered, command.id) : undefined;
   const known = remembered && rules.isSameTransfer(remembered, command) ? remembered : undefined;
@@ -66,10 +68,10 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
   }
   const { session, seq } = request;
   if (pending !== undefined) {
-    if (pending.askers.some((one) => one.session === session && one.seq === seq)) return;
-    const askers = [...pending.askers, { session, seq }];
-    if (underWay !== undefined) putTransaction(node, { ...underWay, askers });
-    else if (waits !== undefined) putRetry(node, waits[0], { ...waits[1], askers });
+    if (pending.askers.some((client) => client.session === session && client.seq === seq)) return;
+    const clients = [...pending.askers, { session, seq }];
+    if (running !== undefined) putTransaction(node, { ...running, askers: clients });
+    else if (retry !== undefined) putRetry(node, retry[0], { ...retry[1], askers: clients });
     return;
   }
   if (known !== undefined)
@@ -81,28 +83,29 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
     return node.reply(request, { type: "refused", why: all, outcome: "unknown" }, EARLY);
   }
 
-  const { transactions: most } = config.limits;
-  if (transactions.length + Object.keys(node.state.waiting).length < most)
+  const { transactions: maxRunning } = config.limits;
+  if (transactions.length + Object.keys(node.state.waiting).length < maxRunning)
     return beginTransfer(node, request, command);
   node.reply(
     request,
-    { type: "unavailable", why: `${most} transactions are under way, and no more at a time` },
+    { type: "unavailable", why: `${maxRunning} transactions are under way, and no more at a time` },
     EARLY,
   );
 };
 
-/** A transfer that met a lock as this transaction is tried again. */
+/** Retries the transfer whose attempt `key` failed on a lock. */
 export const onRetryTimeout = (node: CoordinatorNode, key: TransactionKey): void => {
-  const waiting = takeRetry(node, key);
-  if (waiting !== undefined) beginAttempt(node, waiting.transfer, waiting.askers, waiting.tries);
+  const retry = takeRetry(node, key);
+  if (retry !== undefined) beginAttempt(node, retry.transfer, retry.askers, retry.tries);
 };
 
+/** Handles a command at a store, which serves only `open` and `balance`. */
 export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseCommit>): void => {
   const { config } = node;
   const { command } = request;
   const refuse = (why: string) => node.reply(request, { type: "refused", why }, EARLY);
-  const complaint = validateCommand(command, config);
-  if (complaint !== null) return refuse(complaint);
+  const error = validateCommand(command, config);
+  if (error !== null) return refuse(error);
   if (command.type === "transfer" || command.type === "transaction")
     return refuse(`a store transfers nothing alone; ask ${config.coordinator}`);
   if (command.type === "inDoubt" || command.type === "resolve")

@@ -1,5 +1,6 @@
-// A store whose data is in hands of its own: a database, or whatever else can prepare. The core says when to commit and when to abort,
-// and hears of nothing before the resource manager has done its part.
+// Connects a store to an external resource manager, such as a database that can prepare. The
+// protocol core is synchronous, so an adapter sits around it. The adapter delays each Prepare until
+// the resource manager has prepared, and each Ack until it has applied the decision.
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLiveCore } from "../../kit/create-core.ts";
 import { mutate } from "../../kit/protocol.ts";
@@ -27,33 +28,41 @@ import type { Decision } from "./variants.ts";
 type MaybeAsync = void | Promise<void>;
 
 /**
- * Transactions have names that never come again. After a crash each method may be called again for the same one, and `abort` for one that
- * is not prepared: then there is nothing to do.
+ * An external system that takes part in two-phase commit, such as a database.
+ *
+ * Transaction names are never reused. The methods must be idempotent: after a crash, each may be
+ * called again for the same transaction, and `abort` may be called for one that is not prepared.
  */
 export interface ResourceManager {
-  /** When it is done, the work is on disk, hidden, and can be committed whatever happens. Throws to refuse. */
+  /**
+   * Makes the work durable but not yet visible, so that it can be committed whatever happens later.
+   * Throw to vote no.
+   */
   prepare(transaction: string, work: string): MaybeAsync;
+  /** Makes the prepared work visible. */
   commit(transaction: string): MaybeAsync;
+  /** Discards the prepared work, if there is any. */
   abort(transaction: string): MaybeAsync;
-  /** Transactions that are prepared, and neither committed nor aborted. */
+  /** Lists the transactions that are prepared, and neither committed nor aborted. */
   recover(): readonly string[] | Promise<readonly string[]>;
 }
 
 export interface ResourceAdapter {
   readonly core: Core<KitTwoPhaseCommit>;
-  /** Between the network and the core. */
-  between(hand: Deliver): Deliver;
+  /** Intercepts messages on their way from the network to the core. */
+  between(deliver: Deliver): Deliver;
+  /** Watches the node's steps for decisions to pass on to the resource manager. */
   event(event: NodeEvent<KitTwoPhaseCommit>): void;
-  /** Finishes what a crash has cut off. What others say waits until then. */
+  /** Finishes the transactions that a crash interrupted. Incoming messages wait until then. */
   begin(booted: KitTwoPhaseCommit["state"]): Promise<void>;
-  /** Done when nothing is asked of the resource manager any more. */
+  /** Resolves once no call to the resource manager is in progress. */
   end(): Promise<void>;
 }
 
 type Deliver = (from: NodeId, message: Message) => void;
 type Prepare = Extract<Message, { type: "Prepare" }>;
 
-/** Milliseconds after which a commit or an abort that has failed is tried again. */
+/** The delay before a failed commit or abort is retried. */
 const RETRY_MS = 1_000;
 
 const rulesWithWork: CommitRules = { ...commitRules, takesWork: (work) => work !== null };
@@ -70,46 +79,51 @@ export const createResourceAdapter = (
   log: (line: string) => void,
 ): ResourceAdapter => {
   const inner = createLiveCore(storeWithWork) as unknown as Core<KitTwoPhaseCommit>;
-  /** What the resource manager may have prepared and has not finished. */
-  const held = new Set<TransactionKey>();
+  /** Transactions that the resource manager may have prepared, and has not finished. */
+  const unfinished = new Set<TransactionKey>();
   const preparing = new Set<TransactionKey>();
   const finishing = new Set<TransactionKey>();
-  const working = new Set<Promise<void>>();
-  /** Outcomes that wait for the log. A store that forgot one in a crash could be given the other by a new coordinator. */
-  const due: { readonly tx: TransactionId; readonly decision: Decision; readonly at: Lsn }[] = [];
+  const inProgress = new Set<Promise<void>>();
+  /**
+   * Decisions that wait until they are durable. If the store lost one in a crash, a replacement
+   * coordinator could give it the opposite decision.
+   */
+  const awaitingLog: {
+    readonly tx: TransactionId;
+    readonly decision: Decision;
+    readonly at: Lsn;
+  }[] = [];
   let state: Participant | undefined;
-  let hand: Deliver = () => undefined;
-  let open: () => void = () => undefined;
-  let isEnded = false;
-  const opened = new Promise<void>((resolve) => {
-    open = resolve;
+  let deliver: Deliver = () => undefined;
+  let markRecovered: () => void = () => undefined;
+  let isStopping = false;
+  const recovered = new Promise<void>((resolve) => {
+    markRecovered = resolve;
   });
 
-  const work = (doing: Promise<void>): void => {
-    working.add(doing);
-    void doing.finally(() => working.delete(doing));
+  const work = (task: Promise<void>): void => {
+    inProgress.add(task);
+    void task.finally(() => inProgress.delete(task));
   };
 
   const finish = async (tx: TransactionId, decision: Decision): Promise<void> => {
     const key = toKey(tx);
     if (finishing.has(key)) return;
     finishing.add(key);
-    while (!(await isDone(key, decision))) if (isEnded) return;
+    while (!(await tryApply(key, decision))) if (isStopping) return;
     finishing.delete(key);
-    held.delete(key);
-    // Now it is acknowledged.
-    hand(coordinator, { type: "Decision", tx, decision, ...(state && termField({ state })) });
+    unfinished.delete(key);
+    // Deliver the decision again. This time the core's Ack is let through.
+    deliver(coordinator, { type: "Decision", tx, decision, ...(state && termField({ state })) });
   };
 
-  const isDone = async (key: TransactionKey, decision: Decision): Promise<boolean> => {
+  const tryApply = async (key: TransactionKey, decision: Decision): Promise<boolean> => {
     try {
       await manager[decision](key);
       return true;
     } catch (error) {
-      log(
-        `the resource manager cannot ${decision} ${key}: ${formatError(error)}; it is asked again`,
-      );
-      if (!isEnded) await sleep(RETRY_MS);
+      log(`the resource manager failed to ${decision} ${key}: ${formatError(error)}; retrying`);
+      if (!isStopping) await sleep(RETRY_MS);
       return false;
     }
   };
@@ -121,45 +135,48 @@ export const createResourceAdapter = (
     try {
       await manager.prepare(key, text);
     } catch (error) {
-      log(`the resource manager refuses ${key}: ${formatError(error)}`);
+      log(`the resource manager failed to prepare ${key}: ${formatError(error)}`);
       operations = [{ work: null }];
     }
     preparing.delete(key);
-    held.add(key);
-    if (isEnded) return;
-    hand(from, { ...message, operations });
-    // Its accounts may have refused, or the coordinator has given up meanwhile.
-    if (state?.transactions[key]?.state !== "prepared" && held.has(key))
+    unfinished.add(key);
+    if (isStopping) return;
+    deliver(from, { ...message, operations });
+    // The store may have voted no because of its accounts, or the coordinator may have aborted.
+    if (state?.transactions[key]?.state !== "prepared" && unfinished.has(key))
       await finish(message.tx, "abort");
   };
 
-  const hear = (from: NodeId, message: Message): void => {
-    if (message.type !== "Prepare" || from !== coordinator) return hand(from, message);
-    const found = message.operations.find((operation) => "work" in operation);
+  const receive = (from: NodeId, message: Message): void => {
+    if (message.type !== "Prepare" || from !== coordinator) return deliver(from, message);
+    const workOperation = message.operations.find((operation) => "work" in operation);
     const key = toKey(message.tx);
     const isOld =
       state === undefined ||
       key in state.transactions ||
       isBefore(message.tx, latest(state.low, votesKnownSince(state))) ||
       isFencedOff(state, message);
-    if (found === undefined || found.work === null || isOld) return hand(from, message);
-    if (!preparing.has(key)) work(prepare(from, message, found.work));
+    if (workOperation === undefined || workOperation.work === null || isOld)
+      return deliver(from, message);
+    if (!preparing.has(key)) work(prepare(from, message, workOperation.work));
   };
 
-  const isEarly = (effect: Effect<KitTwoPhaseCommit>): boolean =>
-    effect.kind === "send" && effect.message.type === "Ack" && held.has(toKey(effect.message.tx));
+  const isPrematureAck = (effect: Effect<KitTwoPhaseCommit>): boolean =>
+    effect.kind === "send" &&
+    effect.message.type === "Ack" &&
+    unfinished.has(toKey(effect.message.tx));
 
   return {
     core: {
       ...inner,
       step: (before, input) => {
         const { state, effects } = inner.step(before, input);
-        return { state, effects: effects.filter((effect) => !isEarly(effect)) };
+        return { state, effects: effects.filter((effect) => !isPrematureAck(effect)) };
       },
     },
-    between: (given) => {
-      hand = given;
-      return (from, message) => void opened.then(() => !isEnded && hear(from, message));
+    between: (deliverToCore) => {
+      deliver = deliverToCore;
+      return (from, message) => void recovered.then(() => !isStopping && receive(from, message));
     },
     event: (event) => {
       if (event.kind !== "step") return;
@@ -167,11 +184,11 @@ export const createResourceAdapter = (
       for (const record of event.effects.flatMap((effect) =>
         effect.kind === "append" ? effect.records : [],
       ))
-        if (record.type === "carriedOut" && held.has(toKey(record.tx)))
-          due.push({ ...record, at: event.state.lsn });
-      while (due.length > 0 && due[0].at <= event.state.durable) {
-        const [{ tx, decision }] = due.splice(0, 1);
-        if (!isEnded && held.has(toKey(tx))) work(finish(tx, decision));
+        if (record.type === "carriedOut" && unfinished.has(toKey(record.tx)))
+          awaitingLog.push({ ...record, at: event.state.lsn });
+      while (awaitingLog.length > 0 && awaitingLog[0].at <= event.state.durable) {
+        const [{ tx, decision }] = awaitingLog.splice(0, 1);
+        if (!isStopping && unfinished.has(toKey(tx))) work(finish(tx, decision));
       }
     },
     begin: async (booted) => {
@@ -185,24 +202,27 @@ export const createResourceAdapter = (
           !isBefore(parseKey(name), endedBefore(store))
         )
           throw new RangeError(
-            `resource: the outcome of ${name} is not known, since recover did not name it when the store was replaced; ` +
-              "commit or abort it in the resource manager, and start again",
+            `resource: the outcome of ${name} is unknown, because recover() did not list it when the store was replaced; ` +
+              "commit or abort it in the resource manager, then restart the store",
           );
-        held.add(key);
-        // What it has no record of it has not voted for.
+        unfinished.add(key);
+        // Without an entry the store never voted yes, so it is safe to abort.
         if (entry?.state !== "prepared")
           await finish(parseKey(name), entry?.state === "committed" ? "commit" : "abort");
       }
-      open();
+      markRecovered();
     },
     end: async () => {
-      isEnded = true;
-      await Promise.all(working);
+      isStopping = true;
+      await Promise.all(inProgress);
     },
   };
 };
 
-/** What a store that replaces a lost one is in doubt of. Any other name is of no transaction, and must not get into the log. */
+/**
+ * Lists the transactions in which a replacement store starts in doubt. Names that are not
+ * transaction ids are skipped, because they must not reach the log.
+ */
 export const recoverPrepared = async (
   manager: ResourceManager,
 ): Promise<readonly TransactionId[]> =>

@@ -1,4 +1,6 @@
-// What the protocol decides, each decision by its name, so that a test can put a wrong one in its place.
+// Every decision that the protocol makes, as a named hook. `commitRules` holds the correct ones.
+// Tests replace one at a time to check that the bug is detected. A hook whose name ends in "After"
+// returns the log position that must be durable before something may happen.
 import type { Lsn, NodeId } from "../../runtime/core.ts";
 import type { CommitRecord, Operation, Outcome, ParticipantStatus, Transfer } from "./schema.ts";
 import type { ParticipantEntry } from "./state.ts";
@@ -7,81 +9,84 @@ import type { Decision, PresumptionVariant } from "./variants.ts";
 
 export interface CommitRules {
   // The coordinator.
-  /** Whether a transfer is one that it knows. */
+  /** Whether a request is for a transfer that the coordinator already knows. */
   isSameTransfer(known: Pick<Transfer, "id">, asked: Transfer): boolean;
-  /** What the coordinator calls itself since it booted, given what the log says of its last start. */
+  /** Returns the start number for this run, given the last one in the log. */
   nextStart(last: number): number;
-  /** Where the log must be durable before votes are asked for. */
+  /** When Prepare may be sent. */
   asksAfter(at: { readonly started: Lsn; readonly collecting: Lsn | null }): Lsn;
-  /** Whether the vote of this store is new. */
+  /** Whether this store's vote has not been counted yet. */
   isNew(from: NodeId, heard: readonly NodeId[]): boolean;
   everyoneVoted(votes: readonly NodeId[], stores: readonly NodeId[]): boolean;
-  /** What becomes of a transaction for which the coordinator has waited long enough. */
+  /** Returns the outcome when a vote times out. */
   silence(missing: NodeId): Outcome;
-  /** Where the log must be durable before the stores hear of a decision; `forced` is where the variant has it on disk first. */
+  /** When the decision may be sent to stores. `forced` is set if the variant logs it first. */
   sentAfter(decidedAt: Lsn, forced: boolean): Lsn;
-  /** Where it must be before the client does. */
+  /** When the client may be told the outcome. */
   toldAfter(decidedAt: Lsn): Lsn;
-  /** Whether nobody need be told any more. */
+  /** Whether all stores that need the decision have acknowledged it. */
   mayEnd(done: readonly NodeId[], concerned: readonly NodeId[]): boolean;
-  /** What is said of a transaction that is known; null is nothing. */
+  /** Returns the answer to an inquiry about a known transaction, or null for no answer. */
   answers(outcome: Outcome | null): Decision | null;
-  /** What is said of one that is not. */
+  /** Returns the answer to an inquiry about an unknown transaction. */
   presumes(variant: PresumptionVariant): Decision;
 
   // The participant.
   /** Whether an operation may use an account with this lock. */
   isFree(lock: TransactionKey | null, key: TransactionKey): boolean;
-  /** Whether an account may hold so much. */
+  /** Whether an account may have this balance. */
   isCovered(balance: number): boolean;
-  /** Whether these change nothing. */
+  /** Whether the operations change nothing. */
   hasOnlyRead(operations: readonly Operation[]): boolean;
-  /** Whether there is a resource manager, and it has prepared this. */
+  /** Whether the store has a resource manager that has prepared this work. */
   takesWork(work: string | null): boolean;
-  /** Whether an account stays locked when the vote is given. */
+  /** Whether accounts stay locked after the vote. */
   keepsLocks(): boolean;
-  /** Whether a store that is asked to prepare has been asked before. */
+  /** Whether a Prepare is a duplicate. */
   isKnown(entry: ParticipantEntry | undefined): boolean;
-  /** Whether a transaction is one that nobody waits for any more. */
+  /** Whether the coordinator has already ended the transaction. */
   isStale(tx: TransactionId, low: TransactionId): boolean;
-  /** Where the log must be durable before a vote is given: a yes, when it is prepared; a no, when it has refused. */
+  /** When a vote may be sent. `at` is the position of the prepare or abort record. */
   votesAfter(vote: "yes" | "no", at: Lsn): Lsn;
-  /** Where it must be before a decision is acknowledged. */
+  /** When a decision may be acknowledged. */
   acknowledgesAfter(at: Lsn): Lsn;
-  /** Whether a store still obeys. */
+  /** Whether the store still accepts a decision for the transaction. */
   isUndecided(entry: ParticipantEntry): boolean;
-  /** What another store is told of a transaction in which this one has a record; null is nothing. */
+  /** Returns the answer to another store's inquiry, or null for no answer. */
   tells(entry: ParticipantEntry): Decision | null;
-  /** Whether a store that has no record of a transaction may refuse it when another asks. */
+  /** Whether a store may abort a transaction that it does not know, when another store asks. */
   mayRefuse(isStale: boolean): boolean;
-  /** What a store does that is in doubt for too long: it asks, or decides alone. */
+  /** Whether a store that times out in doubt sends an inquiry, or decides on its own. */
   inDoubtTooLong(): "asks" | Decision;
-  /** Whether a store that lets another take over, and has no record of the transaction, refuses it first. */
+  /** Whether a store logs an abort before it agrees to the takeover of an unknown transaction. */
   isFenced(): boolean;
-  /** Where the log must be durable before a store says where it stands. */
+  /** When a store may send its Agreement. */
   agreesAfter(at: Lsn): Lsn;
-  /** What a store that takes over decides, given where those stand that let it, of so many others; null is nothing yet. */
+  /** Returns a takeover's decision from the agreements of `others` stores, or null to wait. */
   takesOver(agreed: readonly ParticipantStatus[], others: number): Decision | null;
 
-  // Both.
-  /** What a site that boots takes from its disk. */
+  // Both roles.
+  /** Returns the log records that a restarting node replays. */
   recalled(records: readonly CommitRecord[]): readonly CommitRecord[];
-  /** What a checkpoint keeps. */
+  /** Returns the transactions that a checkpoint keeps. */
   kept<T>(transactions: readonly T[]): readonly T[];
-  /** Where the log must be durable before what is older than a checkpoint may go. */
+  /** When the records before a checkpoint may be discarded. */
   discardAfter(checkpoint: Lsn): Lsn;
 }
 
 export const commitRules: CommitRules = {
   isSameTransfer: (known, asked) => known.id === asked.id,
   nextStart: (last) => last + 1,
-  /** No transaction may be called what another was; and where abort has no record of its own, the question is its record. */
+  /**
+   * The `started` record prevents the reuse of transaction ids. Under presumed commit, the
+   * `collecting` record also stands in for the abort record.
+   */
   asksAfter: ({ started, collecting }) => collecting ?? started,
   isNew: (from, heard) => !heard.includes(from),
   everyoneVoted: (votes, stores) => votes.length >= stores.length,
   silence: (store) => ({ type: "aborted", reason: "timeout", store }),
   sentAfter: (decidedAt, forced) => (forced ? decidedAt : 0),
-  /** Even where the stores need not wait for the disk: what a client is told once it must be told again when it asks again. */
+  /** A client always waits for the log, because it must get the same outcome if it asks again. */
   toldAfter: (decidedAt) => decidedAt,
   mayEnd: (done, concerned) => concerned.every((store) => done.includes(store)),
   answers: (outcome) =>
@@ -96,20 +101,23 @@ export const commitRules: CommitRules = {
   isKnown: (entry) => entry !== undefined,
   isStale: isBefore,
   /**
-   * A refusal waits for the disk, too. The work comes with the question, so that a store that restarts cannot tell what it
-   * refused from what it has never seen, and the question, should it come twice, would find it willing.
+   * A "no" waits for the log too. The work arrives with Prepare, so without the record a restarted
+   * store could not tell a refused transaction from a new one, and might vote yes on a duplicate.
    */
   votesAfter: (_, at) => at,
   acknowledgesAfter: (at) => at,
   isUndecided: ({ state }) => state === "prepared",
   tells: ({ state }) => (state === "prepared" ? null : state === "committed" ? "commit" : "abort"),
-  /** One who asks has voted yes, so that the coordinator waits for this store's vote, or has aborted; or all this was long ago. */
+  /**
+   * The asking store has voted yes, so the coordinator either still waits for this store's vote or
+   * has aborted. The exception is a stale transaction, which this store may have forgotten.
+   */
   mayRefuse: (isStale) => !isStale,
   inDoubtTooLong: () => "asks",
-  /** Otherwise the old coordinator could still have it vote, and commit. */
+  /** Otherwise the old coordinator could still get this store's vote, and commit. */
   isFenced: () => true,
   agreesAfter: (at) => at,
-  /** When all are in doubt the old coordinator may have decided either way, and its client may know. */
+  /** If all stores are in doubt, the coordinator may have told its client either outcome. */
   takesOver: (agreed, others) => {
     if (agreed.length < others) return null;
     return agreed.includes("committed") ? "commit" : agreed.includes("aborted") ? "abort" : null;

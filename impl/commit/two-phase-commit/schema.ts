@@ -1,4 +1,5 @@
-// Whether what came over the wire is a message, a command or a result at all. What it asks for is judged by the core.
+// The settings, messages, log records, commands and results of two-phase commit, with the types and
+// the shape checks that follow from them. validation.ts checks the content of commands.
 
 import { distinctNodes, intervalSetting, wholeNumber } from "../../kit/config.ts";
 import { natural, z } from "../../kit/fields.ts";
@@ -7,21 +8,19 @@ import type { Frozen, Schema, Union } from "../../kit/schema.ts";
 import type { TransactionKey } from "./transaction-id.ts";
 import { PRESUMED } from "./variants.ts";
 
-// What the nodes of two-phase commit say, keep, are asked and answer, and how they are set up.
-
 const text = z.string();
 const [store, account] = [text, text];
-/** Of the smallest coin. */
+/** An amount of money, in the smallest unit of the currency. */
 const amount = natural;
 const tx = z.object({ start: natural, number: natural });
-/** Nobody will ask about transactions before this one any more. */
+/** The low-water mark: the coordinator has ended all transactions before this one. */
 const low = tx;
-/** The stores to which it makes a difference whether the transaction commits. */
+/** The stores that change something in the transaction. */
 const writers = store.array();
 const decision = z.enum(["commit", "abort"]);
-/** Where a store stands in a transaction in which it has a record. */
+/** A store's status in a transaction for which it has a log record. */
 const state = z.enum(["prepared", "committed", "aborted"]);
-/** Why a transaction aborts: what a store found, or that it had refused before; or that somebody was not heard in time. */
+/** Why a transaction aborted. `refused` covers an earlier abort and a resource manager's "no". */
 const reason = z.enum([
   "refused",
   "locked",
@@ -31,9 +30,9 @@ const reason = z.enum([
   "timeout",
   "restarted",
 ]);
-/** New balances. */
+/** The balances that a commit installs. */
 const redo = z.object({ account, balance: amount }).array();
-/** What a transaction does to an account, or has a resource manager do; null is what that one has refused. */
+/** A change or check of an account, or work for a resource manager (null if it voted no). */
 const operation = z.union([
   z.object({ account, add: z.int() }),
   z.object({ account, atLeast: z.int() }),
@@ -42,24 +41,26 @@ const operation = z.union([
 
 const accountRef = z.object({ store, account });
 const transferFields = {
-  id: text.describe("a transfer that is asked for again with the same id is done once"),
-  ...{ from: accountRef, to: accountRef, amount },
+  id: text.describe("unique id; a transfer that is repeated with the same id runs only once"),
+  from: accountRef,
+  to: accountRef,
+  amount,
   also: accountRef
     .extend({ amount })
     .array()
     .optional()
-    .describe("more that is paid out of the same account"),
-  /** They are looked at before the money moves, and may hold less by then. */
+    .describe("further payments from the same account"),
+  /** These accounts are checked before the money moves, and may hold less by the time it does. */
   provided: accountRef
     .extend({ atLeast: amount })
     .array()
     .optional()
-    .describe("accounts that must hold so much"),
+    .describe("accounts that must hold at least a given amount"),
 };
 const work = z
   .object({ store, work: text })
   .array()
-  .describe("what stores with a resource manager do besides");
+  .describe("additional work for stores that have a resource manager");
 const transfer = z.object({
   type: z.literal("transfer"),
   ...transferFields,
@@ -71,46 +72,46 @@ const outcome = z.union([
   z.object({ type: z.literal("aborted"), ...aborted }),
 ]);
 
-/** When the coordinator replaced a lost one. The first coordinator has none. */
+/** The time at which a coordinator replaced a lost one. The first coordinator has no term. */
 const term = natural;
-/** For an operator: the transfer's id, if a store knows it, and what a commit would add to each account. */
+/** The transfer's id, if a store knows it, and the amount a commit would add to each account. */
 const operatorDetails = {
   id: text.nullable(),
   changes: accountRef.extend({ add: z.int() }).array(),
 };
-/** A transaction of a lost coordinator, and the stores that have to hear its outcome. Null is in doubt. */
+/** A lost coordinator's transactions and the stores to notify. A null decision is in doubt. */
 const inherited = z
   .object({ tx, ...operatorDetails, stores: store.array(), decision: decision.nullable() })
   .array();
 
 const presumed = z.enum(PRESUMED, {
-  error: ({ input }) => `${JSON.stringify(input)} is none of ${PRESUMED.join(", ")}`,
+  error: ({ input }) => `${JSON.stringify(input)} is not one of ${PRESUMED.join(", ")}`,
 });
 const milliseconds = z.object({
   /** How long the coordinator waits for votes. */
   votes: intervalSetting(500, 1_000),
-  /** After which it tells a decision again to those who have not acknowledged it. */
+  /** How long the coordinator waits before it resends an unacknowledged decision. */
   again: intervalSetting(200, 400),
-  /** After which a transfer that met a lock is tried again; each time twice as long, up to sixteen times. */
+  /** The first backoff after a lock conflict. It doubles each time, up to 16 times this. */
   locked: intervalSetting(10, 20),
-  /** After which a store that is in doubt asks, and asks again. */
+  /** How long a store in doubt waits before each inquiry. */
   inDoubt: intervalSetting(300, 600),
 });
 const limits = z.object({
-  /** Of an account's name and of a transfer's id, in UTF-16 units. */
+  /** The maximum length of an account name or a transfer id, in UTF-16 units. */
   name: wholeNumber(1).default(256),
-  /** How many transactions the coordinator has under way at a time. */
+  /** The maximum number of transactions that the coordinator runs at once. */
   transactions: wholeNumber(1).default(1_000),
-  /** What so many transfers came to is remembered at least: one that is asked for again after more is refused. */
+  /** At least this many outcomes are remembered. A repeat of an older transfer is refused. */
   results: wholeNumber(1).default(10_000),
-  /** After so many records the log starts over with what is known. */
+  /** The number of log records after which a node writes a checkpoint. */
   log: wholeNumber(1).default(10_000),
 });
 
 export const commitSchema = {
   config: {
     coordinator: text.describe("the node that coordinates; all others are stores"),
-    participants: distinctNodes("there must be one store at least"),
+    participants: distinctNodes("at least one store is required"),
     presumed: presumed
       .default("abort")
       .describe(
@@ -124,11 +125,11 @@ export const commitSchema = {
       .nullable()
       .default(3)
       .describe(
-        "number of unanswered questions after which a store in doubt takes over coordination; null for never",
+        "number of unanswered inquiries after which a store in doubt takes over coordination; null for never",
       ),
     lockedTries: wholeNumber(0)
       .default(20)
-      .describe("how often a transfer that meets a lock is retried before its client is told"),
+      .describe("how often a transfer is retried after a lock conflict before it aborts"),
     milliseconds: milliseconds.prefault({}).describe("timeouts and retry intervals, as JSON"),
     limits: limits.prefault({}).describe("limits on sizes and counts, as JSON"),
   },
@@ -141,22 +142,22 @@ export const commitSchema = {
       id: text.optional(),
       term: term.optional(),
     },
-    /** A no has a reason. */
+    /** A "no" vote must have a reason. */
     Vote: { tx, vote: z.enum(["yes", "readOnly", "no"]), reason: reason.optional() },
-    /** `next` is for a store that replaces a lost one: no transaction from this one on has begun. */
+    /** `next` is for a replacement store: it is the first transaction that has not begun. */
     Decision: { tx, decision, next: tx.optional(), term: term.optional() },
     Ack: { tx },
-    /** I am in doubt: what was decided? */
+    /** A store in doubt asks for the decision. */
     Inquiry: { tx },
-    /** From one store to another. */
+    /** One store tells another the decision. */
     Answer: { tx, decision },
-    /** From a store in doubt to another: the coordinator stays away, and I decide in its place, if all others let me. */
+    /** A store in doubt asks the others to let it decide in place of the coordinator. */
     TakeOver: { tx },
-    /** I let you, and this is where I stand. */
+    /** A store agrees to a takeover, and reports its status. */
     Agreement: { tx, state },
-    /** I replace the coordinator: obey no earlier one. `tx` has start 0, and my term as its number. */
+    /** A replacement coordinator fences off earlier ones. `tx` is `{ start: 0, number: term }`. */
     Fence: { tx },
-    /** All that I know. See since.ts for the two bounds. */
+    /** The reply to Fence. For its bounds, see `endedBefore` and `votesKnownSince` in state.ts. */
     Report: {
       tx,
       ended: tx,
@@ -165,15 +166,16 @@ export const commitSchema = {
     },
   },
   records: {
-    /** The coordinator has begun to number transactions again. */
+    /** The coordinator has taken a new start number for its transaction ids. */
     started: { start: natural },
+    /** Under presumed commit, the coordinator is about to ask for votes. */
     collecting: { tx, transfer },
     decided: { tx, transfer, outcome },
-    /** Everybody has acknowledged the decision, which need not have a record of its own. */
+    /** All stores have acknowledged the decision, which may lack a `decided` record. */
     end: { tx, outcome },
-    /** Ids of transfers that are too old to be remembered, as hashes. It adds to what the log says before and after it. */
+    /** Hashes of forgotten transfer ids. They add to those in earlier and later records. */
     forgotten: { ids: text },
-    /** All that the log said before it. What is to be forgotten first comes first. */
+    /** Replaces all earlier records. `remembered` lists the oldest outcomes first. */
     coordinatorCheckpoint: {
       start: natural,
       transactions: z.object({ tx, transfer, outcome: outcome.nullable() }).array(),
@@ -187,22 +189,22 @@ export const commitSchema = {
         })
         .optional(),
     },
-    // A coordinator that replaces a lost one.
+    // Records of a replacement coordinator.
     succeeding: { term },
     /** All stores have reported. */
     succeeded: { start: natural, inherited },
-    /** By an operator. */
+    /** An operator has decided an in-doubt transaction. */
     resolved: { tx, decision },
-    /** No store needs to be told any more. */
+    /** No store needs this inherited decision any more. */
     released: { tx },
-    // A store.
+    // Records of a store.
     fenced: { term },
     opened: { account, amount },
     prepared: { tx, low, redo, writers, id: text.optional() },
     carriedOut: { tx, decision },
     participantCheckpoint: {
       low,
-      /** The store replaces one that lost its disk, and waits for the answer to the question with this number. */
+      /** Set while a replacement store waits for the reply to the join request with this number. */
       joining: natural.optional(),
       since: tx.optional(),
       term: term.optional(),
@@ -211,24 +213,24 @@ export const commitSchema = {
     },
   },
   commands: {
-    /** At a store, as is `balance`. Opening an account again with the same amount does nothing. */
+    /** `open` and `balance` go to a store. Repeating `open` with the same amount does nothing. */
     open: { account, amount },
     balance: { account },
-    /** At the coordinator. */
+    /** All other commands go to the coordinator. */
     transfer: transferFields,
-    /** It has a type of its own, since earlier releases would do the transfer and leave the work out. */
+    /** A separate command, because earlier releases would run a `transfer` and ignore its work. */
     transaction: { ...transferFields, work },
-    /** At a coordinator that replaces a lost one: the transactions whose outcome no store knows. */
+    /** Lists the inherited transactions whose outcome no store knows. */
     inDoubt: {},
     resolve: { transaction: text, decision },
   },
   results: {
     committed: {},
-    /** Nothing was moved, nor will be: another try is another transfer, with an id of its own. */
+    /** No money moved, and none will. To try again, use a new id. */
     aborted,
     opened: {},
     balance: { amount: z.int() },
-    /** The account takes part in a transfer that is not decided, as far as the store knows. */
+    /** The account is locked by a transfer whose outcome the store does not know yet. */
     locked: {},
     /** Ids of new transfers must begin with `prefix`. */
     inDoubt: {
@@ -239,14 +241,14 @@ export const commitSchema = {
     },
     resolved: {},
     unavailable: { why: text },
-    /** The command makes no sense, and will not later. With `outcome` it was asked for so long ago that it may have been done then. */
+    /** Retrying will not help. `outcome` is set if the transfer may have run in the past. */
     refused: { why: text, outcome: z.literal("unknown").optional(), prefix: text.optional() },
   },
-  /** Of a transaction, at its coordinator or at a store in doubt; and of a transfer that met a lock as this transaction. */
+  /** `transaction` is a transaction's timeout in either role. `locked` is a retry's backoff. */
   timers: { transaction: { key: text }, locked: { key: text } },
 } satisfies Schema;
 
-// Names for the types that follow from the declaration.
+// Types derived from the schema.
 
 type Variant<U, T> = Extract<U, { type: T }>;
 type SchemaMessage = Frozen<Union<typeof commitSchema.messages>>;
@@ -274,9 +276,10 @@ export type Redo = Variant<CommitRecord, "prepared">["redo"][number];
 export type CoordinatorCheckpoint = Omit<Variant<CommitRecord, "coordinatorCheckpoint">, "type">;
 export type ParticipantCheckpoint = Omit<Variant<CommitRecord, "participantCheckpoint">, "type">;
 
-/** Of a transaction, at its coordinator or at a participant that is in doubt; and of a transfer that met a lock as this transaction. */
+/** The timers of the schema, as the runtime names them. */
 export type Timer = `transaction ${TransactionKey}` | `locked ${TransactionKey}`;
 
+/** Checks that a value from the network has the shape of a message, command or result. */
 export const wire = createLenientChecks(commitSchema);
 
 export const isCommand = (value: unknown): value is Command => wire.malformed(value) === undefined;

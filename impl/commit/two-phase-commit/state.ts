@@ -1,4 +1,4 @@
-// What the coordinator knows, and what a participant does.
+// The in-memory state of the coordinator and of a participant (a store).
 
 import type { NodeMemory } from "../../kit/node-memory.ts";
 import type { Buckets } from "../../runtime/buckets.ts";
@@ -15,13 +15,13 @@ import type {
 import { isBefore, type TransactionId, type TransactionKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
-/** What the kit keeps. */
+/** The fields that the kit maintains for every node. */
 interface KitFields {
   readonly self: NodeId;
-  /** The last record's number. */
+  /** The position of the last log record. */
   readonly lsn: Lsn;
   readonly durable: Lsn;
-  /** Records up to here were discarded, or may be once the checkpoint after them is durable. */
+  /** Records up to here are discarded, or may be once the checkpoint after them is durable. */
   readonly discarded: Lsn;
 }
 
@@ -29,42 +29,43 @@ interface KitFields {
 export interface Transaction {
   readonly tx: TransactionId;
   readonly transfer: Transfer;
-  /** Those that take part in it, and of these the ones to which it makes a difference whether it commits. */
+  /** All stores that take part. */
   readonly stores: readonly NodeId[];
+  /** The stores that change something. */
   readonly writers: readonly NodeId[];
-  /** The clients that wait for what it comes to. */
+  /** The client requests that wait for the outcome. */
   readonly askers: readonly { readonly session: string; readonly seq: number }[];
-  /** How often it met a lock before, as other transactions. */
+  /** The number of earlier attempts that failed on a lock. */
   readonly tries: number;
-  /** Where the log must be durable before votes are asked for. */
+  /** The log position that must be durable before Prepare is sent. */
   readonly asksAfter: Lsn;
-  /** Null while votes are awaited. */
+  /** Null while the coordinator waits for votes. */
   readonly outcome: Outcome | null;
-  /** Where the log says so; 0 where it needs no record. */
+  /** The log position of the decision, or 0 if it needs no record. */
   readonly decidedAt: Lsn;
-  /** Who has voted yes. */
+  /** The stores that voted yes. */
   readonly yes: readonly NodeId[];
-  /** Of whom nothing more is expected: who has voted no or read-only, or has acknowledged the decision. */
+  /** The stores that owe nothing more: they voted no or read-only, or have acknowledged. */
   readonly done: readonly NodeId[];
 }
 
-/** What a transfer came to, for a client that asks again. */
+/** The outcome of a finished transfer, kept for clients that retry. */
 export interface RememberedOutcome {
   readonly id: string;
-  /** In place of the transfer, which can be as long as a request: many of them would be too long for a checkpoint. */
+  /** A hash of the transfer. Whole transfers could make a checkpoint too large. */
   readonly digest: string;
   readonly outcome: Outcome;
-  /** Where the log says so. */
+  /** The log position of the outcome. */
   readonly at: Lsn;
 }
 
-/** Ids of transfers of which nothing else is known any more, as hashes, by how these begin. */
+/** Hashes of the ids of transfers whose outcome is forgotten, bucketed by their first digits. */
 export interface ForgottenIds {
   readonly size: number;
   readonly hashes: Readonly<Record<string, string>>;
 }
 
-/** A transfer that has met a lock, and is tried again as another transaction. */
+/** A transfer that failed on a lock, and waits to be retried as a new transaction. */
 export interface PendingRetry {
   readonly transfer: Transfer;
   readonly askers: Transaction["askers"];
@@ -74,61 +75,62 @@ export interface PendingRetry {
 export interface Coordinator {
   readonly role: "coordinator";
   readonly config: CommitConfig;
-  /** How often it has begun to number transactions, on its disk. */
+  /** The durable start number, which is the first part of each transaction id. */
   start: number;
-  /** Where the log says so of this start; null when it has begun none since it booted. */
+  /** The log position of this run's start number, or null before its first transaction. */
   startedAt: Lsn | null;
-  /** How many it has begun since. */
+  /** The number of transactions begun in this run. */
   begun: number;
   transactions: Record<TransactionKey, Transaction>;
-  /** Those that have met a lock, by the transaction that did. */
+  /** Pending retries, keyed by the attempt that failed. */
   waiting: Record<TransactionKey, PendingRetry>;
-  /** By id, in two generations: when the younger is full the older goes, and is known to have been, and no more. */
+  /** Past outcomes by transfer id; see deduplication.ts. `size` counts the young generation. */
   remembered: {
     readonly young: Buckets<RememberedOutcome>;
     readonly size: number;
     readonly old: Buckets<RememberedOutcome>;
     readonly gone: ForgottenIds;
   };
-  /** When it replaced a lost coordinator, if it did. */
+  /** The time at which this coordinator replaced a lost one, if it did. */
   term?: number;
-  /** By store, until all have reported. */
+  /** The stores' reports to a replacement coordinator. Present only until all have reported. */
   reports?: Readonly<Record<NodeId, Report>>;
-  /** What the lost one left unfinished, and where the log has the latest decision on that. */
+  /** The transactions that the lost coordinator left unfinished. */
   inherited: Record<TransactionKey, InheritedTransaction>;
+  /** The log position of the latest decision on an inherited transaction. */
   inheritedAt?: Lsn;
-  /** What operators have decided, for one who asks again. */
+  /** The decisions of operators, kept so that a repeated `resolve` gets the same reply. */
   resolved?: readonly { readonly tx: TransactionId; readonly decision: Decision }[];
 }
 
 export interface Account {
-  /** What it was opened with. */
+  /** The opening balance, kept to recognize a repeated `open`. */
   readonly opened: number;
   readonly balance: number;
-  /** Where the log says so. */
+  /** The log position of the last change. */
   readonly at: Lsn;
-  /** The transaction that holds it. */
+  /** The transaction that holds the account's lock. */
   readonly lock: TransactionKey | null;
 }
 
-/** A transaction in which a participant has a record. Who has only read, or refuses, has nothing to redo. */
+/** A transaction for which a store has a log record. If it voted no, `redo` is empty. */
 export interface ParticipantEntry {
   readonly tx: TransactionId;
-  /** Of the transfer, while it is prepared. */
+  /** The transfer's id. It is kept only while the transaction is prepared. */
   readonly id?: string;
   readonly state: ParticipantStatus;
-  /** The new balances of all accounts that it holds. */
+  /** The new balances of all accounts that the transaction has locked. */
   readonly redo: readonly Redo[];
   readonly writers: readonly NodeId[];
-  /** Where the log says so. */
+  /** The log position of the latest record. */
   readonly at: Lsn;
 }
 
-/** What a store in doubt has done to get out of it since it booted. */
+/** A store's progress in the termination protocol for one transaction. It is volatile. */
 export interface TerminationProgress {
-  /** How often it has asked; counted no further than its patience goes. */
+  /** The number of inquiries sent, capped at `takesOverAfter`. */
   readonly asked: number;
-  /** Who lets it take over, and where they stand. */
+  /** The stores that have agreed to a takeover, with their status. */
   readonly agreed: readonly { readonly store: NodeId; readonly state: ParticipantStatus }[];
 }
 
@@ -137,21 +139,21 @@ export interface Participant {
   readonly config: CommitConfig;
   accounts: Buckets<Account>;
   transactions: Record<TransactionKey, ParticipantEntry>;
-  /** Of those that it is in doubt of. */
+  /** The termination progress of transactions that are in doubt. */
   doubts: Record<TransactionKey, TerminationProgress>;
-  /** Nobody asks about transactions before this one any more, and those that are decided are forgotten. */
+  /** The low-water mark. Decided transactions before it are forgotten, since none is asked for. */
   low: TransactionId;
-  /** It replaces a store that lost its disk, and does not know yet which transactions that one may have voted in. */
+  /** Set while a replacement store does not know in which transactions the lost one voted. */
   joining?: number;
-  /** The first transaction that the lost store cannot have voted in. */
+  /** The first transaction in which the lost store cannot have voted. */
   since?: TransactionId;
-  /** It obeys no coordinator of an earlier term. */
+  /** The store ignores coordinators of earlier terms. */
   term?: number;
 }
 
 export type Site = Coordinator | Participant;
 
-/** With what the kit keeps, as mappings and programs see them. */
+/** The state together with the kit's fields, as mappings and programs see it. */
 export interface CoordinatorState extends KitFields, Readonly<Coordinator> {}
 export interface ParticipantState extends KitFields, Readonly<Participant> {}
 
@@ -169,15 +171,18 @@ export const flattenState = ({
   discarded,
 });
 
-// How far back a store's knowledge goes, if it has replaced a lost one.
+// The limits of what a replacement store knows.
 
 export const BEFORE_ALL: TransactionId = Object.freeze({ start: 0, number: 0 });
 const AFTER_ALL: TransactionId = Object.freeze({ start: Number.MAX_SAFE_INTEGER, number: 0 });
 
-/** In transactions before this one, the lost store may have voted. */
+/** Returns the first transaction in which no lost predecessor of this store can have voted. */
 export const votesKnownSince = ({ joining, since = BEFORE_ALL }: Participant): TransactionId =>
   joining === undefined ? since : AFTER_ALL;
 
-/** The coordinator has ended all transactions before this one. The `low` that a new store begins with does not say so. */
+/**
+ * Returns a bound before which the coordinator has ended all transactions. The initial `low` of a
+ * replacement store does not prove that, so it is ignored.
+ */
 export const endedBefore = (store: Participant): TransactionId =>
   isBefore(votesKnownSince(store), store.low) ? store.low : BEFORE_ALL;

@@ -1,6 +1,9 @@
-// An empty store takes the place of one that lost its disk. The lost one may have voted yes, so the new one must not refuse any
-// transaction of that time: another store would abort what the coordinator has committed. It asks the coordinator which transaction
-// comes next, and votes in no earlier one. It acknowledges their decisions, and is in doubt of those that its resource manager holds.
+// Replaces a store that lost its disk with an empty one.
+//
+// The lost store may have voted yes, so the new one must not refuse any transaction from that time:
+// another store could then abort what the coordinator has committed. The new store asks the
+// coordinator for the next transaction id, and votes in no earlier transaction. It acknowledges
+// their decisions, and is in doubt about those that its resource manager has prepared.
 //
 // Spec: specs/commit/two-phase-commit-replacement.ts.
 import type { NodeId } from "../../runtime/core.ts";
@@ -17,7 +20,7 @@ import { storeCheckpoint } from "./records.ts";
 import type { CommitRecord, Message } from "./schema.ts";
 import { type TransactionId, toKey } from "./transaction-id.ts";
 
-/** `held` is what the resource manager has prepared. */
+/** Creates a replacement store's first record. `held` lists its prepared transactions. */
 export const createStoreReplacementRecord = (
   joining: number,
   held: readonly TransactionId[] = [],
@@ -29,12 +32,13 @@ export const createStoreReplacementRecord = (
   joining,
 });
 
-/** The question is an inquiry about no transaction: starts count from 1. The number tells it from that of an earlier replacement. */
+/** The control id of the join request. Its number tells this replacement from earlier ones. */
 const joinRequestId = ({ state }: ParticipantNode): TransactionId => ({
   start: 0,
   number: state.joining ?? 0,
 });
 
+/** Real start numbers begin at 1. Start 0 marks the messages and timers of a replacement. */
 export const isControlId = ({ start }: TransactionId): boolean => start === 0;
 
 export const requestNextId = (node: ParticipantNode): void => {
@@ -43,14 +47,14 @@ export const requestNextId = (node: ParticipantNode): void => {
   setTimer(node, tx, "inDoubt");
 };
 
-/** The answer waits for the log, or a restart could use the numbers before `next` again. */
+/** The reply waits for the log. Otherwise a restart could reuse the ids before `next`. */
 export const sendNextId = (node: CoordinatorNode, to: NodeId, tx: TransactionId): void => {
   const { start, startedAt, begun } = node.state;
   const next = startedAt === null ? { start: start + 1, number: 1 } : { start, number: begun + 1 };
   node.send(to, { type: "Decision", tx, decision: "abort", next, ...termField(node) });
 };
 
-/** A coordinator of an earlier release answers without `next`. */
+/** Completes the join. A coordinator of an earlier release replies without `next`. */
 export const onNextId = (
   node: ParticipantNode,
   { tx, next, term }: Extract<Message, { type: "Decision" }>,

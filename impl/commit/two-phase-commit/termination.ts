@@ -1,5 +1,11 @@
-// What a store does that is in doubt: it has voted yes and not heard what was decided. It asks the coordinator, and the other
-// stores, of which any that has decided can tell it.
+/**
+ * The termination protocol, for a store that is in doubt: it has voted yes and has no decision.
+ *
+ * The store first sends inquiries to the coordinator and to the other stores, any of which may know
+ * the decision. After enough unanswered inquiries it takes over coordination, if all other writers
+ * agree. Each of them reports its status. One that has no record of the transaction aborts it
+ * first, so that the old coordinator can no longer get its vote.
+ */
 
 import { EARLY } from "../../kit/protocol.ts";
 import type { NodeId } from "../../runtime/core.ts";
@@ -10,10 +16,6 @@ import type { ParticipantEntry, TerminationProgress } from "./state.ts";
 import { type TransactionId, type TransactionKey, toKey } from "./transaction-id.ts";
 import type { Decision } from "./variants.ts";
 
-// Transfer of coordination: a store that is in doubt, and has asked often enough in vain, decides in the coordinator's place, if
-// all the other stores of the transaction let it. Each says where it stands, and one that has no record refuses first, so that the
-// old coordinator cannot have its vote any more.
-
 const NO_PROGRESS: TerminationProgress = { asked: 0, agreed: [] };
 
 const getProgress = (node: ParticipantNode, key: TransactionKey): TerminationProgress =>
@@ -22,22 +24,22 @@ const getProgress = (node: ParticipantNode, key: TransactionKey): TerminationPro
 const putProgress = (
   node: ParticipantNode,
   key: TransactionKey,
-  doubt: TerminationProgress,
+  progress: TerminationProgress,
 ): void => {
-  node.state.doubts[key] = doubt;
+  node.state.doubts[key] = progress;
 };
 
-/** Whether the store has asked often enough before. */
+/** Counts one more inquiry. Returns true once enough have gone unanswered to take over. */
 export const countInquiry = (node: ParticipantNode, key: TransactionKey): boolean => {
   const { takesOverAfter } = node.config;
   if (takesOverAfter === null) return false;
-  const doubt = getProgress(node, key);
-  if (doubt.asked >= takesOverAfter) return true;
-  putProgress(node, key, { ...doubt, asked: doubt.asked + 1 });
+  const progress = getProgress(node, key);
+  if (progress.asked >= takesOverAfter) return true;
+  putProgress(node, key, { ...progress, asked: progress.asked + 1 });
   return false;
 };
 
-/** Those who have agreed are asked again, since they may have been told. */
+/** Asks all other writers, even those that have agreed: they may know the decision by now. */
 export const requestTakeOver = (
   node: ParticipantNode,
   entry: ParticipantEntry,
@@ -54,12 +56,12 @@ export const onTakeOver = (node: ParticipantNode, from: NodeId, tx: TransactionI
     node.send(from, { type: "Agreement", tx, state }, { after: rules.agreesAfter(at) });
   };
   if (entry !== undefined) return agree(entry.state, entry.at);
-  // What was decided long ago the coordinator has ended, and this store has forgotten.
+  // Stay silent about a stale transaction, whose outcome this store may have forgotten.
   if (rules.mayRefuse(rules.isStale(tx, node.state.low)))
     agree("aborted", rules.isFenced() ? abortUnprepared(node, tx) : 0);
 };
 
-/** What it said before it was told is out of date, should it come late. */
+/** Records an agreement. A delayed `prepared` never overwrites a reported outcome. */
 export const onAgreement = (
   node: ParticipantNode,
   from: NodeId,
@@ -70,16 +72,17 @@ export const onAgreement = (
   if (entry?.state !== "prepared") return;
   const others = entry.writers.filter((store) => store !== node.self);
   if (!others.includes(from))
-    return node.reject(from, `transaction ${toKey(tx)} is none of this store`);
+    return node.reject(from, `this store is not part of transaction ${toKey(tx)}`);
   const key = toKey(tx);
   const { asked, agreed } = getProgress(node, key);
   const known = agreed.find(({ store }) => store === from);
   if (known !== undefined && (known.state !== "prepared" || known.state === state)) return;
-  const now = [...agreed.filter(({ store }) => store !== from), { store: from, state }];
-  if (!decideIfAgreed(node, entry, now, others)) putProgress(node, key, { asked, agreed: now });
+  const updated = [...agreed.filter(({ store }) => store !== from), { store: from, state }];
+  if (!decideIfAgreed(node, entry, updated, others))
+    putProgress(node, key, { asked, agreed: updated });
 };
 
-/** Who is in doubt, too, is told. */
+/** Decides if the agreements allow it, and tells the stores in doubt. Returns whether it did. */
 const decideIfAgreed = (
   node: ParticipantNode,
   entry: ParticipantEntry,
@@ -102,8 +105,8 @@ export const onInDoubtTimeout = (node: ParticipantNode, tx: TransactionId): void
   const rules = getRules(node);
   const entry = getEntry(node, tx);
   if (entry?.state !== "prepared") return;
-  const does = rules.inDoubtTooLong();
-  if (does !== "asks") return void logDecision(node, entry, does);
+  const action = rules.inDoubtTooLong();
+  if (action !== "asks") return void logDecision(node, entry, action);
   setTimer(node, tx, "inDoubt");
   if (entry.at > durable) return;
   node.send(config.coordinator, { type: "Inquiry", tx }, EARLY);
@@ -114,7 +117,7 @@ export const onInDoubtTimeout = (node: ParticipantNode, tx: TransactionId): void
     for (const store of others) node.send(store, { type: "Inquiry", tx }, EARLY);
 };
 
-/** Only those are asked that have something to change, so that one without a record of the transaction has not voted yet. */
+/** Only writers are asked, so a store without a record of the transaction has not voted yet. */
 export const onStoreInquiry = (node: ParticipantNode, from: NodeId, tx: TransactionId): void => {
   const rules = getRules(node);
   const entry = getEntry(node, tx);

@@ -1,12 +1,11 @@
-// What is wrong with a command, in words for whoever sent it.
+// Validates client commands. Each function returns an error message for the client, or null.
 import type { CommitConfig } from "./config.ts";
 import type { AccountRef, ResourceWork, Transfer } from "./schema.ts";
 import { isCommand, wire } from "./schema.ts";
 
-/** Two safe integers and a dot. */
+/** A transaction key is two safe integers and a dot. */
 const MAX_KEY_LENGTH = 33;
 
-/** Null where nothing is. */
 export const validateCommand = (command: unknown, config: CommitConfig): string | null => {
   if (!isCommand(command)) return wire.malformed(command) ?? null;
   if (command.type === "inDoubt") return null;
@@ -21,7 +20,7 @@ export const validateCommand = (command: unknown, config: CommitConfig): string 
   }
   if (command.type === "transaction")
     return validateTransfer(command, config) ?? validateWork(command.work, config);
-  // Work that is left out silently could be missed.
+  // Reject the work instead of dropping it silently.
   return command.work === undefined
     ? validateTransfer(command, config)
     : 'work: a transfer has none; with work it is a "transaction"';
@@ -31,11 +30,11 @@ const validateTransfer = (
   { id, from, to, amount, also = [], provided = [] }: Omit<Transfer, "type" | "work">,
   config: CommitConfig,
 ): string | null => {
-  const places: readonly (readonly [string, AccountRef])[] = [
+  const accounts: readonly (readonly [string, AccountRef])[] = [
     ["from", from],
     ["to", to],
-    ...also.map((place, i) => [`also[${i}]`, place] as const),
-    ...provided.map((place, i) => [`provided[${i}]`, place] as const),
+    ...also.map((ref, i) => [`also[${i}]`, ref] as const),
+    ...provided.map((ref, i) => [`provided[${i}]`, ref] as const),
   ];
   const isPayer = ({ store, account }: AccountRef) =>
     store === from.store && account === from.account;
@@ -46,35 +45,35 @@ const validateTransfer = (
     validateText("id", id, config.limits.name) ??
     validateAmount("amount", amount, 1) ??
     findFirstError(also, (paid, i) => validateAmount(`also[${i}].amount`, paid.amount, 1)) ??
-    findFirstError(places, ([where, place]) => validateAccountRef(where, place, config)) ??
+    findFirstError(accounts, ([where, ref]) => validateAccountRef(where, ref, config)) ??
     findFirstError(provided, ({ atLeast }, i) =>
       validateAmount(`provided[${i}].atLeast`, atLeast, 0),
     )
   );
 };
 
-/** Of work, in UTF-16 units. */
+/** In UTF-16 units. */
 const MAX_WORK_LENGTH = 65_536;
 
 const validateWork = (
-  all: readonly ResourceWork[],
+  items: readonly ResourceWork[],
   { participants }: CommitConfig,
 ): string | null =>
-  findFirstError(all, ({ store, work }, i) => {
+  findFirstError(items, ({ store, work }, i) => {
     if (!participants.includes(store))
       return `work[${i}].store: ${JSON.stringify(store)} is none of the stores ${participants.join(", ")}`;
-    if (all.findIndex((one) => one.store === store) < i)
+    if (items.findIndex((item) => item.store === store) < i)
       return `work[${i}].store: ${store} has work already; put both into one text`;
     return validateText(`work[${i}].work`, work, MAX_WORK_LENGTH);
   });
 
 const findFirstError = <T>(
-  all: readonly T[],
-  complain: (one: T, i: number) => string | null,
+  items: readonly T[],
+  validate: (item: T, i: number) => string | null,
 ): string | null => {
-  for (const [i, one] of all.entries()) {
-    const complaint = complain(one, i);
-    if (complaint !== null) return complaint;
+  for (const [i, item] of items.entries()) {
+    const error = validate(item, i);
+    if (error !== null) return error;
   }
   return null;
 };
@@ -88,17 +87,17 @@ const validateAccountRef = (
   return `${where}.store: ${JSON.stringify(store)} is none of the stores ${participants.join(", ")}`;
 };
 
-/** A surrogate without its partner has no UTF-8: on its way it would become another text. */
-const validateText = (name: string, text: string, most: number): string | null => {
+/** Rejects lone surrogates too: UTF-8 cannot encode them, so the text would change in transit. */
+const validateText = (name: string, text: string, maxLength: number): string | null => {
   if (text === "") return `${name}: it is empty; give one unit at least`;
-  if (text.length > most)
-    return `${name}: ${text.length} UTF-16 units are too many; at most ${most} are allowed`;
+  if (text.length > maxLength)
+    return `${name}: ${text.length} UTF-16 units are too many; at most ${maxLength} are allowed`;
   return /\p{Surrogate}/u.test(text)
     ? `${name}: it is no well-formed Unicode, half a surrogate pair stands alone`
     : null;
 };
 
-const validateAmount = (name: string, amount: number, least: number): string | null => {
-  if (Number.isSafeInteger(amount) && amount >= least) return null;
-  return `${name}: ${amount} is not a whole number, ${least} to ${Number.MAX_SAFE_INTEGER}`;
+const validateAmount = (name: string, amount: number, min: number): string | null => {
+  if (Number.isSafeInteger(amount) && amount >= min) return null;
+  return `${name}: ${amount} is not a whole number, ${min} to ${Number.MAX_SAFE_INTEGER}`;
 };

@@ -1,4 +1,5 @@
-// What the coordinator presumes of a transaction that it knows nothing about, and what need not be kept or acknowledged therefore.
+// The three variants of two-phase commit: presumed nothing, presumed abort and presumed commit. The
+// coordinator presumes an outcome for unknown transactions, which saves log writes and messages.
 
 export const PRESUMED = ["nothing", "abort", "commit"] as const;
 export type Presumed = (typeof PRESUMED)[number];
@@ -6,13 +7,13 @@ export type Presumed = (typeof PRESUMED)[number];
 export type Decision = "commit" | "abort";
 
 export interface PresumptionVariant {
-  /** What it answers of what it knows nothing about. To presume nothing is to have acknowledged both, and yet to answer. */
+  /** The answer for an unknown transaction. Even "presumed nothing" needs one. */
   readonly presumes: Decision;
-  /** Whether the coordinator writes down whom it asks before it asks. An abort has no other record then. */
+  /** Whether the coordinator logs a transaction before Prepare. An abort then needs no record. */
   readonly collects: boolean;
-  /** Decisions that are told until they are acknowledged, and are on the disk of whoever acknowledges. */
+  /** Decisions that are resent until each store has made them durable and acknowledged them. */
   readonly acknowledged: readonly Decision[];
-  /** Decisions that are on the coordinator's disk before anybody hears of them. */
+  /** Decisions that must be durable at the coordinator before they are sent. */
   readonly forced: readonly Decision[];
 }
 

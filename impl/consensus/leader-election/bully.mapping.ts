@@ -1,5 +1,5 @@
-// The disks of the nodes, their messages, and whom they take for the leader, seen as
-// specs/consensus/leader-election/asynchronous-bully.ts.
+// Maps the nodes' durable state, their messages and the leader that each believes in to
+// specs/consensus/leader-election/asynchronous-bully.ts, for conformance tests.
 import type { asynchronousBully } from "../../../specs/consensus/leader-election/asynchronous-bully.ts";
 import type { Instance, Mapping } from "../../../specs/language/index.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
@@ -17,7 +17,7 @@ export const bullyMapping = (
   const ids = spec.state.node.keys.values;
   const idOf = (node: string) => ids[nodes.indexOf(node)];
   const statesOf = durableStates(bullyElection, nodes);
-  const sent = ({ from, to, message }: Envelope<Types>) => {
+  const toSpecMessage = ({ from, to, message }: Envelope<Types>) => {
     if (message.type === "Follows") return { ...message, from: idOf(from), to: idOf(to) };
     return message.type === "Follow" || message.type === "Lead"
       ? { ...message, by: idOf(from) }
@@ -37,7 +37,10 @@ export const bullyMapping = (
           return { term, follows: follows === null ? null : idOf(follows) };
         },
         messages: {
-          has: [...cluster.network.flatMap((envelope) => sent(envelope) ?? []), ...believed],
+          has: [
+            ...cluster.network.flatMap((envelope) => toSpecMessage(envelope) ?? []),
+            ...believed,
+          ],
         },
       };
     },

@@ -1,14 +1,18 @@
 /**
- * The bully election: the highest node that is up and reaches a majority leads, even if another node has led so far. Names are
- * compared as texts.
+ * The bully election: the highest node that is up and can reach a majority becomes the leader, even
+ * if another node has led so far. Node names are compared as strings.
  *
- * A node that does not hear its leader asks the higher nodes to stand. If none answers, it asks all to follow it in a new term, and
- * leads once a majority does. A node follows one candidate a term, so no term has two leaders.
+ * A node that stops hearing from its leader asks the higher nodes to run. If none replies, it asks
+ * all nodes to follow it in a new term, and leads once a majority does. A node follows only one
+ * candidate per term, so no term has two leaders.
  *
- * Source:     Garcia-Molina, "Elections in a Distributed Computing System", IEEE Transactions on Computers C-31(1), 1982. The
- *             majority is taken from Paxos and Raft: without it, each side of a partition elects a leader.
- * Spec:       specs/consensus/leader-election/bully.ts, with `majority`, for who leads in the end; asynchronous-bully.ts for each step.
- * Simplified: A leader that is cut off notices it only when it hears of a later term. What it does has to carry its term.
+ * Source:     Garcia-Molina, "Elections in a Distributed Computing System", IEEE Transactions on
+ *             Computers C-31(1), 1982. The majority rule comes from Paxos and Raft. Without it,
+ *             each side of a partition elects a leader.
+ * Spec:       specs/consensus/leader-election/bully.ts, with `majority`, for the final outcome;
+ *             asynchronous-bully.ts for the individual steps.
+ * Simplified: A leader that is cut off finds out only when it sees a later term. So whatever it
+ *             does must carry its term.
  */
 import { interval, natural, node as nodeName } from "../../kit/fields.ts";
 import { type Node, protocol, type RequestId } from "../../kit/protocol.ts";
@@ -18,20 +22,25 @@ const term = natural;
 
 const bullySchema = schema({
   config: {
-    silence: interval(300, 600).describe("milliseconds without a leader after which a node stands"),
-    patience: interval(100, 150).describe("milliseconds in which higher nodes can answer"),
-    heartbeat: interval(75, 75).describe("milliseconds between a leader's messages"),
+    silence: interval(300, 600).describe(
+      "milliseconds without a leader before a node starts an election",
+    ),
+    patience: interval(100, 150).describe(
+      "milliseconds a candidate waits for higher nodes to reply",
+    ),
+    heartbeat: interval(75, 75).describe("milliseconds between the leader's heartbeats"),
   },
   messages: {
-    /** To higher nodes: will you stand? */
+    /** Asks a higher node to run for leader. */
     Stand: {},
-    /** I will. */
+    /** The reply to Stand: the sender will run, so the receiver should withdraw. */
     GiveWay: {},
+    /** Asks for a vote in a new term. Follows grants it. */
     Follow: { term },
     Follows: { term },
-    /** Follow and Lead come too late. */
+    /** Rejects an outdated Follow or Lead, and gives the sender's term. */
     Later: { term },
-    /** Says also that the leader is alive. */
+    /** Announces the leader, and serves as its heartbeat. */
     Lead: { term },
   },
   records: { Followed: { term, node: nodeName.nullable() } },
@@ -41,19 +50,20 @@ const bullySchema = schema({
 });
 
 export interface BullyState {
-  // On disk: the latest term, and whom this node follows in it.
+  // Durable: the latest term, and the node that this one follows in it.
   term: number;
   follows: string | null;
 
-  // Lost in a crash.
+  // Volatile.
   role: "follower" | "candidate" | "leader";
-  /** Of this term, once it is known to lead. */
+  /** The leader of this term, once it is known. */
   leader: string | null;
   followers: string[];
   waiting: RequestId[];
 }
 type BullyNode = Node<typeof bullySchema, BullyState>;
 
+/** Leader election by the bully algorithm, with terms and majorities. */
 export const bullyElection = protocol(
   { name: "bully-election", version: 1, schema: bullySchema },
   {
@@ -65,7 +75,7 @@ export const bullyElection = protocol(
       followers: [],
       waiting: [],
     }),
-    /** A node that is back takes over from a lower one. */
+    /** The first timeout is short, so that a restarted node soon takes over from a lower one. */
     start: (node) => node.expireIn({ type: "silence" }, node.config.patience),
 
     apply: {
@@ -84,7 +94,7 @@ export const bullyElection = protocol(
     },
 
     serve: {
-      /** Answered once this node knows who leads. */
+      /** The reply comes once this node knows the leader. */
       leader: (node, _, request) => {
         node.state.waiting.push(request);
         replyToWaiting(node);
@@ -122,24 +132,24 @@ export const bullyElection = protocol(
         sendHeartbeat(node);
       },
       Later: (node, { term }) => {
-        // Whoever is higher than those that it has heard of tries again, in a term that is new to them.
+        // Adopt the term, so that this node's next attempt uses one that is new to the others.
         if (term > node.state.term) follow(node, term, null);
       },
       Lead: (node, { term }, from) => {
         const { state } = node;
         if (term < state.term) return node.send(from, { type: "Later", term: state.term });
         if (term > state.term) follow(node, term, from);
-        // A majority has chosen it, whomever this node has followed.
+        // A majority chose the sender, regardless of whom this node voted for.
         state.leader = from;
         replyToWaiting(node);
-        // A lower leader does not keep this node from standing.
+        // Only a higher leader postpones this node's next election.
         if (from > node.self) node.expireIn({ type: "silence" }, node.config.silence);
       },
     },
 
     expire: {
       silence: (node) => startElection(node),
-      /** No higher node has answered. */
+      /** No higher node has replied, so this node runs. */
       patience: (node) => {
         const { state, config, self } = node;
         if (state.role !== "candidate") return;
@@ -154,7 +164,7 @@ export const bullyElection = protocol(
 
 const startElection = (node: BullyNode): void => {
   const { state, config, self } = node;
-  const higher = config.nodes.filter((one) => one > self);
+  const higher = config.nodes.filter((id) => id > self);
   state.role = "candidate";
   state.leader = null;
   node.sendAll(higher, { type: "Stand" });
@@ -162,10 +172,10 @@ const startElection = (node: BullyNode): void => {
   node.expireIn({ type: "silence" }, config.silence);
 };
 
-/** From here on it follows nobody else in this term; nobody at all if it only hears that there is such a term. */
-const follow = (node: BullyNode, term: number, whom: string | null): void => {
+/** Commits to one candidate for the term, or to none if the node has only heard of the term. */
+const follow = (node: BullyNode, term: number, candidate: string | null): void => {
   if (node.state.role === "leader") node.cancel({ type: "heartbeat" });
-  node.append({ type: "Followed", term, node: whom });
+  node.append({ type: "Followed", term, node: candidate });
   node.expireIn({ type: "silence" }, node.config.silence);
 };
 

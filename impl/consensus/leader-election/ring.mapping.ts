@@ -1,5 +1,5 @@
-// The nodes and the names in flight, seen as specs/consensus/leader-election/ring.ts with ascending ids. As there, no node crashes
-// and nothing is sent again.
+// Maps the nodes and the messages in flight to specs/consensus/leader-election/ring.ts with
+// ascending ids, for conformance tests. As in the spec, no node crashes and nothing is resent.
 import type { ringElection as specOf } from "../../../specs/consensus/leader-election/ring.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
 import type { RuntimeTypes } from "../../kit/create-core.ts";
@@ -23,7 +23,8 @@ export const ringMapping = (
     view: (cluster) => ({
       node: (id) => {
         const { passedOn, leader } = stateOf(cluster, nodes[ids.indexOf(id)]);
-        // A late name is answered with the outcome, ahead of the second round. Then the spec's round is ahead of the nodes.
+        // A late candidate is told the outcome directly, ahead of the announcement round. The
+        // spec's round may then be ahead of the nodes, so an unknown leader is not observed.
         return {
           takesPart: passedOn !== null,
           leader: leader === null ? unobserved : idOf(leader),

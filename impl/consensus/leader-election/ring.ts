@@ -1,20 +1,25 @@
 /**
- * Election on a ring: each node knows the next one only, and the highest becomes the leader. Names are compared as texts.
+ * Leader election on a ring. Each node sends to its successor, and the highest node wins. Node
+ * names are compared as strings.
  *
- * A node that wants a leader sends its own name to the next node. Whoever gets a name passes on the higher of it and its own, unless
- * it has done so already. A node that gets its own name back is the highest, and sends round that it leads.
+ * A node that needs a leader sends its own name to its successor. A node that receives a name
+ * forwards the higher of that name and its own, unless it has already done so. A node that gets its
+ * own name back is the highest, and announces around the ring that it leads.
  *
- * Source:     Chang and Roberts, "An improved algorithm for decentralized extrema-finding in circular configurations of processes",
- *             CACM 22(5), 1979.
+ * Source:     Chang and Roberts, "An improved algorithm for decentralized extrema-finding in
+ *             circular configurations of processes", CACM 22(5), 1979.
  * Spec:       specs/consensus/leader-election/ring.ts
- * Simplified: The ring has no way round a node that is down: the election waits until it is back. The leader stays the same for ever.
+ * Simplified: The ring cannot bypass a node that is down, so the election waits for it. The leader
+ *             never changes.
  */
 import { interval, node as nodeName } from "../../kit/fields.ts";
 import { type Node, protocol, type RequestId } from "../../kit/protocol.ts";
 import { schema } from "../../kit/schema.ts";
 
 const ringSchema = schema({
-  config: { again: interval(500, 1_000).describe("milliseconds after which a name is sent again") },
+  config: {
+    again: interval(500, 1_000).describe("milliseconds before a candidate's name is resent"),
+  },
   messages: { Election: { highest: nodeName }, Elected: { leader: nodeName } },
   records: { Elected: { leader: nodeName } },
   commands: { elect: {} },
@@ -23,16 +28,17 @@ const ringSchema = schema({
 });
 
 export interface RingState {
-  /** On disk. */
+  /** Durable. */
   leader: string | null;
 
-  // Lost in a crash.
-  /** The highest name that this node has passed on. */
+  // Volatile.
+  /** The highest name that this node has forwarded. */
   passedOn: string | null;
   waiting: RequestId[];
 }
 type RingNode = Node<typeof ringSchema, RingState>;
 
+/** Leader election by the Chang-Roberts ring algorithm. */
 export const ringElection = protocol(
   { name: "ring-election", version: 1, schema: ringSchema },
   {
@@ -70,7 +76,7 @@ export const ringElection = protocol(
     },
 
     expire: {
-      /** A message was lost, or the next node was down. */
+      /** Resends, in case a message was lost or the successor was down. */
       again: (node) => {
         const { leader, passedOn } = node.state;
         if (leader !== null || passedOn === null) return;
@@ -82,7 +88,7 @@ export const ringElection = protocol(
   },
 );
 
-/** By name: each node may list its peers in another order. */
+/** The ring is sorted by name, since nodes may list their peers in any order. */
 const findSuccessor = ({ config, self }: RingNode): string => {
   const ring = [...config.nodes].sort();
   return ring[(ring.indexOf(self) + 1) % ring.length];

@@ -1,4 +1,6 @@
-// Phase 2: acceptors vote, and the leader counts. Requests that arrive together share their messages, but each has its own slot.
+// The leader's side of Multi-Paxos: getting elected (phase 1), proposing and counting votes
+// (phase 2), heartbeats, and helping nodes that lag. Requests that arrive together share messages,
+// but each gets its own slot.
 
 import { dictionary } from "../../kit/fields.ts";
 import { logForwarder, type PendingRequest } from "../../kit/log/forwarding.ts";
@@ -16,12 +18,10 @@ import {
   type Vote,
 } from "./schema.ts";
 
-// Who leads, and what a leader proposes.
-
-/** For what is safe to tell before this node's own log is on disk: a slow disk of the leader does not stop the others. */
+/** Sends without waiting for this node's log, so that a slow leader disk does not stall others. */
 const early = { early: true } as const;
 
-/** No leader was heard for a while. If the others hear one, it stays: a node that comes back does not depose it. */
+/** Asks whether others miss the leader too, so that a returning node cannot depose a live one. */
 export const startPreVote = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   state.leader = null;
@@ -30,11 +30,11 @@ export const startPreVote = (node: MultiPaxosNode): void => {
   for (const id of config.nodes) node.send(id, { type: "Missing" }, early);
 };
 
-/** Phase 1, once for all slots. */
+/** Runs phase 1 once for all slots. */
 export const startPhase1 = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   const ballot = { round: Math.max(state.round, state.promised.round) + 1, leader: node.self };
-  // On disk before anybody hears of it: a ballot that is used twice could choose two values.
+  // Log the ballot before sending it. A ballot that is used twice could choose two values.
   node.append({ type: "Promised", ballot });
   state.role = "candidate";
   state.leader = null;
@@ -43,7 +43,7 @@ export const startPhase1 = (node: MultiPaxosNode): void => {
   node.sendAll(config.nodes, { type: "Prepare", ballot, executed: state.executed });
 };
 
-/** What those who have promised voted for may be chosen, so that this is proposed again; gaps are filled with no-ops. */
+/** Returns each slot's latest reported vote, which may be chosen. Gaps are filled with no-ops. */
 export const entriesToRepropose = ({
   promises,
   executed,
@@ -52,17 +52,17 @@ export const entriesToRepropose = ({
   for (const { slot, ballot, entry } of Object.values(promises).flat())
     if (latest[slot] === undefined || isBefore(latest[slot].ballot, ballot))
       latest[slot] = { ballot, entry };
-  const last = Object.keys(latest).reduce((most, slot) => Math.max(most, Number(slot)), executed);
+  const last = Object.keys(latest).reduce((max, slot) => Math.max(max, Number(slot)), executed);
   return Array.from({ length: last - executed }, (_, i) => {
     const slot = executed + 1 + i;
     return { slot, entry: latest[slot]?.entry ?? {} };
   });
 };
 
-/** Enough nodes have promised. */
+/** Takes over once enough nodes have promised, and proposes their reported votes again. */
 export const becomeLeader = (node: MultiPaxosNode): void => {
   const { state } = node;
-  const begun = entriesToRepropose(state);
+  const recovered = entriesToRepropose(state);
   state.role = "leader";
   state.leader = node.self;
   state.promises = {};
@@ -72,13 +72,13 @@ export const becomeLeader = (node: MultiPaxosNode): void => {
   state.proposed = dictionary();
   delete state.gathered;
   Object.assign(state, { late: 0, stuck: 0, helped: {} });
-  for (const { entry } of begun) propose(node, entry);
+  for (const { entry } of recovered) propose(node, entry);
   node.cancel({ type: "election" });
   sendHeartbeat(node);
   logForwarder.resendAll(node);
 };
 
-/** Phase 2, in the next slot: it does not wait for those before. */
+/** Runs phase 2 for the next slot, without waiting for earlier slots. */
 export const propose = (node: MultiPaxosNode, entry: Entry): void => {
   const { state, config } = node;
   const slot = state.next++;
@@ -96,7 +96,8 @@ export const propose = (node: MultiPaxosNode, entry: Entry): void => {
 export const onHeartbeatTimer = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   if (state.chosen + 1 < state.late) state.stuck++;
-  // It may be heard and hear nobody, as when its disk stands still and it has stopped reading. Then the others need another leader.
+  // Step down if nothing gets chosen. A leader with a stalled disk stops reading but keeps sending
+  // heartbeats, which would keep the others from electing a new one.
   if (state.stuck * config.heartbeat[0] > 2 * config.election[1]) return becomeFollower(node, null);
   for (const id of Object.keys(state.helped))
     if (--state.helped[id].beats <= 0) delete state.helped[id];
@@ -116,7 +117,7 @@ export const broadcastChosen = (node: MultiPaxosNode): void => {
   for (const id of node.config.nodes) node.send(id, { type: "Chosen", ballot, upTo }, early);
 };
 
-/** Messages may be lost: whoever has not accepted is asked again. */
+/** Resends overdue proposals to the nodes that have not accepted them. */
 export const resendProposals = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   for (
@@ -131,10 +132,10 @@ export const resendProposals = (node: MultiPaxosNode): void => {
   }
 };
 
-/** Proposes to one node what is chosen already. In this ballot nothing else could be proposed. */
+/** Sends a lagging node a snapshot, or proposes chosen entries again, which is always safe. */
 export const sendCatchUp = (node: MultiPaxosNode, executed: number, to: string): void => {
   const { state, config } = node;
-  // It says that it is behind whenever it hears what is chosen. To answer each time would keep the leader from all else.
+  // The node sends Behind after every Chosen. Answering each one would swamp the leader.
   if (state.role !== "leader" || state.helped[to]?.executed === executed) return;
   state.helped[to] = {
     executed,
@@ -147,7 +148,7 @@ export const sendCatchUp = (node: MultiPaxosNode, executed: number, to: string):
     node.send(to, { type: "Accept", ballot: state.promised, slot, entry: state.votes[slot].entry });
 };
 
-/** Whether the leader of this ballot is one to follow. */
+/** Follows the ballot's leader and returns true, or rejects the ballot if it is outdated. */
 export const acceptLeader = (node: MultiPaxosNode, ballot: Ballot, leader: string): boolean => {
   const { promised } = node.state;
   if (isBefore(ballot, promised)) node.send(leader, { type: "Conflict", promised });
@@ -158,37 +159,37 @@ export const acceptLeader = (node: MultiPaxosNode, ballot: Ballot, leader: strin
 export const becomeFollower = (node: MultiPaxosNode, leader: string | null): void => {
   const { state, config } = node;
   if (state.role === "leader") node.cancel({ type: "heartbeat" });
-  const isNews = leader !== null && leader !== state.leader;
+  const isNewLeader = leader !== null && leader !== state.leader;
   state.role = "follower";
   state.leader = leader;
   node.expireIn({ type: "election" }, config.election);
-  if (isNews) logForwarder.resendAll(node);
+  if (isNewLeader) logForwarder.resendAll(node);
 };
 
-/** The leader is asked. It proposes once it has read all that has arrived. */
+/** Queues a new request. The batch is proposed once all pending input has been read. */
 export const addToBatch = (node: MultiPaxosNode, { request, command }: PendingRequest): void => {
   const { state } = node;
-  const name = requestKey(request);
+  const key = requestKey(request);
   if (
     state.role !== "leader" ||
     state.answered[request.session]?.[request.seq] !== undefined ||
-    name in state.proposed
+    key in state.proposed
   )
     return;
-  state.proposed[name] = true;
+  state.proposed[key] = true;
   if (state.gathered === undefined) node.expireIn({ type: "gathered" }, SOON);
   (state.gathered ??= []).push({ request, command });
 };
 
 export const proposeBatch = (node: MultiPaxosNode): void => {
   const { state, config } = node;
-  let left = state.gathered ?? [];
+  let remaining = state.gathered ?? [];
   delete state.gathered;
-  // The next leader is asked again.
+  // The requests will be forwarded again to the next leader.
   if (state.role !== "leader") return;
-  while (left.length > 0) {
-    const entries = limitToMessageSize(left);
-    left = left.slice(entries.length);
+  while (remaining.length > 0) {
+    const entries = limitToMessageSize(remaining);
+    remaining = remaining.slice(entries.length);
     if (entries.length === 1) {
       propose(node, entries[0]);
       continue;
@@ -204,7 +205,7 @@ export const proposeBatch = (node: MultiPaxosNode): void => {
   }
 };
 
-/** A node has voted in `count` slots, from `first` on. */
+/** Records a node's votes in `count` slots starting at `first`, and advances `chosen`. */
 export const countVotes = (
   node: MultiPaxosNode,
   ballot: Ballot,

@@ -1,6 +1,7 @@
 /**
- * The nodes of Multi-Paxos, seen as specs/consensus/multi-paxos.ts: each is an acceptor and a replica. As an acceptor it has promised
- * and voted for what is on its disk, since nobody was told of anything else. What is sent is not observed.
+ * Maps a Multi-Paxos cluster to specs/consensus/multi-paxos.ts, for conformance tests. Each node is
+ * both an acceptor and a replica. Only durable promises and votes count, since no others have been
+ * sent. Messages are not observed.
  */
 import type { multiPaxos as specOf } from "../../../specs/consensus/multi-paxos.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
@@ -15,7 +16,7 @@ import type { Entry, MultiPaxosState } from "./schema.ts";
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<Schema, MultiPaxosState>;
 
-/** `sessions` are the clients, each with one request: the spec's commands, in this order. */
+/** `sessions` lists the clients, each with one request, in the order of the spec's commands. */
 export const multiPaxosMapping =
   (
     protocol: Protocol<Schema, MultiPaxosState>,
@@ -59,11 +60,18 @@ export const multiPaxosMapping =
         log: Array.from({ length: state.executed }, (_, i) => commandOf(state.votes[i + 1].entry)),
       };
     };
-    // What the spec does meanwhile is hidden: it follows from what is seen.
+    // All of the spec's steps are hidden. They are inferred from the observed states.
     const step = () => "stutter" as const;
     const steps: Record<ClusterActionName, typeof step> = {
-      ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
-      ...{ choice: step, sync: step, crash: step, restart: step },
+      request: step,
+      deliver: step,
+      lose: step,
+      duplicate: step,
+      timer: step,
+      choice: step,
+      sync: step,
+      crash: step,
+      restart: step,
     };
     return {
       view: (cluster: Cluster<Types>) => ({

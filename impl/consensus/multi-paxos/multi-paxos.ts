@@ -1,13 +1,18 @@
 /**
- * Multi-Paxos: a log of commands, the same on all nodes, that drives a state machine on each. In each slot of the log Paxos chooses one
- * command. A leader runs phase 1 once, for all slots, and then needs one round trip for each command. Slots are chosen independently,
- * so that a lost leader can leave gaps, which the next one fills with no-ops.
+ * Multi-Paxos: a replicated log of commands that drives a state machine on each node. Paxos chooses
+ * one command for each slot of the log. A leader runs phase 1 once for all slots, and then needs
+ * one round trip per command. Slots are chosen independently, so a failed leader can leave gaps,
+ * which the next leader fills with no-ops. A node that lags catches up from the leader, which
+ * proposes the chosen entries to it again or sends a snapshot.
  *
- * A node that is behind catches up from the leader, which proposes to it once more what was chosen, or sends its whole state.
+ * This file has the handlers and the acceptor. leader.ts has the proposer, replica.ts executes
+ * chosen slots, rejoin.ts recovers from a lost disk, and schema.ts declares messages and state.
  *
- * Source:     Lamport, "Paxos Made Simple", 2001, section 3; van Renesse and Altinbuken, "Paxos Made Moderately Complex", 2015.
- * Spec:       specs/consensus/multi-paxos.ts, whose messages 1a, 1b, 2a and 2b are Prepare, Promise, Accept and Accepted.
- * Simplified: The members are fixed. Reads take a slot, too.
+ * Source:     Lamport, "Paxos Made Simple", 2001, section 3; van Renesse and Altinbuken, "Paxos
+ *             Made Moderately Complex", 2015.
+ * Spec:       specs/consensus/multi-paxos.ts, whose messages 1a, 1b, 2a and 2b are Prepare,
+ *             Promise, Accept and Accepted here.
+ * Simplified: The membership is fixed. Reads take a slot too.
  */
 
 import { dictionary } from "../../kit/fields.ts";
@@ -39,6 +44,7 @@ import {
   type MultiPaxosState,
 } from "./schema.ts";
 
+/** Logs an acceptor's vote, unless it is a duplicate or a snapshot covers the slot. */
 export const acceptEntry = (
   node: MultiPaxosNode,
   ballot: Ballot,
@@ -52,17 +58,26 @@ export const acceptEntry = (
 };
 
 const createInitialState = (machine: AnyStateMachine): MultiPaxosState => ({
-  ...{
-    promised: ZERO_BALLOT,
-    votes: {},
-    base: 0,
-    joining: null,
-    executed: 0,
-    machine: machine.initial(),
-    answered: dictionary(),
-  },
-  ...{ role: "follower", leader: null, round: 0, waiting: dictionary(), missing: [], promises: {} },
-  ...{ next: 1, chosen: 0, proposals: {}, proposed: dictionary(), late: 0, stuck: 0, helped: {} },
+  promised: ZERO_BALLOT,
+  votes: {},
+  base: 0,
+  joining: null,
+  executed: 0,
+  machine: machine.initial(),
+  answered: dictionary(),
+  role: "follower",
+  leader: null,
+  round: 0,
+  waiting: dictionary(),
+  missing: [],
+  promises: {},
+  next: 1,
+  chosen: 0,
+  proposals: {},
+  proposed: dictionary(),
+  late: 0,
+  stuck: 0,
+  helped: {},
 });
 
 const createMultiPaxos = (machine: AnyStateMachine) =>
@@ -84,7 +99,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
           state.promised = ballot;
         },
         Accepted: (state, { ballot, slot, entry }) => {
-          // The votes of a checkpoint may be older than the last promise.
+          // A vote replayed from a checkpoint may be older than the last promise.
           if (isBefore(state.promised, ballot)) state.promised = ballot;
           state.votes[slot] = { ballot, entry };
         },
@@ -109,6 +124,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
       serve: (node, command, request) => logForwarder.submit(node, { request, command }),
 
       receive: {
+        // Pre-vote.
         Missing: (node, _, from) => {
           if (node.state.leader === null) node.send(from, { type: "MissingToo" }, { early: true });
         },
@@ -126,7 +142,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
           if (state.joining !== null) return;
           if (isBefore(ballot, state.promised))
             return node.send(from, { type: "Conflict", promised: state.promised });
-          // The votes that the candidate would have to know are gone. What they led to is not.
+          // The votes that the candidate needs have been compacted, so send a snapshot instead.
           if (executed < state.base)
             return node.send(from, { type: "CatchUp", snapshot: createSnapshot(state) });
           if (!isSame(ballot, state.promised)) node.append({ type: "Promised", ballot });
@@ -168,9 +184,10 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
           if (state.role !== "follower" && isBefore(state.promised, promised))
             becomeFollower(node, null);
         },
-        Ask: (node, asked) => addToBatch(node, asked),
+        Ask: (node, request) => addToBatch(node, request),
         Behind: (node, { executed }, from) => sendCatchUp(node, executed, from),
 
+        // A node that lost its disk.
         Rejoin: (node, { executed }, from) => {
           const { state } = node;
           if (state.joining !== null) return;
@@ -180,7 +197,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
         },
         Welcome: (node, _, from) => onWelcome(node, from),
 
-        // Everyone executes what is chosen, slot by slot.
+        // Replicas.
         Chosen: (node, { ballot, upTo }, from) => {
           if (node.state.joining !== null || !acceptLeader(node, ballot, from)) return;
           executeChosen(node, machine, ballot, upTo);
@@ -189,7 +206,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
         },
         CatchUp: (node, { snapshot }) => {
           const { role, executed } = node.state;
-          // A leader knows of all that is chosen, unless it has been replaced.
+          // A leader needs no snapshot: it knows all chosen slots, unless it has been replaced.
           if (role === "leader" || snapshot.executed <= executed) return;
           node.append({ type: "Executed", snapshot });
           logForwarder.resendAll(node);
@@ -214,7 +231,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
     },
   );
 
-/** Multi-Paxos that carries this state machine. */
+/** Replicates a state machine with Multi-Paxos. Pass the result to `start` or `connect`. */
 export const multiPaxos = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<MachineSchema<Q, A>, MultiPaxosState> =>

@@ -1,13 +1,16 @@
-// A node that lost its disk has forgotten what it promised and voted for. It counts again once it has led phase 1 with the promises of
-// all others, not of a majority. Ballots that its earlier answers may have served end with that, and whatever was chosen with its votes
-// some of the others have voted for, too. It takes these votes as its own before anybody hears from it.
+// Lets a node that lost its disk rejoin, although it has forgotten its promises and votes.
+//
+// It counts again only after it has led phase 1 with promises from all other nodes, not just a
+// majority. That ends every ballot that its forgotten replies may have supported. Any value chosen
+// with its forgotten votes also has a vote from another node, and it adopts those votes as its own
+// before it sends anything.
 import { becomeLeader, entriesToRepropose, startPhase1 } from "./leader.ts";
 import { isMajority, type MultiPaxosNode } from "./schema.ts";
 
 const otherNodes = ({ config, self }: MultiPaxosNode): readonly string[] =>
   config.nodes.filter((id) => id !== self);
 
-/** Phase 1 deposes the leader, so that it begins only when all others are there. */
+/** Checks that all other nodes are reachable first, because phase 1 deposes the leader. */
 export const requestRejoin = (node: MultiPaxosNode): void => {
   const { state, config } = node;
   state.role = "follower";
@@ -24,7 +27,7 @@ export const onWelcome = (node: MultiPaxosNode, from: string): void => {
   if (joining.length === otherNodes(node).length) startPhase1(node);
 };
 
-/** A majority is enough for a node that remembers. */
+/** A rejoining node needs promises from all others. Any other node needs a majority. */
 export const hasEnoughPromises = (node: MultiPaxosNode): boolean => {
   const { joining, promises } = node.state;
   const count = Object.keys(promises).length;
@@ -34,7 +37,7 @@ export const hasEnoughPromises = (node: MultiPaxosNode): boolean => {
 export const completePhase1 = (node: MultiPaxosNode): void => {
   const { state } = node;
   if (state.joining !== null) {
-    // Should the log end amid these after a crash, the node joins once more.
+    // If a crash truncates the log among these records, the node simply rejoins again.
     for (const { slot, entry } of entriesToRepropose(state))
       node.append({ type: "Accepted", ballot: state.promised, slot, entry });
     node.append({ type: "Joined" });

@@ -1,4 +1,4 @@
-// Every node executes what is chosen, slot by slot, and answers its own clients.
+// The replica role, which every node has: executes chosen slots in order, and takes snapshots.
 
 import { dictionary } from "../../kit/fields.ts";
 import { answerIfKnown, type LogNode, logForwarder } from "../../kit/log/forwarding.ts";
@@ -8,10 +8,16 @@ import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Ballot, isSame } from "../ballot.ts";
 import type { MultiPaxosNode, MultiPaxosState } from "./schema.ts";
 
-/** Slots between two records of what is chosen. After a restart of all nodes, the new leader proposes the later ones again. */
+/**
+ * The most slots between two Learned records. If all nodes restart, the new leader proposes the
+ * slots after the last such record again.
+ */
 const MAX_UNRECORDED_SLOTS = 256;
 
-/** Its leader says that all slots up to `upTo` are chosen. What this node has accepted in the same ballot is what was chosen. */
+/**
+ * Executes the slots up to `upTo`, which the leader of `ballot` reports as chosen. Only a vote in
+ * that same ballot is known to hold the chosen entry.
+ */
 export const executeChosen = (
   node: MultiPaxosNode,
   machine: AnyStateMachine,
@@ -26,11 +32,11 @@ export const executeChosen = (
     const { request, command } = vote.entry;
     if (request === undefined || command === undefined) continue;
     applyOnce(state, machine, request, command);
-    // Looking up a name costs as much as executing, and mostly only the leader knows any.
+    // Building the key costs as much as executing, and followers rarely have a request waiting.
     if (state.role !== "leader" && !state.asksAgain) continue;
-    const name = requestKey(request);
-    delete state.proposed[name];
-    answerIfKnown(node, name);
+    const key = requestKey(request);
+    delete state.proposed[key];
+    answerIfKnown(node, key);
   }
   if (
     state.executed - (state.learned ?? 0) >=
@@ -41,7 +47,10 @@ export const executeChosen = (
   while (state.base < state.executed - config.keep) delete state.votes[++state.base];
 };
 
-/** Executes only when the log is replayed. A log may begin amid the votes, if a snapshot follows. */
+/**
+ * Applies a Learned record, which executes slots only during log replay. Early votes may be missing
+ * from a truncated log, in which case a snapshot follows.
+ */
 export const applyLearned = (
   state: MultiPaxosState,
   machine: AnyStateMachine,
@@ -54,14 +63,14 @@ export const applyLearned = (
   }
 };
 
-/** What the state machine is now stands for all slots that it has executed. */
+/** Returns the state that replaces all executed slots. */
 export const createSnapshot = ({ executed, machine, answered }: MultiPaxosState) => ({
   executed,
   machine,
   answered,
 });
 
-/** One that was read from the log, or came from another node. */
+/** A snapshot that was read from the log or received from another node. */
 interface Snapshot {
   readonly executed: number;
   readonly machine?: unknown;
@@ -82,8 +91,8 @@ export const installSnapshot = (
 };
 
 const dropVotesUpTo = (state: MultiPaxosState, slot: number): void => {
-  for (const one of Object.keys(state.votes))
-    if (Number(one) <= slot) delete state.votes[Number(one)];
+  for (const key of Object.keys(state.votes))
+    if (Number(key) <= slot) delete state.votes[Number(key)];
   state.base = slot;
 };
 

@@ -1,4 +1,4 @@
-// What the nodes of Multi-Paxos say and know, for a given state machine.
+// The settings, messages, log records and state of a Multi-Paxos node.
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { Node, RequestId } from "../../kit/protocol.ts";
@@ -8,7 +8,7 @@ import { type Ballot, ballot } from "../ballot.ts";
 
 const slot = natural;
 
-/** What stands in a slot. A no-op has neither. */
+/** The content of a slot. A no-op has neither field. */
 export interface Entry {
   readonly request?: RequestId | undefined;
   readonly command?: Tagged | undefined;
@@ -23,24 +23,27 @@ export const createMultiPaxosSchema = ({ commands, results }: AnyStateMachine) =
   const request = z.object({ session: z.string(), seq: natural });
   const command = unionOf(commands);
   const entry = z.object({ request: request.optional(), command: command.optional() });
-  /** The state machine after the first `executed` slots, with the requests that it has answered. */
+  /** The state machine after the first `executed` slots, and the results kept for retries. */
   const snapshot = z.object({ executed: slot, machine: z.unknown(), answered: z.unknown() });
   return schema({
     config: {
       election: interval(150, 300).describe(
-        "milliseconds without a leader after which a node tries to lead",
+        "milliseconds without a leader before a node starts an election",
       ),
-      heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
+      heartbeat: interval(40, 40).describe("milliseconds between the leader's heartbeats"),
       askAgain: interval(500, 1_000).describe(
-        "milliseconds after which a client's request is passed on again",
+        "milliseconds before a client's request is forwarded to the leader again",
       ),
-      batch: natural.min(1).default(100).describe("slots that are proposed again at a time"),
+      batch: natural
+        .min(1)
+        .default(100)
+        .describe("maximum number of slots that are resent at once"),
       keep: natural
         .default(10_000)
         .describe("executed slots kept for nodes that lag; beyond that they get a snapshot"),
     },
     messages: {
-      /** Hears no leader. Whoever does not either says so, too. */
+      /** Pre-vote: the sender has no leader. A node that has none either replies MissingToo. */
       Missing: {},
       MissingToo: {},
       /** Phase 1, for all slots after those that the candidate has executed. */
@@ -49,27 +52,27 @@ export const createMultiPaxosSchema = ({ commands, results }: AnyStateMachine) =
       /** Phase 2, for one slot. */
       Accept: { ballot, slot, entry },
       Accepted: { ballot, slot },
-      /** The same for several slots, from this one on. */
+      /** Phase 2, for consecutive slots starting at `slot`. */
       AcceptAll: { ballot, slot, entries: z.array(entry) },
       AcceptedAll: { ballot, slot, count: natural },
-      /** A later ballot was promised. */
+      /** The acceptor has promised a higher ballot. */
       Conflict: { promised: ballot },
-      /** All slots up to this one are chosen. Says also that the leader is alive. */
+      /** All slots up to this one are chosen. It also serves as the leader's heartbeat. */
       Chosen: { ballot, upTo: slot },
-      /** The leader has not sent all that is chosen, or it was lost. */
+      /** The sender lacks some chosen entries. */
       Behind: { executed: slot },
       CatchUp: { snapshot },
-      /** From a node that lost its disk, see joining.ts. */
+      /** Sent by a node that lost its disk; see rejoin.ts. */
       Rejoin: { executed: slot },
       Welcome: {},
-      /** A client's request, from the node that it asked to the leader. */
+      /** Forwards a client's request to the leader. */
       Ask: { request, command },
     },
     records: {
       Promised: { ballot },
       Accepted: { ballot, slot, entry },
       Executed: { snapshot },
-      /** The votes up to this slot are what was chosen. */
+      /** This node's votes up to this slot are the chosen entries. */
       Learned: { upTo: slot },
       Joining: {},
       Joined: {},
@@ -81,51 +84,53 @@ export const createMultiPaxosSchema = ({ commands, results }: AnyStateMachine) =
 };
 
 export interface MultiPaxosState {
-  // On disk.
+  // Durable.
   promised: Ballot;
   /** The latest vote in each slot after `base`. */
   votes: Record<number, Vote>;
   base: number;
-  /** For a node that lost its disk and does not count yet, the others that are there. */
+  /** Null unless the node is rejoining after a disk loss. Then it lists who has welcomed it. */
   joining: string[] | null;
 
-  // Lost in a crash, but for the last snapshot and what was learned since.
+  // Rebuilt after a crash, from the last snapshot and the Learned records since.
   executed: number;
-  /** `executed`, as far as the log has it. */
+  /** The value of `executed` in the last Learned record. */
   learned?: number;
   machine: unknown;
+  /** Results by session and sequence number, so that a retried request runs only once. */
   answered: Record<string, Record<number, Tagged>>;
 
-  // Lost in a crash.
+  // Volatile.
   role: "follower" | "candidate" | "leader";
   leader: string | null;
-  /** The greatest round that was heard of. */
+  /** The highest round seen in a Conflict. */
   round: number;
-  /** Requests of this node's own clients that are not answered, by name. */
+  /** Unanswered requests of this node's own clients, by request key. */
   waiting: Record<string, { readonly request: RequestId; readonly command: Tagged }>;
-  /** The timer for them is set. It always is while there are any. */
+  /** Whether the retry timer is set, which it always is while requests are waiting. */
   asksAgain?: boolean;
 
-  /** The nodes that hear no leader, as far as they have told this one. */
+  /** The nodes that have granted a pre-vote. */
   missing: string[];
-  /** A candidate's: the votes that each node has reported. */
+  /** For a candidate: the votes that each node reported with its promise. */
   promises: Record<string, readonly (Vote & { readonly slot: number })[]>;
 
-  // A leader's.
+  // Volatile, and used only by the leader.
+  /** The next free slot. */
   next: number;
   /** All slots up to this one are chosen. */
   chosen: number;
-  /** The slots after it, with the nodes that have accepted. */
+  /** The slots after `chosen`, with the nodes that have accepted each. */
   proposals: Record<number, { readonly entry: Entry; readonly accepted: string[] }>;
-  /** Requests that get their slots once all that has arrived is read. */
+  /** The pending batch: requests that get their slots once all pending input has been read. */
   gathered?: Entry[];
-  /** Names of the requests that it has gathered or proposed, until they are executed. */
+  /** The keys of requests that are batched or proposed, and not yet executed. */
   proposed: Record<string, true>;
-  /** `next` at the last heartbeat: slots before it have had their time. */
+  /** The value of `next` at the last heartbeat. Unchosen slots before it are overdue. */
   late: number;
-  /** Heartbeats in a row at which slots were late, with none chosen in between. */
+  /** The number of consecutive heartbeats with overdue slots and no progress. */
   stuck: number;
-  /** Where each node stood that was sent what it lacks, and the heartbeats until it is sent the same again. */
+  /** For each node sent a catch-up: its position then, and the heartbeats until a resend. */
   helped: Record<string, { readonly executed: number; beats: number }>;
 }
 

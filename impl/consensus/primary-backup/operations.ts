@@ -1,4 +1,5 @@
-// What clients ask for. The primary does nothing, not even a read, before its backup has.
+// The path of a client request: from any node to the primary, on to the backup, and back. The
+// primary executes nothing, not even a read, before its backup has.
 
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { isForgotten, requestKey } from "../../kit/log/sessions.ts";
@@ -6,10 +7,10 @@ import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { getViewServerState, type ServerNode, type ServerState } from "./schema.ts";
 
-/** For what is safe to tell before this node's own log is on disk. */
+/** Sends without waiting for this node's log. */
 const early = { early: true } as const;
 
-/** Operations that are forwarded again at a time. */
+/** The most operations that are resent to the backup at once. */
 const MAX_RESENT_OPERATIONS = 1_000;
 
 // Any node.
@@ -19,30 +20,30 @@ export const submitRequest = (node: ServerNode, command: Tagged, request: Reques
   sendToPrimary(node, { request, command });
 };
 
-const sendToPrimary = (node: ServerNode, asked: PendingRequest): void => {
+const sendToPrimary = (node: ServerNode, pending: PendingRequest): void => {
   const { view, isAcknowledged } = getViewServerState(node.state);
   if (isAcknowledged && view.primary !== null)
-    node.send(view.primary, { type: "Ask", ...asked }, early);
+    node.send(view.primary, { type: "Ask", ...pending }, early);
 };
 
-/** The message, or the primary, may be lost. */
+/** Resends all waiting requests, since a message or the primary may have been lost. */
 export const resendRequests = (node: ServerNode): void => {
-  for (const [name, asked] of Object.entries(node.state.waiting)) {
-    if (isForgotten(node.state, asked.request)) delete node.state.waiting[name];
-    else sendToPrimary(node, asked);
+  for (const [key, pending] of Object.entries(node.state.waiting)) {
+    if (isForgotten(node.state, pending.request)) delete node.state.waiting[key];
+    else sendToPrimary(node, pending);
   }
 };
 
 export const deliverResult = (node: ServerNode, request: RequestId, result: Tagged): void => {
-  const name = requestKey(request);
-  if (!(name in node.state.waiting)) return;
-  delete node.state.waiting[name];
+  const key = requestKey(request);
+  if (!(key in node.state.waiting)) return;
+  delete node.state.waiting[key];
   node.reply(request, result as never);
 };
 
 // The primary.
 
-/** Whether it takes requests. If there is a later view, it cannot answer them: its backup refuses. */
+/** If a later view exists unknown to this node, its backup refuses, so it still cannot reply. */
 export const isServingPrimary = (state: ServerState): boolean => {
   const { view, isAcknowledged } = getViewServerState(state);
   return (
@@ -53,6 +54,7 @@ export const isServingPrimary = (state: ServerState): boolean => {
   );
 };
 
+/** Numbers a request and forwards it to the backup. `via` is the node that the client called. */
 export const acceptRequest = (
   node: ServerNode,
   { request, command }: PendingRequest,
@@ -60,14 +62,14 @@ export const acceptRequest = (
 ): void => {
   const { state } = node;
   if (!isServingPrimary(state)) return;
-  const name = requestKey(request);
-  const before = state.answered[request.session]?.[request.seq];
-  if (before !== undefined) return sendResult(node, via, request, before);
+  const key = requestKey(request);
+  const previousResult = state.answered[request.session]?.[request.seq];
+  if (previousResult !== undefined) return sendResult(node, via, request, previousResult);
   if (isForgotten(state, request)) return;
-  const at = state.numbers[name] ?? state.next++;
+  const at = state.numbers[key] ?? state.next++;
   const isNew = state.forwarded[at] === undefined;
   state.forwarded[at] = { request, command, via };
-  state.numbers[name] = at;
+  state.numbers[key] = at;
   if (state.view.backup === null) executeUpTo(node, at);
   else if (isNew) forwardToBackup(node, at);
 };
@@ -84,7 +86,7 @@ export const resendToBackup = (node: ServerNode): void => {
     forwardToBackup(node, Number(at));
 };
 
-/** The backup has done everything up to here. */
+/** Executes and answers the operations up to `upTo`, which the backup has executed. */
 export const executeUpTo = (node: ServerNode, upTo: number): void => {
   const { state } = node;
   while (state.done < upTo && state.forwarded[state.done + 1] !== undefined) {
@@ -98,7 +100,7 @@ export const executeUpTo = (node: ServerNode, upTo: number): void => {
   }
 };
 
-/** Waits for this node's log: a primary that starts again must have all that it has answered. */
+/** The reply waits for the log, because a restarted primary must have all that it answered. */
 const sendResult = (node: ServerNode, via: string, request: RequestId, result: Tagged): void => {
   if (via === node.self) deliverResult(node, request, result);
   else node.send(via, { type: "Answer", request, result });

@@ -1,15 +1,19 @@
 /**
- * Primary-backup replication: a primary answers the clients, a backup does all that the primary does, and a view server assigns the
- * roles. If the primary fails, its backup takes over, and a spare becomes the new backup. A former primary serves nobody: its backup is
- * in a later view, and refuses.
+ * Primary-backup replication. A primary serves the clients, a backup executes everything that the
+ * primary does, and a view server assigns the roles. If the primary fails, its backup takes over
+ * and a spare becomes the new backup. A deposed primary cannot serve, because its backup is in a
+ * later view and refuses its operations.
  *
- * The view server is a state machine on Raft, of which every node has a member. So it survives the loss of any minority.
+ * The view server (view-server.ts) is a state machine on a Raft group with a member on every node,
+ * so it survives the loss of any minority. view-change.ts moves a server into a new view,
+ * operations.ts handles requests within a view, and schema.ts declares messages and state.
  *
- * Source:     Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", in Mullender (ed.), "Distributed Systems", 2nd
- *             edition, 1993.
- * Spec:       specs/consensus/primary-backup.ts. There the view server waits until a view is acknowledged. Here it remembers who had the
- *             state before, so that it can replace a new backup that fails at once; and the primary waits for the acknowledgement.
- * Simplified: The nodes are fixed. Reads are operations like all others.
+ * Source:     Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", in Mullender
+ *             (ed.), "Distributed Systems", 2nd edition, 1993.
+ * Spec:       specs/consensus/primary-backup.ts. The spec's view server waits until a view is
+ *             acknowledged. This one remembers who had the state before, so it can replace a new
+ *             backup that fails at once, and the primary waits for the acknowledgement instead.
+ * Simplified: The nodes are fixed. Reads are treated like all other operations.
  */
 import { dictionary } from "../../kit/fields.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
@@ -44,19 +48,19 @@ const createInitialState = (
   config: never,
   self: string,
 ): ServerState => ({
-  ...{
-    self,
-    views: viewGroup.initial(config, self),
-    view: { number: 0, primary: null, backup: null },
-  },
-  ...{
-    done: 0,
-    machine: machine.initial(),
-    answered: dictionary(),
-    waiting: dictionary(),
-    known: 0,
-  },
-  ...{ isRestarted: false, isReady: false, forwarded: {}, numbers: dictionary(), next: 1 },
+  self,
+  views: viewGroup.initial(config, self),
+  view: { number: 0, primary: null, backup: null },
+  done: 0,
+  machine: machine.initial(),
+  answered: dictionary(),
+  waiting: dictionary(),
+  known: 0,
+  isRestarted: false,
+  isReady: false,
+  forwarded: {},
+  numbers: dictionary(),
+  next: 1,
 });
 
 const createSnapshot = ({ done, machine, answered }: ServerState) => ({ done, machine, answered });
@@ -114,7 +118,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           observeView(node);
         },
 
-        // A new view. The backup has to be in it before the primary serves.
+        // View change. The backup must have the state before the primary serves.
         NewView: (node, { number }, from) => {
           const { view } = node.state;
           if (number === view.number) node.send(from, { type: "HasState", number });
@@ -126,7 +130,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           if (number === view.number && !isReady && !isRestarted)
             node.send(from, { type: "State", view, snapshot: createSnapshot(state) });
         },
-        State: (node, given, from) => installState(node, given, from),
+        State: (node, transfer, from) => installState(node, transfer, from),
         HasState: (node, { number }) => {
           const { state } = node;
           if (number !== state.view.number || state.isReady || state.isRestarted) return;
@@ -135,7 +139,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
         },
 
         // Operations.
-        Ask: (node, asked, from) => acceptRequest(node, asked, from),
+        Ask: (node, request, from) => acceptRequest(node, request, from),
         Forward: (node, { number, at, request, command }, from) => {
           const { state } = node;
           if (number !== state.view.number) return;
@@ -173,7 +177,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
     },
   );
 
-/** A primary and its backup that carry this state machine. */
+/** Replicates a state machine on a primary and a backup. Pass it to `start` or `connect`. */
 export const primaryBackup = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<MachineSchema<Q, A>, ServerState> =>

@@ -1,4 +1,4 @@
-// What the servers of primary-backup replication say and know, for a given state machine.
+// The settings, messages, log records and state of a primary-backup server.
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
@@ -6,46 +6,48 @@ import type { Node } from "../../kit/protocol.ts";
 import { type FieldTypes, schema, type Tagged, unionOf } from "../../kit/schema.ts";
 import { type AnyStateMachine, resultSchema } from "../../kit/state-machine.ts";
 import type { RaftState } from "../raft/raft.ts";
-import { wordsOf as groupWords, raft } from "../raft/raft.ts";
+import { raft } from "../raft/raft.ts";
+import { createRaftSchema } from "../raft/schema.ts";
 import { type View, type ViewServerState, view, viewServer } from "./view-server.ts";
 
-/** Every node has a member of the group that keeps the views. */
+/** The Raft group that replicates the view server. Every node is a member. */
 export const viewGroup = raft(viewServer);
 
+/** Wraps a message, record or timer of the embedded Raft group. `of` is the group's number. */
 const groupEnvelope = <F extends FieldTypes>(fields: F) => ({ of: natural, ...fields });
 
 export const createPrimaryBackupSchema = ({ commands, results }: AnyStateMachine) => {
   const request = z.object({ session: z.string(), seq: natural });
   const command = unionOf(commands);
-  /** The state machine after so many operations, with the requests that it has answered. */
+  /** The state machine after `done` operations, and the results kept for retries. */
   const snapshot = z.object({ done: natural, machine: z.unknown(), answered: z.unknown() });
   const group = viewGroup.schema;
   return schema({
     config: {
-      ...groupWords(viewServer).config,
+      ...createRaftSchema(viewServer).config,
       election: interval(150, 300).describe(
-        "milliseconds without a sign of life after which a node counts as down",
+        "milliseconds without a heartbeat after which a node counts as down",
       ),
-      heartbeat: interval(40, 40).describe("milliseconds between such signs"),
+      heartbeat: interval(40, 40).describe("milliseconds between heartbeats"),
       watch: interval(100, 100).describe(
-        "milliseconds after which a server looks whether something was lost, or somebody is down",
+        "milliseconds between checks for lost messages and failed nodes",
       ),
     },
     messages: {
       views: groupEnvelope({ message: unionOf(group.messages) }),
 
-      // A new view: the primary to its backup, and back.
+      // View change, between the primary and its backup. `number` is the view's number.
       NewView: { number: natural },
       NeedsState: { number: natural },
       State: { view, snapshot },
       HasState: { number: natural },
 
-      /** The primary is about to do this, as its operation number `at`. */
+      /** Asks the backup to execute the operation with number `at`. */
       Forward: { number: natural, at: natural, request, command },
-      /** The backup has done everything up to here. */
+      /** The backup has executed all operations up to `at`. */
       Accepted: { number: natural, at: natural },
 
-      /** A client's request, from the node that it asked to the primary, and the answer back. */
+      /** Forwards a client's request to the primary. Answer carries the result back. */
       Ask: { request, command },
       Answer: { request, result: resultSchema(results) },
     },
@@ -63,36 +65,39 @@ export const createPrimaryBackupSchema = ({ commands, results }: AnyStateMachine
 
 export interface ServerState {
   readonly self: string;
-  /** This node's member of the group that keeps the views. */
+  /** The state of this node's member of `viewGroup`. */
   views: RaftState;
 
-  // On disk.
+  // Durable.
   /** The view that this server is in. There may be a later one. */
   view: View;
-  /** So many operations are done. */
+  /** The number of operations executed. */
   done: number;
   machine: unknown;
+  /** Results by session and sequence number, so that a retried request runs only once. */
   answered: Record<string, Record<number, Tagged>>;
 
-  // Lost in a crash.
-  /** Requests of this node's own clients that are not answered, by name. */
+  // Volatile.
+  /** Unanswered requests of this node's own clients, by request key. */
   waiting: Record<string, PendingRequest>;
-  /** The last view that was acknowledged, as far as this node knows. */
+  /** The number of the last acknowledged view that this node has seen. */
   known: number;
 
-  // A primary's.
-  /** It has forgotten what it has forwarded in this view. */
+  // Volatile, and used only by the primary.
+  /** Whether a restart has lost track of the operations forwarded in this view. */
   isRestarted: boolean;
-  /** The backup has its state. */
+  /** Whether the backup has received the primary's state. */
   isReady: boolean;
-  /** What it has forwarded and not done, by number, with the node that the client asked; and the numbers by request. */
+  /** Forwarded but unexecuted operations by number. `via` is the node that the client called. */
   forwarded: Record<number, PendingRequest & { readonly via: string }>;
+  /** The numbers of those operations, by request key. */
   numbers: Record<string, number>;
+  /** The number of the next operation. */
   next: number;
 }
 
 export type ServerNode = Node<ReturnType<typeof createPrimaryBackupSchema>, ServerState>;
 
-/** What this node knows of the view server. It may be out of date. */
+/** Returns this node's replica of the view server, which may be out of date. */
 export const getViewServerState = ({ views }: ServerState): ViewServerState =>
   views.machine as ViewServerState;

@@ -1,4 +1,4 @@
-// How a server comes into a view, and what it does for the next.
+// View changes: detecting failures, entering a new view, and transferring state to the backup.
 import { dictionary } from "../../kit/fields.ts";
 import { type AnyNode, GroupNode, ownSession } from "../../kit/groups.ts";
 import type { Tagged } from "../../kit/schema.ts";
@@ -6,18 +6,18 @@ import { resendRequests, resendToBackup } from "./operations.ts";
 import { getViewServerState, type ServerNode, type ServerState, viewGroup } from "./schema.ts";
 import { nextView, type View } from "./view-server.ts";
 
-/** The node as its member of the view group sees it. */
+/** Wraps the node for the handlers of the embedded Raft group. */
 export const asViewGroupNode = (node: ServerNode): never =>
   new GroupNode(node as unknown as AnyNode, node.state.views, "views", 0) as never;
 
-/** As long as nothing has changed, it is the same request: the view server does it once. */
+/** The request id changes only with the commit index, so repeated calls run only once. */
 const submitToViewServer = (node: ServerNode, command: Tagged): void => {
   const request = { session: ownSession(node.self), seq: node.state.views.commitIndex };
   const { serve } = viewGroup;
   if (typeof serve === "function") serve(asViewGroupNode(node), command as never, request);
 };
 
-/** What was forwarded in an earlier view is not done. Whoever waits for it asks again. */
+/** Drops the operations that were forwarded in an earlier view. Their senders will retry. */
 export const resetForView = (state: ServerState): void => {
   const { view, self, done } = state;
   state.isRestarted = false;
@@ -27,7 +27,7 @@ export const resetForView = (state: ServerState): void => {
   state.next = done + 1;
 };
 
-/** The view group may have gone on. A backup waits for its primary, who gives it the view with the state. */
+/** Enters the view server's latest view. A backup waits to get it with the primary's state. */
 export const observeView = (node: ServerNode): void => {
   const { state, self } = node;
   const { view, isAcknowledged } = getViewServerState(state);
@@ -41,7 +41,7 @@ export const observeView = (node: ServerNode): void => {
   resendRequests(node);
 };
 
-/** Does what the primary of a new view still has to do. */
+/** Takes the primary's next step: renew the view, transfer state, acknowledge, or resend. */
 export const advancePrimary = (node: ServerNode): void => {
   const { state, self } = node;
   const { view, isAcknowledged } = getViewServerState(state);
@@ -53,7 +53,7 @@ export const advancePrimary = (node: ServerNode): void => {
   else resendToBackup(node);
 };
 
-/** The leader of the view group hears from all nodes. It tells the view server who is up, if that calls for another view. */
+/** The Raft leader hears from all nodes, so it reports who is up when a new view is needed. */
 export const detectFailures = (node: ServerNode): void => {
   const { state, config, self } = node;
   const { role, peers } = state.views;
@@ -75,7 +75,7 @@ interface StateTransfer {
   };
 }
 
-/** Once in each view, or a late message would undo what was done since. */
+/** Installs the state only once per view, or a late duplicate would undo later operations. */
 export const installState = (
   node: ServerNode,
   { view, snapshot }: StateTransfer,

@@ -1,4 +1,4 @@
-// The view server: it says who is the primary, and who its backup. It is a state machine, which Raft replicates.
+// The view server, which names the primary and its backup. It is a state machine run by Raft.
 import { z } from "zod";
 import { natural, node } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
@@ -17,23 +17,23 @@ export const view: z.ZodType<View> = z.object({
 
 export interface ViewServerState {
   view: View;
-  /** The primary has given its state to the backup, and serves from here on. */
+  /** Whether the primary has transferred its state to the backup, and so may serve. */
   isAcknowledged: boolean;
-  /** Who has the state: the primary and the backup of the last view that was acknowledged. */
+  /** The servers that have the state: the primary and backup of the last acknowledged view. */
   holders: string[];
 }
 
-/** The view that these servers need, if it is another one. A server that does not have the state never becomes the primary. */
+/** Returns a new view if the live servers need one. Only a holder of the state can be primary. */
 export const nextView = (
   { view, holders }: ViewServerState,
   up: readonly string[],
 ): View | null => {
-  // As long as nobody has served, there is no state to have.
-  const able = (holders.length === 0 ? up : holders).filter((one) => up.includes(one));
-  const primary = [view.primary, ...able].find((one) => one !== null && able.includes(one));
+  // Before the first acknowledged view there is no state, so any server is eligible.
+  const eligible = (holders.length === 0 ? up : holders).filter((id) => up.includes(id));
+  const primary = [view.primary, ...eligible].find((id) => id !== null && eligible.includes(id));
   if (primary === undefined || primary === null) return null;
-  const others = [view.backup, ...able, ...up].filter(
-    (one) => one !== null && one !== primary && up.includes(one),
+  const others = [view.backup, ...eligible, ...up].filter(
+    (id) => id !== null && id !== primary && up.includes(id),
   );
   const backup = others[0] ?? null;
   return primary === view.primary && backup === view.backup
@@ -46,9 +46,9 @@ const viewResult = ({ view }: ViewServerState) => ({ type: "view", view: { ...vi
 export const viewServer = replicated({
   name: "views",
   commands: {
-    /** These servers are up, as far as the leader of Raft knows. */
+    /** Reports which servers the Raft leader believes to be up. */
     change: { number: natural, up: z.array(node) },
-    /** The primary has started again, and does not know what it has forwarded: its view begins anew, under another number. */
+    /** Gives the view a new number, because its primary restarted and forgot what it forwarded. */
     renew: { number: natural },
     acknowledge: { number: natural },
   },
@@ -78,7 +78,7 @@ export const viewServer = replicated({
       if (number === views.view.number && !views.isAcknowledged)
         Object.assign(views, {
           isAcknowledged: true,
-          holders: [primary, backup].filter((one) => one !== null),
+          holders: [primary, backup].filter((id) => id !== null),
         });
       return viewResult(views);
     },

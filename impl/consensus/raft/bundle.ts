@@ -1,29 +1,30 @@
-// Requests that arrive together share one entry, as JSON. A text is sent, written and kept in one piece, while objects would be walked
-// at each of these steps, and by the garbage collector.
+// Batched entries, called bundles. Requests that arrive together share one log entry, encoded as a
+// JSON string. A string is sent, written and retained as a whole, whereas objects would be
+// traversed at each of these steps, and by the garbage collector.
 import { z } from "zod";
 import { natural } from "../../kit/fields.ts";
 import type { Entry, RequestEntry } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { deepCopy, estimateSize, isJson } from "../../kit/values.ts";
 
-/** Requests of one session that follow one another. */
+/** Consecutive requests of one session. */
 type SessionRun = readonly [session: string, requests: (readonly [seq: number, command: Tagged])[]];
 
-/** Of the commands in a bundle, roughly. Escapes can make its text six times as long. */
+/** A rough limit on a bundle's commands. Escapes can make the JSON six times as long. */
 const MAX_BUNDLE_CHARACTERS = 2 ** 16;
 
-/** Entries that say the same, each with `most` requests at most. All are of one term. */
-export const packIntoBundles = (entries: readonly RequestEntry[], most: number): Entry[] => {
+/** Packs requests of one term into entries that hold at most `maxRequests` each. */
+export const packIntoBundles = (entries: readonly RequestEntry[], maxRequests: number): Entry[] => {
   const groups: RequestEntry[][] = [];
-  let room = 0;
+  let remaining = 0;
   for (const entry of entries) {
     const size = estimateSize(entry.command);
-    if (size > room || groups[groups.length - 1].length >= most) {
+    if (size > remaining || groups[groups.length - 1].length >= maxRequests) {
       groups.push([]);
-      room = MAX_BUNDLE_CHARACTERS;
+      remaining = MAX_BUNDLE_CHARACTERS;
     }
     groups[groups.length - 1].push(entry);
-    room -= size;
+    remaining -= size;
   }
   return groups.map((group) => (group.length === 1 ? group[0] : createBundle(group)));
 };
@@ -43,32 +44,35 @@ const createBundle = (entries: readonly RequestEntry[]): Entry => {
 export const hasBundles = (entries: readonly Entry[]): boolean =>
   entries.some(({ bundle }) => bundle !== undefined);
 
-/** A release that knows no bundles would skip them, so they stand in a record that it cannot read. */
+/** Bundles get their own record type, so that an older release fails instead of skipping them. */
 export const createEntriesRecord = (prevLogIndex: number, entries: Entry[]) =>
   ({ type: hasBundles(entries) ? "Bundles" : "Entries", prevLogIndex, entries }) as const;
 
 interface CachedBundle {
   readonly bundle: string;
   requests: SessionRun[];
-  /** False while the commands are those of the waiting requests, which nobody may edit. */
+  /** False while the commands are shared with pending requests, and so must not be modified. */
   isOwn: boolean;
 }
 
-/** A leader writes a bundle, or a follower checks it, and applies it a message later. The last few are kept, to save parsing them. */
+/** Saves parsing: a node applies a bundle soon after it has created or validated it. */
 const cache: CachedBundle[] = [];
 const MAX_CACHED_BUNDLES = 16;
 
-const addToCache = (one: CachedBundle): void => {
-  if (cache.push(one) > MAX_CACHED_BUNDLES) cache.shift();
+const addToCache = (cached: CachedBundle): void => {
+  if (cache.push(cached) > MAX_CACHED_BUNDLES) cache.shift();
 };
 
-/** A copy is faster than parsing. But the leader must apply exactly what the others read in the text. */
-const ensureOwned = (one: CachedBundle): SessionRun[] => {
-  if (one.isOwn) return one.requests;
-  const isSame = one.requests.every((run) => run[1].every((request) => isJson(request[1])));
-  one.requests = isSame ? one.requests.map(copyRun) : JSON.parse(one.bundle);
-  one.isOwn = true;
-  return one.requests;
+/**
+ * Returns requests that are safe to modify. Copying is faster than parsing, but is used only for
+ * pure JSON, because the leader must apply exactly what the followers parse.
+ */
+const ensureOwned = (cached: CachedBundle): SessionRun[] => {
+  if (cached.isOwn) return cached.requests;
+  const isPureJson = cached.requests.every((run) => run[1].every((request) => isJson(request[1])));
+  cached.requests = isPureJson ? cached.requests.map(copyRun) : JSON.parse(cached.bundle);
+  cached.isOwn = true;
+  return cached.requests;
 };
 
 const copyRun = ([session, requests]: SessionRun): SessionRun => [
@@ -76,21 +80,21 @@ const copyRun = ([session, requests]: SessionRun): SessionRun => [
   requests.map((request) => [request[0], deepCopy(request[1])]),
 ];
 
-/** The caller may keep and edit them. */
+/** Returns the requests of a bundle. The caller may keep and modify them. */
 export const unpackBundle = (bundle: string): SessionRun[] => {
-  const at = cache.findIndex((one) => one.bundle === bundle);
+  const at = cache.findIndex((cached) => cached.bundle === bundle);
   return at < 0 ? JSON.parse(bundle) : ensureOwned(cache.splice(at, 1)[0]);
 };
 
-/** Reads it now, while there is nothing else to do. */
+/** Prepares a bundle for `unpackBundle` ahead of time, while the node is idle. */
 export const prefetchBundle = (bundle: string | undefined): void => {
   if (bundle === undefined) return;
-  const one = cache.find((other) => other.bundle === bundle);
-  if (one === undefined) addToCache({ bundle, requests: JSON.parse(bundle), isOwn: true });
-  else ensureOwned(one);
+  const cached = cache.find((other) => other.bundle === bundle);
+  if (cached === undefined) addToCache({ bundle, requests: JSON.parse(bundle), isOwn: true });
+  else ensureOwned(cached);
 };
 
-/** A field that holds a bundle of such commands. */
+/** Returns the schema of a bundle of such commands. Validation also fills the cache. */
 export const bundleField = (command: z.ZodType<Tagged>): z.ZodString => {
   let list: z.ZodType | undefined;
   return z.string().refine((bundle) => {

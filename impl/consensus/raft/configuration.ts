@@ -1,10 +1,11 @@
-// Who belongs to the cluster. An entry of the log may say so anew, and a node goes by the latest in its log, committed or not.
+// Cluster configurations, which list the members. A log entry can hold a new configuration, and a
+// node uses the latest one in its log, whether or not it is committed.
 import type { Configuration, Member } from "../../kit/log/log.ts";
 import type { NodeId } from "../../runtime/core.ts";
 
 export type { Configuration, Member };
 
-/** At least one: the last that is committed, and those after it. */
+/** The last committed configuration, followed by any uncommitted ones. */
 type Configurations = readonly Configuration[];
 
 export const initialConfiguration = (nodes: readonly NodeId[]): Configuration => ({
@@ -18,11 +19,11 @@ export const latestConfiguration = ({
   readonly configurations: Configurations;
 }): Configuration => configurations[configurations.length - 1];
 
-/** The configuration at an index that is committed, or before it. */
+/** Returns the configuration that is in effect at a committed index. */
 export const configurationAt = (configurations: Configurations, index: number): Configuration =>
-  configurations.findLast((one) => one.index <= index) ?? configurations[0];
+  configurations.findLast((configuration) => configuration.index <= index) ?? configurations[0];
 
-/** Also those who leave, or may not have joined yet, as long as that is not committed. */
+/** Includes members whose addition or removal is not committed yet. */
 export const allMembers = ({
   configurations,
 }: {
@@ -42,13 +43,13 @@ export const hasVote = (log: { readonly configurations: Configurations }, id: No
   isVoter(latestConfiguration(log), id);
 
 /**
- * Who is removed may be needed once more, as long as the others do not know of it: only its log has the entry, so only it can be
- * elected (section 4.2.2 of Ongaro's thesis).
+ * A removed node may still run for leader until its removal is committed. It may be the only one
+ * with that entry, and so the only one that can be elected (Ongaro's thesis, section 4.2.2).
  */
 export const canCampaign = (
   { configurations }: { readonly configurations: Configurations },
   id: NodeId,
-): boolean => configurations.some((one) => isVoter(one, id));
+): boolean => configurations.some((configuration) => isVoter(configuration, id));
 
 export const listVoters = ({ members }: Configuration): readonly NodeId[] =>
   members.filter((member) => member.votes).map(({ id }) => id);

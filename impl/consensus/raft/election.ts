@@ -1,4 +1,5 @@
-// Who leads. A node that hears no leader first asks whether it would be elected, and only then begins a new term.
+// Leader election and the transitions between roles. A node that times out runs a pre-vote first,
+// and begins a new term only if it could win.
 import { dictionary } from "../../kit/fields.ts";
 import { lastIndex, termAt } from "../../kit/log/log.ts";
 import type { Tagged } from "../../kit/schema.ts";
@@ -24,7 +25,7 @@ const lastLogEntry = ({ log }: RaftState): LastLogEntry => ({
   lastLogIndex: lastIndex(log),
 });
 
-/** Whoever has all committed entries is at least as up to date as a majority. */
+/** The election restriction, which ensures that a leader has all committed entries. */
 export const isUpToDate = (
   state: RaftState,
   { lastLogTerm, lastLogIndex }: LastLogEntry,
@@ -36,7 +37,7 @@ export const isUpToDate = (
   );
 };
 
-/** No leader was heard for a while. */
+/** Starts a pre-vote after an election timeout. */
 export const becomePreCandidate = (node: RaftNode): void => {
   const { state } = node;
   state.leader = null;
@@ -67,7 +68,7 @@ export const becomeCandidate = (node: RaftNode): void => {
   node.sendAll(listVoters(latestConfiguration(state.log)), message);
 };
 
-/** A vote, or the promise of one, for the role that this node is in. */
+/** Counts a pre-vote or a vote, and moves on to the next role on reaching a majority. */
 export const countVote = (
   node: RaftNode,
   from: string,
@@ -93,6 +94,7 @@ const becomeLeader = (node: RaftNode): void => {
   state.peers = {};
   for (const { id } of allMembers(state.log)) trackFollower(node, id);
   trackFollower(node, node.self);
+  // Committing this empty entry also commits the entries of earlier terms.
   node.append({ type: "Entries", prevLogIndex, entries: [{ term: state.currentTerm }] });
   node.cancel({ type: "election" });
   node.expireIn({ type: "heartbeat" }, config.heartbeat);
@@ -100,7 +102,7 @@ const becomeLeader = (node: RaftNode): void => {
   resendRequests(node);
 };
 
-/** Whether a message is of this node's term, which is never behind one that it hears of. */
+/** Steps down on seeing a higher term. Returns whether `term` is now the current term. */
 export const observeTerm = (node: RaftNode, term: number): boolean => {
   const { state } = node;
   if (term > state.currentTerm) {
@@ -110,7 +112,7 @@ export const observeTerm = (node: RaftNode, term: number): boolean => {
   return term === state.currentTerm;
 };
 
-/** From here on this node leads nobody. */
+/** Drops any leader state, and resends pending requests if there is a new leader. */
 export const becomeFollower = (node: RaftNode, leader: string | null): void => {
   const { state } = node;
   if (state.role === "leader") {
@@ -123,20 +125,21 @@ export const becomeFollower = (node: RaftNode, leader: string | null): void => {
     state.snapshot = null;
   }
   if (leader !== null) completeTransfer(node, leader);
-  const isNews = leader !== null && state.leader !== leader;
+  const isNewLeader = leader !== null && state.leader !== leader;
   state.role = "follower";
   state.leader = leader;
-  if (isNews) resendRequests(node);
+  if (isNewLeader) resendRequests(node);
 };
 
-/** Tells who wanted another leader that there is one. */
+/** Reports the new leader to the client that requested a leadership transfer, if any. */
 const completeTransfer = (node: RaftNode, leader: string): void => {
-  const asked = node.state.transfer?.asked;
-  if (asked) sendResult(node, asked.via, asked.request, { type: "leader", id: leader } as Tagged);
+  const requester = node.state.transfer?.asked;
+  if (requester)
+    sendResult(node, requester.via, requester.request, { type: "leader", id: leader } as Tagged);
   node.state.transfer = null;
 };
 
-/** The leader of this node's term says something. */
+/** Handles any message from the current leader: follows it and resets the election timer. */
 export const onLeaderContact = (node: RaftNode, leader: string): void => {
   becomeFollower(node, leader);
   node.expireIn({ type: "election" }, node.config.election);

@@ -1,4 +1,4 @@
-// What a follower does with the log of its leader.
+// A follower's handlers for AppendEntries and InstallSnapshot.
 
 import { type Entry, indexBeforeConflict, termAt } from "../../kit/log/log.ts";
 import { SOON } from "../../kit/protocol.ts";
@@ -27,7 +27,7 @@ export const onAppendEntries = (
 ): void => {
   const { term, round, prevLogIndex, prevLogTerm, entries, commitIndex } = message;
   const { state } = node;
-  const answer = (success: boolean, matchIndex: number) =>
+  const respond = (success: boolean, matchIndex: number) =>
     node.send(from, {
       type: "AppendEntriesResponse",
       term: state.currentTerm,
@@ -35,25 +35,26 @@ export const onAppendEntries = (
       success,
       matchIndex,
     });
-  if (!observeTerm(node, term)) return answer(false, 0);
+  if (!observeTerm(node, term)) return respond(false, 0);
   onLeaderContact(node, from);
   const { log } = state;
-  // What was dropped is committed, and so the same everywhere.
-  const known = Math.max(0, log.base.index - prevLogIndex);
-  if (known === 0 && termAt(log, prevLogIndex) !== prevLogTerm)
-    return answer(false, indexBeforeConflict(log, prevLogIndex));
-  // A late message may tell less than is known already: only what differs is written, and drops what followed.
-  const fresh = entries.findIndex(
-    (entry, i) => i >= known && termAt(log, prevLogIndex + i + 1) !== entry.term,
+  // Compacted entries are committed, so they match the leader's.
+  const compacted = Math.max(0, log.base.index - prevLogIndex);
+  if (compacted === 0 && termAt(log, prevLogIndex) !== prevLogTerm)
+    return respond(false, indexBeforeConflict(log, prevLogIndex));
+  // Write only from the first differing entry, so that a late message cannot truncate the log.
+  const firstNew = entries.findIndex(
+    (entry, i) => i >= compacted && termAt(log, prevLogIndex + i + 1) !== entry.term,
   );
-  if (fresh >= 0) node.append(createEntriesRecord(prevLogIndex + fresh, entries.slice(fresh)));
+  if (firstNew >= 0)
+    node.append(createEntriesRecord(prevLogIndex + firstNew, entries.slice(firstNew)));
   const matchIndex = prevLogIndex + entries.length;
   const index = Math.min(commitIndex, matchIndex);
-  // The leader waits for this write. So start it first, and apply the committed entries while it runs.
-  if (entries[fresh]?.bundle !== undefined && index > state.commitIndex)
+  // The leader waits for this write, so start it first and apply committed entries meanwhile.
+  if (entries[firstNew]?.bundle !== undefined && index > state.commitIndex)
     node.expireIn({ type: "commit", index }, SOON);
   else advanceCommitIndex(node, machine, index);
-  answer(true, matchIndex);
+  respond(true, matchIndex);
 };
 
 interface InstallSnapshotRequest {
@@ -67,7 +68,7 @@ interface InstallSnapshotRequest {
   readonly isLast: boolean;
 }
 
-/** A piece of a snapshot. One that does not follow what is there is not taken, and the leader is told where to go on. */
+/** Stores one snapshot chunk. If it is out of order, tells the leader where to resume. */
 export const onInstallSnapshot = (
   node: RaftNode,
   message: InstallSnapshotRequest,
@@ -75,7 +76,7 @@ export const onInstallSnapshot = (
 ): void => {
   const { term, round, index, lastTerm, members, at, text, isLast } = message;
   const { state } = node;
-  const answer = (success: boolean, matchIndex: number) =>
+  const respond = (success: boolean, matchIndex: number) =>
     node.send(from, {
       type: "AppendEntriesResponse",
       term: state.currentTerm,
@@ -83,9 +84,9 @@ export const onInstallSnapshot = (
       success,
       matchIndex,
     });
-  if (!observeTerm(node, term)) return answer(false, 0);
+  if (!observeTerm(node, term)) return respond(false, 0);
   onLeaderContact(node, from);
-  if (index <= state.commitIndex) return answer(true, index);
+  if (index <= state.commitIndex) return respond(true, index);
   const isNext = at === receivedLength(state, message);
   if (isNext && text !== "") node.append({ type: "Piece", term, index, at, text });
   if (!isNext || !isLast) {
@@ -99,5 +100,5 @@ export const onInstallSnapshot = (
     return;
   }
   node.append({ type: "Installed", index, term: lastTerm, members });
-  answer(true, index);
+  respond(true, index);
 };

@@ -1,4 +1,4 @@
-// What a leader does when it is answered, and at each heartbeat.
+// The leader's two recurring steps: after each response from a follower, and at each heartbeat.
 
 import { isClusterCommand } from "../../kit/log/cluster-commands.ts";
 import { termAt } from "../../kit/log/log.ts";
@@ -12,12 +12,13 @@ import { advanceCommitIndex, majorityValue, replicate, serveReads } from "./repl
 import { releaseSnapshotIfUnused } from "./snapshots.ts";
 import type { RaftNode } from "./state.ts";
 
-/** Others have stored more, or confirmed that this node leads. */
+/** Commits, serves reads and continues other work after a node has responded. */
 export const advanceLeader = (node: RaftNode, machine: AnyStateMachine): void => {
   const { state } = node;
-  const stored = majorityValue(node, "matchIndex");
-  // Entries of earlier terms are committed with one of this term: a majority alone does not protect them.
-  if (termAt(state.log, stored) === state.currentTerm) advanceCommitIndex(node, machine, stored);
+  const replicatedIndex = majorityValue(node, "matchIndex");
+  // A majority alone does not protect entries of earlier terms. They commit with one of this term.
+  if (termAt(state.log, replicatedIndex) === state.currentTerm)
+    advanceCommitIndex(node, machine, replicatedIndex);
   serveReads(
     node,
     ({ command }): Tagged =>
@@ -34,10 +35,10 @@ export const advanceLeader = (node: RaftNode, machine: AnyStateMachine): void =>
 export const onHeartbeatTimer = (node: RaftNode): void => {
   const { state, config } = node;
   state.unheard = majorityValue(node, "round") < state.beat ? state.unheard + 1 : 0;
-  // A leader that no majority answers may have been replaced: its clients had better ask others.
+  // Without responses from a majority this leader may be deposed, so free its clients to move on.
   if (state.unheard * config.heartbeat[0] > config.election[1]) return becomeFollower(node, null);
   state.beat = state.round + 1;
-  // A piece that has not been answered by now may be lost.
+  // A snapshot chunk that is still unacknowledged may be lost, so allow a resend.
   for (const id in state.peers) {
     state.peers[id].isBusy = false;
     state.peers[id].silence++;

@@ -1,5 +1,5 @@
-// A leader lets another lead: it takes no more commands until that one has the whole log, and then has it stand for election at once
-// (section 3.10 of Ongaro's thesis).
+// Leadership transfer (Ongaro's thesis, section 3.10). The leader stops accepting writes until the
+// target has its whole log, and then tells the target to start an election at once.
 import type { ClusterCommand } from "../../kit/log/cluster-commands.ts";
 import { lastIndex } from "../../kit/log/log.ts";
 import { latestConfiguration, listVoters } from "./configuration.ts";
@@ -7,30 +7,33 @@ import { becomeFollower } from "./election.ts";
 import { sendClusterResult } from "./membership.ts";
 import { type AcceptedRequest, early, type RaftNode } from "./state.ts";
 
-/** A client wants another leader: this one, or any. */
-export const requestTransfer = (node: RaftNode, asked: AcceptedRequest): void => {
-  const { to } = asked.command as Extract<ClusterCommand, { readonly type: "transfer-leadership" }>;
+/** Handles a client's request to hand over to a named node, or to any other. */
+export const requestTransfer = (node: RaftNode, accepted: AcceptedRequest): void => {
+  const { to } = accepted.command as Extract<
+    ClusterCommand,
+    { readonly type: "transfer-leadership" }
+  >;
   const { state, self } = node;
-  // Who was asked before this one leads no more.
-  if (to === undefined ? asked.first !== undefined : to === self)
-    return sendClusterResult(node, asked, { type: "leader", id: self });
+  // If the request went to another leader first, leadership has already moved.
+  if (to === undefined ? accepted.first !== undefined : to === self)
+    return sendClusterResult(node, accepted, { type: "leader", id: self });
   const next = to ?? pickSuccessor(node);
   if (next === undefined)
-    return sendClusterResult(node, asked, {
+    return sendClusterResult(node, accepted, {
       type: "refused",
       why: "no other member with a vote answers",
     });
   const voters = listVoters(latestConfiguration(state.log));
   if (!voters.includes(next))
-    return sendClusterResult(node, asked, {
+    return sendClusterResult(node, accepted, {
       type: "refused",
       why: `${next} has no vote; those who do are ${voters.join(", ")}`,
     });
-  state.transfer = { to: next, asked, beats: 0 };
+  state.transfer = { to: next, asked: accepted, beats: 0 };
   advanceTransfer(node);
 };
 
-/** The other voter that answers, and has most of the log. */
+/** Picks the responsive voter with the longest log. */
 const pickSuccessor = ({ state, self }: RaftNode): string | undefined => {
   const voters = listVoters(latestConfiguration(state.log)).filter(
     (id) => id !== self && state.peers[id].silence <= 1,
@@ -38,7 +41,7 @@ const pickSuccessor = ({ state, self }: RaftNode): string | undefined => {
   return voters.sort((a, b) => state.peers[b].matchIndex - state.peers[a].matchIndex)[0];
 };
 
-/** This node is to stop, or has left. */
+/** Starts a transfer because this node is about to stop. */
 export const resign = (node: RaftNode): void => {
   const { state } = node;
   const to = state.role === "leader" ? pickSuccessor(node) : undefined;
@@ -47,7 +50,7 @@ export const resign = (node: RaftNode): void => {
   advanceTransfer(node);
 };
 
-/** As soon as the next leader has all that this one has. */
+/** Sends TimeoutNow as soon as the target has the leader's whole log. */
 export const advanceTransfer = (node: RaftNode): void => {
   const { transfer, gathered, peers, log, currentTerm: term } = node.state;
   if (transfer === null || gathered?.length || peers[transfer.to]?.matchIndex !== lastIndex(log))
@@ -55,14 +58,14 @@ export const advanceTransfer = (node: RaftNode): void => {
   node.send(transfer.to, { type: "TimeoutNow", term }, early);
 };
 
-/** A leader that has removed itself goes, whether there is somebody to hand over to or not. */
+/** Steps down after removing itself from the cluster, even if there is no successor. */
 export const leaveCluster = (node: RaftNode): void => {
   const to = pickSuccessor(node);
   if (to !== undefined) node.send(to, { type: "TimeoutNow", term: node.state.currentTerm }, early);
   becomeFollower(node, null);
 };
 
-/** The next one may have crashed: after an election's time this one goes on. */
+/** Abandons a transfer after an election timeout, since the target may have crashed. */
 export const expireTransfer = ({ state, config }: RaftNode): void => {
   if (state.transfer !== null && ++state.transfer.beats * config.heartbeat[0] > config.election[1])
     state.transfer = null;

@@ -1,5 +1,5 @@
-// How nodes join and leave: one at a time, so that any majority before meets any after (section 4.1 of Ongaro's thesis). Whoever joins
-// has no vote until it has caught up.
+// Membership changes (Ongaro's thesis, section 4.1). Nodes join and leave one at a time, so that
+// any old majority overlaps any new one. A new node has no vote until it has caught up.
 
 import type { ClusterCommand, ClusterResult } from "../../kit/log/cluster-commands.ts";
 import { indexBefore, lastIndex } from "../../kit/log/log.ts";
@@ -15,25 +15,29 @@ type MembershipChange = Extract<
   { readonly type: "add-member" | "remove-member" | "replace-member" }
 >;
 
-/** A client wants the members to change. */
-export const requestMembershipChange = (node: RaftNode, asked: AcceptedRequest): void => {
+/** Queues a client's request to add, remove or replace a member. */
+export const requestMembershipChange = (node: RaftNode, accepted: AcceptedRequest): void => {
   const { state } = node;
-  // Where several groups share their nodes, nobody could connect a new one.
+  // Where several Raft groups share their nodes, there is no way to connect to a new one.
   if (node.config.addresses === undefined)
-    return sendClusterResult(node, asked, { type: "refused", why: "the members are fixed here" });
-  const name = requestKey(asked.request);
-  state.changes = [...state.changes.filter(({ request }) => requestKey(request) !== name), asked];
+    return sendClusterResult(node, accepted, {
+      type: "refused",
+      why: "the members are fixed here",
+    });
+  const key = requestKey(accepted.request);
+  state.changes = [...state.changes.filter(({ request }) => requestKey(request) !== key), accepted];
   advanceMembership(node);
 };
 
 /**
- * Whether the members may change: what was said of them before is committed, as is an entry of this leader's term. Without the latter
- * two leaders could make changes whose majorities do not meet (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
+ * Whether the last configuration and an entry of this leader's term are both committed. Without the
+ * latter, two leaders could make changes whose majorities do not overlap (Ongaro, "bug in
+ * single-server membership changes", raft-dev, 2015).
  */
 export const canChangeMembers = ({ log, commitIndex, firstIndex }: RaftState): boolean =>
   commitIndex >= firstIndex && latestConfiguration(log).index <= commitIndex;
 
-/** Goes on with changes of the members, as far as is possible now. */
+/** Takes the next step: gives a vote, removes a replaced member, or starts a queued change. */
 export const advanceMembership = (node: RaftNode): void => {
   const { state } = node;
   const { members } = latestConfiguration(state.log);
@@ -50,13 +54,13 @@ export const advanceMembership = (node: RaftNode): void => {
         : updateMember(members, { ...ready, votes: true }),
     );
   state.changes = state.changes.filter(
-    (asked) => !canChangeMembers(state) || !advanceChange(node, asked),
+    (accepted) => !canChangeMembers(state) || !advanceChange(node, accepted),
   );
 };
 
 const isFullMember = ({ votes, replaces }: Member): boolean => votes && replaces === undefined;
 
-/** It has the entry by which it joined, and lacks less than a message holds. */
+/** Whether the member has the entry that added it, and lags by at most one batch. */
 const hasCaughtUp = ({ state, config }: RaftNode, { id }: Member): boolean => {
   const { matchIndex } = state.peers[id];
   return (
@@ -65,34 +69,37 @@ const hasCaughtUp = ({ state, config }: RaftNode, { id }: Member): boolean => {
   );
 };
 
-/** Answers a change that is done, and begins one that is not. Whether its client has an answer now. */
-const advanceChange = (node: RaftNode, asked: AcceptedRequest): boolean => {
+/** Starts a change, or replies if it is complete or invalid. Returns whether it replied. */
+const advanceChange = (node: RaftNode, accepted: AcceptedRequest): boolean => {
   const { state } = node;
-  const command = asked.command as MembershipChange;
+  const command = accepted.command as MembershipChange;
   const { members } = latestConfiguration(state.log);
   const joining = members.find(
     ({ id }) => id === (command.type === "replace-member" ? command.by : command.id),
   );
-  const hasBegun = findResult(state.answered, asked.request) !== undefined;
+  const hasBegun = findResult(state.answered, accepted.request) !== undefined;
   const next = hasBegun
     ? undefined
     : computeMembers(membersWithAddresses(node), command, lastIndex(state.log) + 1);
   if (typeof next === "object") {
-    appendConfiguration(node, next, asked);
+    appendConfiguration(node, next, accepted);
     return false;
   }
-  // It has not caught up, or another has still to leave.
+  // The new member has not caught up yet, or the member that it replaces has not left.
   if (next === undefined && command.type !== "remove-member" && joining && !isFullMember(joining))
     return false;
   sendClusterResult(
     node,
-    asked,
+    accepted,
     next === undefined ? describeMembers(node) : { type: "refused", why: next },
   );
   return true;
 };
 
-/** The members after a change, which is entry `since`; nothing if they are the same, and a text if it must not be. */
+/**
+ * Returns the members after a change that will be logged at index `since`. Returns undefined if
+ * nothing changes, and the reason if the change is refused.
+ */
 const computeMembers = (
   members: readonly Member[],
   command: MembershipChange,
@@ -100,8 +107,8 @@ const computeMembers = (
 ): readonly Member[] | string | undefined => {
   const member = members.find(({ id }) => id === command.id);
   if (command.type === "remove-member") {
-    const others = members.filter((one) => one !== member);
-    if (member?.votes && !others.some((one) => one.votes))
+    const others = members.filter((other) => other !== member);
+    if (member?.votes && !others.some((other) => other.votes))
       return `${command.id} is the only member with a vote`;
     return member && others;
   }
@@ -109,7 +116,7 @@ const computeMembers = (
     const { id, by, address } = command;
     if (id === by) return `${id} cannot replace itself: remove it, and add it again`;
     if (member) return addMember(members, { id: by, address, votes: false, replaces: id, since });
-    return members.some((one) => one.id === by)
+    return members.some((other) => other.id === by)
       ? undefined
       : `${id} is no member; those are ${formatNames(members)}`;
   }
@@ -120,19 +127,24 @@ const computeMembers = (
 
 const formatNames = (members: readonly Member[]): string => members.map(({ id }) => id).join(", ");
 
-/** Whoever is a member already keeps its vote. */
+/** Adds or updates a member. An existing member keeps its vote. */
 const addMember = (members: readonly Member[], member: Member): readonly Member[] | string => {
   const { id, address } = member;
-  const there = members.find((one) => one.address === address && one.id !== id);
-  if (there) return `${there.id} has the address ${address}; each node needs its own`;
-  const before = members.find((one) => one.id === id);
-  return before
-    ? updateMember(members, { ...before, ...member, votes: before.votes, since: before.since })
+  const occupant = members.find((other) => other.address === address && other.id !== id);
+  if (occupant) return `${occupant.id} has the address ${address}; each node needs its own`;
+  const existing = members.find((other) => other.id === id);
+  return existing
+    ? updateMember(members, {
+        ...existing,
+        ...member,
+        votes: existing.votes,
+        since: existing.since,
+      })
     : [...members, member];
 };
 
 const updateMember = (members: readonly Member[], by: Member): Member[] =>
-  members.map((one) => (one.id === by.id ? by : one));
+  members.map((other) => (other.id === by.id ? by : other));
 
 const removeReplacedMember = (
   members: readonly Member[],
@@ -142,20 +154,20 @@ const removeReplacedMember = (
 const appendConfiguration = (
   node: RaftNode,
   members: readonly Member[],
-  asked?: AcceptedRequest,
+  accepted?: AcceptedRequest,
 ): void => {
   const { log, currentTerm: term } = node.state;
   const entry = {
     term,
     members: members.map((member) => ({ ...member })),
-    ...(asked && { request: asked.request }),
+    ...(accepted && { request: accepted.request }),
   };
   node.append({ type: "Entries", prevLogIndex: lastIndex(log), entries: [entry] });
   for (const { id } of members) trackFollower(node, id);
   replicate(node, false);
 };
 
-/** The members, with the addresses that only the operator has said. */
+/** Returns the members, with missing addresses filled in from this node's settings. */
 const membersWithAddresses = ({ state, config }: RaftNode): readonly Member[] => {
   const { addresses = {} } = config;
   return latestConfiguration(state.log).members.map((member) => ({
@@ -173,7 +185,7 @@ export const describeMembers = (node: RaftNode): ClusterResult => {
   return { type: "members", leader: node.self, members };
 };
 
-/** Whether this leader is no member any more, and everyone who has to know does. */
+/** Whether this leader's own removal is committed. */
 export const hasLeft = ({ state, self }: RaftNode): boolean =>
   state.role === "leader" &&
   canChangeMembers(state) &&

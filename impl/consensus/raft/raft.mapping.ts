@@ -1,9 +1,11 @@
 /**
- * The nodes of Raft, seen as specs/consensus/raft/ in coarse steps: who leads in which term, what stands in the logs, and what is
- * committed. A leader's first entry, which has no command, is one more request of a client to the spec.
+ * Maps a Raft cluster to the coarse steps of specs/consensus/raft/, for conformance tests. It
+ * observes the leader and its term, the logs, and the commit indexes. A leader's first, empty entry
+ * counts as one more client request.
  *
- * A leader sends its entries while it writes them, and the spec has them on disk at once: so a leader's log is what it has in memory.
- * In coarse steps nothing is on its way, so that a leader that crashes, or is replaced while others still hear it, is beyond the spec.
+ * A leader sends entries while it still writes them, whereas the spec stores them at once. So a
+ * leader's log is taken from memory. Coarse steps have no messages in flight, so they cannot
+ * describe a leader that crashes, or that is replaced while others still hear from it.
  */
 import type { raft as specOf } from "../../../specs/consensus/raft/raft.ts";
 import { type Instance, type Mapping, unobserved } from "../../../specs/language/index.ts";
@@ -21,7 +23,7 @@ interface Fields {
   readonly value: { readonly values: readonly unknown[] };
 }
 
-/** `sessions` are the clients, each with one request; its value is the one after that of entries without a command. */
+/** `sessions` lists the clients, each with one request. Value 0 stands for empty entries. */
 export const raftMapping =
   (nodes: readonly NodeId[], sessions: readonly string[]) =>
   ({ spec }: Instance<Spec>): Mapping<Spec, Cluster<Types>, ClusterEvent<Types>> => {
@@ -33,29 +35,34 @@ export const raftMapping =
     const valueOf = ({ request }: Entry) =>
       values[request === undefined ? 0 : sessions.indexOf(request.session) + 1];
     const entryOf = (entry: Entry) => ({ term: entry.term, value: valueOf(entry) });
-    // What the spec does meanwhile is hidden: it follows from what is seen.
+    // All of the spec's steps are hidden. They are inferred from the observed states.
     const step = () => "stutter" as const;
     const steps: Record<ClusterActionName, typeof step> = {
-      ...{ request: step, deliver: step, lose: step, duplicate: step, timer: step },
-      ...{ choice: step, sync: step, crash: step, restart: step },
+      request: step,
+      deliver: step,
+      lose: step,
+      duplicate: step,
+      timer: step,
+      choice: step,
+      sync: step,
+      crash: step,
+      restart: step,
     };
     const server = (cluster: Cluster<Types>, node: NodeId) => {
       const { core, disk } = cluster.nodes[node];
       const state = core?.state;
       const isLeader = state?.role === "leader";
-      // What a follower is still writing can be lost, and nobody was told of it.
-      const isSeen = state !== undefined && (isLeader || disk.pending.length === 0);
+      // A follower's pending writes can still be lost, and have not been acknowledged.
+      const isObserved = state !== undefined && (isLeader || disk.pending.length === 0);
       return {
-        ...{
-          votedFor: unobserved,
-          votesGranted: unobserved,
-          nextIndex: unobserved,
-          matchIndex: unobserved,
-        },
+        votedFor: unobserved,
+        votesGranted: unobserved,
+        nextIndex: unobserved,
+        matchIndex: unobserved,
         currentTerm: isLeader ? state.currentTerm : unobserved,
         role: isLeader ? "leader" : unobserved,
-        log: isSeen ? state.log.entries.map(entryOf) : unobserved,
-        commitIndex: isSeen ? state.commitIndex : unobserved,
+        log: isObserved ? state.log.entries.map(entryOf) : unobserved,
+        commitIndex: isObserved ? state.commitIndex : unobserved,
       };
     };
     return {

@@ -1,9 +1,22 @@
 /**
- * A log of commands, the same on all nodes, that drives a state machine on each. One node leads: it takes all commands, and an entry
- * counts once a majority has it on disk. When the leader falls silent, another is elected.
+ * Raft: a replicated log of commands that drives a state machine on each node. One leader takes all
+ * commands, and an entry is committed once a majority has it on disk. If the leader falls silent,
+ * the others elect a new one.
  *
- * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014; pre-vote, reads, snapshots, membership
- *         and the transfer of leadership from Ongaro's thesis, "Consensus: Bridging Theory and Practice", 2014.
+ * This file dispatches messages, timers and log records to the other parts:
+ *
+ * - election.ts: pre-vote, elections and role changes.
+ * - requests.ts and results.ts: forwarding requests to the leader, and results back.
+ * - replication.ts, leader.ts and follower.ts: replicating, committing and applying entries.
+ * - snapshots.ts: catching up a follower whose missing entries have been compacted.
+ * - membership.ts, configuration.ts and leadership-transfer.ts: changing the cluster.
+ * - bundle.ts and request-table.ts: data structures that keep the request path fast.
+ *
+ * schema.ts declares the messages and records, and state.ts the state.
+ *
+ * Source: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", 2014.
+ *         Pre-vote, reads, snapshots, membership and leadership transfer follow Ongaro's thesis,
+ *         "Consensus: Bridging Theory and Practice", 2014.
  * Spec:   specs/consensus/raft/, with the same names.
  */
 import { dictionary } from "../../kit/fields.ts";
@@ -55,19 +68,30 @@ import {
 import type { Peer, RaftNode, RaftState } from "./state.ts";
 
 const createInitialState = (machine: AnyStateMachine, nodes: readonly string[]): RaftState => ({
-  ...{ currentTerm: 0, votedFor: null, received: null },
+  currentTerm: 0,
+  votedFor: null,
+  received: null,
   log: { base: { index: 0, term: 0 }, entries: [], configurations: [initialConfiguration(nodes)] },
-  ...{
-    role: "follower",
-    leader: null,
-    commitIndex: 0,
-    kept: 0,
-    machine: machine.initial(),
-    answered: dictionary(),
-  },
-  ...{ votesGranted: [], waiting: dictionary(), asksAgain: false },
-  ...{ peers: {}, round: 0, beat: 0, unheard: 0, reads: [], firstIndex: 0, underWay: dictionary() },
-  ...{ snapshot: null, changes: [], transfer: null, gathered: null },
+  role: "follower",
+  leader: null,
+  commitIndex: 0,
+  kept: 0,
+  machine: machine.initial(),
+  answered: dictionary(),
+  votesGranted: [],
+  waiting: dictionary(),
+  asksAgain: false,
+  peers: {},
+  round: 0,
+  beat: 0,
+  unheard: 0,
+  reads: [],
+  firstIndex: 0,
+  underWay: dictionary(),
+  snapshot: null,
+  changes: [],
+  transfer: null,
+  gathered: null,
 });
 
 const describeStatus = ({
@@ -140,11 +164,11 @@ const createRaft = (machine: AnyStateMachine) =>
 
       receive: {
         // Elections.
-        PreVoteRequest: (node, { term, ...candidacy }, from) => {
+        PreVoteRequest: (node, { term, ...lastEntry }, from) => {
           const { state } = node;
-          // Whoever hears a leader wants no other.
+          // A node that still has a leader refuses the pre-vote.
           const granted =
-            term > state.currentTerm && state.leader === null && isUpToDate(state, candidacy);
+            term > state.currentTerm && state.leader === null && isUpToDate(state, lastEntry);
           node.send(from, {
             type: "PreVoteResponse",
             term: granted ? term : state.currentTerm,
@@ -155,12 +179,12 @@ const createRaft = (machine: AnyStateMachine) =>
           if (granted && term === node.state.currentTerm + 1) countVote(node, from, "preCandidate");
           else if (!granted) observeTerm(node, term);
         },
-        RequestVoteRequest: (node, { term, ...candidacy }, from) => {
+        RequestVoteRequest: (node, { term, ...lastEntry }, from) => {
           const { state } = node;
           const granted =
             observeTerm(node, term) &&
             (state.votedFor ?? from) === from &&
-            isUpToDate(state, candidacy);
+            isUpToDate(state, lastEntry);
           if (granted && state.votedFor === null)
             node.append({ type: "Term", term, votedFor: from });
           if (granted) node.expireIn({ type: "election" }, node.config.election);
@@ -191,18 +215,18 @@ const createRaft = (machine: AnyStateMachine) =>
           const peer = recordResponse(node, { term, round }, from);
           if (peer === undefined) return;
           if (success) advanceMatchIndex(peer, matchIndex);
-          // A refusal of what was sent before the last entries says nothing of them.
+          // Ignore a rejection from a round before the last entries were sent.
           else if (round >= peer.sentRound) rewindFollower(peer, matchIndex);
           peer.nextIndex = Math.max(peer.nextIndex, peer.matchIndex + 1);
           advanceLeader(node, machine);
-          // Its own disk is mostly the first to answer, and then it waits for the others.
+          // The leader's own disk usually finishes first. Use the wait for the followers.
           if (from === node.self)
             prefetchBundle(entryAt(node.state.log, node.state.commitIndex + 1)?.bundle);
         },
-        InstallSnapshotResponse: (node, { index, at, ...heard }, from) => {
-          const peer = recordResponse(node, heard, from);
+        InstallSnapshotResponse: (node, { index, at, ...response }, from) => {
+          const peer = recordResponse(node, response, from);
           if (peer === undefined) return;
-          // Of a piece that was sent twice, the second answer is no reason to send the next one twice.
+          // A duplicate response must not cause the next chunk to be sent twice.
           if (index === node.state.snapshot?.index && at !== peer.at)
             Object.assign(peer, { at, isBusy: false });
           advanceLeader(node, machine);
@@ -213,13 +237,13 @@ const createRaft = (machine: AnyStateMachine) =>
 
         // Requests.
         Ask: (node, { request, command, first }, via) => {
-          const taken =
+          const accepted =
             first === undefined ? { request, command, via } : { request, command, via, first };
           if (node.state.role !== "leader") return;
-          if (isRead(machine, command)) acceptRead(node, taken);
-          else if (!isClusterCommand(machine, command)) acceptWrite(node, taken);
-          else if (command.type === "transfer-leadership") requestTransfer(node, taken);
-          else requestMembershipChange(node, taken);
+          if (isRead(machine, command)) acceptRead(node, accepted);
+          else if (!isClusterCommand(machine, command)) acceptWrite(node, accepted);
+          else if (command.type === "transfer-leadership") requestTransfer(node, accepted);
+          else requestMembershipChange(node, accepted);
         },
         Answer: (node, { request, result }) => deliverResult(node, request, result),
       },
@@ -235,14 +259,14 @@ const createRaft = (machine: AnyStateMachine) =>
     },
   );
 
-/** Back, never forward: of several refusals on their way, a late one could undo what the others achieved, for ever. */
+/** Never moves `nextIndex` forward, or late rejections could undo the progress indefinitely. */
 const rewindFollower = (peer: Peer, matchIndex: number): void => {
   peer.nextIndex = Math.min(peer.nextIndex, matchIndex + 1);
   peer.sentIndex = 0;
   peer.credit = 0;
 };
 
-/** What the leader knows of a node that answers it in its term. */
+/** Records that a node has responded, and returns its progress if this node leads that term. */
 const recordResponse = (
   node: RaftNode,
   { term, round }: { readonly term: number; readonly round: number },
@@ -258,14 +282,14 @@ const recordResponse = (
 };
 
 type RaftSchema<Q extends Variants, A extends Variants> = MachineSchema<Q, A> & {
-  /** What is asked of the cluster has answers of its own. Only the types are apart. */
+  /** Cluster commands have results of their own. This separation exists only in the types. */
   readonly beside: {
     readonly commands: typeof clusterCommands;
     readonly results: typeof clusterResults;
   };
 };
 
-/** Raft that carries this state machine. */
+/** Replicates a state machine with Raft. Pass the result to `start` or `connect`. */
 export const raft = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<RaftSchema<Q, A>, RaftState> =>

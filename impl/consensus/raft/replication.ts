@@ -1,4 +1,5 @@
-// The leader sends its log to the others, and commits what a majority has on disk.
+// Log replication: the leader sends entries with flow control, and every node applies the committed
+// ones to its state machine and compacts its log.
 
 import {
   batchFrom,
@@ -22,16 +23,23 @@ import { markChangeStarted, sendResult } from "./results.ts";
 import { sendSnapshotChunk } from "./snapshots.ts";
 import { early, type Peer, type RaftNode, type ReadIndex } from "./state.ts";
 
-/** Nothing is known of this node yet, but that it may have all that the leader has. */
+/** Starts tracking a follower, assuming that its log matches ours (Raft paper, Figure 2). */
 export const trackFollower = ({ state }: RaftNode, id: string): void => {
   const nextIndex = lastIndex(state.log) + 1;
   state.peers[id] ??= {
-    ...{ nextIndex, matchIndex: 0, sentIndex: 0, sentRound: 0, credit: 0 },
-    ...{ round: 0, silence: 0, isBusy: false, at: 0 },
+    nextIndex,
+    matchIndex: 0,
+    sentIndex: 0,
+    sentRound: 0,
+    credit: 0,
+    round: 0,
+    silence: 0,
+    isBusy: false,
+    at: 0,
   };
 };
 
-/** Sends each node what it lacks. A new round goes to all, whether there are entries or not. */
+/** Sends each node what it lacks. A new round goes to all nodes, even without entries. */
 export const replicate = (node: RaftNode, isNewRound: boolean): void => {
   const { state, self } = node;
   if (isNewRound) state.round++;
@@ -46,22 +54,23 @@ export const replicate = (node: RaftNode, isNewRound: boolean): void => {
   }
 };
 
-/** Messages that may follow one that is not answered yet, and the entries that make one worth its own sync. */
+/** The number of messages with entries that may follow an unacknowledged one. */
 const MAX_INFLIGHT = 3;
+/** A smaller batch is not worth its own fsync on the follower. */
 const MIN_PIPELINED_BATCH = 128;
 
-/** It does not answer; or it has not stored what it was sent, and what is new can wait for that. */
+/** Flow control: whether the leader holds new entries back from this follower. */
 const isPaused = (
   { state, config }: RaftNode,
   { matchIndex, sentIndex, silence, credit }: Peer,
 ): boolean => {
   if (silence > 1) return true;
-  if (sentIndex <= matchIndex) return false;
-  return (
-    credit === 0 ||
-    sentIndex >
-      indexBefore(state.log, lastIndex(state.log), Math.min(MIN_PIPELINED_BATCH, config.batch))
-  );
+  const hasInflight = sentIndex > matchIndex;
+  if (!hasInflight) return false;
+  if (credit === 0) return true;
+  const batch = Math.min(MIN_PIPELINED_BATCH, config.batch);
+  const hasFullBatch = sentIndex <= indexBefore(state.log, lastIndex(state.log), batch);
+  return !hasFullBatch;
 };
 
 export const advanceMatchIndex = (peer: Peer, index: number): void => {
@@ -70,7 +79,7 @@ export const advanceMatchIndex = (peer: Peer, index: number): void => {
   peer.credit = Math.min(peer.credit + 1, MAX_INFLIGHT);
 };
 
-/** Like any other node it counts once its log is on disk, which is when this arrives. */
+/** The leader counts like any follower: this message arrives once its own log is durable. */
 const acknowledgeOwnLog = (node: RaftNode, peer: Peer): void => {
   const { currentTerm: term, log, round } = node.state;
   const matchIndex = lastIndex(log);
@@ -86,11 +95,11 @@ type AppendEntriesRequest = Extract<
 const createAppendEntries = (
   { state }: RaftNode,
   prevLogIndex: number,
-  most: number,
+  maxCommands: number,
 ): AppendEntriesRequest => {
   const { currentTerm: term, log, commitIndex, round } = state;
   const prevLogTerm = termAt(log, prevLogIndex);
-  const entries = batchFrom(log, prevLogIndex + 1, most).map(undraft);
+  const entries = batchFrom(log, prevLogIndex + 1, maxCommands).map(undraft);
   const message: AppendEntriesRequest = {
     type: "AppendEntriesRequest",
     term,
@@ -103,7 +112,10 @@ const createAppendEntries = (
   return freezeDeeply(hasBundles(entries) ? Object.assign(message, { bundles: true }) : message);
 };
 
-/** Gives the last message with entries, `sent` until now: nodes that are equally far get the same one, which is encoded once. */
+/**
+ * Sends AppendEntries to one follower. It takes and returns the last message that had entries, so
+ * that followers at the same index share one message, which is encoded only once.
+ */
 const sendEntries = (
   node: RaftNode,
   id: string,
@@ -111,12 +123,12 @@ const sendEntries = (
   sent?: AppendEntriesRequest,
 ): AppendEntriesRequest | undefined => {
   const prevLogIndex = peer.nextIndex - 1;
-  // Without entries it still asks whether those before have arrived: a refusal says which are to be sent again.
-  const most = isPaused(node, peer) ? 0 : node.config.batch;
+  // A paused follower gets an empty message. Its rejection tells which entries were lost.
+  const maxCommands = isPaused(node, peer) ? 0 : node.config.batch;
   const message =
-    most > 0 && sent?.prevLogIndex === prevLogIndex
+    maxCommands > 0 && sent?.prevLogIndex === prevLogIndex
       ? sent
-      : createAppendEntries(node, prevLogIndex, most);
+      : createAppendEntries(node, prevLogIndex, maxCommands);
   node.send(id, message, early);
   const { entries, round } = message;
   if (entries.length === 0) return sent;
@@ -127,16 +139,16 @@ const sendEntries = (
   return message;
 };
 
-/** The highest that more than half of all voters have reached. */
-export const majorityValue = ({ state }: RaftNode, what: "matchIndex" | "round"): number => {
-  const reached = listVoters(latestConfiguration(state.log)).map((id) => state.peers[id][what]);
+/** Returns the highest value that a majority of the voters has reached. */
+export const majorityValue = ({ state }: RaftNode, field: "matchIndex" | "round"): number => {
+  const reached = listVoters(latestConfiguration(state.log)).map((id) => state.peers[id][field]);
   return reached.sort((a, b) => b - a)[Math.floor(reached.length / 2)];
 };
 
-/** Requests of one session in one entry. */
+/** A session with this many requests in one entry keeps its results in a faster ring buffer. */
 const MIN_REQUESTS_FOR_RING = 16;
 
-/** Applies what is committed, and answers the clients of the leader's own entries. */
+/** Applies the entries up to `index`. The leader also sends the results to its clients. */
 export const advanceCommitIndex = (
   node: RaftNode,
   machine: AnyStateMachine,
@@ -177,7 +189,7 @@ const applyCommand = (
 
 const compactLog = ({ state, config }: RaftNode): void => {
   const { log, snapshot, commitIndex } = state;
-  // Whoever gets a snapshot needs all that follows it.
+  // A follower that is receiving a snapshot needs all entries after it.
   const needed = snapshot?.index ?? commitIndex;
   if (needed <= log.base.index) return;
   const upTo = Math.min(indexBefore(log, commitIndex, config.keep), needed);
@@ -185,11 +197,11 @@ const compactLog = ({ state, config }: RaftNode): void => {
   dropUpTo(log, upTo);
 };
 
-/** A configuration is committed: those before it do not count any more. Whoever has left is told that it has. */
+/** Drops the configurations before a committed one, and tells removed members of the commit. */
 const commitConfiguration = (node: RaftNode): void => {
   const { log, peers, commitIndex } = node.state;
   const { index } = configurationAt(log.configurations, commitIndex);
-  log.configurations = log.configurations.filter((one) => one.index >= index);
+  log.configurations = log.configurations.filter((configuration) => configuration.index >= index);
   if (node.state.role !== "leader") return;
   const members = allMembers(log);
   for (const id of Object.keys(peers)) {
@@ -199,22 +211,25 @@ const commitConfiguration = (node: RaftNode): void => {
   }
 };
 
-/** A read is answered once a majority has confirmed that this node still leads, and what was committed then is applied. */
-export const serveReads = (node: RaftNode, read: (asked: ReadIndex) => Tagged): void => {
+/** Answers the reads whose round a majority has confirmed and whose index has been applied. */
+export const serveReads = (node: RaftNode, read: (pending: ReadIndex) => Tagged): void => {
   const { reads, commitIndex } = node.state;
   if (reads.length === 0) return;
   const round = majorityValue(node, "round");
-  const waiting = reads.findIndex((read) => read.round > round || read.index > commitIndex);
-  for (const asked of reads.splice(0, waiting < 0 ? reads.length : waiting))
-    sendResult(node, asked.via, asked.request, read(asked));
+  const firstUnready = reads.findIndex((read) => read.round > round || read.index > commitIndex);
+  for (const pending of reads.splice(0, firstUnready < 0 ? reads.length : firstUnready))
+    sendResult(node, pending.via, pending.request, read(pending));
 };
 
-/** @deprecated A snapshot as version 1 wrote it. See snapshots.ts. */
+/** @deprecated Returns a snapshot in the format of version 1. See snapshots.ts. */
 export const createVersion1Snapshot = ({
   commitIndex: index,
   log,
   machine,
   answered,
 }: RaftNode["state"]) => ({
-  ...{ index, term: termAt(log, index), machine, answered: withoutRings(answered) },
+  index,
+  term: termAt(log, index),
+  machine,
+  answered: withoutRings(answered),
 });

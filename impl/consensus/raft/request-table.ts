@@ -1,43 +1,44 @@
-// A table of requests, as plain data. One text of session and number would be simpler, but V8 interns every such key. It is also slow
-// to add and delete large numbers as keys, so neighbours share a page.
+// A map from request ids to values, as plain data. A string key made of session and sequence number
+// would be simpler, but V8 interns every such key. Adding and deleting large numeric keys is slow
+// too, so consecutive sequence numbers share a page.
 import type { RequestId } from "../../kit/protocol.ts";
 
 const PAGE_SIZE = 32;
 
-/** No page ends in null, so that equal tables are equal data. */
+/** Pages by session. No page ends in null, so that tables with equal content are deeply equal. */
 export type RequestTable<T> = Record<
   string,
   { size: number; readonly pages: Record<number, (T | null)[]> }
 >;
 
-/** Whether the request is new to the table. */
+/** Sets a request's value. Returns whether the request is new to the table. */
 export const putRequest = <T>(
   table: RequestTable<T>,
   { session, seq }: RequestId,
   item: T,
 ): boolean => {
-  const own = (table[session] ??= { size: 0, pages: {} });
-  const page = (own.pages[Math.floor(seq / PAGE_SIZE)] ??= []);
+  const sessionTable = (table[session] ??= { size: 0, pages: {} });
+  const page = (sessionTable.pages[Math.floor(seq / PAGE_SIZE)] ??= []);
   while (page.length <= seq % PAGE_SIZE) page.push(null);
   const isNew = page[seq % PAGE_SIZE] === null;
   page[seq % PAGE_SIZE] = item;
-  if (isNew) own.size++;
+  if (isNew) sessionTable.size++;
   return isNew;
 };
 
-/** Gives what the table had for the request. */
+/** Removes a request and returns its value, if it had one. */
 export const removeRequest = <T>(
   table: RequestTable<T>,
   { session, seq }: RequestId,
 ): T | undefined => {
-  const own = table[session];
-  const page = own?.pages[Math.floor(seq / PAGE_SIZE)];
+  const sessionTable = table[session];
+  const page = sessionTable?.pages[Math.floor(seq / PAGE_SIZE)];
   const item = page?.[seq % PAGE_SIZE] ?? undefined;
   if (item === undefined) return undefined;
   page[seq % PAGE_SIZE] = null;
   while (page.length > 0 && page[page.length - 1] === null) page.pop();
-  if (--own.size === 0) delete table[session];
-  else if (page.length === 0) delete own.pages[Math.floor(seq / PAGE_SIZE)];
+  if (--sessionTable.size === 0) delete table[session];
+  else if (page.length === 0) delete sessionTable.pages[Math.floor(seq / PAGE_SIZE)];
   return item;
 };
 

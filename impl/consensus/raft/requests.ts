@@ -1,4 +1,5 @@
-// Clients may ask any node: it passes their requests on to the leader, again when the leader changes.
+// The path of a client request into the log. Any node forwards it to the leader, and again after a
+// leader change or a timeout. The leader batches writes, and queues reads for a quorum check.
 
 import { isClusterCommand } from "../../kit/log/cluster-commands.ts";
 import { createForwarder } from "../../kit/log/forwarding.ts";
@@ -57,12 +58,12 @@ export const retryRequests = (node: RaftNode, machine: AnyStateMachine): void =>
   forwarder.retry(node);
 };
 
-/** The leader is asked to change something, by itself or by another node. */
+/** Adds a write to the leader's batch, unless it is a duplicate. */
 export const acceptWrite = (node: RaftNode, { request, command, via }: AcceptedRequest): void => {
   const { state } = node;
-  const before = findResult(state.answered, request);
-  if (before !== undefined) return sendResult(node, via, request, before);
-  // The next leader is asked as soon as it is known.
+  const previousResult = findResult(state.answered, request);
+  if (previousResult !== undefined) return sendResult(node, via, request, previousResult);
+  // During a transfer, drop the write. It is forwarded again once the new leader is known.
   if (state.transfer !== null) return;
   if (putRequest(state.underWay, request, via))
     ensureBatch(node).push({ term: state.currentTerm, request, command });
@@ -76,10 +77,10 @@ const ensureBatch = (node: RaftNode): RequestEntry[] => {
   return node.state.gathered;
 };
 
-/** Entries in a record: so many of the longest requests fit. */
+/** This many requests of the maximum size still fit into one log record. */
 const MAX_ENTRIES_PER_RECORD = 64;
 
-/** Requests that arrived together share their records and messages, and reads share a round. */
+/** Appends and replicates the pending batch. All pending reads share one new round. */
 export const flushBatch = (node: RaftNode): void => {
   const { state } = node;
   if (state.gathered === null) return;
@@ -92,7 +93,7 @@ export const flushBatch = (node: RaftNode): void => {
   replicate(node, (state.reads.at(-1)?.round ?? 0) > state.round);
 };
 
-/** A read needs no entry: it is answered once a majority has said that this node still leads. */
+/** A read needs no log entry, only a majority's confirmation that this node still leads. */
 export const acceptRead = (node: RaftNode, { request, command, via }: AcceptedRequest): void => {
   const { state } = node;
   const index = Math.max(state.commitIndex, state.firstIndex);

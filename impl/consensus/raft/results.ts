@@ -1,12 +1,12 @@
-// Answers find their way to the client, through the node that it asked. The log remembers them, so that a request which comes twice is
-// done once, whoever leads.
+// Returns results to clients, through the node that each client called. Results are also part of
+// the replicated state, so that a retried request runs only once, under any leader.
 import { dictionary } from "../../kit/fields.ts";
 import type { RequestId } from "../../kit/protocol.ts";
 import type { Tagged } from "../../kit/schema.ts";
 import { removeRequest } from "./request-table.ts";
 import { early, type RaftNode, type RaftState } from "./state.ts";
 
-/** Tells the client, through the node that it asked. */
+/** Sends a result to `via`, the node that the client called. */
 export const sendResult = (
   node: RaftNode,
   via: string,
@@ -22,7 +22,7 @@ export const deliverResult = (node: RaftNode, request: RequestId, result: Tagged
     node.reply(request, result as never, early);
 };
 
-/** A change of the members is in the log: whoever asks for it again need not begin it anew. */
+/** Notes that a membership change is committed, so that a retry does not start it again. */
 export const markChangeStarted = (
   { answered }: Pick<RaftState, "answered">,
   { session, seq }: RequestId,

@@ -1,4 +1,4 @@
-// What Raft's nodes say and keep, for a given state machine.
+// The settings, messages, log records and timers of a Raft node.
 import { z } from "zod";
 import { interval, natural, node } from "../../kit/fields.ts";
 import { withClusterCommands } from "../../kit/log/cluster-commands.ts";
@@ -22,80 +22,89 @@ export const createRaftSchema = (machine: AnyStateMachine) => {
   const command = unionOf(commands);
   /** A leader's first entry has neither command nor members. */
   const entry = z.object({
-    ...{
-      term,
-      request: request.optional(),
-      command: command.optional(),
-      members: members.optional(),
-    },
-    ...{ bundle: bundleField(command).optional(), count: natural.min(1).optional() },
+    term,
+    request: request.optional(),
+    command: command.optional(),
+    members: members.optional(),
+    bundle: bundleField(command).optional(),
+    count: natural.min(1).optional(),
   });
   const entries = z.array(entry);
   return schema({
     config: {
       election: interval(150, 300).describe(
-        "milliseconds without a leader after which a node stands for election",
+        "milliseconds without a leader before a node starts an election",
       ),
-      heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
-      batch: natural.default(1_000).describe("commands at which a message is full"),
+      heartbeat: interval(40, 40).describe("milliseconds between the leader's heartbeats"),
+      batch: natural.default(1_000).describe("number of commands that fills a message"),
       keep: natural
         .default(10_000)
         .describe("committed commands kept for nodes that lag; beyond that they get a snapshot"),
       piece: natural
         .min(2)
         .default(262_144)
-        .describe("characters of a snapshot in a message at most"),
+        .describe("maximum size of a snapshot chunk, in characters"),
     },
     messages: {
-      /** Whether it would be granted a vote: a node that was cut off must not depose a leader that others hear. */
+      /** Asks whether a vote would be granted, so that an isolated node cannot depose a leader. */
       PreVoteRequest: { term, lastLogTerm: term, lastLogIndex: index },
       PreVoteResponse: { term, granted: z.boolean() },
       RequestVoteRequest: { term, lastLogTerm: term, lastLogIndex: index },
       RequestVoteResponse: { term, granted: z.boolean() },
       AppendEntriesRequest: {
-        ...{
-          term,
-          round: natural,
-          prevLogIndex: index,
-          prevLogTerm: term,
-          entries,
-          commitIndex: index,
-        },
-        /** Makes a release that knows no bundles refuse the message. */
+        term,
+        round: natural,
+        prevLogIndex: index,
+        prevLogTerm: term,
+        entries,
+        commitIndex: index,
+        /** Makes a release that does not know bundles reject the message. */
         bundles: z.literal(true).optional(),
       },
-      /** Answers this, and the last piece of a snapshot. Of a refusal, `matchIndex` is where the logs may agree at best. */
+      /**
+       * Also acknowledges the last chunk of a snapshot. In a rejection, `matchIndex` is the highest
+       * index at which the logs may still match.
+       */
       AppendEntriesResponse: { term, round: natural, success: z.boolean(), matchIndex: index },
-      /** A piece of the state after all entries up to `index`, the last of which is of `lastTerm`. It begins at character `at`. */
+      /** A chunk, from character `at`, of the snapshot that ends with `index` in `lastTerm`. */
       InstallSnapshotRequest: {
-        ...{ term, round: natural, index, lastTerm: term, members },
-        ...{ at: natural, text: z.string(), isLast: z.boolean() },
+        term,
+        round: natural,
+        index,
+        lastTerm: term,
+        members,
+        at: natural,
+        text: z.string(),
+        isLast: z.boolean(),
       },
-      /** The receiver has so many characters. */
+      /** The follower has the first `at` characters of the snapshot. */
       InstallSnapshotResponse: { term, round: natural, index, at: natural },
-      /** The leader wants this node to lead. */
+      /** The leader tells its successor to start an election at once. */
       TimeoutNow: { term },
-      /** To itself: entries up to here are committed. Only scripts and handlers written for earlier releases send it. */
+      /** Sent to itself, to commit up to `index`. Only code for earlier releases sends it. */
       Commit: { index },
-      /** To itself: it is about to be stopped. */
+      /** Sent to itself when the node is about to stop. */
       Resign: {},
-      /** A client's request, from the node that it asked to the leader, and the answer back. `first`: another was asked before. */
+      /** Forwards a request to the leader. `first` names an earlier leader that also got it. */
       Ask: { request, command, first: node.optional() },
       Answer: { request, result: resultSchema(results) },
     },
     records: {
       Term: { term, votedFor: node.nullable() },
-      /** Who belonged to the cluster when this node first ran. */
+      /** The members of the cluster when this node first ran. */
       Members: { members },
-      /** They follow the entry `prevLogIndex`. Whatever did so before is gone. */
+      /** Replaces all entries after `prevLogIndex`. */
       Entries: { prevLogIndex: index, entries },
-      /** The same, with bundles among them. */
+      /** Like Entries, but at least one entry is a bundle. */
       Bundles: { prevLogIndex: index, entries },
-      /** A piece of a snapshot, from the leader of `term`; from this node itself in term 0. At 0 another snapshot begins. */
+      /**
+       * A snapshot chunk from the leader of `term`, or from this node's own checkpoint if `term` is
+       * 0. A chunk at offset 0 begins a new snapshot.
+       */
       Piece: { term, index, at: natural, text: z.string() },
-      /** The pieces are all there. */
+      /** All chunks of the snapshot have been logged. */
       Installed: { index, term, members },
-      /** How version 1 wrote snapshots. */
+      /** A snapshot in the format of version 1. */
       Snapshot: {
         snapshot: z.object({ index, term, machine: z.unknown(), answered: z.unknown() }),
       },

@@ -1,4 +1,5 @@
-// A node that lacks entries which are gone gets the state instead, in pieces: each is on disk before the next is sent.
+// Snapshots. A follower whose missing entries are compacted gets the state instead, in chunks.
+// Each chunk is durable before the next is sent. Checkpoints use the same records.
 import { dictionary } from "../../kit/fields.ts";
 import { entriesFrom, indexBefore, termAt } from "../../kit/log/log.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
@@ -15,7 +16,7 @@ import type { AnyStateMachine } from "../../kit/state-machine.ts";
 import { type Configuration, configurationAt, type Member } from "./configuration.ts";
 import { early, type Peer, type RaftNode, type RaftState, type Snapshot } from "./state.ts";
 
-/** What the state machine is now stands for all entries that it has applied. */
+/** Serializes the state that replaces all applied entries. */
 const createSnapshot = ({ commitIndex: index, log, machine, answered }: RaftState): Snapshot => {
   const { members } = configurationAt(log.configurations, index);
   return {
@@ -26,7 +27,7 @@ const createSnapshot = ({ commitIndex: index, log, machine, answered }: RaftStat
   };
 };
 
-// The leader.
+// The leader's side.
 
 export const sendSnapshotChunk = (node: RaftNode, id: string, peer: Peer): void => {
   const { state, config } = node;
@@ -35,42 +36,43 @@ export const sendSnapshotChunk = (node: RaftNode, id: string, peer: Peer): void 
     state.snapshot = createSnapshot(state);
   const { index, term: lastTerm, members } = state.snapshot;
   const { currentTerm: term, round } = state;
-  // Whoever does not answer is not sent the same over and over.
-  const piece = peer.silence > 1 ? "" : sliceLong(state.snapshot, peer.at, config.piece);
-  const isLast = peer.at + piece.length === lengthOfLong(state.snapshot);
-  const about = { term, round, index, lastTerm, members };
+  // An unresponsive follower gets an empty chunk, to avoid resending the same data repeatedly.
+  const chunk = peer.silence > 1 ? "" : sliceLong(state.snapshot, peer.at, config.piece);
+  const isLast = peer.at + chunk.length === lengthOfLong(state.snapshot);
+  const header = { term, round, index, lastTerm, members };
   node.send(
     id,
-    { type: "InstallSnapshotRequest", ...about, at: peer.at, text: piece, isLast },
+    { type: "InstallSnapshotRequest", ...header, at: peer.at, text: chunk, isLast },
     early,
   );
   peer.isBusy = true;
-  // Entries that were on their way do not matter any more.
+  // Any entries in flight no longer matter.
   peer.sentIndex = 0;
 };
 
-/** Entries after a snapshot that are kept for nodes which catch up, in multiples of those kept anyway. */
+/** The most entries retained for a follower that catches up, as a multiple of `keep`. */
 const MAX_RETENTION_FACTOR = 100;
 
 /**
- * The snapshot and all entries after it stay until those who needed it have caught up, or the next entries would be gone before they
- * have them. For a node that is away for long, or slower than the others, there will be another.
+ * The snapshot and all later entries are retained until its receivers have caught up. Otherwise the
+ * next entries would be compacted before they arrive. A follower that is silent for long, or too
+ * slow, loses this protection and gets a new snapshot later.
  */
 export const releaseSnapshotIfUnused = (
   { state, self, config }: RaftNode,
-  mostBeats: number,
+  maxSilentHeartbeats: number,
 ): void => {
   if (state.snapshot === null) return;
-  const kept = indexBefore(state.log, state.commitIndex, config.keep);
-  const lags = ([id, peer]: [string, Peer]) =>
-    id !== self && peer.nextIndex <= kept && peer.silence < mostBeats;
-  const isWorthIt = state.kept <= (MAX_RETENTION_FACTOR + 1) * config.keep;
-  if (isWorthIt && Object.entries(state.peers).some(lags)) return;
+  const keptAfterIndex = indexBefore(state.log, state.commitIndex, config.keep);
+  const isLagging = ([id, peer]: [string, Peer]) =>
+    id !== self && peer.nextIndex <= keptAfterIndex && peer.silence < maxSilentHeartbeats;
+  const isWithinLimit = state.kept <= (MAX_RETENTION_FACTOR + 1) * config.keep;
+  if (isWithinLimit && Object.entries(state.peers).some(isLagging)) return;
   state.snapshot = null;
   for (const id in state.peers) state.peers[id].at = 0;
 };
 
-// The receiver.
+// The follower's side.
 
 interface SnapshotChunk {
   readonly term: number;
@@ -79,17 +81,17 @@ interface SnapshotChunk {
   readonly text: string;
 }
 
-/** How many characters of this snapshot are there. */
+/** Returns the number of characters received of this snapshot. */
 export const receivedLength = (
   { received }: RaftState,
   { term, index }: Pick<SnapshotChunk, "term" | "index">,
 ): number => (received?.term === term && received.index === index ? lengthOfLong(received) : 0);
 
-/** A log may begin amid the pieces of a snapshot, if a later one is complete: they count for nothing. */
-export const applySnapshotChunk = (state: RaftState, piece: SnapshotChunk): void => {
-  const { term, index, at, text } = piece;
+/** A truncated log may begin mid-snapshot if a later one is complete. Such chunks are ignored. */
+export const applySnapshotChunk = (state: RaftState, chunk: SnapshotChunk): void => {
+  const { term, index, at, text } = chunk;
   if (at === 0) state.received = { term, index, text };
-  else if (state.received !== null && at === receivedLength(state, piece))
+  else if (state.received !== null && at === receivedLength(state, chunk))
     appendSlice(state.received, text);
   else state.received = null;
 };
@@ -100,16 +102,16 @@ export const installSnapshot = (
   { index, term, members }: Pick<Snapshot, "index" | "term" | "members">,
 ): void => {
   if (state.received === null) return;
-  const [held, answered] = parseLong(state.received) as [unknown, RaftState["answered"]];
+  const [machineState, answered] = parseLong(state.received) as [unknown, RaftState["answered"]];
   state.received = null;
   restoreFromSnapshot(
     state,
-    { index, term, machine: restorePrototypes(machine.initial(), held), answered },
+    { index, term, machine: restorePrototypes(machine.initial(), machineState), answered },
     { index, members },
   );
 };
 
-/** Entries after it stay, if they follow from it: this node may have told the leader that it has them. */
+/** Keeps the later entries if the log matches the snapshot, since they may be acknowledged. */
 export const restoreFromSnapshot = (
   state: RaftState,
   {
@@ -121,9 +123,9 @@ export const restoreFromSnapshot = (
   configuration: Configuration,
 ): void => {
   const { log } = state;
-  const follows = termAt(log, index) === term;
-  const later = follows ? log.configurations.filter((one) => one.index > index) : [];
-  const entries = follows ? [...entriesFrom(log, index + 1)] : [];
+  const logMatches = termAt(log, index) === term;
+  const later = logMatches ? log.configurations.filter((other) => other.index > index) : [];
+  const entries = logMatches ? [...entriesFrom(log, index + 1)] : [];
   state.log = { base: { index, term }, entries, configurations: [configuration, ...later] };
   state.commitIndex = index;
   state.kept = 0;
@@ -131,9 +133,9 @@ export const restoreFromSnapshot = (
   state.answered = restorePrototypes(dictionary(), answered) as RaftState["answered"];
 };
 
-// The log on disk.
+// Checkpoints.
 
-/** Characters in a record. */
+/** In characters. */
 const MAX_CHUNK_RECORD_LENGTH = 262_144;
 
 interface InstalledRecord {
@@ -143,7 +145,7 @@ interface InstalledRecord {
   readonly members: readonly Member[];
 }
 
-/** Records that say the same as the state machine, and what has come of another's snapshot. */
+/** Yields a snapshot of this node, and then any partly received snapshot from the leader. */
 export function* snapshotRecords(
   state: RaftState,
 ): Iterable<(SnapshotChunk & { readonly type: "Piece" }) | InstalledRecord> {
@@ -160,9 +162,9 @@ function* chunkRecords(
   const { term, index } = snapshot;
   const length = lengthOfLong(snapshot);
   for (let at = 0; at < length; ) {
-    const piece = sliceLong(snapshot, at, MAX_CHUNK_RECORD_LENGTH);
-    yield { type: "Piece", term, index, at, text: piece };
-    at += piece.length;
+    const chunk = sliceLong(snapshot, at, MAX_CHUNK_RECORD_LENGTH);
+    yield { type: "Piece", term, index, at, text: chunk };
+    at += chunk.length;
   }
 }
 

@@ -1,4 +1,4 @@
-// What a node of Raft knows.
+// The state of a Raft node.
 
 import type { Log, RequestEntry } from "../../kit/log/log.ts";
 import type { LongJson } from "../../kit/long-json.ts";
@@ -8,50 +8,51 @@ import type { Member } from "./configuration.ts";
 import type { RequestTable } from "./request-table.ts";
 import type { createRaftSchema } from "./schema.ts";
 
-/** What a leader knows of a node, itself among them. */
+/** The leader's view of one node's progress. The leader tracks itself too. */
 export interface Peer {
-  /** Of the entry that it is sent next: all before are on their way, if they are not lost. */
+  /** Index of the next entry to send. Earlier entries are stored, in flight or lost. */
   nextIndex: number;
+  /** Index of the last entry known to be durable on the node. */
   matchIndex: number;
-  /** The last entry that is on its way: what comes meanwhile leaves together, once this one is stored or there is much of it. */
+  /** Index of the last entry in flight. Later ones wait for its response or for a full batch. */
   sentIndex: number;
-  /** Messages with entries that may follow before it is stored. None while the leader looks for where the logs agree. */
+  /** The number of further messages that may be pipelined. It is 0 while probing for a match. */
   credit: number;
-  /** The round in which it was sent. */
+  /** The round in which `sentIndex` was sent. */
   sentRound: number;
-  /** The last round of messages that it answered. */
+  /** The last round that the node has responded to. */
   round: number;
-  /** A piece of a snapshot is on its way. */
+  /** Whether a snapshot chunk is in flight. */
   isBusy: boolean;
-  /** Heartbeats since its last answer. */
+  /** The number of heartbeats since the node's last response. */
   silence: number;
-  /** How much it has of the snapshot that it is sent. */
+  /** The number of characters that the node has received of the current snapshot. */
   at: number;
 }
 
 export interface ClientRequest {
   readonly request: RequestId;
   readonly command: Tagged;
-  /** The leader that was asked before this one. */
+  /** An earlier leader to which the request was also forwarded. */
   readonly first?: string | undefined;
 }
 
-/** A request of this node's own client. */
+/** A request of this node's own client that waits for its result. */
 export interface ForwardedRequest {
   readonly request: RequestId;
   readonly command: Tagged;
-  /** The first leader that was asked. */
+  /** The first leader to which the request was forwarded. */
   first: string | null;
-  /** It has waited for a whole interval: time to ask again. */
+  /** Whether the request was already waiting at the last retry tick, and so is due at the next. */
   isLate: boolean;
 }
 
-/** A request that a leader has taken, with the node that the client asked. */
+/** A request that the leader has accepted. `via` is the node that the client called. */
 export interface AcceptedRequest extends ClientRequest {
   readonly via: string;
 }
 
-/** It is answered once a majority has answered `round`, and everything up to `index` is applied. */
+/** A read that waits until a majority has responded to `round`, and `index` is applied. */
 export interface ReadIndex extends AcceptedRequest {
   readonly round: number;
   readonly index: number;
@@ -64,61 +65,66 @@ export interface Snapshot extends Readonly<LongJson> {
   readonly members: readonly Member[];
 }
 
-/** The leader has stopped taking commands, so that another can take over. */
+/** While this exists the leader accepts no writes, so that `to` can catch up and take over. */
 export interface LeadershipTransfer {
   readonly to: string;
-  /** Who wants to know. */
+  /** The client request that started the transfer, if any. */
   readonly asked: AcceptedRequest | null;
+  /** The number of heartbeats since the transfer began. */
   beats: number;
 }
 
 export interface RaftState {
-  // On disk.
+  // Durable.
   currentTerm: number;
   votedFor: string | null;
   log: Log;
-  /** What has come of a snapshot. */
+  /** The part of a snapshot that has been received so far. */
   received: ({ readonly term: number; readonly index: number } & LongJson) | null;
-  // Lost in a crash.
+
+  // Volatile.
   role: "follower" | "preCandidate" | "candidate" | "leader";
   leader: string | null;
   commitIndex: number;
-  /** Requests in the committed entries that the log still has. */
+  /** The number of requests in committed entries that have not been compacted. */
   kept: number;
-  /** The state machine after all entries up to `commitIndex`, and the answers to requests that may come again: see `answerTo`. */
+  /** The state machine after all entries up to `commitIndex`. */
   machine: unknown;
+  /** Results kept so that a retried request runs only once. Read them with `findResult`. */
   answered: Record<string, Record<number, Tagged>>;
   votesGranted: string[];
-  /** Requests of this node's own clients that are not answered, by name. */
+  /** Unanswered requests of this node's own clients. */
   waiting: RequestTable<ForwardedRequest>;
-  /** The timer for those that are late is set. */
+  /** Whether the retry timer for those requests is set. */
   asksAgain: boolean;
 
-  // A leader's.
+  // Volatile, and used only by the leader.
   peers: Record<string, Peer>;
+  /** Counts broadcasts. Responses echo it, which proves that the leader still led after a read. */
   round: number;
-  /** The round of the last heartbeat, and how many in a row a majority had not answered by the next. */
+  /** The round of the last heartbeat. */
   beat: number;
+  /** The number of consecutive heartbeats to which no majority responded in time. */
   unheard: number;
   reads: ReadIndex[];
-  /** Entries of requests that arrive together, until they are appended together. Null if nothing waits for that. */
+  /** The pending batch of entries, or null if no flush is scheduled. */
   gathered: RequestEntry[] | null;
-  /** Of this leader's first entry. Until it is committed, a leader does not know what others have committed. */
+  /** Index of this leader's first entry. Until that commits, `commitIndex` may be outdated. */
   firstIndex: number;
-  /** Requests whose entries are not committed, by name, with the node that the client asked. */
+  /** Accepted but uncommitted requests, each with the node that its client called. */
   underWay: RequestTable<string>;
-  /** What is being sent to nodes that lack entries which are gone. */
+  /** The snapshot that is being sent to lagging followers. */
   snapshot: Snapshot | null;
-  /** Changes of the members that clients wait for. */
+  /** Membership changes that clients wait for. */
   changes: AcceptedRequest[];
   transfer: LeadershipTransfer | null;
 }
 
 export type RaftNode = Node<ReturnType<typeof createRaftSchema>, RaftState>;
 
-/** For what is safe to tell before this node's own log is on disk: a majority's counts, or nothing depends on it. */
+/** Sends without waiting for this node's log. Safe if only a majority's logs matter, or none. */
 export const early = { early: true } as const;
 
-/** @deprecated Counts the first members. `isMajority` of configuration.ts follows changes. */
+/** @deprecated Ignores membership changes. Use `isMajority` of configuration.ts. */
 export const isMajority = ({ config }: RaftNode, count: number): boolean =>
   count > config.nodes.length / 2;

@@ -1,4 +1,5 @@
-// What every node does with the history of its leader. The leader is one of them.
+// The follower's side of Zab: adopting the leader's history and delivering committed transactions.
+// The leader runs this code too.
 import { dictionary } from "../../kit/fields.ts";
 import { answerIfKnown, logForwarder } from "../../kit/log/forwarding.ts";
 import { restorePrototypes } from "../../kit/log/prototypes.ts";
@@ -17,7 +18,7 @@ import {
 } from "./history.ts";
 import type { ZabNode, ZabState } from "./schema.ts";
 
-/** Whether this comes from the leader that the node has promised to follow. */
+/** Returns whether the epoch is the promised one, and resets the election timer if so. */
 export const acceptEpoch = (node: ZabNode, epoch: Ballot, from: string): boolean => {
   const { state, config } = node;
   const { acceptedEpoch } = state;
@@ -28,7 +29,7 @@ export const acceptEpoch = (node: ZabNode, epoch: Ballot, from: string): boolean
   return true;
 };
 
-/** Tells the leader what this node has. */
+/** Tells the leader how far this node's history goes. */
 export const sendAckEpoch = (node: ZabNode, epoch: Ballot, to: string): void => {
   const { currentEpoch, history } = node.state;
   node.send(to, { type: "AckEpoch", epoch, currentEpoch, ends: epochEnds(history) });
@@ -36,27 +37,28 @@ export const sendAckEpoch = (node: ZabNode, epoch: Ballot, to: string): void => 
 
 interface SyncHeader {
   readonly epoch: Ballot;
+  /** The length of the leader's history when its epoch began. */
   readonly start: number;
 }
 
-/** A part of the leader's history replaces what this node has in its place. */
+/** Replaces this node's history after position `after` with a part of the leader's. */
 export const onNewLeader = (
   node: ZabNode,
   {
     after,
     transactions,
-    ...part
+    ...header
   }: SyncHeader & { readonly after: number; readonly transactions: Transaction[] },
   from: string,
 ): void => {
   const { state } = node;
   const { at } = lastZxid(state.history);
-  const isNew = !isSame(state.currentEpoch, part.epoch);
-  // It was overtaken by an earlier part, which comes twice.
-  if (isNew && after > at) return sendAckEpoch(node, part.epoch, from);
+  const isNew = !isSame(state.currentEpoch, header.epoch);
+  // There is a gap, because a duplicate of an earlier part has truncated the history again.
+  if (isNew && after > at) return sendAckEpoch(node, header.epoch, from);
   if (isNew && (after < at || transactions.length > 0))
     node.append({ type: "History", after, transactions });
-  finishSynchronisation(node, part, from);
+  finishSynchronisation(node, header, from);
 };
 
 export interface Snapshot {
@@ -67,17 +69,19 @@ export interface Snapshot {
 
 export const onSnapshot = (
   node: ZabNode,
-  { snapshot, ...part }: SyncHeader & { readonly snapshot: Snapshot },
+  { snapshot, ...header }: SyncHeader & { readonly snapshot: Snapshot },
   from: string,
 ): void => {
   const { state } = node;
-  // What it has acknowledged to this leader, it keeps.
-  const has = isSame(state.currentEpoch, part.epoch) ? lastZxid(state.history).at : state.delivered;
-  if (snapshot.last.at > has) node.append({ type: "Delivered", snapshot, transactions: [] });
-  finishSynchronisation(node, part, from);
+  // Never drop transactions that were acknowledged to this leader.
+  const keptLength = isSame(state.currentEpoch, header.epoch)
+    ? lastZxid(state.history).at
+    : state.delivered;
+  if (snapshot.last.at > keptLength) node.append({ type: "Delivered", snapshot, transactions: [] });
+  finishSynchronisation(node, header, from);
 };
 
-/** The epoch is written after the history: it says how recent that is. */
+/** Logs the epoch only once the history is complete, since it vouches for that history. */
 const finishSynchronisation = (node: ZabNode, { epoch, start }: SyncHeader, from: string): void => {
   const { state } = node;
   const { at } = lastZxid(state.history);
@@ -87,7 +91,7 @@ const finishSynchronisation = (node: ZabNode, { epoch, start }: SyncHeader, from
   node.send(from, { type: "AckLeader", epoch, upTo: at });
 };
 
-/** The leader takes requests from here on. */
+/** Enters the broadcast phase, in which the leader takes requests. */
 export const enterBroadcast = (node: ZabNode, leader: string): void => {
   const { state } = node;
   if (state.phase === "broadcast") return;
@@ -96,7 +100,7 @@ export const enterBroadcast = (node: ZabNode, leader: string): void => {
   logForwarder.resendAll(node);
 };
 
-/** Gives what is committed to the state machine. Says whether there was anything. */
+/** Applies committed transactions to the state machine. Returns whether there were any. */
 export const deliver = (node: ZabNode, machine: AnyStateMachine, upTo: number): boolean => {
   const { state, config } = node;
   const { history } = state;
@@ -125,13 +129,13 @@ export const createSnapshot = ({ history, delivered, machine, answered }: ZabSta
 export const installSnapshot = (
   state: ZabState,
   machine: AnyStateMachine,
-  { last, ...held }: Snapshot,
+  { last, ...snapshot }: Snapshot,
   transactions: Transaction[],
 ): void => {
   state.history = { base: last, transactions };
   state.delivered = last.at;
-  state.machine = restorePrototypes(machine.initial(), held.machine);
-  state.answered = restorePrototypes(dictionary(), held.answered) as Record<
+  state.machine = restorePrototypes(machine.initial(), snapshot.machine);
+  state.answered = restorePrototypes(dictionary(), snapshot.answered) as Record<
     string,
     Record<number, Tagged>
   >;

@@ -1,14 +1,15 @@
-// The history of transactions. Its beginning is dropped once it is delivered: then the state machine stands for it.
+// The history: Zab's log of transactions. Positions (`at`) count from 1. A delivered prefix can be
+// dropped, because the state machine then stands for it.
 
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
 import { type Ballot, isBefore, isSame, ZERO_BALLOT } from "../ballot.ts";
 
-/** Transactions are named by their epoch and their place in the history, from 1. No two leaders have the same epoch. */
+/** A request with the epoch in which it was proposed. No two leaders share an epoch. */
 export interface Transaction extends PendingRequest {
   readonly epoch: Ballot;
 }
 
-/** The last transaction of an epoch, at least so far. */
+/** Identifies a transaction by its epoch and its position in the history. */
 export interface Zxid {
   readonly epoch: Ballot;
   readonly at: number;
@@ -36,17 +37,17 @@ export const lastZxid = (history: History): Zxid => {
 export const transactionsAfter = (
   { base, transactions }: History,
   at: number,
-  most = transactions.length,
-): Transaction[] => transactions.slice(at - base.at, at - base.at + most);
+  maxCount = transactions.length,
+): Transaction[] => transactions.slice(at - base.at, at - base.at + maxCount);
 
-/** Whatever followed the first `after` transactions is gone. */
+/** Replaces everything after the first `after` transactions. */
 export const putAfter = (
   history: History,
   after: number,
   transactions: readonly Transaction[],
 ): void => {
   history.transactions.length = Math.max(0, after - history.base.at);
-  for (const one of transactions) history.transactions.push(one);
+  for (const transaction of transactions) history.transactions.push(transaction);
 };
 
 export const dropUpTo = (history: History, at: number): void => {
@@ -55,7 +56,7 @@ export const dropUpTo = (history: History, at: number): void => {
   history.base = base;
 };
 
-/** The last transaction of each epoch that is still there. */
+/** Returns the id of the last transaction of each epoch that the history still holds. */
 export const epochEnds = (history: History): Zxid[] => {
   const ends = [history.base];
   history.transactions.forEach(({ epoch }, i) => {
@@ -65,24 +66,23 @@ export const epochEnds = (history: History): Zxid[] => {
   return ends;
 };
 
-/** How far two histories are the same. Where both have a transaction, they have the same ones before it. */
-export const commonPrefixLength = (one: readonly Zxid[], other: readonly Zxid[]): number => {
-  for (const { epoch, at } of [...other].reverse()) {
-    const same = one.find((end) => isSame(end.epoch, epoch));
+/** Compares two `epochEnds`. Histories that share a transaction also share all before it. */
+export const commonPrefixLength = (a: readonly Zxid[], b: readonly Zxid[]): number => {
+  for (const { epoch, at } of [...b].reverse()) {
+    const same = a.find((end) => isSame(end.epoch, epoch));
     if (same !== undefined) return Math.min(at, same.at);
   }
   return 0;
 };
 
-/** How recent a history is: first by the latest leader whose history it is, then by its end. */
+/** How recent a history is. The epoch of its latest leader counts first, then its last id. */
 export interface Recency {
   readonly currentEpoch: Ballot;
   readonly last: Zxid;
 }
 
-export const isMoreRecent = (one: Recency, other: Recency): boolean => {
-  if (!isSame(one.currentEpoch, other.currentEpoch))
-    return isBefore(other.currentEpoch, one.currentEpoch);
-  if (!isSame(one.last.epoch, other.last.epoch)) return isBefore(other.last.epoch, one.last.epoch);
-  return one.last.at > other.last.at;
+export const isMoreRecent = (a: Recency, b: Recency): boolean => {
+  if (!isSame(a.currentEpoch, b.currentEpoch)) return isBefore(b.currentEpoch, a.currentEpoch);
+  if (!isSame(a.last.epoch, b.last.epoch)) return isBefore(b.last.epoch, a.last.epoch);
+  return a.last.at > b.last.at;
 };

@@ -1,4 +1,5 @@
-// Who leads, and what a leader does: it begins an epoch, gives the others its history, and then broadcasts transactions.
+// The leader's side of Zab: it gets elected, begins an epoch (discovery), gives the followers its
+// history (synchronisation), and then proposes transactions (broadcast).
 
 import { dictionary } from "../../kit/fields.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
@@ -18,10 +19,10 @@ import {
 } from "./history.ts";
 import { type Follower, isMajority, type ZabNode, type ZabState } from "./schema.ts";
 
-/** For what is safe to tell before this node's own log is on disk. */
+/** Sends without waiting for this node's log. */
 const early = { early: true } as const;
 
-/** Heartbeats after which a node is sent again what it has not confirmed. */
+/** Unacknowledged transactions are resent after this many heartbeats without progress. */
 const RESEND_AFTER_HEARTBEATS = 5;
 
 export const getRecency = ({ currentEpoch, history }: ZabState): Recency => ({
@@ -29,18 +30,18 @@ export const getRecency = ({ currentEpoch, history }: ZabState): Recency => ({
   last: lastZxid(history),
 });
 
-/** Whether this node has begun the epoch that it is in. */
+/** Whether this node is the leader, or prospective leader, of its accepted epoch. */
 export const isEpochLeader = ({ state, self }: ZabNode): boolean =>
   state.phase !== "election" && state.acceptedEpoch.leader === self;
 
-/** There is no leader, or another one begins. */
+/** Forgets the leader and all followers, because there is no leader or a new epoch begins. */
 export const stopLeading = (state: ZabState, phase: "election" | "discovery"): void => {
   state.phase = phase;
   state.leader = null;
   state.followers = {};
 };
 
-/** No leader was heard for a while. If the others hear one, it stays: a node that comes back does not depose it. */
+/** Asks for votes. Nodes with a leader do not vote, so a returning node cannot depose it. */
 export const startElection = (node: ZabNode): void => {
   const { state, config } = node;
   stopLeading(state, "election");
@@ -54,7 +55,7 @@ export const startElection = (node: ZabNode): void => {
 export const beginEpoch = (node: ZabNode): void => {
   const { state, config } = node;
   const epoch = { round: Math.max(state.round, state.acceptedEpoch.round) + 1, leader: node.self };
-  // On disk before anybody hears of it: an epoch that begins twice could have two histories.
+  // Log the epoch before sending it. An epoch that begins twice could have two histories.
   node.append({ type: "AcceptedEpoch", epoch });
   stopLeading(state, "discovery");
   node.expireIn({ type: "election" }, config.election);
@@ -67,7 +68,7 @@ interface AckEpoch {
   readonly ends: readonly Zxid[];
 }
 
-/** A node has promised to follow, or says how much of the leader's history it has. */
+/** Handles a node's promise, or its report of how much of the leader's history it has. */
 export const onAckEpoch = (
   node: ZabNode,
   { epoch, currentEpoch, ends }: AckEpoch,
@@ -76,22 +77,23 @@ export const onAckEpoch = (
   const { state } = node;
   if (!isEpochLeader(node) || !isSame(epoch, state.acceptedEpoch)) return;
   const known = state.followers[from];
-  const has = commonPrefixLength(epochEnds(state.history), ends);
+  const matched = commonPrefixLength(epochEnds(state.history), ends);
   if (known !== undefined) known.isHeard = true;
-  // More may be under way to it.
-  if (known?.isSynchronised || (known?.has === has && known.idle < RESEND_AFTER_HEARTBEATS)) return;
+  // Do not resend yet: more of the history may still be in flight.
+  if (known?.isSynchronised || (known?.has === matched && known.idle < RESEND_AFTER_HEARTBEATS))
+    return;
   const isAhead = isMoreRecent({ currentEpoch, last: ends[ends.length - 1] }, getRecency(state));
   state.followers[from] = {
     isAhead,
     isSynchronised: false,
-    has,
-    sent: has,
+    has: matched,
+    sent: matched,
     idle: 0,
     isHeard: true,
   };
   if (state.phase !== "discovery") return sendMissing(node, from);
-  const behind = Object.values(state.followers).filter((one) => !one.isAhead);
-  // The most recent history of a majority has all that was ever committed.
+  const behind = Object.values(state.followers).filter((follower) => !follower.isAhead);
+  // The most recent history of a majority holds every committed transaction.
   if (isMajority(node, behind.length)) beginSynchronisation(node);
 };
 
@@ -111,7 +113,7 @@ const beginSynchronisation = (node: ZabNode): void => {
   for (const id of Object.keys(followers)) if (id !== self) sendMissing(node, id);
 };
 
-/** Sends a node what it lacks next. */
+/** Sends a follower the next transactions that it lacks, or a snapshot if those are dropped. */
 const sendMissing = (node: ZabNode, id: string): void => {
   const { state, config } = node;
   const { acceptedEpoch: epoch, start, history } = state;
@@ -121,11 +123,11 @@ const sendMissing = (node: ZabNode, id: string): void => {
     follower.sent = state.delivered;
     return node.send(id, { type: "Snapshot", epoch, start, snapshot: createSnapshot(state) });
   }
-  // Transactions of this epoch follow once the node has the epoch on disk.
-  const most = follower.isSynchronised
+  // Transactions of this epoch are sent only after the follower has logged the epoch.
+  const maxCount = follower.isSynchronised
     ? config.batch
     : Math.min(config.batch, Math.max(0, start - after));
-  const transactions = limitToMessageSize(transactionsAfter(history, after, most));
+  const transactions = limitToMessageSize(transactionsAfter(history, after, maxCount));
   follower.sent += transactions.length;
   if (!follower.isSynchronised)
     node.send(id, { type: "NewLeader", epoch, start, after, transactions });
@@ -135,7 +137,7 @@ const sendMissing = (node: ZabNode, id: string): void => {
 
 // Broadcast.
 
-/** Every node is asked for its answer by a heartbeat, so that a leader which nobody follows gets to know it. */
+/** Every heartbeat gets a reply, so that a leader notices when it has lost its followers. */
 export const sendHeartbeat = (node: ZabNode): void => {
   const { state, config, self } = node;
   const { acceptedEpoch: epoch, committed: upTo, followers } = state;
@@ -150,15 +152,15 @@ export const sendHeartbeat = (node: ZabNode): void => {
   }
 };
 
-/** Whether a majority has answered since this was last asked. */
+/** Returns whether a majority has responded since the last check, and starts a new period. */
 export const checkQuorum = (node: ZabNode): boolean => {
   const { state, self } = node;
   if (!isEpochLeader(node) || state.phase !== "broadcast") return false;
-  const heard = Object.entries(state.followers).filter(
+  const responsive = Object.entries(state.followers).filter(
     ([id, { isHeard }]) => isHeard || id === self,
   );
   for (const follower of Object.values(state.followers)) follower.isHeard = false;
-  return isMajority(node, heard.length);
+  return isMajority(node, responsive.length);
 };
 
 export const propose = (node: ZabNode, { request, command }: PendingRequest): void => {
@@ -176,7 +178,7 @@ export const propose = (node: ZabNode, { request, command }: PendingRequest): vo
     if (id !== self && isSynchronised && sent === after) sendMissing(node, id);
 };
 
-/** A node has everything up to here on disk, and has taken over the leader's history before. */
+/** Records that a synchronised follower has the history up to `upTo` on disk. */
 export const onAck = (
   node: ZabNode,
   { epoch, upTo }: { readonly epoch: Ballot; readonly upTo: number },
@@ -185,28 +187,29 @@ export const onAck = (
   const { state } = node;
   const follower: Follower | undefined = state.followers[from];
   if (!isEpochLeader(node) || !isSame(epoch, state.acceptedEpoch) || follower === undefined) return;
-  const isNews = !follower.isSynchronised || upTo > follower.has;
-  if (isNews) {
+  const hasAdvanced = !follower.isSynchronised || upTo > follower.has;
+  if (hasAdvanced) {
     follower.sent = follower.isSynchronised ? Math.max(follower.sent, upTo) : upTo;
     follower.has = upTo;
   } else if (follower.idle >= RESEND_AFTER_HEARTBEATS) follower.sent = follower.has;
-  if (isNews || follower.idle >= RESEND_AFTER_HEARTBEATS) follower.idle = 0;
+  if (hasAdvanced || follower.idle >= RESEND_AFTER_HEARTBEATS) follower.idle = 0;
   follower.isSynchronised = true;
   follower.isHeard = true;
   if (from !== node.self) sendMissing(node, from);
   advanceCommit(node);
 };
 
+/** Commits what a majority has acknowledged. The first commit starts the broadcast phase. */
 const advanceCommit = (node: ZabNode): void => {
   const { state, config } = node;
   const synchronised = Object.entries(state.followers).filter(
     ([, { isSynchronised }]) => isSynchronised,
   );
-  const reached = synchronised.map(([, { has }]) => has).sort((a, b) => b - a);
+  const reached = synchronised.map(([, { has: matched }]) => matched).sort((a, b) => b - a);
   const upTo: number | undefined = reached[Math.floor(config.nodes.length / 2)];
-  const begins = state.phase !== "broadcast";
-  if (upTo === undefined || (!begins && upTo <= state.committed)) return;
-  if (begins) node.expireIn({ type: "election" }, config.election);
+  const isFirstCommit = state.phase !== "broadcast";
+  if (upTo === undefined || (!isFirstCommit && upTo <= state.committed)) return;
+  if (isFirstCommit) node.expireIn({ type: "election" }, config.election);
   state.committed = Math.max(state.committed, upTo);
   for (const [id] of synchronised)
     node.send(id, { type: "Commit", epoch: state.acceptedEpoch, upTo: state.committed }, early);

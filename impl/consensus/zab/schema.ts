@@ -1,4 +1,4 @@
-// What the nodes of Zab say and know, for a given state machine.
+// The settings, messages, log records and state of a Zab node.
 import { z } from "zod";
 import { interval, natural } from "../../kit/fields.ts";
 import type { PendingRequest } from "../../kit/log/forwarding.ts";
@@ -15,21 +15,21 @@ export const createZabSchema = ({ commands, results }: AnyStateMachine) => {
   const command = unionOf(commands);
   const end = z.object({ epoch, at });
   const transactions = z.array(z.object({ epoch, request, command }));
-  /** The state machine after all transactions up to `last`, with the requests that it has answered. */
+  /** The state machine after all transactions up to `last`, and the results kept for retries. */
   const snapshot = z.object({ last: end, machine: z.unknown(), answered: z.unknown() });
   return schema({
     config: {
       election: interval(150, 300).describe(
-        "milliseconds without a leader after which a node tries to lead",
+        "milliseconds without a leader before a node starts an election",
       ),
       synchronisation: interval(10_000, 10_000).describe(
-        "milliseconds that a new leader waits for others to take its history",
+        "milliseconds a new leader waits for followers to adopt its history",
       ),
-      heartbeat: interval(40, 40).describe("milliseconds between a leader's messages"),
+      heartbeat: interval(40, 40).describe("milliseconds between the leader's heartbeats"),
       askAgain: interval(500, 1_000).describe(
-        "milliseconds after which a client's request is passed on again",
+        "milliseconds before a client's request is forwarded to the leader again",
       ),
-      batch: natural.min(1).default(1_000).describe("transactions in a message at most"),
+      batch: natural.min(1).default(1_000).describe("maximum number of transactions in a message"),
       keep: natural
         .default(10_000)
         .describe(
@@ -38,40 +38,40 @@ export const createZabSchema = ({ commands, results }: AnyStateMachine) => {
     },
     messages: {
       // Election.
-      /** Hears no leader, and would lead with a history that is as recent as this. */
+      /** The sender has no leader and asks for votes. It states how recent its history is. */
       Looking: { currentEpoch: epoch, last: end },
-      /** Hears none either, and has no more recent history. */
+      /** The sender has no leader either, and its history is not more recent. */
       Vote: {},
 
       // Discovery.
       NewEpoch: { epoch },
-      /** Follows no older leader from here on, and has a history with these ends. */
+      /** Promises to ignore older leaders. `ends` describes the sender's history. */
       AckEpoch: { epoch, currentEpoch: epoch, ends: z.array(end) },
       Conflict: { acceptedEpoch: epoch },
 
       // Synchronisation.
-      /** What follows the first `after` transactions in the leader's history, which had `start` when its epoch began. */
+      /** The leader's history after position `after`. It was `start` long when the epoch began. */
       NewLeader: { epoch, start: at, after: at, transactions },
-      /** The same, where the leader has dropped what a node lacks. */
+      /** Replaces NewLeader if the leader has dropped transactions that the follower lacks. */
       Snapshot: { epoch, start: at, snapshot },
-      /** Has the leader's history. */
+      /** The sender has adopted the leader's history. */
       AckLeader: { epoch, upTo: at },
 
       // Broadcast.
       Propose: { epoch, after: at, transactions },
       Ack: { epoch, upTo: at },
-      /** A majority has everything up to here. Says also that the leader is alive. */
+      /** A majority has all transactions up to here. It also serves as the leader's heartbeat. */
       Commit: { epoch, upTo: at },
 
-      /** A client's request, from the node that it asked to the leader. */
+      /** Forwards a client's request to the leader. */
       Ask: { request, command },
     },
     records: {
       AcceptedEpoch: { epoch },
       CurrentEpoch: { epoch },
-      /** These follow the first `after` transactions. Whatever did so before is gone. */
+      /** Replaces everything after the first `after` transactions. */
       History: { after: at, transactions },
-      /** The whole history: a snapshot, and what follows. */
+      /** Replaces the whole history with a snapshot and the transactions after it. */
       Delivered: { snapshot, transactions },
     },
     commands,
@@ -80,51 +80,53 @@ export const createZabSchema = ({ commands, results }: AnyStateMachine) => {
   });
 };
 
-/** What a leader knows of a node that has promised to follow it, itself among them. */
+/** The leader's view of a node that has promised to follow it. The leader tracks itself too. */
 export interface Follower {
-  /** Its history was more recent when it promised. */
+  /** Whether its history was more recent than the leader's when it promised. */
   readonly isAhead: boolean;
-  /** It has taken over the leader's history. */
+  /** Whether it has adopted the leader's history. */
   isSynchronised: boolean;
-  /** It has so much of the leader's history, and was sent so much. */
+  /** The length of the leader's history that it is known to have. */
   has: number;
+  /** The length of the leader's history that has been sent to it. */
   sent: number;
-  /** Heartbeats since it got ahead. */
+  /** The number of heartbeats since it last made progress. */
   idle: number;
-  /** Since the leader last looked who follows it. */
+  /** Whether it has responded since the last quorum check. */
   isHeard: boolean;
 }
 
 export interface ZabState {
-  // On disk.
-  /** It follows no leader of an older epoch. */
+  // Durable.
+  /** The node has promised to follow no leader of an older epoch. */
   acceptedEpoch: Ballot;
-  /** The epoch of the latest leader whose history it has taken over. */
+  /** The epoch of the latest leader whose history the node has adopted. */
   currentEpoch: Ballot;
   history: History;
 
-  // Lost in a crash, but for the last snapshot.
-  /** So many transactions are given to the state machine. */
+  // Restored from the last snapshot after a crash.
+  /** The number of transactions applied to the state machine. */
   delivered: number;
   machine: unknown;
+  /** Results by session and sequence number, so that a retried request runs only once. */
   answered: Record<string, Record<number, Tagged>>;
 
-  // Lost in a crash.
+  // Volatile.
   phase: "election" | "discovery" | "synchronisation" | "broadcast";
-  /** Who broadcasts. */
+  /** The leader, once it has reached the broadcast phase. */
   leader: string | null;
-  /** The greatest round of an epoch that was heard of. */
+  /** The highest epoch round seen in a Conflict. */
   round: number;
   votes: string[];
-  /** Requests of this node's own clients that are not answered, by name. */
+  /** Unanswered requests of this node's own clients, by request key. */
   waiting: Record<string, PendingRequest>;
 
-  // A leader's.
+  // Volatile, and used only by the leader.
   followers: Record<string, Follower>;
-  /** How long its history was when its epoch began. */
+  /** The length of the history when the epoch began. */
   start: number;
   committed: number;
-  /** Names of the requests that it has proposed, until they are delivered. */
+  /** The keys of requests that are proposed and not yet delivered. */
   proposed: Record<string, true>;
 }
 

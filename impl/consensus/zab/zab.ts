@@ -1,13 +1,20 @@
 /**
- * Zab, the protocol of ZooKeeper: a history of transactions, the same on all nodes, that drives a state machine on each. Each leader
- * begins an epoch. A majority promises to follow no older leader (discovery) and takes over the leader's history (synchronisation),
- * before the leader proposes anything of its own (broadcast).
+ * Zab, ZooKeeper's atomic broadcast: a replicated history of transactions that drives a state
+ * machine on each node. Each leader begins an epoch. A majority promises to follow no older leader
+ * (discovery) and adopts the leader's history (synchronisation), before the leader proposes
+ * anything new (broadcast).
  *
- * A node that hears no leader asks the others for their votes. Only one whose history is as recent as those of a majority gets them.
+ * A node that has no leader asks the others for votes. It wins only if its history is at least as
+ * recent as those of a majority.
  *
- * Source:     Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011.
- * Spec:       specs/consensus/zab.ts and zab-recovery.ts, with the same names. There a whole history is one message.
- * Simplified: The members are fixed. Reads are transactions, too.
+ * This file has the handlers, which call leader.ts and follower.ts. history.ts has the log, and
+ * schema.ts declares messages and state.
+ *
+ * Source:     Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup
+ *             systems", DSN 2011.
+ * Spec:       specs/consensus/zab.ts and zab-recovery.ts, with the same names. The specs send a
+ *             whole history in one message.
+ * Simplified: The membership is fixed. Reads are transactions too.
  */
 import { dictionary } from "../../kit/fields.ts";
 import { logForwarder } from "../../kit/log/forwarding.ts";
@@ -42,10 +49,21 @@ import {
 import { createZabSchema, isMajority, type ZabState } from "./schema.ts";
 
 const createInitialState = (machine: AnyStateMachine): ZabState => ({
-  ...{ acceptedEpoch: ZERO_BALLOT, currentEpoch: ZERO_BALLOT, history: emptyHistory() },
-  ...{ delivered: 0, machine: machine.initial(), answered: dictionary() },
-  ...{ phase: "election", leader: null, round: 0, votes: [], waiting: dictionary() },
-  ...{ followers: {}, start: 0, committed: 0, proposed: dictionary() },
+  acceptedEpoch: ZERO_BALLOT,
+  currentEpoch: ZERO_BALLOT,
+  history: emptyHistory(),
+  delivered: 0,
+  machine: machine.initial(),
+  answered: dictionary(),
+  phase: "election",
+  leader: null,
+  round: 0,
+  votes: [],
+  waiting: dictionary(),
+  followers: {},
+  start: 0,
+  committed: 0,
+  proposed: dictionary(),
 });
 
 const createZab = (machine: AnyStateMachine) =>
@@ -102,7 +120,7 @@ const createZab = (machine: AnyStateMachine) =>
           }
           if (acceptEpoch(node, epoch, from)) sendAckEpoch(node, epoch, from);
         },
-        AckEpoch: (node, promised, from) => onAckEpoch(node, promised, from),
+        AckEpoch: (node, message, from) => onAckEpoch(node, message, from),
         Conflict: (node, { acceptedEpoch }) => {
           const { state } = node;
           state.round = Math.max(state.round, acceptedEpoch.round);
@@ -111,41 +129,41 @@ const createZab = (machine: AnyStateMachine) =>
         },
 
         // Synchronisation.
-        NewLeader: (node, part, from) => {
-          if (acceptEpoch(node, part.epoch, from)) onNewLeader(node, part, from);
+        NewLeader: (node, message, from) => {
+          if (acceptEpoch(node, message.epoch, from)) onNewLeader(node, message, from);
         },
-        Snapshot: (node, part, from) => {
-          if (acceptEpoch(node, part.epoch, from)) onSnapshot(node, part, from);
+        Snapshot: (node, message, from) => {
+          if (acceptEpoch(node, message.epoch, from)) onSnapshot(node, message, from);
         },
         AckLeader: (node, message, from) => onAck(node, message, from),
 
         // Broadcast.
-        Ask: (node, asked) => {
+        Ask: (node, pending) => {
           const { answered, proposed, phase } = node.state;
-          const { request } = asked;
+          const { request } = pending;
           const isKnown =
             answered[request.session]?.[request.seq] !== undefined ||
             requestKey(request) in proposed;
-          if (phase === "broadcast" && isEpochLeader(node) && !isKnown) propose(node, asked);
+          if (phase === "broadcast" && isEpochLeader(node) && !isKnown) propose(node, pending);
         },
         Propose: (node, { epoch, after, transactions }, from) => {
           const { state } = node;
           if (!acceptEpoch(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
           const { at } = lastZxid(state.history);
-          // Something before it was lost, and will come again.
+          // An earlier proposal was lost. The leader will resend it.
           if (after > at) return;
-          const fresh = transactions.slice(at - after);
-          if (fresh.length > 0) node.append({ type: "History", after: at, transactions: fresh });
-          node.send(from, { type: "Ack", epoch, upTo: at + fresh.length });
+          const unseen = transactions.slice(at - after);
+          if (unseen.length > 0) node.append({ type: "History", after: at, transactions: unseen });
+          node.send(from, { type: "Ack", epoch, upTo: at + unseen.length });
         },
         Ack: (node, message, from) => onAck(node, message, from),
         Commit: (node, { epoch, upTo }, from) => {
           const { state } = node;
           if (!acceptEpoch(node, epoch, from) || !isSame(state.currentEpoch, epoch)) return;
           enterBroadcast(node, from);
-          const isNews = deliver(node, machine, upTo);
-          // A heartbeat: the leader wants to know who follows it, and how far.
-          if (!isNews && from !== node.self)
+          const hasDelivered = deliver(node, machine, upTo);
+          // A Commit with nothing new is a heartbeat, so report this node's progress.
+          if (!hasDelivered && from !== node.self)
             node.send(from, { type: "Ack", epoch, upTo: lastZxid(state.history).at });
         },
       },
@@ -173,7 +191,7 @@ const createZab = (machine: AnyStateMachine) =>
     },
   );
 
-/** Zab that carries this state machine. */
+/** Replicates a state machine with Zab. Pass the result to `start` or `connect`. */
 export const zab = <Q extends Variants, A extends Variants, S>(
   machine: StateMachine<Q, A, S>,
 ): Protocol<MachineSchema<Q, A>, ZabState> =>

@@ -1,4 +1,5 @@
-// The disks of the nodes, seen as specs/partitioning/hash-partitioning.ts. A key has moved once the new owner has it on disk.
+// Maps the nodes' durable state to specs/partitioning/hash-partitioning.ts, for conformance tests.
+// A key counts as moved once the new owner has it on disk.
 import {
   type Instance,
   ids as idsOf,
@@ -21,7 +22,7 @@ import {
 type Spec = ReturnType<typeof specOf>;
 type Types = RuntimeTypes<typeof hashPartitioningSchema, HashPartitioningState>;
 
-/** The keys are of one slot, which the first node owns at first. */
+/** All keys must be in one slot, which the first node owns initially. */
 export const hashPartitioningMapping =
   (keys: readonly string[]) =>
   (
@@ -34,17 +35,19 @@ export const hashPartitioningMapping =
     return {
       view: (cluster) => {
         const states = statesOf(cluster);
-        const places = states.map((state) => getSlotStatus(state, slotOf(keys[0])));
+        const statuses = states.map((state) => getSlotStatus(state, slotOf(keys[0])));
         return {
           node: (id) => {
             const i = ids.indexOf(id);
-            const { owner, move, transfer } = places[i];
+            const { owner, move, transfer } = statuses[i];
             const [exports, imports] = [transfer?.role === "exports", transfer?.role === "imports"];
             const hasLeft = (key: string) =>
               transfer?.key === key &&
-              (places[nodes.indexOf(transfer.peer)].transfer?.count ?? 0) > transfer.count;
+              (statuses[nodes.indexOf(transfer.peer)].transfer?.count ?? 0) > transfer.count;
             return {
-              ...{ owns: owner === nodes[i], exports, imports },
+              owns: owner === nodes[i],
+              exports,
+              imports,
               move: exports || imports ? move + 1 : unobserved,
               holds: Key.values.filter(
                 (_, k) => getRows(states[i], keys[k]).length > 0 && !hasLeft(keys[k]),

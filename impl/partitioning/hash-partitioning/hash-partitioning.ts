@@ -1,14 +1,19 @@
 /**
- * A store whose keys are spread over the nodes by their hash. The hash selects a slot, and each slot has one owner. Keys are compound:
- * all rows of a key are on one node, in the order of their sort keys.
+ * A hash-partitioned store. A key's hash selects a slot, and each slot has one owner. A key can
+ * have many rows, which all live on one node, ordered by their sort keys.
  *
- * A slot moves while requests run. The old owner answers for the keys that it still holds, and redirects requests for any other to the
- * new owner. That one answers redirected requests only, until all keys have arrived. `router.ts` follows the redirections.
+ * A slot can migrate while requests run. The old owner serves the keys that it still holds, and
+ * redirects other requests to the new owner. Until all keys have arrived, the new owner serves only
+ * redirected requests.
  *
- * Source:     Redis Cluster Specification, on live reconfiguration and on MOVED and ASK redirection.
- * Spec:       specs/partitioning/hash-partitioning.ts, for one slot. There a key moves in one step; here its requests wait meanwhile.
- *             Here the next move may begin before the last owner has heard that its own has ended.
- * Simplified: The nodes are fixed. Each row is on one node only.
+ * This file serves requests. migration.ts moves slots, router.ts is the client that follows
+ * redirections, and schema.ts declares messages and state.
+ *
+ * Source:     Redis Cluster Specification, on live reconfiguration and MOVED and ASK redirection.
+ * Spec:       specs/partitioning/hash-partitioning.ts, for one slot. In the spec a key moves in one
+ *             step; here its requests wait while it moves. Here the next migration may also begin
+ *             before the previous owner has learned that its own has ended.
+ * Simplified: The nodes are fixed. Rows are not replicated.
  */
 import { dictionary } from "../../kit/fields.ts";
 import { inParts, protocol } from "../../kit/protocol.ts";
@@ -27,10 +32,11 @@ import {
 
 type Result = Union<(typeof hashPartitioningSchema)["results"]>;
 
-/** Of one key, which moves in one message. */
+/** A key is limited in rows and in UTF-16 units, because it migrates in a single message. */
 const MAX_ROWS_PER_KEY = 10_000;
 const MAX_UNITS_PER_KEY = 1_000_000;
 
+/** A store that spreads keys over its nodes by hash. Use `connectRouter` as its client. */
 export const hashPartitioning = protocol(
   { name: "hash-partitioning", version: 1, schema: hashPartitioningSchema },
   {
@@ -49,19 +55,19 @@ export const hashPartitioning = protocol(
     apply: {
       Row: (state, { key, sort, value }) =>
         storeRows(state, key, withRow(getRows(state, key), sort, value)),
-      Place: (state, { slot, place, partition }) => {
-        state.places[slot] = place;
+      Place: (state, { slot, place: status, partition }) => {
+        state.places[slot] = status;
         if (partition !== undefined) storeRows(state, partition.key, partition.rows);
       },
     },
     ...inParts<HashPartitioningState, Union<(typeof hashPartitioningSchema)["records"]>>({
       first: ({ places }) =>
-        Object.entries(places).map(([slot, place]) => ({
+        Object.entries(places).map(([slot, status]) => ({
           type: "Place",
           slot: Number(slot),
-          place,
+          place: status,
         })),
-      names: ({ keys }) => Object.values(keys).flatMap((some) => Object.keys(some)),
+      names: ({ keys }) => Object.values(keys).flatMap((slotKeys) => Object.keys(slotKeys)),
       part: (state, key) =>
         getRows(state, key).map(({ sort, value }) => ({ type: "Row", key, sort, value })),
     }),
@@ -71,13 +77,13 @@ export const hashPartitioning = protocol(
         const value = getRows(node.state, key).find((row) => row.sort === sort)?.value ?? null;
         node.reply(request, findRedirect(node, key, redirected) ?? { type: "value", value });
       },
-      list: (node, { key, from, until, most, redirected }, request) => {
+      list: (node, { key, from, until, most: limit, redirected }, request) => {
         const rows = getRows(node.state, key).filter(
           ({ sort }) => from <= sort && (until === undefined || sort < until),
         );
         node.reply(
           request,
-          findRedirect(node, key, redirected) ?? { type: "rows", rows: rows.slice(0, most) },
+          findRedirect(node, key, redirected) ?? { type: "rows", rows: rows.slice(0, limit) },
         );
       },
       put: (node, { key, sort, value, redirected }, request) =>
@@ -108,21 +114,21 @@ export const hashPartitioning = protocol(
     standing: ({ keys, places }) => ({
       role: "owner",
       also: {
-        keys: Object.values(keys).reduce((sum, some) => sum + Object.keys(some).length, 0),
+        keys: Object.values(keys).reduce((sum, slotKeys) => sum + Object.keys(slotKeys).length, 0),
         "slots moving": Object.values(places).filter(({ transfer }) => transfer !== null).length,
       },
     }),
   },
 );
 
-/** Undefined if this node answers for the key. */
+/** Returns the redirection or `moving` reply for a key, or undefined if this node serves it. */
 const findRedirect = (
   { state, self }: PartitionNode,
   key: string,
   redirected: number | undefined,
 ): Result | undefined => {
   const { owner, move, transfer } = getSlotStatus(state, slotOf(key));
-  // A redirection of an earlier move says nothing of where the key is now.
+  // Accept only a redirection from the current migration. An older one may be wrong by now.
   if (transfer?.role === "imports" && redirected === move + 1) return undefined;
   if (owner !== self) return { type: "moved", to: owner };
   if (transfer?.role !== "exports") return undefined;
@@ -166,14 +172,14 @@ const beginMigration = (node: PartitionNode, slot: number, to: string): Result =
       type: "refused",
       why: `to: ${JSON.stringify(to)} is none of the nodes: ${state.nodes.join(", ")}`,
     };
-  const place = getSlotStatus(state, slot);
-  if (place.owner !== self) return { type: "moved", to: place.owner };
-  if (place.transfer !== null) return { type: "moving" };
+  const status = getSlotStatus(state, slot);
+  if (status.owner !== self) return { type: "moved", to: status.owner };
+  if (status.transfer !== null) return { type: "moving" };
   if (to === self) return { type: "arrived" };
   node.append({
     type: "Place",
     slot,
-    place: { ...place, transfer: { role: "offers", peer: to, count: 0, key: null } },
+    place: { ...status, transfer: { role: "offers", peer: to, count: 0, key: null } },
   });
   sendPending(node, slot);
   return { type: "moving" };

@@ -1,4 +1,5 @@
-// A slot moves key by key. The old owner repeats each message until the new one has answered, so a move outlasts crashes of both.
+// Migrates a slot, one key at a time. The old owner resends each message until the new owner
+// replies, so a migration survives crashes of both.
 import type { Handlers } from "../../kit/protocol.ts";
 import {
   getRows,
@@ -8,7 +9,7 @@ import {
   type PartitionNode,
 } from "./schema.ts";
 
-/** Sends what the slot waits to have answered. */
+/** Sends, or resends, the slot's messages that have no reply yet. */
 export const sendPending = (node: PartitionNode, slot: number): void => {
   const { state } = node;
   const { owner, move, transfer } = getSlotStatus(state, slot);
@@ -26,7 +27,7 @@ export const announceOwnership = (node: PartitionNode, slot: number): void => {
   sendPending(node, slot);
 };
 
-/** For the old owner this ends the move. */
+/** Records a newer owner of the slot. At the old owner, this ends the migration. */
 const recordOwner = (node: PartitionNode, slot: number, owner: string, move: number): void => {
   if (move <= getSlotStatus(node.state, slot).move) return;
   node.append({ type: "Place", slot, place: { owner, move, transfer: null } });
@@ -40,13 +41,13 @@ export const migrationHandlers: Handlers<
   // The new owner.
   Import: (node, { slot, move }, from) => {
     recordOwner(node, slot, from, move - 1);
-    const place = getSlotStatus(node.state, slot);
-    if (place.move >= move) return;
-    if (place.transfer === null)
+    const status = getSlotStatus(node.state, slot);
+    if (status.move >= move) return;
+    if (status.transfer === null)
       node.append({
         type: "Place",
         slot,
-        place: { ...place, transfer: { role: "imports", peer: from, count: 0, key: null } },
+        place: { ...status, transfer: { role: "imports", peer: from, count: 0, key: null } },
       });
     node.send(from, { type: "Imported", slot, move, count: 0 });
   },
@@ -58,7 +59,7 @@ export const migrationHandlers: Handlers<
       recordOwner(node, slot, node.self, move);
       return announceOwnership(node, slot);
     }
-    // A key that comes again may have been written here since.
+    // Do not store a duplicate: the key may have been written here since it first arrived.
     if (count === transfer.count)
       node.append({
         type: "Place",
@@ -71,22 +72,23 @@ export const migrationHandlers: Handlers<
 
   // The old owner.
   Imported: (node, { slot, move, count }) => {
-    const place = getSlotStatus(node.state, slot);
-    const { transfer } = place;
+    const status = getSlotStatus(node.state, slot);
+    const { transfer } = status;
     if (
       transfer === null ||
-      move !== place.move + 1 ||
+      move !== status.move + 1 ||
       (transfer.role === "exports" && count <= transfer.count)
     )
       return;
     const key =
-      Object.keys(node.state.keys[slot] ?? {}).find((one) => one !== transfer.key) ?? null;
-    const gone = transfer.key !== null && { partition: { key: transfer.key, rows: [] } };
+      Object.keys(node.state.keys[slot] ?? {}).find((candidate) => candidate !== transfer.key) ??
+      null;
+    const deletion = transfer.key !== null && { partition: { key: transfer.key, rows: [] } };
     node.append({
       type: "Place",
       slot,
-      place: { ...place, transfer: { ...transfer, role: "exports", count, key } },
-      ...gone,
+      place: { ...status, transfer: { ...transfer, role: "exports", count, key } },
+      ...deletion,
     });
     sendPending(node, slot);
   },

@@ -1,4 +1,5 @@
-// A client that sends each request to the owner of its slot. Its table may be out of date: the nodes correct it.
+// The client of the hash-partitioned store. It sends each request to the owner of the key's slot.
+// Its slot table may be out of date, in which case the nodes redirect it.
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Given } from "../../kit/client.ts";
 import { type Client, type ClientOptions, connect } from "../../kit/client.ts";
@@ -12,8 +13,8 @@ export const routerCommands = {
   ...rowCommands,
   slots: {},
   move: {
-    first: slot.describe("the first slot that moves"),
-    last: slot.optional().describe("the last one (default: the first)"),
+    first: slot.describe("first slot to move"),
+    last: slot.optional().describe("last slot to move (default: the first)"),
     to: node.describe("name of the new owner"),
   },
 };
@@ -24,25 +25,35 @@ type Fields<T extends keyof typeof routerCommands> = Given<(typeof routerCommand
 type Table = Extract<Result, { readonly type: "table" }>;
 type Connection = Client<typeof hashPartitioningSchema>;
 
-/** Successive slots with one owner. */
+/** Consecutive slots with the same owner. */
 export interface SlotRange {
+  /** The first slot of the range. */
   readonly first: number;
+  /** The last slot of the range, inclusive. */
   readonly last: number;
+  /** The name of the node that owns the slots. */
   readonly owner: string;
 }
 
-/** Calls reject with `RequestFailed` when there is no answer in time. */
+/** A client of `hashPartitioning`. Calls reject with `RequestFailed` if they time out. */
 export interface Router {
+  /** Reads a row. The value is null if there is no such row. */
   get(row: Fields<"get">): RouterReply<"value">;
+  /** Writes a row. */
   put(row: Fields<"put">): RouterReply<"written">;
+  /** Deletes a row. */
   delete(row: Fields<"delete">): RouterReply<"written">;
+  /** Lists the rows of one key, in the order of their sort keys. */
   list(rows: Fields<"list">): RouterReply<"rows">;
+  /** Returns the owners of all slots, as far as the node in `options.at` knows them. */
   slots(): Promise<{ readonly type: "slots"; readonly ranges: readonly SlotRange[] }>;
-  /** Moving a part of a range splits it. Neighbours with the same owner merge. */
+  /** Moves slots to another node. Ranges split and merge as their owners change. */
   move(slots: Fields<"move">): RouterReply<"arrived">;
+  /** Closes the connections to all nodes. */
   close(): Promise<void>;
 }
 
+/** Connects to a hash-partitioned store through any of its nodes. */
 export const connectRouter = (options: ClientOptions): Router => {
   const seed = connect(hashPartitioning, options);
   const connections = new Map<string, Connection>();
@@ -50,7 +61,7 @@ export const connectRouter = (options: ClientOptions): Router => {
   let isClosed = false;
 
   const connectionTo = ({ addresses }: Table, id: string): Connection => {
-    // A node that is alone need not know its own port.
+    // A single node may not know its own port, so keep using the first connection.
     if (isClosed || Object.keys(addresses).length === 1) return seed;
     if (!connections.has(id))
       connections.set(id, connect(hashPartitioning, { ...options, at: addresses[id] }));
@@ -65,20 +76,20 @@ export const connectRouter = (options: ClientOptions): Router => {
     const known = (table ??= (await seed.table()) as Table);
     const deadline = performance.now() + (options.timeoutMs ?? 10_000);
     let last: Result | undefined;
-    for (let turn = 0; performance.now() < deadline; turn++) {
-      const [to, more]: [string, object] =
+    for (let attempt = 0; performance.now() < deadline; attempt++) {
+      const [to, redirection]: [string, object] =
         last?.type === "ask"
           ? [last.to, { redirected: last.redirected }]
           : [known.owners[slot], {}];
       try {
-        last = await connectionTo(known, to)[type]({ ...fields, ...more } as never);
+        last = await connectionTo(known, to)[type]({ ...fields, ...redirection } as never);
       } catch (error) {
-        // A former owner that is down cannot say where the slot is now.
+        // Reload the table next time, since a former owner that is down cannot redirect.
         table = undefined;
         throw error;
       }
       if (last.type === "moved") known.owners[slot] = last.to;
-      else if (last.type === "moving") await sleep(Math.min(2 ** turn, 100));
+      else if (last.type === "moving") await sleep(Math.min(2 ** attempt, 100));
       else if (last.type !== "ask") return last;
     }
     throw new RequestFailed(
@@ -88,12 +99,15 @@ export const connectRouter = (options: ClientOptions): Router => {
     );
   };
 
-  // The node refuses a key that is no text.
+  // `String` only keeps hashing from throwing. The node rejects a key that is not a string.
   const byKey = (type: keyof typeof rowCommands) => (fields: { readonly key: string }) =>
     route(slotOf(String(fields.key)), type, fields) as never;
 
   return {
-    ...{ get: byKey("get"), put: byKey("put"), delete: byKey("delete"), list: byKey("list") },
+    get: byKey("get"),
+    put: byKey("put"),
+    delete: byKey("delete"),
+    list: byKey("list"),
     slots: async () => ({
       type: "slots",
       ranges: toSlotRanges(((await seed.table()) as Table).owners),
@@ -105,8 +119,8 @@ export const connectRouter = (options: ClientOptions): Router => {
       if (last < first)
         return { type: "refused", why: `last: ${last} is before the first slot, ${first}` };
       for (let slot = first; slot <= last; slot++) {
-        const answer = await route(slot, "move", { slot, to });
-        if (answer.type === "refused") return answer;
+        const result = await route(slot, "move", { slot, to });
+        if (result.type === "refused") return result;
       }
       return { type: "arrived" };
     },

@@ -1,26 +1,27 @@
-// What the nodes of a store that is partitioned by hash say and keep.
+// The settings, messages, log records, commands and state of the hash-partitioned store.
 import { interval, name, natural, node as nodeName, text, z } from "../../kit/fields.ts";
 import type { Node } from "../../kit/protocol.ts";
 import { schema } from "../../kit/schema.ts";
 import { hashText } from "../hash.ts";
 
 export const SLOTS = 256;
+/** Returns the slot of a key, from 0 to 255. */
 export const slotOf = (key: string): number => hashText(key) % SLOTS;
 
-const key = name(1_024).describe("its hash says where the row is");
+const key = name(1_024).describe("partition key; its hash selects the node");
 const sort = text(1_024);
 const value = text(65_536);
 export const slot = natural.max(SLOTS - 1);
 const rows = z.array(z.object({ sort, value }));
 /** All rows of a key, in order. */
 const partition = z.object({ key, rows });
-/** The moves of a slot are numbered from 1. */
+/** The number of a migration. Each slot numbers its migrations from 1. */
 const move = natural;
 const slotStatus = z.object({
-  /** Who had the slot after that move. There may have been later ones. */
+  /** The owner after migration `move`. There may have been later migrations. */
   owner: nodeName,
   move,
-  /** The next move, if this node takes part in it. `count` keys have arrived, and `key` is on its way. */
+  /** The next migration, if this node is in it. `count` keys have arrived; `key` is in flight. */
   transfer: z
     .object({
       role: z.enum(["offers", "exports", "imports"]),
@@ -31,36 +32,38 @@ const slotStatus = z.object({
     .nullable(),
 });
 
-const row = { key, sort: sort.default("").describe("orders the rows of a key") };
+const row = { key, sort: sort.default("").describe("sort key, which orders the rows of a key") };
 export const rowCommands = {
   get: row,
   put: { ...row, value },
   delete: row,
   list: {
     key,
-    from: sort.default("").describe("the first sort key"),
-    until: sort.optional().describe("the sort key after the last one"),
-    most: natural.min(1).default(100).describe("rows at most"),
+    from: sort.default("").describe("first sort key to list"),
+    until: sort.optional().describe("sort key at which to stop, exclusive"),
+    most: natural.min(1).default(100).describe("maximum number of rows"),
   },
 };
-/** Only as the answer `ask` gave it, for the same key. */
+/** Set only to the value from an `ask` result for the same key. */
 const redirected = move.optional();
 
 export const hashPartitioningSchema = schema({
   config: {
-    again: interval(500, 1_000).describe("milliseconds after which a message is sent again"),
+    again: interval(500, 1_000).describe("milliseconds before an unanswered message is resent"),
   },
   messages: {
+    /** The owner asks the receiver to import a slot. */
     Import: { slot, move },
-    /** The next key after `count` others. Null when all have arrived. */
+    /** The key that follows `count` earlier ones. `partition` is null once all have arrived. */
     Key: { slot, move, count: natural, partition: partition.nullable() },
     Imported: { slot, move, count: natural },
+    /** Announces a slot's new owner. Noted acknowledges it. */
     Owner: { slot, move, owner: nodeName },
     Noted: { slot, move },
   },
   records: {
     Row: { key, sort, value: value.nullable() },
-    /** With it a key arrives, or leaves if it has no rows. */
+    /** A slot's new status. `partition` adds a key atomically, or removes it if it has no rows. */
     Place: { slot, place: slotStatus, partition: partition.optional() },
   },
   commands: {
@@ -75,15 +78,15 @@ export const hashPartitioningSchema = schema({
     value: { value: value.nullable() },
     written: {},
     rows: { rows },
-    /** The slot is where it was to go. */
+    /** The slot has reached its destination. */
     arrived: {},
-    /** The owner of each slot as far as this node knows, and where the nodes are. */
+    /** The owner of each slot as far as this node knows, and the addresses of the nodes. */
     table: { owners: z.array(nodeName), addresses: z.record(nodeName, z.string()) },
-    /** Ask that node for this slot from now on. */
+    /** A permanent redirection: send all requests for this slot to that node. */
     moved: { to: nodeName },
-    /** Ask that node this once. */
+    /** A one-time redirection: send only this request to that node. */
     ask: { to: nodeName, redirected: move },
-    /** It is on its way. Ask again. */
+    /** The key or slot is in flight. Retry later. */
     moving: {},
     refused: { why: z.string() },
   },
@@ -94,17 +97,17 @@ export type Row = z.infer<typeof rows>[number];
 export type SlotStatus = z.infer<typeof slotStatus>;
 
 export interface HashPartitioningState {
-  /** In the order of their names. */
+  /** Sorted by name. */
   readonly nodes: readonly string[];
-  // On disk, by slot.
+  // Durable, by slot.
   places: Record<number, SlotStatus>;
   keys: Record<number, Record<string, Row[]>>;
-  /** Lost in a crash: by slot, who may not know that it has moved here. */
+  /** Volatile: for each slot that moved here, the nodes that have not acknowledged that yet. */
   untold: Record<number, string[]>;
 }
 export type PartitionNode = Node<typeof hashPartitioningSchema, HashPartitioningState>;
 
-/** At first each node has an equal range of the slots. */
+/** Until a slot migrates, its owner follows from dividing the slots evenly among the nodes. */
 export const getSlotStatus = ({ places, nodes }: HashPartitioningState, slot: number): SlotStatus =>
   places[slot] ?? {
     owner: nodes[Math.floor((slot * nodes.length) / SLOTS)],

@@ -154,5 +154,5 @@ test("stamps are compared", () => {
   const late = hybridClock.next(hybridClock.start("b"), 3, early);
   expect(late).toEqual({ time: 5, count: 1, node: "b" });
   expect(hybridClock.compare(early, late)).toBeLessThan(0);
-  expect(() => hybridClock.next(early, Number.NaN)).toThrow("the time is NaN");
+  expect(() => hybridClock.next(early, Number.NaN)).toThrow("NaN is not a valid time");
 });

@@ -61,10 +61,14 @@ describe("refuses", () => {
     [
       "no virtual nodes",
       () => hashRing(["a"], { virtualNodes: 0 }),
-      "the number of virtual nodes is 0",
+      "the number of virtual nodes must be a positive integer, got 0",
     ],
-    ["half a replica", () => ring.replicasOf("x", 0.5), "the number of replicas is 0.5"],
-    ["one text for the nodes", () => hashRing("abc"), "the nodes are the text"],
+    [
+      "half a replica",
+      () => ring.replicasOf("x", 0.5),
+      "the number of replicas must be a positive integer, got 0.5",
+    ],
+    ["one text for the nodes", () => hashRing("abc"), "expected a list of node names"],
   ])("%s", (_, act, message) => {
     expect(act).toThrow(message);
   });

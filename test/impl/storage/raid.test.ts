@@ -137,7 +137,9 @@ test("a disk that fails while the array is in use is left out, and does not come
   const again = await openRaid(files, fake);
   expect([again.lost, Buffer.from(await again.read(0))]).toEqual(["disk0", filled(2)]);
   fake.broken.add("disk1");
-  await expect(again.write(1, filled(3))).rejects.toThrow("disk1 fails, and disk0 is lost already");
+  await expect(again.write(1, filled(3))).rejects.toThrow(
+    "disk1 failed, and disk0 is already lost",
+  );
 });
 
 test("on real files, a lost one is rebuilt as it was", async () => {
@@ -159,10 +161,12 @@ test("on real files, a lost one is rebuilt as it was", async () => {
   await degraded.close();
   expect(readFileSync(files.disks[1]).subarray(4096).equals(before)).toBe(true);
   await expect(createRaid({ ...files, level: 5, blocks: 10 })).rejects.toThrow(
-    /a exists: open the array, or name other files$/,
+    /a exists: open the array with openRaid, or use other files$/,
   );
   for (const path of files.disks.slice(1)) rmSync(path);
-  await expect(openRaid(files)).rejects.toThrow(/b and .*c are lost: only one disk can be$/);
+  await expect(openRaid(files)).rejects.toThrow(
+    /b and .*c are lost, but the array survives the loss of only one disk$/,
+  );
 });
 
 describe("at the end of a rebuild", () => {
@@ -196,7 +200,7 @@ describe("at the end of a rebuild", () => {
 
   test("a disk that misses a write stays lost", async () => {
     expect(await rebuilding("block", (raid) => raid.write(0, filled(2)), 2)).toEqual({
-      outcomes: [expect.stringContaining("has failed again"), undefined],
+      outcomes: [expect.stringContaining("failed again during the rebuild"), undefined],
       lost: "disk0",
       value: 2,
     });

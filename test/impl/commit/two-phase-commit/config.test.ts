@@ -23,10 +23,10 @@ test("that no store takes over can be said", () => {
 });
 
 test.each([
-  [{ participants: [] }, "participants: there must be one store at least"],
+  [{ participants: [] }, "participants: at least one store is required"],
   [{ participants: ["a", "a"] }, 'participants: "a" is named twice'],
   [{ coordinator: "a" }, 'coordinator: "a" is one of the participants; give it a name of its own'],
-  [{ presumed: "maybe" }, 'presumed: "maybe" is none of nothing, abort, commit'],
+  [{ presumed: "maybe" }, 'presumed: "maybe" is not one of nothing, abort, commit'],
   [{ takesOverAfter: -1 }, "takesOverAfter: -1 is not a whole number, 0 or more"],
   [{ milliseconds: { again: [5, 4] } }, "milliseconds.again[0]: 5 is not a whole number, 1 to 4"],
   [{ limits: { results: 0 } }, "limits.results: 0 is not a whole number, 1 or more"],

@@ -151,9 +151,9 @@ describe("votes and inquiries", () => {
     expect([site.hears("a", vote("yes")), site.hears("a", vote("yes"))]).toEqual([[], []]);
     const within = asked("abort", { to: { store: "a", account: "z" } });
     expect(within.hears("b", vote("yes"))).toEqual([
-      "reject b: transaction 1.1 is none of this store",
+      "reject b: this store is not part of transaction 1.1",
     ]);
-    expect(within.hears("z", vote("yes"))).toEqual(['reject z: "z" is none of the stores']);
+    expect(within.hears("z", vote("yes"))).toEqual(['reject z: "z" is not one of the stores']);
     expect(within.hears("a", told("commit"))).toEqual([
       "reject a: Decision is for stores, and this is the coordinator",
     ]);

@@ -207,10 +207,12 @@ describe("a restart", () => {
 
   test("a log of the other role is refused, and so is a name that nobody has", () => {
     expect(() => new Site("a", {}, [{ type: "started", start: 1 }])).toThrow(
-      "this node was no participant",
+      "this node is a participant, but its log has a coordinator's record",
     );
-    expect(() => new Site("c", {}, [opened])).toThrow("this node was no coordinator");
-    expect(() => new Site("z")).toThrow('"z" is none of the nodes c, a, b');
+    expect(() => new Site("c", {}, [opened])).toThrow(
+      "this node is a coordinator, but its log has a participant's record",
+    );
+    expect(() => new Site("z")).toThrow('"z" is not a node of this cluster. Use one of: c, a, b');
   });
 });
 

@@ -149,7 +149,7 @@ test.runIf(isLarge)(
     expect(shop.sold).toEqual([]);
     await next.close();
     shop.reserved.set("1.2", "desk");
-    await expect(start("shop", shop, "empty")).rejects.toThrow("the outcome of 1.2 is not known");
+    await expect(start("shop", shop, "empty")).rejects.toThrow("the outcome of 1.2 is unknown");
   },
 );
 

@@ -96,7 +96,7 @@ describe("a store in doubt", () => {
     const site = new Site("a", { participants: ["a", "b", "z"] }, [opened]);
     site.hears("c", prepare());
     expect(site.hears("z", agreement("aborted"))).toEqual([
-      "reject z: transaction 1.1 is none of this store",
+      "reject z: this store is not part of transaction 1.1",
     ]);
     expect(site.hears("c", agreement("aborted"))).toEqual([
       'reject c: Agreement is not for "c" to send to a store',
