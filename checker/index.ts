@@ -1,4 +1,5 @@
-// The public interface: the language of specs, the checker, and the comparison of implementations with specs.
+// The entry point of the package, `quorate`. It exports the spec language, the model checker and
+// simulator, conformance checking of implementations, history checking, and assertions for tests.
 export * from "../specs/language/index.ts";
 export { check } from "./check/check.ts";
 export { checkMutant, type MutantOptions, type MutantResult } from "./check/mutants.ts";

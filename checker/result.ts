@@ -1,11 +1,17 @@
-// The result of a check, as data. These are also the fields of --json.
+// The options and the result of a check. The result's fields are also the output of --json.
 
 import type { Verdict } from "../specs/language/index.ts";
 
 /**
- * Why a search made no use of other threads: it was over before they were worth it, or before they were there; the memory
- * allowed has no room for them; the reference engine has no use for any; or the model cannot be built again, for want of an
- * address, because its constants hold what no thread can be given, or for another reason. Or one of them was stuck.
+ * Why a search that was given several threads used only one.
+ * - `short`: it ended before more threads were worth starting.
+ * - `late`: it ended before they were ready.
+ * - `memory`: the memory limit leaves no room for them.
+ * - `reference`: the reference engine is single-threaded.
+ * - `unaddressed`: the instance does not know its module; see `instancesOf`.
+ * - `uncloneable`: the constants cannot be sent to a thread.
+ * - `unbuilt`: a worker could not build the model for another reason, given in `message`.
+ * - `stuck`: a worker stopped responding.
  */
 export type SingleThreadReason =
   | {
@@ -22,7 +28,9 @@ export type SingleThreadReason =
 
 export type { Verdict };
 
-/** A value as JSON: ids by name (`"rm1"`), sets and bags as sorted lists, maps as objects by key. */
+/**
+ * A value as JSON: ids by name (`"rm1"`), sets and bags as sorted lists, maps as objects by key.
+ */
 export type Json =
   | null
   | boolean
@@ -31,6 +39,7 @@ export type Json =
   | readonly Json[]
   | { readonly [name: string]: Json };
 
+/** The kind of a property. `"deadlock"` is the built-in deadlock check. */
 export type PropertyKind =
   | "invariant"
   | "step"
@@ -39,7 +48,9 @@ export type PropertyKind =
   | "liveness"
   | "deadlock";
 
+/** The outcome for one property of a spec. */
 export interface PropertyResult {
+  /** The kind of the property. */
   readonly kind: PropertyKind;
   /** `verified` for a witness that was reached; `incomplete` if the search ended too early. */
   readonly verdict: Verdict;
@@ -49,35 +60,45 @@ export interface PropertyResult {
   readonly safetyOnly?: true;
 }
 
+/** One step of a `Trace`. */
 export interface TraceStep {
   /** The action's name; `init` for the first step. */
   readonly action: string;
+  /** The arguments of the action, by parameter name. */
   readonly args: { readonly [name: string]: Json };
+  /** The state after the step. */
   readonly state: { readonly [variable: string]: Json };
 }
 
-/** The part of a predicate that is false, and the values of the state in it. */
+/** The subexpression that makes a predicate false. */
 export interface Part {
-  /** As it runs; absent where it is the whole predicate. */
+  /** Its source, as compiled. Absent if it is the whole predicate. */
   readonly text?: string;
+  /** The expressions in it that read the state, each with its value. */
   readonly values: readonly { readonly text: string; readonly value: Json }[];
 }
 
-/** A quantifier that decided a predicate, with the values that decided it. */
+/** A quantifier that determined a predicate's result, with the values responsible. */
 export interface Because {
+  /** The name of the domain, set or network that was quantified over. */
   readonly over: string;
+  /** The quantifier that was called. */
   readonly quantifier: "every" | "some" | "filter" | "count";
+  /** The source of the function that was passed to it. */
   readonly predicate: string;
+  /** The result of `every` or `some`, or the number of matches of `filter` or `count`. */
   readonly result: boolean | number;
+  /** The value that failed `every` or satisfied `some`, or all matches of `filter` or `count`. */
   readonly values: readonly Json[];
-  /** Of an `every` that fails: which part of its predicate is false. */
+  /** For a failed `every`, the part of its predicate that is false. */
   readonly part?: Part;
 }
 
-/** Fairness of an action that would rule a run out. */
+/** A fairness assumption that would rule out a liveness counterexample. */
 export interface FairnessSuggestion {
   readonly action: string;
   readonly fairness: "weak" | "strong";
+  /** The parameters for whose values the action has to be fair separately. */
   readonly by?: readonly string[];
 }
 
@@ -88,70 +109,97 @@ export interface AbstractFair {
   readonly fairness: "weak" | "strong";
   /** Several if they are fair together. */
   readonly actions: readonly string[];
-  /** The values of the parameters for each of which the actions are fair. */
+  /** The parameter values that the constraint applies to. */
   readonly args: { readonly [name: string]: Json };
 }
 
 /** The reasons why a property is violated. */
 export interface Why {
+  /** The quantifiers that determined the result. */
   readonly because: readonly Because[];
   /** The part of the property that is false, unless it is a quantifier. */
   readonly part?: Part;
   /** Reasons that the spec gave by `explain`. */
   readonly explanations?: readonly string[];
-  /** For a refinement: the other spec, and its state before and after the step that it does not allow. */
+  /**
+   * For a refinement: the abstract spec, and its states before and after the step that it does not
+   * allow.
+   */
   readonly abstract?: { readonly of: string; readonly before?: Json; readonly after: Json };
-  /** For a refinement that is broken by an infinite run: the fairness of the other spec that the run lacks. */
+  /**
+   * For a refinement that an infinite run violates: the abstract spec's fairness constraint that
+   * fails.
+   */
   readonly abstractFairness?: AbstractFair;
   /** For liveness made by `forEach`: the values for which it is violated. */
   readonly choice?: readonly Json[];
-  /** For liveness: each of these alone would rule out every such run. */
+  /**
+   * For liveness: fairness assumptions of which any one would rule out all such counterexamples.
+   */
   readonly sufficient?: readonly FairnessSuggestion[];
-  /** For liveness, if none of them alone is enough: all of these together are. */
+  /** For liveness, if no single assumption is enough: assumptions that are enough together. */
   readonly together?: readonly FairnessSuggestion[];
-  /** For a deadlock: what the environment can still do. */
+  /** For a deadlock: the steps that the environment can still take. */
   readonly environment?: readonly {
     readonly action: string;
     readonly args: { readonly [name: string]: Json };
   }[];
-  /** For a deadlock: why each action of the protocol is impossible. */
+  /** For a deadlock: why each action of the protocol is disabled. */
   readonly refused?: readonly DisabledAction[];
   /** If something could not be evaluated: the error. */
   readonly error?: string;
 }
 
+/** Why an action is disabled in a deadlocked state. */
 export interface DisabledAction {
   readonly action: string;
   /** The named condition that is false. */
   readonly condition?: string;
   /** The source of the guard or condition, as compiled. */
   readonly text?: string;
-  /** For how many choices of arguments; 0 if there was none to make. */
+  /** The number of choices of arguments that this applies to; 0 if no arguments were available. */
   readonly choices: number;
 }
 
+/** A run of a spec, usually a counterexample. It can be saved as JSON and replayed. */
 export interface Trace {
+  /** The version of this format. */
   readonly schema: 1;
+  /** The instance's full name, such as `two-phase-commit/3`. */
   readonly target: string;
   /** The URL of the module that exports the instance, if it was made by `instancesOf`. */
   readonly module?: string;
-  /** In a saved trace: the same module as a path relative to the file, since folders are moved and cloned. */
+  /**
+   * In a saved trace: the same module as a path relative to the file, since folders are moved and
+   * cloned.
+   */
   readonly path?: string;
+  /** The name of the mutant, if the instance is one. */
   readonly mutant?: string;
+  /** The constants of the instance. */
   readonly constants: Json;
+  /** The verdict that this run shows. */
   readonly verdict: Verdict;
+  /** The name of the violated property. */
   readonly property?: string;
+  /** The kind of the violated property. */
   readonly kind?: PropertyKind;
+  /** An explanation of the violation. */
   readonly why?: Why;
+  /** The steps in order, starting with the initial state. */
   readonly steps: readonly TraceStep[];
-  /** For a run that goes on for ever: the index of the state to which the last step returns. */
+  /** For an infinite run: the index of the state to which the last step loops back. */
   readonly loop?: number;
 }
 
-/** What a successful check did not exercise, and how far away the witnesses are. */
+/**
+ * Coverage of a successful check: the parts of the spec that it did not exercise, and the depth of
+ * each witness.
+ */
 export interface Strength {
+  /** Actions that were not taken in any state. */
   readonly actionsNeverTaken: readonly string[];
-  /** `action` or `action.condition`: evaluated, and never false. */
+  /** Guards (`action`) and conditions (`action.condition`) that were evaluated but never false. */
   readonly guardsAlwaysTrue: readonly string[];
   /** Paths such as `rm[rm1].state` whose value was the same in every state. */
   readonly variablesNeverChanged: readonly string[];
@@ -168,11 +216,14 @@ export interface Strength {
 /** The limit or signal that ended the search early. */
 export type Stop = "states" | "memory" | "time" | "interrupted";
 
-/** What came of partial order reduction. */
+/** The outcome of partial order reduction. */
 export interface ReductionReport {
-  /** Enabled steps that were not taken. If there are any, counts are those of the reduced search, and runs need not be the shortest. */
+  /**
+   * The number of enabled steps that were skipped. If it is not 0, the counts describe the reduced
+   * search, and traces may not be the shortest.
+   */
   readonly skipped: number;
-  /** Why the search was a full one. */
+  /** Why the reduction was not applied. */
   readonly unused?: string;
 }
 
@@ -180,11 +231,17 @@ export interface ReductionReport {
 export interface CheckpointReport {
   /** The number of stored states that the search resumed from. */
   readonly from?: number;
-  /** How many of them come from a checkpoint of format 1, which cannot show whether helpers or constants were edited since. */
+  /**
+   * How many of them come from a checkpoint of format 1, which cannot show whether helpers or
+   * constants were edited since.
+   */
   readonly uncheckedStates?: number;
   /** Why the search started from the beginning, although there was a checkpoint. */
   readonly restarted?: string;
-  /** After a restart that did not get as far: the number of states in the earlier checkpoint, which is still in the folder. */
+  /**
+   * After a restart that has not caught up: the number of states in the earlier checkpoint, which
+   * is still in the folder.
+   */
   readonly staleStates?: number;
   /** Why no later search can resume from this one. */
   readonly notResumable?: string;
@@ -192,65 +249,93 @@ export interface CheckpointReport {
   readonly failure?: string;
 }
 
+/** The result of `check`. */
 export interface Result {
+  /** The version of this format. */
   readonly schema: 1;
+  /** The overall outcome. */
   readonly verdict: Verdict;
+  /** The verdict that the instance expects. */
   readonly expected: Verdict;
+  /** The instance's full name, such as `two-phase-commit/3`. */
   readonly target: string;
+  /** The name of the mutant, if the instance is one. */
   readonly mutant?: string;
+  /** The engine that ran the search. */
   readonly engine: "compiled" | "reference";
-  /**
-   * The ids up to whose exchange states are counted; and what it takes to find the representative of a generated state. A verdict
-   * rests on samples where it says so: of these properties and actions it is not certain that they treat the ids alike.
-   */
+  /** Present if symmetry reduction was used. */
   readonly symmetric?: {
+    /** The names of the id domains that were permuted. */
     readonly ids: readonly string[];
+    /** The time that it takes to find the representative of one generated state. */
     readonly microseconds?: number;
+    /**
+     * Properties and actions whose symmetry was only tested on samples. The verdict assumes that
+     * they are symmetric.
+     */
     readonly sampled?: readonly string[];
   };
+  /** Present if partial order reduction was requested. */
   readonly partialOrder?: ReductionReport;
-  /** If several threads were asked for: how many searched, including this one, and why not more. */
+  /** Present if several threads were requested. */
   readonly workers?: {
+    /** The number of threads requested. */
     readonly asked: number;
+    /** The number of threads that searched, including the main thread. */
     readonly used: number;
+    /** Why only one thread was used. */
     readonly alone?: SingleThreadReason;
   };
-  /** With the profile: the bytes of a packed state, and of each variable by itself. */
+  /** With `profile`: the size in bytes of a packed state, and of each variable alone. */
   readonly width?: { readonly bytes: number; readonly variables: Readonly<Record<string, number>> };
-  /** If it was asked for: what took longest, and why. Only of the first thread. */
+  /** With `profile`: the actions and properties that took longest, measured on the main thread. */
   readonly profile?: readonly {
-    /** An action, or a property with its spec. */
+    /** The name of an action, or of a property with its spec. */
     readonly of: string;
+    /** The time spent in it. */
     readonly seconds: number;
-    /** In how many different ways it was found to behave; each costs some 50 microseconds. */
+    /** The number of paths in its memoized decision tree. Each costs about 50 microseconds. */
     readonly ways: number;
-    /** False if it reads too much to be remembered, and was run in every state. */
+    /** False if it reads too much of the state to be memoized, and so ran in every state. */
     readonly remembered: boolean;
   }[];
-  /** Present if checkpoints were asked for. */
+  /** Present if a checkpoint folder was given. */
   readonly checkpoint?: CheckpointReport;
+  /** The number of distinct states. */
   readonly states: number;
+  /** The number of states generated, including initial states and duplicates. */
   readonly generated: number;
+  /** The number of breadth-first levels. The initial states are level 1. */
   readonly depth: number;
   /** The number of steps cut off by each bound. */
   readonly cut: { readonly [bound: string]: number };
+  /** The duration of the search. */
   readonly seconds: number;
+  /** Distinct states found per second. */
   readonly statesPerSecond: number;
+  /** States generated per second. */
   readonly generatedPerSecond: number;
+  /** Memory used per distinct state. */
   readonly bytesPerState: number;
+  /** The outcome for each property, by name. */
   readonly properties: { readonly [name: string]: PropertyResult };
   /** How often each action was taken. */
   readonly actions: { readonly [name: string]: number };
+  /** Coverage of a successful check. */
   readonly strength?: Strength;
+  /** The counterexamples. See the options `all` and `keepGoing` for more than one. */
   readonly violations: readonly Trace[];
+  /** The limit or signal that ended the search early. */
   readonly stoppedBy?: Stop;
+  /** With `hash`: a hash of the set of all states, which is the same for every engine. */
   readonly stateHash?: string;
   /** The error, or the reason why the search is incomplete. */
   readonly message?: string;
-  /** Differences from what the instance expects. */
+  /** The differences from the instance's `expect`. */
   readonly mismatches: readonly Mismatch[];
 }
 
+/** A difference between a result and the instance's `expect`. */
 export type Mismatch =
   | {
       readonly what: "states" | "generated" | "depth";
@@ -259,56 +344,82 @@ export type Mismatch =
     }
   | { readonly what: "breaks"; readonly expected: string; readonly found: string };
 
+/** The progress of a running search, as passed to `onProgress`. */
 export interface Progress {
+  /** The number of distinct states so far. */
   readonly states: number;
+  /** The number of states generated so far, including duplicates. */
   readonly generated: number;
+  /** The deepest breadth-first level so far. */
   readonly depth: number;
-  /** States whose steps have not been taken yet. */
+  /** The number of states that have not been expanded yet. */
   readonly queue: number;
-  /** How many times as many states the depth at hand has as the one before. */
+  /** The size of the current level divided by the size of the previous one. */
   readonly growth?: number;
+  /** The time since the search started. */
   readonly seconds: number;
 }
 
+/**
+ * Resource limits. A search that reaches one stops, and is `incomplete` unless it found a
+ * violation.
+ */
 export interface Limits {
+  /** The maximum number of distinct states. */
   readonly states?: number;
   /** Memory that the search may allocate, in MiB. */
   readonly memory?: number;
+  /** The maximum duration of the search. */
   readonly seconds?: number;
 }
 
+/** Options for a search that is distributed over `quorate worker` processes. */
 export interface ClusterOptions {
-  /** The Redis that hands out the jobs: `redis://HOST:PORT`. */
+  /** The Redis server that distributes the jobs: `redis://HOST:PORT`. */
   readonly redis: string;
   /** The folder for the states, which all machines share. */
   readonly store: string;
-  /** Is told when the search waits for a worker, or for Redis. */
+  /** Called with a line of text when the search is waiting for a worker or for Redis. */
   readonly onNotice?: (line: string) => void;
 }
 
+/** The options of `check`. */
 export interface CheckOptions extends Limits {
+  /** The engine to use (default: `"compiled"`). The reference engine is simpler and much slower. */
   readonly engine?: "compiled" | "reference";
   /** Check only these properties. Deadlock is then checked only if it is named, too. */
   readonly properties?: readonly string[];
-  /** Return a run for every property violated at the depth of the first violation, not only for the first. */
+  /** Return a trace for every property that is violated at the depth of the first violation. */
   readonly all?: boolean;
-  /** Continue after a violation until every property is decided. The runs are still the shortest. */
+  /** Continue after a violation until every property is decided. Traces are still the shortest. */
   readonly keepGoing?: boolean;
+  /** Compute `stateHash`, to compare the state spaces of two searches. */
   readonly hash?: boolean;
   /** Treat states that differ only by swapping symmetric ids as one. */
   readonly symmetry?: boolean;
-  /** Take steps that are proven to be independent in one order only. Runs need not be the shortest then. */
+  /**
+   * Use partial order reduction: take provably independent steps in only one order. Traces may then
+   * not be the shortest.
+   */
   readonly partialOrder?: boolean;
   /** Search with up to this many threads. The result is the same. */
   readonly workers?: number;
-  /** Store states compressed, without loss: about half the memory, and slower. For one worker. */
+  /**
+   * Compress stored states losslessly. This needs about half the memory, but is slower and works
+   * with one worker only.
+   */
   readonly compress?: boolean;
-  /** Tell which actions and properties took longest, and why. */
+  /** Report which actions and properties took longest, and why. */
   readonly profile?: boolean;
-  /** Write the search into this folder now and then, and go on from what is there. */
+  /** Save the search to this folder periodically, and resume from a checkpoint that is there. */
   readonly checkpoint?: string;
-  /** Let the processes of `quorate worker` search, with the states on disk. The result is the same. Liveness is refused. */
+  /**
+   * Distribute the search over `quorate worker` processes, with the states on disk. The result is
+   * the same. Liveness is not supported.
+   */
   readonly cluster?: ClusterOptions;
+  /** Stops the search when it is aborted. */
   readonly signal?: AbortSignal;
+  /** Called periodically during the search. */
   readonly onProgress?: (progress: Progress) => void;
 }

@@ -1,4 +1,5 @@
-// Finds the instances and mutants that a module exports, directly or inside arrays, objects, maps and sets.
+// Finds the instances and mutants that a module exports, directly or inside arrays, objects, maps
+// and sets.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
 export interface ExportedInstance {
@@ -7,13 +8,17 @@ export interface ExportedInstance {
   readonly name: string;
   /** The export that is or contains the instance. */
   readonly exportName: string;
-  /** Returns JavaScript that evaluates to the instance, given the identifier under which the export is imported. */
+  /**
+   * Returns JavaScript that evaluates to the instance, given the identifier under which the export
+   * is imported.
+   */
   readonly expression: (identifier: string) => string;
 }
 
 type Entry = Omit<ExportedInstance, "instance"> & { readonly value: unknown };
 
-// These check the shape, not the class, because a spec may have been built with another copy of the language.
+// These check the shape, not the class, because a spec may have been built with another copy of the
+// language.
 export const isInstance = (value: unknown): value is Instance<AnySpec> =>
   isObject(value) && (value as { kind?: unknown }).kind === "instance";
 
@@ -28,8 +33,8 @@ export const isSpec = (value: unknown): value is AnySpec => {
 };
 
 /**
- * Lists every way in which a module exports an instance or mutant. The search is breadth first, so the first entry for an
- * instance has its shortest name.
+ * Lists every way in which a module exports an instance or mutant. The search is breadth first, so
+ * the first entry for an instance has its shortest name.
  */
 export const findExportedInstances = (module: object): ExportedInstance[] => {
   const found: ExportedInstance[] = [];
@@ -80,7 +85,8 @@ function* listChildren(
     return;
   }
   if (ArrayBuffer.isView(container)) return;
-  // Loaders implement re-exported modules with getters. Any other getter is the user's code and is not run.
+  // Loaders implement re-exported modules with getters. Any other getter is the user's code and is
+  // not run.
   const isModule = tag === "[object Module]" || "__esModule" in container;
   for (const key of Object.keys(container)) {
     const value = isModule

@@ -1,23 +1,36 @@
+// Imports the user's modules, which may be TypeScript.
+//
+// This folder is where specs come in. exported-instances.ts finds the instances in an imported
+// module. A worker thread or process (start-worker.ts) finds an instance again through
+// instance-locator.ts, and digest/ checks that it got the same code. source-text.ts reads the
+// sources for reports.
 import { isInstance } from "./exported-instances.ts";
 
 export type Module = Record<string, unknown>;
 type Import = (url: string) => Promise<Module>;
 
-/** Imports a module by its URL. Only TypeScript needs a loader, and only a run that meets some pays for it. */
+/**
+ * Imports a module by its URL. The TypeScript loader is slow to start, so it is loaded on demand.
+ */
 export const importModule: Import = async (url) => {
-  const load: Import = needsLoader(url) ? await getTypeScriptImporter() : (known) => import(known);
+  const load: Import = needsLoader(url)
+    ? await getTypeScriptImporter()
+    : (target) => import(target);
   return load(url);
 };
 
-/** Who runs this very file as TypeScript has a loader already, and two of them would get into each other's way. */
+/**
+ * Whether tsx has to be registered for this URL. If this file itself runs as TypeScript, there is a
+ * loader already, and a second one would conflict with it.
+ */
 export const needsLoader = (url: string): boolean =>
   /\.[cm]?ts$/.test(url) && !import.meta.url.endsWith(".ts");
 
 let typeScriptImporter: Promise<Import> | undefined;
 
 /**
- * Both of Node's loaders are taught TypeScript: which of them a file goes to hangs on its package's `"type"`, and one that
- * goes to `require` gives its exports as the default one.
+ * Registers tsx for both CommonJS and ES modules, since the `"type"` of the user's package decides
+ * which of Node's loaders gets a file.
  */
 const getTypeScriptImporter = (): Promise<Import> => {
   typeScriptImporter ??= (async () => {
@@ -29,6 +42,7 @@ const getTypeScriptImporter = (): Promise<Import> => {
   return typeScriptImporter;
 };
 
+/** Node presents the exports of a CommonJS module as its default export. This undoes that. */
 const unwrapCommonJs = (module: Module): Module => {
   const names = Object.keys(module).filter((name) => name !== "module.exports");
   const isWrapped =

@@ -1,4 +1,5 @@
-// How a worker finds an instance again: in its module, by what it is called and made of.
+// Lets a worker find an instance again. Functions cannot be sent to another thread or process, so
+// the worker gets a description, imports the instance's module and looks for a match.
 import {
   type AnySpec,
   type Instance,
@@ -11,17 +12,19 @@ import { importModule, type Module } from "./import-module.ts";
 
 type AnyInstance = Instance<AnySpec> & Partial<Pick<Mutant<AnySpec>, "mutant">>;
 
+/** Describes an instance by its module, name, constants and options. */
 export interface InstanceLocator {
   readonly module: string;
   readonly target: string;
   readonly mutant: string | undefined;
   readonly constants: unknown;
-  /** The bounds that can be written down, and the text of all. */
+  /** The options that contain no functions, from which the instance can be rebuilt. */
   readonly bounds: Readonly<Record<string, unknown>>;
+  /** All options as text, including the source of functions, to recognize the instance. */
   readonly boundsText: string;
 }
 
-/** What is said or recorded of an instance bounds nothing. */
+/** These options describe an instance but do not affect its search. */
 const METADATA_OPTIONS = ["name", "default", "expect"];
 
 const listSearchOptions = ({ options }: AnyInstance): [string, unknown][] =>
@@ -34,7 +37,7 @@ const isFunctionFree = (value: unknown): boolean => {
   return typeof value !== "object" || value === null || Object.values(value).every(isFunctionFree);
 };
 
-/** Undefined of an instance without an address. */
+/** Returns undefined if the instance does not know its module (see `instancesOf`). */
 export const createLocator = (instance: AnyInstance): InstanceLocator | undefined => {
   const { address, target, mutant, constants } = instance;
   if (address === undefined) return undefined;
@@ -52,45 +55,54 @@ export const createLocator = (instance: AnyInstance): InstanceLocator | undefine
   };
 };
 
-/** Whether another thread can be given this: constants may hold functions. */
-export const isCloneable = (where: InstanceLocator): boolean => {
+/** Whether the locator can be sent to a thread. It cannot if the constants contain functions. */
+export const isCloneable = (locator: InstanceLocator): boolean => {
   try {
-    structuredClone(where);
+    structuredClone(locator);
     return true;
   } catch {
     return false;
   }
 };
 
-/** The instance as its module makes it now; throws where it makes none. */
-export const loadInstance = async (where: InstanceLocator): Promise<AnyInstance> => {
-  const module = await importModule(where.module);
-  const found = findExported(where, module) ?? rebuildFromSpec(where, module);
+/** Imports the module and returns the instance. Throws if the module cannot provide it. */
+export const loadInstance = async (locator: InstanceLocator): Promise<AnyInstance> => {
+  const module = await importModule(locator.module);
+  const found = findExported(locator, module) ?? rebuildFromSpec(locator, module);
   if (found !== undefined) return found;
   throw new Error(
-    `its module exports no ${where.target} with these constants${where.mutant === undefined ? "" : ` and the mistake "${where.mutant}"`}`,
+    `its module does not export ${locator.target} with these constants${locator.mutant === undefined ? "" : ` and the mutant name "${locator.mutant}"`}`,
   );
 };
 
-/** Of what differs the texts differ, but for functions that enclose different values. */
+/**
+ * Different values get different texts, except for closures that differ only in what they capture.
+ */
 const toComparableText = (value: unknown) =>
   JSON.stringify(value ?? null, (_, part) => (typeof part === "function" ? String(part) : part));
 
-/** Where several are alike, who knows which was meant? */
-const findExported = (where: InstanceLocator, module: Module): AnyInstance | undefined => {
-  const alike = listInstances(module).filter(
+/**
+ * Finds the exported instance that matches. If several do, none is chosen, since the text cannot
+ * tell them apart.
+ */
+const findExported = (locator: InstanceLocator, module: Module): AnyInstance | undefined => {
+  const matches = listInstances(module).filter(
     (instance: AnyInstance) =>
-      instance.target === where.target &&
-      instance.mutant === where.mutant &&
-      toComparableText(instance.constants) === toComparableText(where.constants) &&
-      toComparableText(listSearchOptions(instance)) === where.boundsText,
+      instance.target === locator.target &&
+      instance.mutant === locator.mutant &&
+      toComparableText(instance.constants) === toComparableText(locator.constants) &&
+      toComparableText(listSearchOptions(instance)) === locator.boundsText,
   );
-  return new Set(alike).size === 1 ? alike[0] : undefined;
+  return new Set(matches).size === 1 ? matches[0] : undefined;
 };
 
-/** An instance that was made of an exported spec, with constants of its own and bounds that can be written down or made of them. */
+/**
+ * Rebuilds an instance that is not exported by calling an exported spec function with its
+ * constants. This works if its options contain no functions, or if those come from the `bounds` of
+ * an exported instance.
+ */
 const rebuildFromSpec = (
-  { module: at, target, mutant, constants, bounds, boundsText }: InstanceLocator,
+  { module: moduleUrl, target, mutant, constants, bounds, boundsText }: InstanceLocator,
   module: Module,
 ) => {
   if (mutant !== undefined) return undefined;
@@ -101,19 +113,22 @@ const rebuildFromSpec = (
   const shared = findSharedBounds(
     listInstances(module).filter((instance) => instance.spec.name === spec),
   );
-  for (const specOf of Object.values(module)) {
-    if (typeof specOf !== "function") continue;
+  for (const createSpec of Object.values(module)) {
+    if (typeof createSpec !== "function") continue;
     try {
-      const made = specOf(constants);
-      if (made instanceof Promise) made.catch(() => {});
-      if (made?.name !== spec) continue;
+      const candidate = createSpec(constants);
+      if (candidate instanceof Promise) candidate.catch(() => {});
+      if (candidate?.name !== spec) continue;
       return [bounds, { ...bounds, ...shared }]
         .map((options) =>
-          instancesOf(at)(() => made as AnySpec, constants as object, { ...options, name }),
+          instancesOf(moduleUrl)(() => candidate as AnySpec, constants as object, {
+            ...options,
+            name,
+          }),
         )
         .find((instance) => toComparableText(listSearchOptions(instance)) === boundsText);
     } catch {
-      // Not a spec function, or not one of these constants.
+      // This export is not a spec function, or it rejects these constants.
     }
   }
   return undefined;

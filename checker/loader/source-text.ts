@@ -1,28 +1,32 @@
+// Reads the source files of a spec, so that reports can quote them.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
-/** A source as its author wrote it, with where it stands. */
+/** The original text of a source file, and its path. */
 export interface SourceText {
   readonly path: string;
   readonly text: string;
 }
 
-/** The sources that a module is made of, itself first, then those it imports by relative paths; never an exception. */
-export const readModuleSources = (module: string, most = 40): SourceText[] => {
+/**
+ * Reads the module and then the files that it imports by relative paths, breadth first. Files that
+ * cannot be read are skipped; it never throws.
+ */
+export const readModuleSources = (module: string, maxFiles = 40): SourceText[] => {
   const found: SourceText[] = [];
-  const waiting = [toFilePath(module)];
-  const seen = new Set(waiting);
+  const queue = [toFilePath(module)];
+  const seen = new Set(queue);
   for (
-    let path = waiting.shift();
-    path !== undefined && found.length < most;
-    path = waiting.shift()
+    let path = queue.shift();
+    path !== undefined && found.length < maxFiles;
+    path = queue.shift()
   ) {
     const source = readSource(path);
     if (source === undefined) continue;
     found.push(source);
     for (const imported of findRelativeImports(source.text, path)) {
-      if (!seen.has(imported)) waiting.push(imported);
+      if (!seen.has(imported)) queue.push(imported);
       seen.add(imported);
     }
   }
@@ -39,7 +43,10 @@ const toFilePath = (module: string): string => {
   }
 };
 
-/** A built module's source is in its map, with the path at which it can be opened: `specs` is published, too. */
+/**
+ * Reads one file. For a built module the source map has the original text. Its path can be opened,
+ * because the package also contains `specs/`.
+ */
 const readSource = (path: string): SourceText | undefined => {
   try {
     if (existsSync(`${path}.map`)) {
@@ -53,7 +60,10 @@ const readSource = (path: string): SourceText | undefined => {
   }
 };
 
-/** As they stand beside the module that runs: a source names its neighbours `.ts`, whatever they are built to. */
+/**
+ * Resolves relative imports next to the module that runs. The source says `.ts` even if the file
+ * there is a built `.js`. The language's own files are left out.
+ */
 const findRelativeImports = (text: string, importer: string): string[] =>
   [...text.matchAll(/\bfrom\s+["'](\.{1,2}\/[^"']+)["']/g)]
     .map(([, specifier]) => resolve(dirname(importer), specifier))
@@ -64,7 +74,7 @@ const listCandidatePaths = (path: string): string[] => [
   path,
   path.replace(/\.ts$/, ".js"),
   path.replace(/\.([cm]?)js$/, ".$1ts"),
-  ...[".ts", ".js", "/index.ts", "/index.js"].map((ending) => path + ending),
+  ...[".ts", ".js", "/index.ts", "/index.js"].map((extension) => path + extension),
 ];
 
 const isFile = (path: string): boolean => existsSync(path) && statSync(path).isFile();

@@ -1,9 +1,13 @@
+// Starts worker threads, both from the built package and from the TypeScript sources.
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { pathToFileURL } from "node:url";
 import { Worker, type WorkerOptions } from "node:worker_threads";
 
-/** Starts a worker thread with this program's arguments. `source` is its TypeScript file; the built package runs the compiled one. */
+/**
+ * Starts a worker thread with this program's arguments. `source` is the worker's TypeScript file;
+ * the built package runs the compiled file instead.
+ */
 export const startWorker = (source: URL, workerOptions: WorkerOptions): Worker => {
   const options = { ...workerOptions, argv: process.argv.slice(2) };
   if (!import.meta.url.endsWith(".ts"))
@@ -11,7 +15,10 @@ export const startWorker = (source: URL, workerOptions: WorkerOptions): Worker =
   return new Worker(createBootstrapSource(source.href), { ...options, eval: true, execArgv: [] });
 };
 
-/** A thread has loaders of its own: they are taught TypeScript before it is asked for any. */
+/**
+ * Returns a script that registers tsx and then imports the entry. A thread does not inherit its
+ * parent's loaders.
+ */
 const createBootstrapSource = (entry: string): string => `
   const load = async () => {
     const [commonJs, modules] = await Promise.all([import(${formatTsxSpecifier("./cjs/api")}), import(${formatTsxSpecifier("./esm/api")})]);
@@ -21,9 +28,14 @@ const createBootstrapSource = (entry: string): string => `
   };
   load().catch((error) => setImmediate(() => { throw error; }));`;
 
-/** A part of the loader, as a module: who asks as `require` does is given another. */
-const formatTsxSpecifier = (part: string): string => {
+/**
+ * Returns the quoted URL of the ES module build of a tsx entry point. `require.resolve` would give
+ * the CommonJS build.
+ */
+const formatTsxSpecifier = (entryPoint: string): string => {
   const packageFile = createRequire(import.meta.url).resolve("tsx/package.json");
   const { exports } = JSON.parse(readFileSync(packageFile, "utf8"));
-  return JSON.stringify(new URL(exports[part].import.default, pathToFileURL(packageFile)).href);
+  return JSON.stringify(
+    new URL(exports[entryPoint].import.default, pathToFileURL(packageFile)).href,
+  );
 };

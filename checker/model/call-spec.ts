@@ -1,3 +1,7 @@
+// Calls the functions of a spec, and turns what they throw into errors that help its author.
+//
+// report/source/error-location.ts knows this file by its path: in a stack trace, the spec's own
+// frames are the ones above `callSpec`.
 import { UnknownFieldError } from "../../specs/language/intern.ts";
 import { formatNonBooleanError, PredicateError } from "../../specs/language/predicate.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -9,11 +13,12 @@ const FROZEN_WRITE_MESSAGE =
 const REVOKED_PROXY_MESSAGE = /revoked/;
 
 /**
- * Runs a part of the spec. Whatever it throws becomes a SpecError that begins with the place, and says which rule was broken;
- * `states` are what it reads.
+ * Runs a function of the spec. Anything that it throws becomes a SpecError that starts with the
+ * location and explains which rule was broken. `states` are the states that the function reads;
+ * they are searched to name the part of the state that an error is about.
  */
 export const callSpec = <T>(
-  place: () => string,
+  location: () => string,
   role: "guard" | "effect" | "predicate" | "mapping" | "function",
   run: () => T,
   states: readonly unknown[] = [],
@@ -21,7 +26,7 @@ export const callSpec = <T>(
   try {
     return run();
   } catch (error) {
-    throw new SpecError(`${place()}: ${explainError(error, role, states)}`, { cause: error });
+    throw new SpecError(`${location()}: ${explainError(error, role, states)}`, { cause: error });
   }
 };
 
@@ -30,80 +35,84 @@ const explainError = (error: unknown, role: string, states: readonly unknown[]):
   if (error instanceof UnknownFieldError)
     return new StateReadError(error.record, (path) => error.messageAt(path)).messageIn(states);
   if (error instanceof SpecError || error instanceof PredicateError) return error.message;
-  const said = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+  const thrown = error instanceof Error ? `${error.name}: ${error.message}` : String(error);
   if (error instanceof TypeError && REVOKED_PROXY_MESSAGE.test(error.message)) {
-    return `the ${role} uses a draft of an earlier step. A draft lives as long as its effect: keep nothing of it outside.`;
+    return `the ${role} uses the state of an earlier step. The state that an effect is given is valid only during that call, so do not store any part of it.`;
   }
   if (error instanceof Error && error.name === "DataCloneError")
-    return `the ${role} clones what is of the state (${said}). A record of the state cannot be copied: name its fields.`;
+    return `the ${role} clones a part of the state (${thrown}). A record of the state cannot be cloned; copy its fields one by one.`;
   if (!(error instanceof TypeError && FROZEN_WRITE_MESSAGE.test(error.message)))
-    return `the ${role} threw ${said}${suggestCollectionMethods(error)}`;
+    return `the ${role} threw ${thrown}${suggestCollectionMethods(error)}`;
   if (role === "effect")
-    return `the effect writes to what cannot change (${said}). Messages, elements and arguments are immutable values: make new ones.`;
+    return `the effect modifies an immutable value (${thrown}). Messages, elements and arguments cannot be changed; create a new value instead.`;
   const assigned =
     /Cannot assign to read only property '(.*?)' of object '(?:#<PlainRecord>|\[object Object\])'/.exec(
       error.message,
     )?.[1];
-  // Of a set or a network that is written to, `kept` is the part that changes.
-  return assigned === undefined || assigned === "kept"
-    ? `the ${role} writes (${said}). Only effects write: copy before you sort or change.`
-    : `the ${role} assigns ${assigned}. Only effects write: did you mean ===?`;
+  // A write to a set or a network assigns its internal field `contents`, which the author does not
+  // know.
+  return assigned === undefined || assigned === "contents"
+    ? `the ${role} modifies the state (${thrown}). Only effects may write, so make a copy before you sort or change it.`
+    : `the ${role} assigns ${assigned}. Only effects may write. Did you mean ===?`;
 };
 
-/** Arrays and the sets of the language itself have other words for what ours can do. */
+/** Adds a hint if the spec called a method that arrays, native sets or other networks have. */
 const suggestCollectionMethods = (error: unknown): string => {
-  const word =
+  const method =
     error instanceof TypeError && /(?:^|\.)(\w+) is not a function/.exec(error.message)?.[1];
-  return word && COMMON_METHOD_NAMES.has(word) ? `. ${COLLECTION_METHODS_HINT}` : "";
+  return method && COMMON_METHOD_NAMES.has(method) ? `. ${COLLECTION_METHODS_HINT}` : "";
 };
 
-const COMMON_METHOD_NAMES = new Set(
-  [
-    "delete",
-    "push",
-    "pop",
-    "shift",
-    "splice",
-    "map",
-    "find",
-    "includes",
-    "forEach",
-    "reduce",
-    "values",
-    "keys",
-    "sort",
-    "at",
-  ].concat([
-    "union",
-    "difference",
-    "intersection",
-    "isSubsetOf",
-    "receive",
-    "remove",
-    "add",
-    "send",
-    "consume",
-    "reply",
-    "clear",
-  ]),
-);
+const COMMON_METHOD_NAMES = new Set([
+  "delete",
+  "push",
+  "pop",
+  "shift",
+  "splice",
+  "map",
+  "find",
+  "includes",
+  "forEach",
+  "reduce",
+  "values",
+  "keys",
+  "sort",
+  "at",
+  "union",
+  "difference",
+  "intersection",
+  "isSubsetOf",
+  "receive",
+  "remove",
+  "add",
+  "send",
+  "consume",
+  "reply",
+  "clear",
+]);
 
-/** What a predicate says: true or false, or else a SpecError that begins with the place. */
+/**
+ * Evaluates a predicate. Throws a SpecError that starts with the location unless it returns a
+ * boolean.
+ */
 export const evaluatePredicate = (
-  place: string,
+  location: string,
   predicate: () => unknown,
   states?: readonly unknown[],
 ): boolean => {
-  const answer = callSpec(() => place, "predicate", predicate, states);
-  if (answer === true || answer === false) return answer;
-  throw new SpecError(formatNonBooleanError(place, answer));
+  const result = callSpec(() => location, "predicate", predicate, states);
+  if (result === true || result === false) return result;
+  throw new SpecError(formatNonBooleanError(location, result));
 };
 
-/** What a predicate says. An error is an answer as well, undefined, and told elsewhere when it matters. */
-export const tryPredicate = (ask: () => unknown): unknown => {
+/**
+ * Returns a predicate's result, or undefined if it throws or returns a promise. The normal
+ * evaluation reports such errors.
+ */
+export const tryPredicate = (predicate: () => unknown): unknown => {
   try {
-    const answer = ask();
-    return ignorePromise(answer) ? undefined : answer;
+    const result = predicate();
+    return ignorePromise(result) ? undefined : result;
   } catch {
     return undefined;
   }

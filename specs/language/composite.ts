@@ -1,4 +1,4 @@
-// Values made of other values, for lists, sets and messages.
+// Tuples and tagged unions: immutable values that variables, lists, sets and messages can hold.
 import { formatTypeName } from "./domain.ts";
 import type { Type, ValueType } from "./type.ts";
 
@@ -17,6 +17,8 @@ type Variant<T, F> = { readonly type: T } & FieldValues<F> extends infer O ? { r
 /** The values of a tagged union: `{ type: "Put", key, value } | { type: "Get", key }`. */
 export type VariantOf<V extends Shapes> = { [T in keyof V]: Variant<T, V[T]> }[keyof V];
 
-/** A tagged union: `variants({ Put: { key: Key, value: Value }, Get: { key: Key } })` has values such as `{ type: "Get", key }`. */
+/**
+ * A tagged union: `variants({ Put: { key: Key, value: Value }, Get: { key: Key } })` has values such as `{ type: "Get", key }`.
+ */
 export const variants = <const V extends Shapes>(shapes: V): Value<VariantOf<V>> =>
   ({ kind: "variants", title: `variants(${Object.keys(shapes).join(", ")})`, shapes }) as Value<VariantOf<V>>;

@@ -1,4 +1,5 @@
-// Finite, ordered sets of values. Scalars hold them, parameters range over them, and quantifiers run through them.
+// Domains: finite, ordered sets of values. They serve as the types of scalar variables, as the ranges of parameters, and for
+// quantifiers. This file defines all of them: `oneOf`, `range`, `boolean`, `optional`, ids and subsets.
 
 import { createRecordInterner, createVariantInterner, internArray } from "./intern.ts";
 import { count, every, filter, some } from "./quantify.ts";
@@ -9,31 +10,32 @@ import type { Type, ValueType } from "./type.ts";
 export interface Domain<V> extends Type<V, V, V, V, { readonly of: V }> {
   /** The values as an array: `const [first, second] = Node.values`. */
   readonly values: readonly V[];
+  /** The number of values. */
   readonly size: number;
-  /** Whether it holds for every value. If not, a counterexample shows the value that fails. */
+  /** Whether the predicate holds for every value. If not, a counterexample shows the value that fails. */
   every(holds: (value: V) => boolean): boolean;
-  /** Whether it holds for at least one value. */
+  /** Whether the predicate holds for at least one value. */
   some(holds: (value: V) => boolean): boolean;
-  /** The values for which it holds, as an array. */
+  /** Returns the values that satisfy the predicate, as an array. */
   filter(keep: (value: V) => boolean): V[];
-  /** For how many values it holds: `Node.count((n) => s.node[n].state === "holding") <= 1`. */
+  /** Counts the values that satisfy the predicate: `Node.count((n) => s.node[n].state === "holding") <= 1`. */
   count(keep: (value: V) => boolean): number;
-  /** The value as reports show it: `Node.nameOf(n)` is `"node1"`. */
+  /** Formats a value as reports do: `Node.nameOf(n)` is `"node1"`. */
   nameOf(value: V): string;
   [Symbol.iterator](): IterableIterator<V>;
 }
 
-/** What an array of values may hold. Not ids: they are numbers at run time, and would be shown as numbers. */
+/** The values that an array parameter may list. Ids are excluded, because reports would show them as numbers. */
 type ListableValue = ((string & {}) | "" | number | boolean | null) | object;
 
 /** Values that do not depend on the state: a domain, all values of a type such as `listOf`, or an array. */
 export type Among<V> = (ValueType<V> | readonly (V & ListableValue)[]) & NotStateDependent;
-/** Tells the compiler which of the forms of a parameter was meant, so that a mistake is an error at its token. */
+/** Distinguishes these forms from `{ of, from }`, so that the compiler reports a mistake at the offending token. */
 interface NotStateDependent {
   readonly of?: undefined;
 }
 
-/** Makes a domain from its kind, its name in messages, its values in order, and whatever else the kind needs. */
+/** Creates a domain. `title` is its name in messages, and `more` has the members that are specific to its kind. */
 export const createDomain = <V, More extends object>(
   kind: string,
   title: string,
@@ -53,9 +55,9 @@ export const createDomain = <V, More extends object>(
   ...more,
 });
 
-/** The name of a domain in messages. */
+/** Returns the name of a type for messages. */
 export const formatTypeName = (type: { readonly kind: string }): string =>
-  // Anything that is not a type is refused later, by a message that knows its place.
+  // The argument may not be a type at all. That is reported later, when its location is known.
   (type as { title?: string } | undefined)?.title ?? type?.kind ?? String(type);
 
 type Fields = Readonly<Record<string, Enumerable>>;
@@ -67,22 +69,24 @@ type Enumerable =
   | { readonly kind: "record"; readonly fields: Fields }
   | { readonly kind: "variants"; readonly shapes: Readonly<Record<string, Fields>> };
 
-/** All values of a type, interned and in declared order. Of a record, these are all combinations of its fields. */
+/**
+ * Lists all values of a type, interned and in declared order. Throws a SpecError if there are more than `atMost` combinations.
+ */
 export const listAllValues = (type: ValueType<unknown>, atMost: number): readonly unknown[] => {
-  const valuesOf = (of: Enumerable | Domain<unknown>): readonly unknown[] => {
+  const listValues = (of: Enumerable | Domain<unknown>): readonly unknown[] => {
     if (of !== undefined && "values" in of) return of.values;
     switch (of?.kind) {
       case "tuple":
-        return rows(of.items).map(internArray);
+        return listCombinations(of.items).map(internArray);
       case "list":
-        return Array.from({ length: of.atMost + 1 }, (_, length) => rows(Array(length).fill(of.of)))
+        return Array.from({ length: of.atMost + 1 }, (_, length) => listCombinations(Array(length).fill(of.of)))
           .flat()
           .map(internArray);
       case "record":
-        return rows(Object.values(of.fields)).map(createRecordInterner(Object.keys(of.fields)));
+        return listCombinations(Object.values(of.fields)).map(createRecordInterner(Object.keys(of.fields)));
       case "variants":
         return Object.entries(of.shapes).flatMap(([tag, fields]) =>
-          rows(Object.values(fields)).map(createVariantInterner(of.shapes, tag)),
+          listCombinations(Object.values(fields)).map(createVariantInterner(of.shapes, tag)),
         );
       default:
         throw new SpecError(
@@ -91,31 +95,32 @@ export const listAllValues = (type: ValueType<unknown>, atMost: number): readonl
     }
   };
 
-  /** One value of each. */
-  const rows = (items: readonly Enumerable[]): readonly unknown[][] =>
+  /** Lists the Cartesian product of the types. */
+  const listCombinations = (items: readonly Enumerable[]): readonly unknown[][] =>
     items.reduce<unknown[][]>(
-      (found, item) => {
-        const values = valuesOf(item);
-        if (found.length * values.length > atMost) throw new SpecError(`more than ${atMost.toLocaleString("en")} values`);
-        return found.flatMap((row) => values.map((value) => [...row, value]));
+      (combinations, item) => {
+        const values = listValues(item);
+        if (combinations.length * values.length > atMost)
+          throw new SpecError(`more than ${atMost.toLocaleString("en")} values`);
+        return combinations.flatMap((row) => values.map((value) => [...row, value]));
       },
       [[]],
     );
 
-  return valuesOf(type as unknown as Enumerable);
+  return listValues(type as unknown as Enumerable);
 };
 
-/** One of these words: `oneOf("idle", "waiting", "holding")`. */
+/** An enumeration of strings: `oneOf("idle", "waiting", "holding")`. */
 export const oneOf = <const V extends string>(...values: V[]): Domain<V> => {
   if (!values.every((value) => typeof value === "string"))
     throw new SpecError(
-      `oneOf takes words: oneOf("a", "b"). For whole numbers use range(0, 3), for true and false use boolean`,
+      `oneOf takes strings: oneOf("a", "b"). For whole numbers use range(0, 3), for true and false use boolean`,
     );
-  if (new Set(values).size !== values.length) throw new SpecError(`oneOf(${values.join(", ")}): a word is repeated`);
+  if (new Set(values).size !== values.length) throw new SpecError(`oneOf(${values.join(", ")}): a value is repeated`);
   return createDomain("oneOf", `oneOf(${values.join(", ")})`, values, {});
 };
 
-/** The integers from `least` to `greatest`, both included. Beyond them is an error, never a silent wrap. */
+/** The integers from `least` to `greatest`, inclusive. Storing a value outside the range is an error; it never wraps around. */
 export const range = (least: number, greatest: number): Domain<number> => {
   if (!Number.isSafeInteger(least) || !Number.isSafeInteger(greatest) || greatest < least - 1 || greatest - least > 1_000_000) {
     throw new SpecError(`range(${least}, ${greatest}): expected two integers, the smaller first, at most a million apart`);
@@ -130,7 +135,8 @@ export const boolean: Domain<boolean> = createDomain("boolean", "boolean", [fals
 const MAX_OPTIONAL_VALUES = 65_536;
 
 /**
- * A value or `null`: `votedFor: optional(Node)`, `at: optional(record({ node: Node, term: Term }))`. Assign a record as a whole:
+ * A value or `null`: `votedFor: optional(Node)`, `at: optional(record({ node: Node, term: Term }))`. Assign a record as a
+ * whole:
  * `s.at = { node, term }`.
  */
 export const optional = <V>(of: ValueType<V>): Domain<V | null> => {
@@ -155,14 +161,15 @@ const listOptionalValues = <V>(of: ValueType<V>, title: string): readonly V[] =>
 
 declare const brand: unique symbol;
 
-/** Tells the ids of one set from those of another. An interface, since declarations can name it. */
+/** The brand that distinguishes the ids of different domains. It is an interface so that declaration files can name it. */
 export interface MemberOf<Name extends string> {
   readonly [brand]: Name;
 }
 
 /**
- * A member of a named finite set of identifiers, such as one resource manager. It is a key and is compared for equality,
- * nothing else: to the compiler it is a symbol, so that `<`, `+` and an id used as an index of a list are errors and symmetry is not lost.
+ * An identifier from a domain made by `ids`, such as one resource manager. It can only be used as a key and compared for
+ * equality. Its type is a symbol, so that the compiler rejects `<`, `+` and use as a list index, all of which would break
+ * symmetry.
  */
 export type Id<Name extends string> = symbol & MemberOf<Name>;
 
@@ -172,7 +179,7 @@ export interface OrderedIds<V> extends Domain<V> {
   precedes(one: V, other: V): boolean;
 }
 
-/** A string in quotes, since it may look like a number. */
+/** Quotes a string, since it may look like a number. */
 const formatSize = (size: unknown) => (typeof size === "string" ? JSON.stringify(size) : String(size));
 
 const createIdValues = (name: string, size: number) => {
@@ -188,8 +195,8 @@ const createIdValues = (name: string, size: number) => {
 const createIdFormatter = (name: string) => (id: symbol) => `${name}${Number(id as unknown) + 1}`;
 
 /**
- * `size` interchangeable identifiers: `ids("node", 3)` are node1, node2 and node3. Compare them with `===` and use them as keys,
- * nothing else. (`console.log` shows them as numbers from 0.)
+ * A domain of `size` interchangeable identifiers: `ids("node", 3)` has node1, node2 and node3. Only compare them with `===` and
+ * use them as keys. (`console.log` shows them as numbers from 0.)
  */
 export const ids = <const Name extends string>(name: Name, size: number): Domain<Id<Name>> =>
   createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {
@@ -197,7 +204,7 @@ export const ids = <const Name extends string>(name: Name, size: number): Domain
     nameOf: createIdFormatter(name),
   });
 
-/** Identifiers with an order: `Place.precedes(a, b)`. Use `ids` where no order is needed. */
+/** A domain of identifiers with an order: `Node.precedes(a, b)`. Prefer `ids` if no order is needed. */
 export const orderedIds = <const Name extends string>(name: Name, size: number): OrderedIds<Id<Name>> =>
   createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {
     ordered: true,
@@ -225,8 +232,8 @@ export const subsets = <V>(of: Domain<V>): Domain<readonly V[]> =>
   createDomain("subsets", `subsets(${formatTypeName(of)})`, listSubsets(of), createSubsetMembers(of));
 
 /**
- * Every subset of more than half of the members, each as an array. The larger ones are included: of three nodes, the three pairs and
- * all three together. Any two majorities have a member in common.
+ * Every subset with more than half of the members, each as an array. For three nodes, these are the three pairs and the set of
+ * all three. Any two majorities have a member in common.
  */
 export const majorities = <V>(of: Domain<V>): Domain<readonly V[]> =>
   createDomain(

@@ -1,6 +1,7 @@
+// Structural equality for the parts of a state and for literals.
 import { PredicateError } from "./predicate.ts";
 
-/** The property under which a set or a network of the state tells which kind it is. */
+/** The property that holds the kind of a set or a network of the state. Both engines provide it. */
 export const COLLECTION_KIND: unique symbol = Symbol.for("quorate.collection-kind");
 export type CollectionKind = "set" | "sent" | "unordered" | "ordered";
 
@@ -19,8 +20,8 @@ interface Equal {
 type SetLike<V> = Iterable<V> & { readonly size: number; has(member: V): boolean };
 
 /**
- * Whether two values have the same content. Use it for what `===` compares by identity: the sets, lists, maps, records and networks
- * of the state, and literals.
+ * Whether two values have the same content. Use it where `===` would compare by identity: for literals, and for the sets,
+ * lists, maps, records and networks of the state.
  *
  * ```ts
  * invariants: { sameView: (s) => equal(s.node[a].members, s.node[b].members) },

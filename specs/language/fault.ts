@@ -1,4 +1,6 @@
-// Faults: actions of the environment, each made from the variable that it changes.
+// Faults: ready-made actions of the environment, each built from the variable that it changes.
+//
+// Checkpoints of format 1 hash the source text of the guards and effects below. Do not edit them, or rename what they mention.
 
 import type { Domain } from "./domain.ts";
 import { suggestion } from "./nearest.ts";
@@ -13,7 +15,7 @@ type Schema = AnyType & {
   readonly values: Schema;
 };
 
-/** Gives `holder[name]`, part of a draft, an initial value in the form of `init`. */
+/** Resets `holder[name]`, a part of a draft, to a value given in the form of `init`. */
 export const initialise = (type: AnyType, holder: any, name: PropertyKey, value: any): void => {
   const schema = type as Schema;
   switch (schema.kind) {
@@ -37,19 +39,25 @@ export const initialise = (type: AnyType, holder: any, name: PropertyKey, value:
   }
 };
 
-/** An action for any spec with the variable that it changes: its guard and effect are given this variable, not the whole state. */
+/** An action of the environment that changes one variable. It fits any spec that has this variable. */
 export interface Fault<P> {
+  /** A fault is always a step of the environment. */
   readonly environment: true;
+  /** The kind of fault, such as `"loses"`. */
   readonly fault: string;
+  /** The type of the variable that it changes. */
   readonly upon: AnyType;
+  /** The parameters, as in an action. */
   readonly params: { readonly [N in keyof P]: Domain<P[N]> | Drawn<P[N]> };
+  /** The guard. It is given the variable, not the whole state. */
   readonly guard?: (held: any, args: any) => boolean;
+  /** The effect. It is given the variable, not the whole state. */
   readonly effect: (held: any, args: any) => Nothing;
 }
 
 type InFlight<M> = Network<M, Flight<M>>;
 
-/** The network loses a message: `lose: loses(network)`. */
+/** A fault in which the network loses a message: `lose: loses(network)`. */
 export const loses = <M>(network: InFlight<M>): Fault<{ message: M }> => ({
   environment: true,
   fault: "loses",
@@ -58,7 +66,9 @@ export const loses = <M>(network: InFlight<M>): Fault<{ message: M }> => ({
   effect: (flight: Flight<M>, { message }) => void flight.consume(message),
 });
 
-/** The network repeats a message, up to `copies` in flight: `repeat: duplicates(network, { copies: 2 })`. */
+/**
+ * A fault in which the network duplicates a message, up to `copies` in flight: `repeat: duplicates(network, { copies: 2 })`.
+ */
 export const duplicates = <M>(network: InFlight<M>, limits: { copies: number }): Fault<{ message: M }> => {
   const copies = limits?.copies;
   if (!Number.isInteger(copies) || copies < 1)
@@ -75,17 +85,22 @@ export const duplicates = <M>(network: InFlight<M>, limits: { copies: number }):
 
 type Process<K, I> = MapOf<K, any, any, I, any>;
 
-const resets = <K extends PropertyKey>(fault: string, processes: Process<K, any>, volatile: object): Fault<{ process: K }> => {
+/** Creates a fault that resets some fields of one process. */
+const createResetFault = <K extends PropertyKey>(
+  fault: string,
+  processes: Process<K, any>,
+  volatile: object,
+): Fault<{ process: K }> => {
   const { fields = {} } = (processes.values ?? {}) as unknown as { fields?: Fields };
   if (typeof volatile !== "object" || volatile === null)
     throw new SpecError(
       `${fault}: expected the fields that a crash changes and their values, for example { up: false }, got ${String(volatile)}`,
     );
-  const stranger = Object.keys(volatile).find((field) => !Object.hasOwn(fields, field));
-  // If the ids are given instead of their map, the spec says so.
-  if (stranger !== undefined && processes.kind === "map")
+  const unknown = Object.keys(volatile).find((field) => !Object.hasOwn(fields, field));
+  // If the ids were passed instead of their map, the checker reports that later with a better message.
+  if (unknown !== undefined && processes.kind === "map")
     throw new SpecError(
-      `${fault}: unknown field "${stranger}" of a process; ${suggestion(stranger, Object.keys(fields), "fields")}`,
+      `${fault}: unknown field "${unknown}" of a process; ${suggestion(unknown, Object.keys(fields), "fields")}`,
     );
   return {
     environment: true,
@@ -99,10 +114,11 @@ const resets = <K extends PropertyKey>(fault: string, processes: Process<K, any>
 };
 
 /**
- * A running process stops: the named fields take these values, and all others keep theirs. The way up again is an action of yours.
+ * A fault in which a running process stops. The fields in `volatile` take the given values, and all others are kept. Write
+ * recovery as an action of your own.
  *
  * ```ts
- * const node = mapOf(Node, record({ up: boolean, term: range(0, 3) })); // before the spec; in it state: { node }
+ * const node = mapOf(Node, record({ up: boolean, term: range(0, 3) })); // used in the spec as state: { node }
  * crash: crashes(node, (n) => n.up, { up: false }),
  * ```
  */
@@ -113,13 +129,16 @@ export const crashes = <K extends PropertyKey, R, I>(
 ): Fault<{ process: K }> => {
   if (typeof running !== "function")
     throw new SpecError(
-      "crashes: expected a function that says which processes run: crashes(node, (n) => n.up, { up: false })",
+      "crashes: expected a function that tells whether a process is running: crashes(node, (n) => n.up, { up: false })",
     );
-  return { ...resets("crashes", processes, volatile), guard: (held, { process }) => running(held[process]) };
+  return { ...createResetFault("crashes", processes, volatile), guard: (held, { process }) => running(held[process]) };
 };
 
-/** A process stops and starts again in one step: the named fields take these values, and all others keep theirs. */
+/**
+ * A fault in which a process stops and starts again in one step. The fields in `volatile` take the given values, and all others
+ * are kept.
+ */
 export const restarts = <K extends PropertyKey, I>(
   processes: MapOf<K, any, any, I, any>,
   volatile: Partial<NoInfer<I>>,
-): Fault<{ process: K }> => resets("restarts", processes, volatile);
+): Fault<{ process: K }> => createResetFault("restarts", processes, volatile);

@@ -1,8 +1,16 @@
-// The words a spec is written in, and the types that a compiler names in the declarations of a published spec.
+// The spec language. Its functions only build descriptions; checker/model/ validates and interprets them.
+//
+// - Types of variables: domain.ts, composite.ts, state.ts and network.ts, all based on type.ts.
+// - Specs: spec.ts, with property.ts, refinement.ts and fault.ts, and the helpers equal.ts and explain.ts.
+// - What to check: instance.ts adds constants and bounds, mutant.ts adds a bug, and mapping.ts relates code to a spec.
+// - The remaining files are run-time support that the checker shares.
+//
+// Some types are exported only because the compiler needs to name them in the declarations of a published spec.
 export { type Shapes, tuple, type VariantOf, variants } from "./composite.ts";
-export type { Among, Domain } from "./domain.ts";
 export {
+  type Among,
   boolean,
+  type Domain,
   type Id,
   ids,
   type MemberOf,
@@ -64,8 +72,19 @@ export {
   when,
 } from "./property.ts";
 export { refinement } from "./refinement.ts";
-export type { Args, Fair, FairTogether, Step } from "./spec.ts";
-export { type Action, type AnySpec, type Choice, type Definition, type Param, type Spec, spec } from "./spec.ts";
+export {
+  type Action,
+  type AnySpec,
+  type Args,
+  type Choice,
+  type Definition,
+  type Fair,
+  type FairTogether,
+  type Param,
+  type Spec,
+  type Step,
+  spec,
+} from "./spec.ts";
 export { SpecError } from "./spec-error.ts";
 export {
   ghost,

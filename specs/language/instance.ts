@@ -1,3 +1,4 @@
+// Instances: a spec together with constants, bounds and the expected result. An instance is what the checker searches.
 import type { AnySpec, Choice, Spec, Step } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import { requireSync } from "./synchronous.ts";
@@ -10,19 +11,28 @@ type Json<T> = T extends string | number | boolean | null
     ? never
     : { readonly [K in keyof T]: Json<T[K]> };
 
+/**
+ * The outcome of a check.
+ * - `verified`: all checked properties hold.
+ * - `violated`: a property has a counterexample.
+ * - `deadlocked`: the protocol can get stuck in a state that is not terminal.
+ * - `unwitnessed`: a witness is not reachable.
+ * - `incomplete`: the check could not reach a conclusion, for example because of a limit.
+ * - `error`: the spec, the instance or the options are invalid.
+ */
 export type Verdict = "verified" | "violated" | "deadlocked" | "unwitnessed" | "incomplete" | "error";
 
-/** What a check of the instance must find. Whatever is left out is not compared. */
+/** The expected result of checking an instance. Members that are left out are not compared. */
 export interface Expectation<P = string> {
-  /** `"verified"`, unless said otherwise. */
+  /** The expected verdict (default: `"verified"`). */
   readonly verdict?: Verdict;
-  /** The property that is broken first. */
+  /** The property that is violated first. */
   readonly breaks?: P;
-  /** Distinct states. */
+  /** The number of distinct states. */
   readonly states?: number;
-  /** Steps taken, also to states that were known. */
+  /** The number of states generated, including duplicates. */
   readonly generated?: number;
-  /** States on the longest of the shortest runs. */
+  /** The number of breadth-first levels. The initial states are level 1. */
   readonly depth?: number;
 }
 
@@ -33,55 +43,65 @@ type Bound<F> = F | Readonly<Record<string, F>>;
 type Within<D extends AnySpec> = (state: Read<D["state"]>) => boolean;
 type Allow<D extends AnySpec> = (before: Read<D["state"]>, after: Read<D["state"]>, action: Step<ActionsOf<D>>) => boolean;
 
-/** What `bounds` may set. */
+/** The options that the `bounds` function of an instance may return. */
 export type Bounds<D extends AnySpec> = Pick<InstanceOptions<D>, "within" | "allow" | "deadlockAllowed">;
 
 /** The bounds of an instance, and the expected result. */
 export interface InstanceOptions<D extends AnySpec, Q = unknown, C = any> {
-  /** Its name after the protocol's: `lock/NAME`. By default it is made of the constants: `3-2-2`. */
+  /** The name that follows the spec's, as in `lock/NAME`. By default it is built from the constants: `3-2-2`. */
   readonly name?: string;
-  /** `false` leaves it out when everything is checked, since it takes long. */
+  /** `false` skips this instance unless it is selected. Use it for instances that take long. */
   readonly default?: boolean;
   /** Initial states in place of the spec's. */
   readonly init?: Initial<D["state"]> | Choice<D["state"], Q>;
   /**
-   * Bounds the search: `(s) => s.network.size <= 3`. States outside are checked, but not counted or explored further. Several bounds can
-   * have names: `{ fewMessages: (s) => ..., lowTerms: (s) => ... }`.
+   * Bounds the search: `(s) => s.network.size <= 3`. States outside are checked, but not counted or explored further. Several
+   * bounds can have names: `{ fewMessages: (s) => ..., lowTerms: (s) => ... }`.
    */
   readonly within?: Bound<Within<D>>;
-  /** Steps that are not allowed are not taken, nor checked: `(before, after, action) => ...`. */
+  /** Bounds the steps: `(before, after, action) => ...`. A step that is not allowed is neither taken nor checked. */
   readonly allow?: Bound<Allow<D>>;
-  /** The reason why a deadlock is right here, in words. Without one a deadlock is a mistake. */
+  /** Turns off the deadlock check. The text explains why a deadlock is acceptable here. */
   readonly deadlockAllowed?: string;
-  /** Bounds that follow the constants, also those of `--constants`: `({ most }) => ({ within: (s) => s.network.size <= most })`. */
+  /**
+   * Computes bounds from the constants, so that they also fit `--constants`:
+   * `({ limit }) => ({ within: (s) => s.network.size <= limit })`.
+   */
   readonly bounds?: (constants: C) => Bounds<D>;
   /** Witnesses that cannot be reached within these bounds. Reaching one is an error. */
   readonly outOfReach?: readonly PropertyOf<D>[];
-  /** Whether states that differ only by an exchange of `symmetric` ids count as one. */
+  /** Whether states that differ only by a permutation of the `symmetric` ids count as one. */
   readonly symmetry?: boolean;
   /**
    * Also checks that every fair run satisfies the fairness of the specs under `refines`. Without it a refinement is checked for
    * safety only. Like liveness, it needs an instance without bounds or symmetry.
    */
   readonly fairRefinement?: boolean;
-  /** What a check must find: `{ states: 288, verdict: "verified" }`. */
+  /** The expected result: `{ states: 288, verdict: "verified" }`. */
   readonly expect?: Expectation<PropertyOf<D>>;
 }
 
 /** The module from which an instance can be imported again. */
 export interface Address {
+  /** The URL of the module. */
   readonly module: string;
 }
 
 /** A spec with constants and bounds. This is what `check` takes. */
 export interface Instance<out D extends AnySpec> {
+  /** Marks the object as an instance. */
   readonly kind: "instance";
+  /** The name of the instance within its spec, such as `3`. */
   readonly name: string;
-  /** `two-phase-commit/3`. */
+  /** The full name, such as `two-phase-commit/3`. */
   readonly target: string;
+  /** The constants that the spec function was called with. */
   readonly constants: unknown;
+  /** The spec for these constants. */
   readonly spec: D;
+  /** The options, including those that `bounds` computed. */
   readonly options: InstanceOptions<any, any>;
+  /** The module that created the instance, if it was made by `instancesOf`. */
   readonly address?: Address;
 }
 
@@ -91,37 +111,43 @@ const deriveName = (constants: unknown): string =>
     .map(([name, value]) => (value === true ? name : formatConstant(value)))
     .join("-") || "only";
 
-/** Lists are joined. What is nested deeper has a digest behind its words, since different constants may have the same ones. */
+/**
+ * Formats a constant for an instance's name. Nested values get a hash appended, since different ones may flatten to the same
+ * text.
+ */
 const formatConstant = (value: unknown): string => {
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value) && value.every((item) => typeof item !== "object" || item === null)) return value.join("+");
-  const words = flattenValues(value)
+  const text = flattenValues(value)
     .join("+")
     .replace(/[^\w.+]+/g, "-")
     .slice(0, 40);
-  return `${words}-${hashToBase36(JSON.stringify(value))}`;
+  return `${text}-${hashToBase36(JSON.stringify(value))}`;
 };
 
 const flattenValues = (value: unknown): unknown[] =>
   typeof value === "object" && value !== null ? Object.values(value).flatMap(flattenValues) : [value];
 
-/** Six letters and digits (FNV-1a). */
+/** Returns six letters and digits of the FNV-1a hash. */
 const hashToBase36 = (text: string): string => {
   let hash = 0x811c9dc5;
   for (let i = 0; i < text.length; i++) hash = Math.imul(hash ^ text.charCodeAt(i), 0x01000193);
   return ((hash >>> 0) % 36 ** 6).toString(36).padStart(6, "0");
 };
 
-/** An option that is also given by itself wins. Then the bounds no longer follow the constants. */
+/**
+ * Merges in the result of `bounds`. An option that is also given directly wins; `bounds` is then dropped, since it no longer
+ * describes the instance.
+ */
 const applyBounds = (given: InstanceOptions<any, any>, constants: unknown): InstanceOptions<any, any> => {
   const { bounds, ...others } = given;
   if (typeof bounds !== "function") return given;
-  const made = requireSync(bounds(constants), "bounds");
-  if (typeof made !== "object" || made === null)
+  const computed = requireSync(bounds(constants), "bounds");
+  if (typeof computed !== "object" || computed === null)
     throw new SpecError(
-      `bounds returned ${typeof made === "function" ? "a function" : made}; expected an object: (constants) => ({ within: ... })`,
+      `bounds returned ${typeof computed === "function" ? "a function" : computed}; expected an object: (constants) => ({ within: ... })`,
     );
-  return { ...made, ...(Object.keys(made).some((name) => name in others) ? others : given) };
+  return { ...computed, ...(Object.keys(computed).some((name) => name in others) ? others : given) };
 };
 
 type InstanceFactory = <C, D extends AnySpec, Q>(
@@ -131,8 +157,8 @@ type InstanceFactory = <C, D extends AnySpec, Q>(
 ) => Instance<D>;
 
 /**
- * An `instance` function for this module. Instances made with it know their file, so that worker threads can import them, and
- * counterexamples show the source with file and line. Write it once at the top of a file of instances:
+ * Returns an `instance` function whose instances know their module. Worker threads can then import them, and counterexamples
+ * show the source with file and line. Call it once at the top of a file of instances:
  *
  * ```ts
  * const instance = instancesOf(import.meta.url);
@@ -150,7 +176,8 @@ export const instancesOf =
   };
 
 /**
- * A spec with its constants and bounds: `instance(lock, { nodes: 3 }, { within: (s) => s.network.size <= 2 })`. See `instancesOf` for
- * instances that worker threads can use.
+ * Creates an instance from a spec function, constants and options:
+ * `instance(lock, { nodes: 3 }, { within: (s) => s.network.size <= 2 })`. See `instancesOf` for instances that worker threads
+ * can use.
  */
 export const instance: InstanceFactory = instancesOf(undefined);

@@ -8,7 +8,7 @@ type Fields = Readonly<Record<string, unknown>>;
 interface Shape {
   readonly id: number;
   readonly prototype: object;
-  /** By `type`, the fields of other variants. Reading one of them gives undefined instead of an error. */
+  /** For each `type` tag, the fields of the other variants. Reading one of them gives undefined instead of an error. */
   readonly optionalFields: Map<unknown, Set<string>>;
 }
 
@@ -21,11 +21,11 @@ const createTable = () => {
   return { values, cleanup, ids: new WeakMap<object, number>(), nextId: 0, shapes: new Map<string, Shape>() };
 };
 
-// One table per process, under a registered symbol: a spec may be loaded beside another copy of this module.
+// The table is stored under a registered symbol, because a spec may be loaded with another copy of this module.
 const registry = globalThis as unknown as Record<symbol, ReturnType<typeof createTable> | undefined>;
 const table = (registry[Symbol.for("quorate.interned")] ??= createTable());
 
-/** An immutable record was asked for a field that it does not have. */
+/** Thrown when a spec reads a field that an immutable record does not have. */
 export class UnknownFieldError extends PredicateError {
   readonly record: object;
   readonly #problem: string;
@@ -39,13 +39,13 @@ export class UnknownFieldError extends PredicateError {
     this.#problem = problem;
   }
 
-  /** The message for a record that is stored at this path of the state. */
+  /** Returns the message for a record that is stored at this path of the state. */
   messageAt(path: string): string {
     return path ? `${path} ${this.#problem}` : this.message;
   }
 }
 
-/** Whether the value is the one object that stands for its content. */
+/** Whether the value is an interned object, or one that was adopted in place of one. */
 export const isInterned = (value: unknown): boolean => table.ids.has(value as object);
 
 const getPartKey = (part: unknown): string => {
@@ -71,7 +71,7 @@ export const adoptAsInterned = (object: object, interned: object): object => {
   return Object.freeze(object);
 };
 
-/** The one frozen array with these items, which must be interned already. The given array may become that one. */
+/** Returns the interned array with these items, which must be interned already. It may freeze and return `items` itself. */
 export const internArray = <T>(items: T[]): readonly T[] => {
   let key = "[";
   for (let i = 0; i < items.length; i++) key += `${getPartKey(items[i])},`;
@@ -80,8 +80,8 @@ export const internArray = <T>(items: T[]): readonly T[] => {
 
 const getShape = (sortedNames: readonly string[]): Shape => {
   const key = JSON.stringify(sortedNames);
-  const known = table.shapes.get(key);
-  if (known) return known;
+  const existing = table.shapes.get(key);
+  if (existing) return existing;
   const optionalFields = new Map<unknown, Set<string>>();
   const base = createStrictPrototype(Object.prototype, (name, record) => {
     const tag = Object.hasOwn(record, "type") ? (record as Fields).type : undefined;
@@ -97,8 +97,8 @@ const getShape = (sortedNames: readonly string[]): Shape => {
 };
 
 /**
- * Returns a function that gives the one frozen record with these fields, from their interned values in the order of `names`. A
- * variant also has the field `type`, and gives undefined for `optionalFields`, so that `m.bal === 1` can be asked of any message.
+ * Returns a function that interns a record, given its interned field values in the order of `names`. A variant also has the
+ * field `type`. Reading one of `optionalFields` gives undefined, so that `m.bal === 1` works on any message.
  */
 export const createRecordInterner = (
   names: readonly string[],
@@ -113,8 +113,8 @@ export const createRecordInterner = (
   return (values) => {
     let key = `${shape.id}{`;
     for (const position of positions) key += `${position < 0 ? tagKey : getPartKey(values[position])},`;
-    const known = table.values.get(key)?.deref();
-    if (known) return known;
+    const existing = table.values.get(key)?.deref();
+    if (existing) return existing;
     const record = Object.create(shape.prototype);
     if (tag !== undefined) record.type = tag;
     for (let i = 0; i < names.length; i++) record[names[i]] = values[i];
@@ -122,7 +122,7 @@ export const createRecordInterner = (
   };
 };
 
-/** The same for one variant of a tagged union. */
+/** Like `createRecordInterner`, for one variant of a tagged union. */
 export const createVariantInterner = (
   shapes: Readonly<Record<string, Fields>>,
   tag: string,

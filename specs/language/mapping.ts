@@ -1,4 +1,4 @@
-// How an implementation corresponds to its spec: its states to variables, and its steps to actions.
+// Types for conformance checking. A mapping relates an implementation's states to a spec's variables, and its steps to actions.
 import type { Domain } from "./domain.ts";
 import type { ActionsOf } from "./instance.ts";
 import type { Network } from "./network.ts";
@@ -6,12 +6,15 @@ import type { AnySpec } from "./spec.ts";
 import type { ListOf, SetOf } from "./state.ts";
 import type { Type } from "./type.ts";
 
-/** The value of whatever is not observed. It has to be written out, so that a value forgotten by mistake is an error. */
+/**
+ * Marks a value that the implementation does not expose. It must be written explicitly, so that a forgotten value is an error.
+ */
 export const unobserved: unique symbol = Symbol.for("quorate.unobserved") as never;
+/** The type of `unobserved`. */
 export type Unobserved = typeof unobserved;
 
 type OrUnobserved<V> = V | Unobserved;
-/** A set or a network: all of its members, or some that it has, some that it lacks, and its size. */
+/** An observed set or network: either all of its members, or some members, some non-members and its size. */
 type Collection<V> = Iterable<V> | { readonly has?: Iterable<V>; readonly lacks?: Iterable<V>; readonly size?: number };
 type Scalar = symbol | string | number | boolean | null;
 type Indivisible = Scalar | readonly unknown[];
@@ -32,7 +35,7 @@ type ObservedValue<T> = T extends { readonly kind: "record" | "ghost"; readonly 
           : T extends Type<infer R extends LiteralHint, any, any, any, any>
             ? Element<R>
             : never;
-/** Makes the compiler keep words as they are, as `Given` of type.ts does for `init`. */
+/** Makes the compiler keep literal types, like `LiteralHint` in type.ts. */
 type LiteralHint =
   | Scalar
   | (string & {})
@@ -42,12 +45,12 @@ type LiteralHint =
   | readonly [];
 
 /**
- * The state of an implementation as the spec's variables. Every variable and field is given or `unobserved`, so that none is left out by
- * mistake. A map is given by key, or as a function of the key.
+ * The state of an implementation as the spec's variables. Every variable and field is given or `unobserved`, so that none is
+ * left out by mistake. A map is given by key, or as a function of the key.
  */
 export type View<F> = { readonly [K in keyof F]: OrUnobserved<ObservedValue<F[K]>> };
 
-/** A view of a part of the state, for log entries: whatever is not mentioned is unobserved. */
+/** A partial `View`, for log entries. Anything that is left out is unobserved. */
 export type Glimpse<F> = { readonly [K in keyof F]?: OrUnobserved<PartlyObservedValue<F[K]>> };
 type PartlyObservedValue<T> = T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
   ? Glimpse<F>
@@ -61,43 +64,48 @@ type ActionWithArgs<A> = {
 /** An action of the spec: its name alone for any arguments, or with arguments. */
 export type ActionHint<A> = keyof A | ActionWithArgs<A>;
 /**
- * What the spec does while the implementation takes one step: one action, several in order, nothing (`"stutter"`), or any one action or
- * none (`unobserved`).
+ * What the spec does while the implementation takes one step: one action, several in order, nothing (`"stutter"`), or any one
+ * action or none (`unobserved`).
  */
 export type Hint<A> = ActionHint<A> | { readonly inOrder: readonly ActionHint<A>[] } | "stutter" | Unobserved;
 /** One hint, or a list of alternatives. */
 export type Hints<A> = Hint<A> | readonly Hint<A>[];
 
-/** One observed step: the actions that it may be, and what was seen of the state before and after. */
+/** One observed step of an implementation. */
 export interface Observation<D extends AnySpec> {
+  /** The actions of the spec that the step may correspond to. */
   readonly does: Hints<ActionsOf<D>>;
+  /** The observed parts of the state before the step. */
   readonly before?: Glimpse<D["state"]>;
+  /** The observed parts of the state after the step. */
   readonly after?: Glimpse<D["state"]>;
 }
 
 /** Actions of the spec that can happen unobserved, before, during or after a step. */
 export interface HiddenSteps<D extends AnySpec> {
-  /** Their names. */
+  /** The names of these actions. */
   readonly hidden?: readonly (keyof ActionsOf<D>)[];
-  /** The greatest number of them in one step (default: 2). */
+  /** The maximum number of them in one step (default: 2). */
   readonly maxHidden?: number;
 }
 
 /** A step of an implementation: its name and its arguments. Use a union where the arguments depend on the name. */
 export interface Happened {
+  /** The name of the step. */
   readonly action: string;
+  /** The arguments of the step. */
   readonly args: unknown;
 }
-/** The step with that name. One type may have several names. */
+/** Selects the step type with this name. One type may cover several names. */
 type StepOf<T extends Happened, K extends T["action"]> = T extends Happened ? (K extends T["action"] ? T : never) : never;
 
 /** How an implementation corresponds to a spec. */
 export interface Mapping<D extends AnySpec, State, T extends Happened = Happened> extends HiddenSteps<D> {
-  /** The spec's state, as far as the implementation's state shows it. */
+  /** Translates a state of the implementation to the spec's variables (the abstraction function). */
   readonly view: (state: State) => View<D["state"]>;
   /**
-   * For each step of the implementation, by its name, the actions of the spec that it can be. Each function is given the arguments, the
-   * states before and after, and the whole step.
+   * For each step of the implementation, by name, a function that returns the spec's actions that the step may correspond to.
+   * It is given the arguments, the states before and after, and the whole step.
    */
   readonly actions: {
     readonly [K in T["action"]]: (

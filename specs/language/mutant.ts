@@ -1,3 +1,4 @@
+// Mutants: instances with a deliberate bug. If the checker finds the bug, the spec's properties are strong enough to catch it.
 import type { ActionsOf, Instance, PropertyOf } from "./instance.ts";
 import type { Action, AnySpec, Choice, Fair, FairTogether } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
@@ -6,33 +7,37 @@ import { listMembers, rejectUnknownMembers } from "./unknown-members.ts";
 
 type Overrides<S, A> = { readonly [K in keyof A]?: Partial<Omit<Action<S, A[K]>, "params">> };
 
-/** A deliberate mistake, and what it must break. */
+/** A deliberate bug, and the properties that it must break. */
 export interface Mutation<D extends AnySpec, Q = unknown> {
-  /** What the mistake changes in actions, for example one named condition of a guard: `{ grant: { guard: { free: () => true } } }`. */
+  /** Replaces parts of actions, such as one named condition of a guard: `{ grant: { guard: { free: () => true } } }`. */
   readonly actions?: Overrides<D["state"], ActionsOf<D>>;
   /** Replaces the whole `fairness` of the spec. */
   readonly fairness?: { readonly [K in keyof ActionsOf<D>]?: Fair<ActionsOf<D>[K]> };
   /** Replaces the `fairTogether` of the spec. */
   readonly fairTogether?: readonly FairTogether<ActionsOf<D>>[];
-  /** Other initial states. */
+  /** Replaces the initial states. */
   readonly init?: Initial<D["state"]> | Choice<D["state"], Q>;
-  /** Other networks in place of the spec's, by the names of their variables. */
+  /** Replaces networks, by the names of their variables. */
   readonly networks?: { readonly [K in keyof D["state"]]?: D["state"][K] };
-  /** The property that the mistake breaks: a violated one, or a witness that is no longer reached. */
+  /** The property that the bug breaks: one that is violated, or a witness that is no longer reached. */
   readonly breaks: PropertyOf<D> | "deadlock";
   /** The number of actions in the shortest counterexample. */
   readonly after?: number;
-  /** All other properties that the mistake breaks. */
+  /** All other properties that the bug breaks. */
   readonly also?: readonly (PropertyOf<D> | "deadlock")[];
 }
 
-/** An instance with a named mistake, which the checker must find. */
+/** An instance with a named bug that the checker must find. */
 export interface Mutant<out D extends AnySpec> extends Instance<D> {
+  /** The name of the bug. */
   readonly mutant: string;
+  /** The property that the bug breaks. */
   readonly breaks: string;
+  /** The number of actions in the shortest counterexample. */
   readonly after?: number;
+  /** All other properties that the bug breaks. */
   readonly also: readonly string[];
-  /** The instance without the mistake. It must be verified. */
+  /** The instance without the bug. It must be verified. */
   readonly base: Instance<D>;
 }
 
@@ -55,10 +60,10 @@ const OVERRIDE_MEMBERS = listMembers<Omit<Action<any, any>, "params">>({
   guard: true,
   effect: true,
 });
-/** A fault can replace another one. */
+/** These members are also accepted, so that one fault can replace another. */
 const FAULT_MEMBERS = ["params", "fault", "upon"];
 
-const formatExpected = (names: string) => `expected ${names || "none, since it has none"}`;
+const formatExpected = (names: string) => `expected ${names || "none, since there are none"}`;
 
 const overrideGuard = (mutant: string, action: string, guard: unknown, change: unknown) => {
   if (typeof guard !== "object" || typeof change !== "object" || change === null) return change;
@@ -88,7 +93,7 @@ const overrideActions = (mutant: string, actions: UntypedRecord, changes: Untype
   return changed;
 };
 
-/** The new network takes the old one's identity, by which actions and faults refer to it. */
+/** Actions and faults refer to a network by identity, so the new one records which it stands for. */
 const overrideNetworks = (mutant: string, state: UntypedRecord, networks: UntypedRecord): UntypedRecord => {
   const changed = { ...state };
   for (const [name, network] of Object.entries(networks)) {
@@ -101,10 +106,10 @@ const overrideNetworks = (mutant: string, state: UntypedRecord, networks: Untype
   return changed;
 };
 
-/** Refuses a mistake without a name, and expectations that could never be met. */
+/** Rejects a mutant without a name, and expectations that could never be met. */
 const validateMutation = (name: unknown, mutation: UntypedRecord | undefined): void => {
   if (typeof name !== "string" || name.trim() === "" || name.includes("\n"))
-    throw new SpecError(`a mutant needs a name in words, on one line: mutant(base, "promise forgotten", { ... })`);
+    throw new SpecError(`a mutant needs a one-line name: mutant(base, "promise forgotten", { ... })`);
   if (typeof mutation?.breaks !== "string")
     throw new SpecError(`mutant "${name}": name the property that it breaks: { ..., breaks: "agreement" }`);
   const { after, also } = mutation;
@@ -117,7 +122,7 @@ const validateMutation = (name: unknown, mutation: UntypedRecord | undefined): v
 };
 
 /**
- * An instance with a deliberate mistake. `npx quorate mutants` checks that the mistake is found.
+ * Creates an instance with a deliberate bug. `npx quorate mutants` checks that the bug is found.
  *
  * ```ts
  * export const eager = mutant(two, "the lock is granted while it is held", {
@@ -130,7 +135,7 @@ export const mutant = <D extends AnySpec, Q>(base: Instance<D>, name: string, mu
   validateMutation(name, mutation);
   rejectUnknownMembers(`mutant "${name}"`, mutation, MUTATION_MEMBERS);
   const { actions = {}, fairness, fairTogether, init, networks = {}, breaks, after, also = [] } = mutation;
-  const { expect: _ofTheBase, ...bounds } = base.options;
+  const { expect: _baseExpectation, ...bounds } = base.options;
   const spec = {
     ...base.spec,
     actions: overrideActions(name, base.spec.actions, actions),
@@ -139,6 +144,6 @@ export const mutant = <D extends AnySpec, Q>(base: Instance<D>, name: string, mu
     ...(fairTogether === undefined ? {} : { fairTogether }),
   } as unknown as D;
   const options = init === undefined ? bounds : { ...bounds, init };
-  const promised = { breaks: breaks as string, also: also as readonly string[], ...(after === undefined ? {} : { after }) };
-  return { ...base, spec, options, mutant: name, base, ...promised };
+  const expected = { breaks: breaks as string, also: also as readonly string[], ...(after === undefined ? {} : { after }) };
+  return { ...base, spec, options, mutant: name, base, ...expected };
 };

@@ -1,26 +1,31 @@
-/** The known names most similar to an unknown word, best first: at most three. */
+// Suggests corrections for misspelled names in error messages.
+
+/** Returns up to three names that are similar to an unknown word, best first. */
 export const findNearestNames = (word: string, names: readonly string[]): string[] =>
   [...new Set(names)]
-    .map((name) => ({ name, far: getEditDistance(word.toLowerCase(), name.toLowerCase()) }))
-    .filter(({ name, far }) => far <= Math.max(2, Math.ceil(Math.max(word.length, name.length) / 3)) || name.includes(word))
-    .sort((one, other) => one.far - other.far)
+    .map((name) => ({ name, distance: getEditDistance(word.toLowerCase(), name.toLowerCase()) }))
+    .filter(
+      ({ name, distance }) => distance <= Math.max(2, Math.ceil(Math.max(word.length, name.length) / 3)) || name.includes(word),
+    )
+    .sort((one, other) => one.distance - other.distance)
     .slice(0, 3)
     .map(({ name }) => name);
 
-/** "did you mean …? The actions are …", to follow a semicolon. */
+/** Returns text such as "did you mean …? The actions are …", to follow a semicolon. `kind` is a plural noun. */
 export const suggestion = (word: string, names: readonly string[], kind: string): string => {
-  const close = findNearestNames(word, names);
-  const all = [...new Set(names)];
-  const known =
-    all.length > 1
-      ? `he ${kind} are ${all.join(", ")}.`
-      : all.length === 1
-        ? `he only ${kind.slice(0, -1)} is ${all[0]}.`
-        : `here are no ${kind}.`;
-  return close.length > 0 ? `did you mean ${close.join(" or ")}? T${known}` : `t${known}`;
+  const similar = findNearestNames(word, names);
+  const available = describeNames([...new Set(names)], kind);
+  if (similar.length === 0) return available;
+  return `did you mean ${similar.join(" or ")}? ${available[0].toUpperCase()}${available.slice(1)}`;
 };
 
-/** The number of letters to insert, delete or replace (Levenshtein). */
+const describeNames = (names: readonly string[], kind: string): string => {
+  if (names.length === 0) return `there are no ${kind}.`;
+  if (names.length === 1) return `the only ${kind.slice(0, -1)} is ${names[0]}.`;
+  return `the ${kind} are ${names.join(", ")}.`;
+};
+
+/** Returns the Levenshtein distance: the number of letters to insert, delete or replace. */
 const getEditDistance = (one: string, other: string): number => {
   let row = Array.from({ length: other.length + 1 }, (_, i) => i);
   for (let i = 0; i < one.length; i++) {

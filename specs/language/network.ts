@@ -18,7 +18,7 @@ export interface Messages<M> extends ReadSet<M> {
 
 /** Every message ever sent, as effects see it. */
 export interface Sent<M> extends Messages<M> {
-  /** Sends a message. It stays there for ever. */
+  /** Sends a message. It is never removed. */
   add(message: M): void;
 }
 
@@ -30,21 +30,28 @@ export interface Flight<M> extends Messages<M> {
   consume(message: M): void;
   /** Consumes the request and sends the response to its sender: `s.network.reply(m, { type: "Grant" })`. */
   reply(request: M, response: Without<M, "from" | "to">): void;
-  /** How many copies of the message are in flight. */
+  /** Returns the number of copies of the message that are in flight. */
   copies(message: M): number;
 }
 
-/** An action parameter that stands for each message of a network that can be received now. */
+/** An action parameter that ranges over the messages that can be received now. It is made by `network.any()`. */
 export interface Drawn<V> {
+  /** Marks this form of parameter. */
   readonly kind: "drawn";
+  /** The network that the messages come from. */
   readonly network: Network<any, any>;
+  /** The message type, if the parameter is limited to one. */
   readonly tag: string | undefined;
+  /** Only carries the type of the messages. It is never set. */
   readonly value?: V;
+  /** Distinguishes this form from `{ of, from }`. It is never set. */
   readonly of?: undefined;
 }
 
+/** The type of a network variable with messages `M`. Effects see it as `W`. */
 export interface Network<M, W> extends Type<Messages<M>, W, Iterable<M>> {
   readonly kind: "network";
+  /** How messages are delivered; see `sentMessages`, `unordered` and `ordered`. */
   readonly discipline: "sent" | "unordered" | "ordered";
   /** An action parameter for each message that can be received now: `params: { m: network.any("Ask") }`. */
   any(): Drawn<M>;
@@ -70,20 +77,22 @@ const createNetwork = (discipline: string, shapes: Shapes, limits: object): Netw
   return self;
 };
 
+/** Adds the fields `from` and `to` to every message type. */
 const addEnvelopes = (between: Domain<any>, messages: Shapes): Shapes =>
   Object.fromEntries(
     Object.entries(messages ?? {}).map(([type, fields]) => {
       if (typeof fields !== "object" || fields === null)
         throw new SpecError(`message ${type}: expected its fields, or {} if it has none: { ${type}: {} }`);
-      const taken = ["from", "to", "type"].find((name) => name in fields);
-      if (taken) throw new SpecError(`message ${type}: the network sets the field "${taken}" itself; choose another name`);
+      const reserved = ["from", "to", "type"].find((name) => name in fields);
+      if (reserved)
+        throw new SpecError(`message ${type}: the network sets the field "${reserved}" itself; choose another name`);
       return [type, { from: between, to: between, ...fields }];
     }),
   );
 
 /**
- * Every message ever sent, as in TwoPhase.tla and Paxos.tla: nothing is lost, and a message can be received never, once or again and
- * again. `atMost` bounds their number, and is needed when there are more than 512 possible messages.
+ * A network that keeps every message ever sent, as in TwoPhase.tla and Paxos.tla. A message can be received any number of
+ * times, or never. `atMost` bounds the number of messages, and is required if more than 512 are possible.
  */
 export const sentMessages = <const V extends Shapes>(
   messages: V,
@@ -99,13 +108,14 @@ interface NetworkOptions<P, V> {
   /** The message types with their fields: `{ Ask: {}, Vote: { term: range(0, 3) } }`. */
   readonly messages: V;
   /**
-   * The greatest number of messages in flight. Of an `unordered` network it bounds all messages together, of an `ordered` one each queue,
-   * from one sender to one receiver.
+   * The maximum number of messages in flight. For an `unordered` network it bounds all messages together. For an `ordered`
+   * network it bounds each queue from one sender to one receiver.
    */
   readonly atMost: number;
   /**
-   * What happens to one more message: an error, which is the default, or, if the network `loses` messages anyway, it is lost. Then
-   * `atMost` is a bound on the search, and the result counts the steps that lost a message as cut.
+   * What happens when a message is sent to a full network. By default that is an error. If the spec has a `loses` fault for the
+   * network, `"loseNewest"` drops the message instead. `atMost` is then a bound on the search, and the result counts the steps
+   * that lost a message as cut.
    */
   readonly whenFull?: "error" | "loseNewest";
 }
@@ -118,7 +128,7 @@ const NETWORK_OPTIONS = listMembers<NetworkOptions<unknown, unknown>>({
 });
 
 /**
- * Messages in flight, delivered in any order.
+ * A network that delivers messages in any order.
  *
  * ```ts
  * const network = unordered({ between: Node, messages: { Ask: {}, Grant: {} }, atMost: 4 });
@@ -132,7 +142,10 @@ export const unordered = <P, const V extends Shapes>(
   return createNetwork("unordered", addEnvelopes(between, messages), { between, atMost, whenFull });
 };
 
-/** A queue from each sender to each receiver: only its first message can be received. `atMost` bounds each queue, not their sum. */
+/**
+ * A network with a FIFO queue from each sender to each receiver. Only the first message of a queue can be received. `atMost`
+ * bounds each queue, not their sum.
+ */
 export const ordered = <P, const V extends Shapes>(
   of: NetworkOptions<P, V>,
 ): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {

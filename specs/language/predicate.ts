@@ -1,24 +1,25 @@
+// Ensures that a predicate returns a boolean. A truthy result, such as a function that was never called, would always pass.
 import { ignorePromise } from "./synchronous.ts";
 
-/** A mistake inside a predicate. Whoever called the predicate adds its place, and makes a SpecError of it. */
+/** An error inside a predicate. The checker adds the predicate's location and rethrows it as a SpecError. */
 export class PredicateError extends Error {
   override name = "SpecError";
 }
 
-/** The answer of a predicate, which must be true or false: a function that was never called, for example, would always pass. */
-export const requireBoolean = (asked: string, answer: unknown): boolean => {
-  if (answer === true || answer === false) return answer;
-  throw new PredicateError(formatNonBooleanError(asked, answer));
+/** Returns the result if it is a boolean, and throws otherwise. `subject` names the predicate in the error. */
+export const requireBoolean = (subject: string, result: unknown): boolean => {
+  if (result === true || result === false) return result;
+  throw new PredicateError(formatNonBooleanError(subject, result));
 };
 
-export const formatNonBooleanError = (asked: string, answer: unknown): string =>
-  `${asked} returned ${describeResult(answer)}. A predicate must return true or false.`;
+export const formatNonBooleanError = (subject: string, result: unknown): string =>
+  `${subject} returned ${describeResult(result)}. A predicate must return true or false.`;
 
-const describeResult = (answer: unknown): string => {
-  if (answer === undefined) return "nothing";
-  if (typeof answer === "function") return "a function";
-  if (typeof answer === "string") return JSON.stringify(answer);
-  if (typeof answer !== "object" || answer === null) return String(answer);
-  if (ignorePromise(answer)) return "a promise";
-  return Array.isArray(answer) ? "an array" : "an object";
+const describeResult = (result: unknown): string => {
+  if (result === undefined) return "nothing";
+  if (typeof result === "function") return "a function";
+  if (typeof result === "string") return JSON.stringify(result);
+  if (typeof result !== "object" || result === null) return String(result);
+  if (ignorePromise(result)) return "a promise";
+  return Array.isArray(result) ? "an array" : "an object";
 };

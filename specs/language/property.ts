@@ -1,24 +1,34 @@
-// Helpers for properties that are more than a predicate.
-// Each returns a bare function: only then does the compiler wait until it knows the spec's state.
+// Helpers for properties that are more than a predicate: implications, optional properties and liveness.
+//
+// Each helper returns a bare function, because only then does the compiler defer inference until it knows the spec's state.
+// Checkpoints of format 1 hash the source text of those functions. Do not edit them, or rename what they mention.
 import type { Among } from "./domain.ts";
 import { PredicateError, requireBoolean } from "./predicate.ts";
 
+/** A predicate on states. */
 export type Holds<S> = (state: S) => boolean;
 
 /**
- * An invariant with a premise: `implies((s) => s.granted !== null, (s) => ...)`. The checker says if the premise never held. Inside a
- * predicate write `!a || b`.
+ * An invariant with a premise: `implies((s) => s.granted !== null, (s) => ...)`. The checker reports it if the premise never
+ * held. Inside a predicate, write `!a || b` instead.
  */
 export const implies = <S>(premise: Holds<S>, conclusion: Holds<S>): ((state: S) => boolean) => {
   if (typeof premise !== "function" || typeof conclusion !== "function") {
     throw new PredicateError(
-      "implies: expected two functions of the state, in place of an invariant: implies((s) => ..., (s) => ...). Inside a predicate write !a || b",
+      "implies: expected two functions of the state. Use it as a whole invariant: implies((s) => ..., (s) => ...). Inside a predicate write !a || b",
     );
   }
   return Object.assign((state: S) => !said("the premise", premise, state) || conclusion(state), { premise, conclusion });
 };
 
-const said = <S>(what: string, holds: Holds<S>, state: S): boolean => requireBoolean(what, holds(state));
+/** The names in error messages for the labels in the hashed functions. */
+const ROLE_NAMES: Readonly<Record<string, string>> = { "what raises it": "the trigger", "what meets it": "the goal" };
+
+/** Evaluates one of the predicates that a property is built from, and requires a boolean. */
+const said = <S>(role: string, holds: Holds<S>, state: S): boolean => {
+  const result: unknown = holds(state);
+  return typeof result === "boolean" ? result : requireBoolean(ROLE_NAMES[role] ?? role, result);
+};
 
 /** An optional property: `when(constants.live ?? false, eventually(...))`. `false` leaves it out. */
 export const when = <A extends unknown[], R>(
@@ -26,35 +36,40 @@ export const when = <A extends unknown[], R>(
   holds: ((...args: A) => R) & { readonly when?: boolean },
 ): ((...args: A) => R) => Object.assign((...args: A) => holds(...args), holds, { when: condition && (holds.when ?? true) });
 
-/** What one state contributes to a liveness property: whether it raises the demand, and whether it meets it. */
+/** The result of evaluating a liveness property in one state. */
 export interface Obligation {
+  /** The temporal operator. */
   readonly kind: "eventually" | "leadsTo" | "infinitelyOften" | "eventuallyAlways";
+  /** Whether the trigger of `leadsTo` holds. It is always true for the other operators. */
   readonly raised: boolean;
+  /** Whether the goal holds. */
   readonly met: boolean;
 }
 
-/** Every fair run reaches a state in which this holds. */
+/** A liveness property: every fair run reaches a state in which the predicate holds. */
 export const eventually =
   <S>(met: Holds<S>): ((state: S) => Obligation) =>
   (state) => ({ kind: "eventually", raised: true, met: said("what meets it", met, state) });
 
-/** Whenever the first holds, the second holds then or later: `leadsTo((s) => isWaiting(s), (s) => isServed(s))`. */
+/**
+ * A liveness property: whenever the trigger holds, the goal holds then or later. For example `leadsTo(isWaiting, isServed)`.
+ */
 export const leadsTo =
   <S>(raised: Holds<S>, met: Holds<S>): ((state: S) => Obligation) =>
   (state) => ({ kind: "leadsTo", raised: said("what raises it", raised, state), met: said("what meets it", met, state) });
 
-/** In every fair run this holds again and again. */
+/** A liveness property: in every fair run, the predicate holds infinitely often. */
 export const infinitelyOften =
   <S>(met: Holds<S>): ((state: S) => Obligation) =>
   (state) => ({ kind: "infinitelyOften", raised: true, met: said("what meets it", met, state) });
 
-/** In every fair run this holds always from some point on. */
+/** A liveness property: in every fair run, the predicate holds forever from some point on. */
 export const eventuallyAlways =
   <S>(met: Holds<S>): ((state: S) => Obligation) =>
   (state) => ({ kind: "eventuallyAlways", raised: true, met: said("what meets it", met, state) });
 
 /**
- * A liveness property for each value of a domain by itself. A failing run says for which value.
+ * Checks a liveness property separately for each value of a domain. A counterexample names the value that fails.
  *
  * ```ts
  * served: forEach(Node, (n) => leadsTo((s) => s.node[n] === "waiting", (s) => s.node[n] === "served")),
@@ -71,7 +86,7 @@ export const forEach = <V, S>(
 };
 
 declare const abstract: unique symbol;
-/** A state of another spec; only a refinement makes one. */
+/** The state of an abstract spec. Only `refinement` produces one. */
 export interface Abstract {
   readonly state: unknown;
   readonly [abstract]: true;

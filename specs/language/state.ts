@@ -1,36 +1,45 @@
-// The types of variables, and how they nest.
-import type { Domain } from "./domain.ts";
-import { formatTypeName } from "./domain.ts";
+// The container types of variables: sets, lists, records and maps.
+import { type Domain, formatTypeName } from "./domain.ts";
 import type { AnyType, Fields, Hidden, Initial, NotAValue, Read, Seen, Type, ValueType, Write, WriteEach } from "./type.ts";
 import { rejectUnknownMembers } from "./unknown-members.ts";
 
 /** A set as guards and properties see it. `[...set]` is an array. */
 export interface ReadSet<V> extends Iterable<V> {
+  /** The number of members. */
   readonly size: number;
+  /** Whether an equal value is a member. */
   has(value: V): boolean;
+  /** Whether the predicate holds for at least one member. */
   some(holds: (value: V) => boolean): boolean;
+  /** Whether the predicate holds for every member. */
   every(holds: (value: V) => boolean): boolean;
+  /** Returns the members that satisfy the predicate, as an array. */
   filter(keep: (value: V) => boolean): V[];
+  /** Counts the members that satisfy the predicate. */
   count(keep: (value: V) => boolean): number;
 }
 /** A set as effects see it. It is changed in place. */
 export interface WriteSet<V> extends ReadSet<V> {
+  /** Adds the value unless it is a member already. */
   add(value: V): void;
+  /** Removes the value if it is a member. */
   remove(value: V): void;
+  /** Removes all members. */
   clear(): void;
-  /** Makes the set hold these values and no others. */
+  /** Replaces all members with these values. */
   assign(values: Iterable<V>): void;
 }
 
-/** Sets with more possible members than this are stored as a sorted list, which needs a bound of its own. */
+/** A set with more possible members than this is stored as a sorted list, and so needs `atMost`. */
 export const MAX_BITSET_SIZE = 512;
 
+/** The type that `setOf` returns. */
 export interface SetOf<V> extends Type<ReadSet<V>, WriteSet<V>, Iterable<V>> {
   readonly kind: "set";
 }
 /**
- * A set of values: `setOf(Node)`. Effects use `add`, `remove`, `clear` and `assign([...])`. `atMost` bounds its size, and is needed
- * when there are more than 512 possible members.
+ * A set of values: `setOf(Node)`. Effects use `add`, `remove`, `clear` and `assign([...])`. `atMost` bounds its size, and is
+ * needed when there are more than 512 possible members.
  */
 export const setOf = <V>(of: ValueType<V>, limits: { atMost?: number } = {}): SetOf<V> => {
   const title = `setOf(${formatTypeName(of)})`;
@@ -38,6 +47,7 @@ export const setOf = <V>(of: ValueType<V>, limits: { atMost?: number } = {}): Se
   return { kind: "set", title, of, atMost: limits.atMost } as SetOf<V>;
 };
 
+/** The type that `listOf` returns. */
 export interface ListOf<V> extends Type<readonly V[], V[], readonly V[], readonly V[], { readonly of: readonly V[] }> {
   readonly kind: "list";
 }
@@ -53,29 +63,37 @@ type RecordValue<F> = [F[keyof F]] extends [ValueType<any>]
   ? { readonly of: { readonly [K in keyof F]: Boxed<F[K]> } }
   : NotAValue;
 
+/** The type that `record` and `ghost` return. `Sees` is the value that guards see. */
 export interface RecordOf<F, Sees> extends Type<Read<F>, Write<F>, Initial<F>, Sees, RecordValue<F>> {
   readonly kind: "record" | "ghost";
+  /** The type of each field. */
   readonly fields: F;
 }
 /**
- * An object with these fields: `record({ term: range(0, 3), up: boolean })`. Effects assign its fields, not the record itself. Inside a
- * list, a set or a message it is one immutable value.
+ * An object with these fields: `record({ term: range(0, 3), up: boolean })`. Effects assign its fields, not the record itself.
+ * Inside a list, a set or a message it is one immutable value.
  */
 export const record = <F extends Fields>(fields: F): RecordOf<F, Seen<F>> => ({ kind: "record", fields });
 
-/** History variables, for properties alone: effects write them, properties read them, and guards cannot see them. */
+/**
+ * A record of history variables, which exist only for properties. Effects write them and properties read them, but guards
+ * cannot see them.
+ */
 export const ghost = <F extends Fields>(fields: F): RecordOf<F, Hidden> => ({ kind: "ghost", fields });
 
 type Key<V> = V & PropertyKey;
+/** The type that `mapOf` returns. */
 export interface MapOf<K, R, W, I, V, T = AnyType>
   extends Type<{ readonly [k in Key<K>]: R }, WriteEach<Key<K>, W, T>, I | ((key: K) => I), { readonly [k in Key<K>]: V }> {
   readonly kind: "map";
+  /** The domain of the keys. */
   readonly keys: Domain<K>;
+  /** The type of the values. */
   readonly values: T;
 }
 /**
- * A value for every key: `mapOf(Node, record({ ... }))`, read as `s.node[n]`. `init` gives one value for all keys, or a function of the
- * key.
+ * A value for every key: `mapOf(Node, record({ ... }))`, read as `s.node[n]`. `init` gives one value for all keys, or a
+ * function of the key.
  */
 export const mapOf = <K extends PropertyKey, R, W, I, V, T extends Type<R, W, I, V, any>>(
   keys: Domain<K>,

@@ -1,32 +1,39 @@
-/** Whoever awaits, prints or compares an object asks it for these. */
+// Strict prototypes, which make it an error to read a member that does not exist. In a spec, `undefined` from a misspelled
+// field would silently make a comparison false.
+
+/** Libraries probe any object for these names when they await, print or compare it. Reading them must not throw. */
 const PROBED_NAMES = new Set(["then", "toJSON", "inspect", "asymmetricMatch", "nodeType", "tagName"]);
 export const isProbedName = (name: string): boolean => PROBED_NAMES.has(name) || /^(\$\$|@@|__)/.test(name);
 
-/** What immer asks each object for, again and again: answered before the proxy is reached, which takes longer. */
+/** Immer reads these from every object repeatedly. They are defined in front of the proxy, which is slower. */
 const IMMER_SYMBOLS = ["immer-state", "immer-draftable"].map(Symbol.for);
 
 /**
- * A prototype that refuses to be asked for what an object does not have: `undefined` would pass for an answer. An object is
- * asked first, and its prototype only for the rest, so that reading what is there costs nothing.
+ * Creates a prototype that calls `onUnknown` when a missing member is read. JavaScript consults the prototype only after the
+ * object itself, so reading an existing member costs nothing.
  */
-export const createStrictPrototype = (base: object, refuse: (name: string, of: object) => undefined): object => {
-  const last = new Proxy(base, {
-    get: (target, name, of) =>
-      typeof name === "symbol" || name in target || isProbedName(name) ? Reflect.get(target, name, of) : refuse(name, of),
+export const createStrictPrototype = (base: object, onUnknown: (name: string, receiver: object) => undefined): object => {
+  const fallback = new Proxy(base, {
+    get: (target, name, receiver) =>
+      typeof name === "symbol" || name in target || isProbedName(name)
+        ? Reflect.get(target, name, receiver)
+        : onUnknown(name, receiver),
   });
   const prototype = Object.create(
-    last,
+    fallback,
     Object.fromEntries(IMMER_SYMBOLS.map((name) => [name, { value: Reflect.get(base, name) }])),
   );
   return Array.isArray(base) ? prototype : Object.defineProperty(prototype, Symbol.toPrimitive, { value: toText });
 };
 
-/** As "[object Object]", all records would have the same text and compare as equal. */
+/** Replaces "[object Object]", with which all records would compare as equal when converted to strings. */
 function toText(this: object): string {
   return JSON.stringify(this);
 }
 
-/** Names what the objects of a strict prototype all have. To assign a new field is slow if it must pass the proxy. */
+/**
+ * Declares the fields of a strict prototype's objects. The first assignment to a field is slow if it has to reach the proxy.
+ */
 export const declareFields = (prototype: object, names: readonly string[]): void => {
   for (const name of names) if (!(name in prototype)) Object.defineProperty(prototype, name, { writable: true });
 };

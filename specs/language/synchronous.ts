@@ -1,5 +1,5 @@
-// Rejects promises from callbacks that must be synchronous. An ignored promise is truthy and has no fields, so it would often pass a
-// check that never ran.
+// Rejects promises from callbacks that must be synchronous. An ignored promise is truthy and has no fields, so it would often
+// pass a check that never ran.
 import { SpecError } from "./spec-error.ts";
 
 /**

@@ -1,21 +1,21 @@
+// Rejects misspelled members at run time. A spec may run without a type check, and would then ignore them silently.
 import { suggestion } from "./nearest.ts";
 import { SpecError } from "./spec-error.ts";
 
-/** The names of T's members. It does not compile if one is missing or unknown. */
+/** Lists the names of T's members. The call does not compile if one is missing or unknown. */
 export const listMembers = <T>(members: Readonly<Record<keyof T, true>>): readonly string[] => Object.keys(members);
 
 /**
- * Refuses unknown members. The types do so, too, but a spec also runs without a type check, and a property under a misspelt name would
- * be ignored. `own` members are set by the language itself, so messages do not mention them.
+ * Throws a SpecError for the first unknown member. `internal` members are set by the language, so messages do not suggest them.
  */
 export const rejectUnknownMembers = (
-  place: string,
-  given: unknown,
+  location: string,
+  object: unknown,
   known: readonly string[],
-  own: readonly string[] = [],
+  internal: readonly string[] = [],
 ): void => {
-  if (typeof given !== "object" || given === null) return;
-  const stranger = Object.keys(given).find((name) => !known.includes(name) && !own.includes(name));
-  if (stranger === undefined) return;
-  throw new SpecError(`${place}: unknown member "${stranger}"; ${suggestion(stranger, known, "members")}`);
+  if (typeof object !== "object" || object === null) return;
+  const unknown = Object.keys(object).find((name) => !known.includes(name) && !internal.includes(name));
+  if (unknown === undefined) return;
+  throw new SpecError(`${location}: unknown member "${unknown}"; ${suggestion(unknown, known, "members")}`);
 };

@@ -1,3 +1,5 @@
+// Tracks what the reference search exercised, for the part of a result that tells how much a
+// passing check really covered.
 import type { GuardCondition, Model, ModelAction } from "../../model/definition/model.ts";
 import { formatScalar } from "../../model/schema/format.ts";
 import type { ScalarSchema } from "../../model/schema/schema.ts";
@@ -7,22 +9,25 @@ import type { PlainState } from "../../model/state/plain-state.ts";
 import { getValueKey } from "../../model/state/state-key.ts";
 import type { SearchCoverage } from "../../search/search.ts";
 
-/** Keeps count of what a search exercises: every guard as it is asked, every state as it is stored. */
+/** Collects coverage from every guard that is evaluated and every state that is stored. */
 export class CoverageTally {
   private readonly conditions: {
     readonly name: string;
     readonly condition: GuardCondition;
-    asked: boolean;
-    refused: boolean;
+    wasEvaluated: boolean;
+    wasFalse: boolean;
   }[];
-  private readonly constant: Map<StateLeaf, string | undefined>;
-  private readonly unseen = new Map<
+  /** The leaves that have had only one value so far, with the key of that value. */
+  private readonly constantLeaves: Map<StateLeaf, string | undefined>;
+  /** For each enumeration, the values that it has not held yet. */
+  private readonly unseenValues = new Map<
     string,
     { readonly schema: ScalarSchema; readonly values: Set<unknown> }
   >();
   private readonly enumerations: readonly StateLeaf[];
+  /** The premises of `implies` invariants that have not held yet. */
   private readonly premises: Map<string, (state: PlainState) => boolean>;
-
+  /** The refinements that have mapped every state to the same one so far, with its key. */
   private readonly mappings: Map<RefinementCheck, string | undefined>;
 
   constructor({ actions, variables, invariants }: Model, refinements: readonly RefinementCheck[]) {
@@ -31,41 +36,41 @@ export class CoverageTally {
       action.conditions.map((condition) => ({
         name: formatConditionName(action, condition),
         condition,
-        asked: false,
-        refused: false,
+        wasEvaluated: false,
+        wasFalse: false,
       })),
     );
     const leaves = listLeaves(variables);
-    this.constant = new Map(leaves.map((leaf) => [leaf, undefined]));
+    this.constantLeaves = new Map(leaves.map((leaf) => [leaf, undefined]));
     this.enumerations = leaves.filter(({ schema }) => isEnumeration(schema));
     for (const { group, schema } of this.enumerations as readonly (StateLeaf & {
       readonly schema: ScalarSchema;
     })[]) {
-      if (!this.unseen.has(group))
-        this.unseen.set(group, { schema, values: new Set(schema.values) });
+      if (!this.unseenValues.has(group))
+        this.unseenValues.set(group, { schema, values: new Set(schema.values) });
     }
     this.premises = new Map(
       invariants.flatMap(({ name, premise }) => (premise ? [[name, premise] as const] : [])),
     );
   }
 
-  /** The conditions of a guard are asked in turn, up to the first that refuses. */
-  recordGuard({ conditions }: ModelAction, refusal: GuardCondition | undefined): void {
+  /** Records a guard's conditions. They are evaluated in order, up to the first that fails. */
+  recordGuard({ conditions }: ModelAction, failed: GuardCondition | undefined): void {
     for (const condition of conditions) {
-      const tally = this.conditions.find((known) => known.condition === condition);
+      const tally = this.conditions.find((entry) => entry.condition === condition);
       if (tally) {
-        tally.asked = true;
-        tally.refused ||= condition === refusal;
+        tally.wasEvaluated = true;
+        tally.wasFalse ||= condition === failed;
       }
-      if (condition === refusal) return;
+      if (condition === failed) return;
     }
   }
 
   recordState(state: PlainState): void {
-    for (const [leaf, first] of this.constant) {
+    for (const [leaf, first] of this.constantLeaves) {
       const key = getValueKey(leaf.schema, leaf.read(state));
-      if (first === undefined) this.constant.set(leaf, key);
-      else if (first !== key) this.constant.delete(leaf);
+      if (first === undefined) this.constantLeaves.set(leaf, key);
+      else if (first !== key) this.constantLeaves.delete(leaf);
     }
     for (const [refinement, first] of this.mappings) {
       const key = refinement.getAbstractKey(state);
@@ -73,17 +78,17 @@ export class CoverageTally {
       else if (first !== key) this.mappings.delete(refinement);
     }
     for (const { group, read } of this.enumerations)
-      this.unseen.get(group)?.values.delete(read(state));
+      this.unseenValues.get(group)?.values.delete(read(state));
     for (const [name, premise] of this.premises) if (premise(state)) this.premises.delete(name);
   }
 
   coverage(): SearchCoverage {
     return {
       guardsAlwaysTrue: this.conditions
-        .filter(({ asked, refused }) => asked && !refused)
+        .filter(({ wasEvaluated, wasFalse }) => wasEvaluated && !wasFalse)
         .map(({ name }) => name),
-      variablesNeverChanged: [...this.constant.keys()].map(({ path }) => path),
-      valuesNeverSeen: [...this.unseen].flatMap(([group, { schema, values }]) =>
+      variablesNeverChanged: [...this.constantLeaves.keys()].map(({ path }) => path),
+      valuesNeverSeen: [...this.unseenValues].flatMap(([group, { schema, values }]) =>
         [...values].map((value) => `${group}: ${formatScalar(schema, value)}`),
       ),
       mappingsNeverChanged: [...this.mappings.keys()].map(({ name }) => name),

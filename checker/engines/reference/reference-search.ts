@@ -1,3 +1,9 @@
+// The reference engine: a breadth-first search over plain states, one step at a time.
+//
+// It is slow but easy to follow, and the compiled engine is tested against it. The meaning of a
+// step and of a property comes from model/semantics/; this file adds the queue and the counters.
+// The search is a generator, so that `advance` can pause it when a time slice ends or a limit is
+// visited. coverage-tally.ts records what the search exercised.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
@@ -13,18 +19,30 @@ import { recordLosses } from "../../model/state/networks.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import { Orbits } from "../../model/symmetry/orbits.ts";
-import type { LivenessTable } from "../../search/liveness-table.ts";
-import { LivenessRecorder } from "../../search/liveness-table.ts";
+import { LivenessRecorder, type LivenessTable } from "../../search/liveness-table.ts";
 import type { Finding, Search, SearchCoverage, StepLabeler } from "../../search/search.ts";
 import { GraphBuilder } from "../../search/state-graph.ts";
 import { VisitedStates } from "../../search/visited-states.ts";
 import { CoverageTally } from "./coverage-tally.ts";
 
-/** The search as DESIGN.md §4 tells it, one step after the other through the reference engine. */
+/** Creates a search of the model by the reference engine. */
 export const createReferenceSearch = (model: Model): Search => new ReferenceSearch(model);
 
-// In the compiled engine, too, these are the steps that are taken twice.
+/**
+ * Whether a step is run twice to detect nondeterminism. The compiled engine samples the same steps.
+ */
 const isSampled = (generated: number): boolean => generated <= 10_000 || generated % 4_096 === 0;
+
+/** Where the generator paused: after a step, or before it stores a new state. */
+type Pause = "step" | "store";
+
+/** The counters that `recover` rolls back to. */
+interface Counters {
+  readonly states: number;
+  readonly generated: number;
+  readonly cut: Record<string, number>;
+  readonly taken: Record<string, number>;
+}
 
 class ReferenceSearch implements Search {
   readonly engine = "reference";
@@ -35,28 +53,29 @@ class ReferenceSearch implements Search {
   failure: { run(): PlainState[] } | undefined;
 
   private readonly model: Model;
-  private readonly judge: PropertyEvaluator;
+  private readonly evaluator: PropertyEvaluator;
   private readonly tally: CoverageTally;
-  private readonly reached = new VisitedStates<PlainState>();
-  private readonly found = new Map<string, Finding>();
-  private readonly symmetric: Orbits | undefined;
-  private work: Iterator<"step" | "room">;
-  private wantsRoom = false;
-  /** The action that is asked for, and taken. */
-  private doing: string | undefined;
-  /** How many properties were violated when it was told to go on. */
-  private told = 0;
-  /** The next state to expand, and the depth beyond which none is any more. */
-  private next = 0;
-  private last = Number.POSITIVE_INFINITY;
+  private readonly visited = new VisitedStates<PlainState>();
+  private readonly findingsByProperty = new Map<string, Finding>();
+  private readonly orbits: Orbits | undefined;
+  private work: Iterator<Pause>;
+  private isAboutToStore = false;
+  /** The action that is being evaluated, for the message about a timeout. */
+  private currentAction: string | undefined;
+  /** The number of violations that were known when the search was last continued. */
+  private reportedCount = 0;
+  /** Index of the next state to expand. */
+  private nextIndex = 0;
+  /** States deeper than this are not expanded. It is set by the first violation. */
+  private maxDepth = Number.POSITIVE_INFINITY;
 
-  /** What was counted before the state at hand was expanded. */
-  private mark: ReturnType<ReferenceSearch["marked"]>;
+  /** The counters as they were before the current state was expanded. */
+  private savedCounters: Counters;
 
   constructor(model: Model) {
     this.model = model;
-    this.judge = new PropertyEvaluator(model);
-    this.tally = new CoverageTally(model, this.judge.refinements);
+    this.evaluator = new PropertyEvaluator(model);
+    this.tally = new CoverageTally(model, this.evaluator.refinements);
     this.cut = Object.fromEntries(
       [...model.within, ...model.allow, ...listLossyNetworks(model.variables)].map(({ name }) => [
         name,
@@ -64,78 +83,75 @@ class ReferenceSearch implements Search {
       ]),
     );
     this.taken = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
-    this.mark = this.marked();
-    this.symmetric = model.symmetric.length > 0 ? new Orbits(model) : undefined;
+    this.savedCounters = this.copyCounters();
+    this.orbits = model.symmetric.length > 0 ? new Orbits(model) : undefined;
     this.work = this.search();
   }
 
-  /** What tells states apart: up to symmetry, if that is asked for. */
+  /** Returns the key that identifies a state. With symmetry, all states of an orbit share one. */
   private key(state: PlainState): string {
-    return this.symmetric?.key(state) ?? getStateKey(this.model.variables, state);
+    return this.orbits?.key(state) ?? getStateKey(this.model.variables, state);
   }
 
   get states(): number {
-    return this.reached.size;
+    return this.visited.size;
   }
   get depth(): number {
-    return this.reached.depth;
+    return this.visited.depth;
   }
   get queue(): number {
-    return this.reached.size - this.next;
+    return this.visited.size - this.nextIndex;
   }
   get bytes(): number {
-    return this.reached.bytes;
+    return this.visited.bytes;
   }
   get findings(): readonly Finding[] {
-    return [...this.found.values()].sort((a, b) => a.depth - b.depth);
+    return [...this.findingsByProperty.values()].sort((a, b) => a.depth - b.depth);
   }
   explainTimeout({ message }: Error): SpecError {
     const { name } = this.model.spec;
     return new SpecError(
-      `${this.doing === undefined ? name : `${name}.${this.doing}, or a property after it,`} ${message}`,
+      `${this.currentAction === undefined ? name : `${name}.${this.currentAction}, or a property after it,`} ${message}`,
     );
   }
   coverage(): SearchCoverage {
     return this.tally.coverage();
   }
   stored(): Iterable<PlainState> {
-    return this.reached;
+    return this.visited;
   }
 
   advance(
-    milliseconds: number,
+    sliceMs: number,
     limits: { readonly states: number; readonly bytes: number },
   ): ReturnType<Search["advance"]> {
-    const until = performance.now() + milliseconds;
+    const deadline = performance.now() + sliceMs;
     do {
       if (this.bytes > limits.bytes) return "memory";
-      if (this.wantsRoom && this.states >= limits.states) return "states";
+      if (this.isAboutToStore && this.states >= limits.states) return "states";
       const { value, done } = this.work.next();
-      if (done) return this.found.size > this.told ? "violated" : "exhausted";
-      this.wantsRoom = value === "room";
-    } while (performance.now() < until);
+      if (done) return this.findingsByProperty.size > this.reportedCount ? "violated" : "exhausted";
+      this.isAboutToStore = value === "store";
+    } while (performance.now() < deadline);
     return "more";
   }
 
   /** Pauses after each step, and before each state that is stored. */
-  private *search(): Generator<"step" | "room", void> {
+  private *search(): Generator<Pause, void> {
     for (const initial of this.model.initials)
-      yield* this.start(buildState(this.model.variables, initial, `${this.model.spec.name}: init`));
-    if (this.found.size === 0) yield* this.expandAll();
+      yield* this.addInitialState(
+        buildState(this.model.variables, initial, `${this.model.spec.name}: init`),
+      );
+    if (this.findingsByProperty.size === 0) yield* this.expandAll();
   }
 
   continueAfterViolation(): void {
-    this.told = this.found.size;
-    this.last = Number.POSITIVE_INFINITY;
+    this.reportedCount = this.findingsByProperty.size;
+    this.maxDepth = Number.POSITIVE_INFINITY;
     this.work = this.expandAll();
   }
 
-  private marked(): {
-    states: number;
-    generated: number;
-    cut: Record<string, number>;
-    taken: Record<string, number>;
-  } {
+  private copyCounters(): Counters {
     return {
       states: this.states,
       generated: this.generated,
@@ -145,36 +161,39 @@ class ReferenceSearch implements Search {
   }
 
   recover(): void {
-    const { states, generated, cut, taken } = this.mark;
-    this.reached.truncate(states);
+    const { states, generated, cut, taken } = this.savedCounters;
+    this.visited.truncate(states);
     this.generated = generated;
     Object.assign(this.cut, cut);
     Object.assign(this.taken, taken);
-    this.wantsRoom = false;
+    this.isAboutToStore = false;
     this.work = states === 0 ? this.search() : this.expandAll();
   }
 
-  private *expandAll(): Generator<"step" | "room", void> {
+  private *expandAll(): Generator<Pause, void> {
     for (
       ;
-      this.next < this.reached.size && this.reached.depthOf(this.next) <= this.last;
-      this.next++
+      this.nextIndex < this.visited.size && this.visited.depthOf(this.nextIndex) <= this.maxDepth;
+      this.nextIndex++
     ) {
-      this.failure = { run: this.runTo(this.next) };
-      this.mark = this.marked();
-      yield* this.expand(this.next);
+      this.failure = { run: this.lazyTraceTo(this.nextIndex) };
+      this.savedCounters = this.copyCounters();
+      yield* this.expand(this.nextIndex);
     }
-    this.mark = this.marked();
+    this.savedCounters = this.copyCounters();
     this.failure = undefined;
   }
 
-  private *start(state: PlainState): Generator<"step" | "room", void> {
+  private *addInitialState(state: PlainState): Generator<Pause, void> {
     this.generated++;
     this.failure = { run: () => [state] };
     const key = this.key(state);
-    const isNew = !this.reached.has(key);
+    const isNew = !this.visited.has(key);
     this.report(
-      [...(isNew ? this.judge.checkInvariants(state) : []), ...this.judge.checkInitialState(state)],
+      [
+        ...(isNew ? this.evaluator.checkInvariants(state) : []),
+        ...this.evaluator.checkInitialState(state),
+      ],
       -1,
       state,
     );
@@ -182,91 +201,94 @@ class ReferenceSearch implements Search {
     yield "step";
   }
 
-  private *expand(at: number): Generator<"step" | "room", void> {
+  private *expand(stateIndex: number): Generator<Pause, void> {
     const { model } = this;
-    const state = this.reached.at(at);
-    this.symmetric?.check(state);
-    let canAct = false;
+    const state = this.visited.at(stateIndex);
+    this.orbits?.check(state);
+    let hasProtocolStep = false;
     for (const action of model.actions) {
-      this.doing = action.name;
+      this.currentAction = action.name;
       for (const args of listArguments(model, action, state)) {
         const refused = findFailedCondition(model, action, state, args);
         this.tally.recordGuard(action, refused);
         if (refused) continue;
-        canAct ||= !action.environment;
-        yield* this.take(at, state, action, args);
+        hasProtocolStep ||= !action.environment;
+        yield* this.takeStep(stateIndex, state, action, args);
       }
     }
-    if (!canAct && model.deadlock && !this.judge.isTerminal(state)) {
-      this.find(
+    if (!hasProtocolStep && model.deadlock && !this.evaluator.isTerminal(state)) {
+      this.addFinding(
         {
           kind: "deadlock",
           property: DEADLOCK,
-          depth: this.reached.depthOf(at),
-          run: this.runTo(at),
+          depth: this.visited.depthOf(stateIndex),
+          run: this.lazyTraceTo(stateIndex),
         },
-        at,
+        stateIndex,
       );
     }
   }
 
-  private *take(
-    at: number,
+  private *takeStep(
+    stateIndex: number,
     before: PlainState,
     action: ModelAction,
     args: Arguments,
-  ): Generator<"step" | "room", void> {
+  ): Generator<Pause, void> {
     this.generated++;
     const [after, losses] = recordLosses(() => applyAction(this.model, action, before, args));
     for (const { name, schema } of listLossyNetworks(this.model.variables))
       if (losses.has(schema)) this.cut[name]++;
     if (isSampled(this.generated)) assertDeterministicStep(this.model, action, before, args, after);
     const step = { name: action.name, args };
-    const refused = this.judge.findFailedAllow(before, after, step);
+    const refused = this.evaluator.findFailedAllow(before, after, step);
     if (refused !== undefined) {
       this.cut[refused]++;
     } else {
       this.taken[action.name]++;
       const key = this.key(after);
-      const isNew = !this.reached.has(key);
+      const isNew = !this.visited.has(key);
       this.report(
         [
-          ...(isNew ? this.judge.checkInvariants(after) : []),
-          ...this.judge.checkStep(before, after, step),
+          ...(isNew ? this.evaluator.checkInvariants(after) : []),
+          ...this.evaluator.checkStep(before, after, step),
         ],
-        at,
+        stateIndex,
         after,
       );
-      if (isNew) yield* this.store(after, key, at);
+      if (isNew) yield* this.store(after, key, stateIndex);
     }
     yield "step";
   }
 
-  private *store(state: PlainState, key: string, parent: number): Generator<"room", void> {
-    const outside = this.judge.findFailedWithin(state);
-    if (outside !== undefined) {
-      this.symmetric?.checkProperties(state);
-      this.cut[outside]++;
+  private *store(state: PlainState, key: string, parent: number): Generator<"store", void> {
+    const failedBound = this.evaluator.findFailedWithin(state);
+    if (failedBound !== undefined) {
+      this.orbits?.checkProperties(state);
+      this.cut[failedBound]++;
       return;
     }
-    yield "room";
-    const index = this.reached.add(state, key, parent);
+    yield "store";
+    const index = this.visited.add(state, key, parent);
     this.tally.recordState(state);
-    for (const name of this.judge.findWitnesses(state, this.witnessed))
-      this.witnessed.set(name, { depth: this.reached.depthOf(index), run: this.runTo(index) });
+    for (const name of this.evaluator.findWitnesses(state, this.witnessed))
+      this.witnessed.set(name, {
+        depth: this.visited.depthOf(index),
+        run: this.lazyTraceTo(index),
+      });
   }
 
-  *buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
-    const { model, reached } = this;
+  *buildGraph(labelStep: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
+    const { model, visited } = this;
     const indices = Array.from({ length: this.states }, (_, index) => index);
-    const builder = new GraphBuilder(indices.filter((index) => reached.depthOf(index) === 1));
+    const builder = new GraphBuilder(indices.filter((index) => visited.depthOf(index) === 1));
     for (const index of indices) {
-      const state = reached.at(index);
+      const state = visited.at(index);
       for (const action of model.actions) {
         for (const args of listArguments(model, action, state)) {
           if (findFailedCondition(model, action, state, args)) continue;
           const key = getStateKey(model.variables, applyAction(model, action, state, args));
-          builder.addEdge(reached.indexOf(key)!, labelOf(action.index, args));
+          builder.addEdge(visited.indexOf(key)!, labelStep(action.index, args));
         }
       }
       builder.endState();
@@ -275,29 +297,32 @@ class ReferenceSearch implements Search {
     return builder;
   }
   evaluateLiveness(): readonly LivenessTable[] {
-    const promises = new LivenessRecorder(this.model.liveness, this.states);
+    const recorder = new LivenessRecorder(this.model.liveness, this.states);
     let index = 0;
-    for (const state of this.reached) promises.record(index++, state);
-    return promises.tables;
+    for (const state of this.visited) recorder.record(index++, state);
+    return recorder.tables;
   }
   stateAt(index: number): PlainState {
-    return this.reached.at(index);
+    return this.visited.at(index);
   }
 
-  private runTo(index: number): () => PlainState[] {
-    return () => this.reached.traceTo(index);
+  private lazyTraceTo(index: number): () => PlainState[] {
+    return () => this.visited.traceTo(index);
   }
 
   private report(violated: readonly ViolatedProperty[], parent: number, state: PlainState): void {
-    const depth = this.reached.depthOf(parent) + 1;
-    const run = () => [...this.reached.traceTo(parent), state];
-    for (const { kind, property } of violated) this.find({ kind, property, depth, run }, parent);
+    const depth = this.visited.depthOf(parent) + 1;
+    const run = () => [...this.visited.traceTo(parent), state];
+    for (const { kind, property } of violated)
+      this.addFinding({ kind, property, depth, run }, parent);
   }
 
-  /** The first of each property counts; the depth being expanded is finished, and nothing deeper begun. */
-  private find(finding: Finding, expanded: number): void {
-    if (this.found.has(finding.property)) return;
-    this.found.set(finding.property, finding);
-    this.last = Math.min(this.last, this.reached.depthOf(expanded));
+  /**
+   * Keeps the first finding of each property. The search then finishes the current depth and stops.
+   */
+  private addFinding(finding: Finding, expanded: number): void {
+    if (this.findingsByProperty.has(finding.property)) return;
+    this.findingsByProperty.set(finding.property, finding);
+    this.maxDepth = Math.min(this.maxDepth, this.visited.depthOf(expanded));
   }
 }

@@ -1,4 +1,5 @@
-// The built-in objects that a spec may use and still have a digest: those that do not read files, clocks or other outside state.
+// Lists the built-in objects that a spec may use and still have a digest. These are the ones that
+// do not read files, clocks or other outside state.
 import assert from "node:assert";
 import { inspect, isDeepStrictEqual } from "node:util";
 
@@ -13,7 +14,10 @@ export const isNative = (value: unknown): boolean =>
 export interface BuiltIns {
   /** A stable name for each built-in object and function. */
   readonly names: ReadonlyMap<unknown, string>;
-  /** What the program has added to built-in objects or replaced in them, such as `Array.prototype.sum`. */
+  /**
+   * Members that the program has added to built-in objects or replaced, such as
+   * `Array.prototype.sum`.
+   */
   readonly patches: Readonly<Record<string, unknown>>;
 }
 
@@ -22,7 +26,10 @@ interface Registry {
   readonly shapes?: ReadonlyMap<string, { readonly prototype: object }>;
 }
 
-/** The language keeps listeners and interned values in process-wide tables. Their content depends on what ran before, not on the spec. */
+/**
+ * Names the language's process-wide tables of listeners and interned values, so that they are not
+ * hashed. Their content depends on what ran before, not on the spec.
+ */
 const nameRegistries = (names: Map<unknown, string>): void => {
   for (const key of Object.getOwnPropertySymbols(globalThis)) {
     const name = Symbol.keyFor(key);
@@ -59,7 +66,7 @@ export const listBuiltIns = (): BuiltIns => {
         patches[member] = value;
     }
   }
-  const ofNode = {
+  const nodeBuiltIns = {
     console,
     structuredClone,
     inspect,
@@ -67,7 +74,7 @@ export const listBuiltIns = (): BuiltIns => {
     assert,
     strictAssert: assert.strict,
   };
-  for (const [name, value] of Object.entries(ofNode)) names.set(value, name);
+  for (const [name, value] of Object.entries(nodeBuiltIns)) names.set(value, name);
   for (const [name, value] of Object.entries(assert))
     if (!names.has(value)) names.set(value, `assert.${name}`);
   nameRegistries(names);

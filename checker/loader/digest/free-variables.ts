@@ -1,5 +1,6 @@
-// Finds the variables that a function takes from outside. V8 does the scope analysis: the function's text is compiled, but not
-// run, inside a wrapper that declares every word of it, and the wrapper's scope then holds exactly the words that were captured.
+// Finds the variables that a function captures. V8 does the scope analysis: the function's text is
+// compiled, but not run, inside a wrapper that declares every identifier in it. The wrapper's scope
+// then holds exactly the captured ones.
 import type { Inspector, Scope } from "./inspector.ts";
 
 /** Stand-ins for keywords, so that they are analysed like variables. */
@@ -16,8 +17,9 @@ const NAME = String.raw`[$_\p{ID_Start}][$\p{ID_Continue}]*`;
 const PATH = new RegExp(String.raw`${NAME}(?:\.${NAME})*`, "gu");
 
 /**
- * Each use of a free variable, as the variable followed by the properties that are read from it. `THIS` is listed only for an
- * arrow function, since other functions get theirs from the caller. Undefined if the text does not compile.
+ * Lists each use of a free variable, as the variable followed by the properties that are read from
+ * it. `THIS` is listed only for an arrow function, since other functions get theirs from the
+ * caller. Returns undefined if the text does not compile.
  */
 export const findFreeVariables = (source: string, inspector: Inspector): string[][] | undefined => {
   const text = source

@@ -1,11 +1,12 @@
-// Reads the parts of a value that JavaScript hides: a function's scopes, private fields, and the targets of proxies and bound
-// functions. The session talks to this thread's own V8 and opens no port.
+// Reads the parts of a value that JavaScript hides: a function's scopes, private fields, and the
+// targets of proxies and bound functions. The session talks to this thread's own V8 and opens no
+// port.
 import { type Runtime, Session } from "node:inspector";
 import { runInThisContext } from "node:vm";
 
 const SLOT = Symbol.for("quorate.inspected");
 const OBJECT_GROUP = "quorate";
-/** These say nothing about behaviour, or can be read without the inspector. */
+/** These slots do not affect behavior, or can be read without the inspector. */
 const IGNORED = new Set(["[[FunctionLocation]]", "[[Prototype]]"]);
 
 /** One link of a function's scope chain. The last link is the global object. */
@@ -31,7 +32,8 @@ export class Inspector {
 
   constructor() {
     this.#session.connect();
-    // A test runner may give this module a global object other than the one that the inspector evaluates in.
+    // A test runner may give this module a global object other than the one that the inspector
+    // evaluates in.
     const global: Record<symbol, unknown> = runInThisContext("globalThis");
     global[SLOT] = this.#box;
     const expression = `globalThis[Symbol.for(${JSON.stringify(SLOT.description)})]`;

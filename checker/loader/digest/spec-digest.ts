@@ -1,5 +1,12 @@
-// Identifies a spec by its code and by everything that the code can reach. Two specs with the same digest behave the same in every
-// state, however they are searched. The converse does not hold: renaming a helper changes the digest, too.
+// Computes the digest of a spec: a hash of its code and of everything that the code can reach.
+// Checkpoints and workers use it to notice that a spec has changed.
+//
+// Two specs with the same digest behave the same in every state, however they are searched. The
+// converse does not hold: renaming a helper changes the digest, too.
+//
+// value-hasher.ts walks the values. It uses inspector.ts to read what a closure has captured,
+// free-variables.ts to find out which of those variables it uses, and built-ins.ts to know where
+// to stop.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { unwrapIdentityCheck } from "../../model/definition/identity-check.ts";
 import type { Model } from "../../model/definition/model.ts";
@@ -13,7 +20,7 @@ export type SpecDigest =
   /** Why the spec has no digest. */
   | { readonly unknown: string };
 
-/** Call it before the search starts, since a helper that keeps a cache changes while it runs. */
+/** Computes the digest. Call it before the search starts, since a helper's cache changes later. */
 export const digestSpec = (model: Model): SpecDigest => {
   let inspector: Inspector | undefined;
   const parts: Record<string, string> = {};
@@ -40,7 +47,9 @@ export const digestSpec = (model: Model): SpecDigest => {
   }
 };
 
-/** Why two specs may behave differently. Undefined only if they certainly behave the same. */
+/**
+ * Explains why two specs may behave differently. Returns undefined only if they certainly do not.
+ */
 export const describeChange = (before: SpecDigest, now: SpecDigest): string | undefined => {
   if ("unknown" in now) return `edits cannot be ruled out, since ${now.unknown}`;
   if ("unknown" in before) return `edits cannot be ruled out, since ${before.unknown}`;
@@ -51,7 +60,10 @@ export const describeChange = (before: SpecDigest, now: SpecDigest): string | un
 
 type NamedPart = readonly [name: string, value: unknown];
 
-/** Liveness and fairness are left out: one thread decides them after the search, and nothing about them is stored. */
+/**
+ * Lists the parts to hash. Liveness and fairness are left out, because one thread checks them after
+ * the search and nothing about them is stored.
+ */
 const listParts = (model: Model): NamedPart[] => {
   const { spec, invariants, steps, witnesses, within, allow } = model;
   const predicates = (
@@ -76,23 +88,25 @@ const listParts = (model: Model): NamedPart[] => {
   ];
 };
 
-/** What a refinement is checked against. */
+/** Selects the parts of an abstract spec that a refinement is checked against. */
 const selectBehavior = ({ spec, options }: Instance<AnySpec>): unknown => [
   spec.state,
   options.init ?? spec.init,
   spec.actions,
 ];
 
-// Workers import a spec a second time. A stamp lets them see that they got another one: the file was edited in between, it reads an
-// environment variable that differs, or its module exports another instance under the same name.
-
+/**
+ * Lets a worker, which imports the spec a second time, notice that it got a different one. That
+ * happens if the file was edited in between, if the spec reads an environment variable that
+ * differs, or if the module exports another instance under the same name.
+ */
 export interface SpecStamp {
   /** Digests can only be compared if the same compiler produced the text of the functions. */
   readonly compiler: string;
   readonly digest: SpecDigest;
 }
 
-/** Undefined if no copy can be compared with this spec. */
+/** Creates the stamp, or returns undefined if no copy can be compared with this spec. */
 export const stampSpec = (model: Model): SpecStamp | undefined => {
   // Vitest rewrites every import of a spec, and workers do not run through it.
   if ("__vitest_worker__" in globalThis) return undefined;
@@ -100,13 +114,19 @@ export const stampSpec = (model: Model): SpecStamp | undefined => {
   return "unknown" in digest ? undefined : { compiler: guessCompiler(model), digest };
 };
 
-/** How a copy of a spec differs from the stamped one. Undefined if it does not, or if the two cannot be compared. */
+/**
+ * Describes how a copy of a spec differs from the stamped one. Returns undefined if they are the
+ * same or cannot be compared.
+ */
 export const compareWithStamp = (copy: Model, stamp: SpecStamp | undefined): string | undefined =>
   stamp === undefined || stamp.compiler !== guessCompiler(copy)
     ? undefined
     : describeChange(stamp.digest, digestSpec(copy));
 
-/** Workers load TypeScript with tsx, which removes the white space that tsc and Node's type stripping keep. */
+/**
+ * Workers load TypeScript with tsx, which removes the white space that tsc and Node's type
+ * stripping keep.
+ */
 const guessCompiler = ({ actions }: Model): string =>
   actions
     .map(({ effect }) => (/^[^{]*(=>|\))\s/.test(String(effect)) ? "spaced" : "minified"))

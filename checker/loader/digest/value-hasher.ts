@@ -1,4 +1,5 @@
-// Hashes a value with everything that it can reach, including the text of functions and the variables that they capture.
+// Hashes a value with everything that it can reach, including the text of functions and the
+// variables that they capture.
 import { createHash } from "node:crypto";
 import util, { types } from "node:util";
 import { DECLARED } from "../../../specs/language/spec.ts";
@@ -18,7 +19,10 @@ const PLAIN_PROTOTYPES: readonly unknown[] = [
   Set.prototype,
 ];
 
-/** The value depends on something whose behaviour cannot be read. The message completes the sentence "It uses ...". */
+/**
+ * The value depends on something whose behaviour cannot be read. The message completes the sentence
+ * "It uses ...".
+ */
 export class UnhashableError extends Error {}
 
 /** An object that has yet to be hashed, and the variable through which it was first reached. */
@@ -29,7 +33,10 @@ interface Pending {
 
 type Entry = readonly [label: unknown, value: unknown, variable?: string];
 
-/** An object that was reached before counts only by its number, so a digest depends on the earlier ones of the same hasher. */
+/**
+ * Hashes values. An object that this hasher has seen before is represented only by its number, so
+ * each hash depends on the earlier ones.
+ */
 export class ValueHasher {
   readonly #inspector: Inspector;
   readonly #builtIns: ReadonlyMap<unknown, string>;
@@ -55,7 +62,7 @@ export class ValueHasher {
     return hash.digest("hex").slice(0, 32);
   }
 
-  /** The text that stands for a value. An object that is seen for the first time is queued. */
+  /** Returns the text that represents a value, and queues an object that is new. */
   #token(value: unknown, variable: string | undefined, queue: Pending[]): string {
     if (typeof value === "string") return JSON.stringify(value);
     if (typeof value === "bigint") return `${value}n`;
@@ -126,12 +133,15 @@ export class ValueHasher {
   }
 }
 
-/** Where a spec or an instance was declared. It differs between machines, and the search does not depend on it. */
+/**
+ * Whether a member records where a spec or an instance was declared. That differs between machines
+ * and does not affect the search.
+ */
 const isSourceLocation = (holder: object, key: PropertyKey): boolean =>
   key === DECLARED ||
   (key === "address" && Object.getOwnPropertyDescriptor(holder, "kind")?.value === "instance");
 
-/** Of a module or of `process.env`, a function depends only on the members that it names. */
+/** Narrows a use of a module or of `process.env` to the member that the function names. */
 const narrow = (
   name: string,
   variable: unknown,

@@ -1,36 +1,38 @@
+// Validates the actions of a spec and converts them to the form that the engines use.
 import { formatTypeName } from "../../../specs/language/domain.ts";
 import type { Fault } from "../../../specs/language/fault.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { isScalar, type NetworkSchema, type ScalarSchema } from "../schema/schema.ts";
+import { isScalar, type NetworkSchema, type ScalarSchema, type Untyped } from "../schema/schema.ts";
 import { findVariable, type Variables } from "../schema/variables.ts";
 import type { GuardCondition, ModelAction, Parameter, ParameterSource } from "./model.ts";
 import { createListedDomain, resolveDomain } from "./parameter-domains.ts";
 
-/** The spec's actions in declared order, without the optional ones that these constants leave out. */
+/** Builds the actions in declared order, leaving out those with `when: false`. */
 export const buildActions = (spec: AnySpec, variables: Variables): readonly ModelAction[] => {
-  const kept = Object.entries<Untyped>(spec.actions).filter(([, action]) => action.when !== false);
-  if (kept.length === 0) throw new SpecError(`${spec.name} has no actions.`);
-  return kept.map(([name, action], index) =>
+  const included = Object.entries<Untyped>(spec.actions).filter(
+    ([, action]) => action.when !== false,
+  );
+  if (included.length === 0) throw new SpecError(`${spec.name} has no actions.`);
+  return included.map(([name, action], index) =>
     buildAction(`${spec.name}.${name}`, name, index, action, variables),
   );
 };
 
 const buildAction = (
-  place: string,
+  location: string,
   name: string,
   index: number,
   action: Untyped,
   variables: Variables,
 ): ModelAction => {
   if (typeof action.effect !== "function")
-    throw new SpecError(`${place} has no effect. Give it one: effect: (s, args) => { ... }.`);
-  const upon = findFaultVariable(place, action, variables);
-  const parameters = Object.entries<Untyped>(action.params ?? {}).map(([param, given]) => ({
+    throw new SpecError(`${location} has no effect. Give it one: effect: (s, args) => { ... }.`);
+  const upon = findFaultVariable(location, action, variables);
+  const parameters = Object.entries<Untyped>(action.params ?? {}).map(([param, declared]) => ({
     name: param,
-    source: buildParameterSource(`${place}: parameter ${param}`, given, variables),
+    source: buildParameterSource(`${location}: parameter ${param}`, declared, variables),
   }));
   return {
     name,
@@ -38,9 +40,9 @@ const buildAction = (
     environment: action.environment === true,
     upon,
     parameters,
-    conditions: buildConditions(place, action.guard),
+    conditions: buildConditions(location, action.guard),
     effect: action.effect,
-    by: validateActor(place, action.by, parameters),
+    by: validateActor(location, action.by, parameters),
   };
 };
 
@@ -48,43 +50,46 @@ const formatVariableNames = (variables: Variables): string =>
   variables.map(({ name }) => name).join(", ");
 
 const buildParameterSource = (
-  place: string,
-  given: Untyped,
+  location: string,
+  declared: Untyped,
   variables: Variables,
 ): ParameterSource => {
-  if (given?.kind === "drawn") {
-    const variable = findVariable(variables, given.network);
+  if (declared?.kind === "drawn") {
+    const variable = findVariable(variables, declared.network);
     if (!variable)
       throw new SpecError(
-        `${place} is drawn from a network that is no variable of the spec; its variables are ${formatVariableNames(variables)}.`,
+        `${location} takes messages from a network that is not a variable of the spec; the variables are ${formatVariableNames(variables)}.`,
       );
     const network = variable.schema as NetworkSchema;
-    if (given.tag !== undefined && !Object.hasOwn(network.shapes, given.tag)) {
+    if (declared.tag !== undefined && !Object.hasOwn(network.shapes, declared.tag)) {
       throw new SpecError(
-        `${place}: ${variable.name} has no message type ${given.tag}; the types are ${Object.keys(network.shapes).join(", ")}.`,
+        `${location}: ${variable.name} has no message type ${declared.tag}; the types are ${Object.keys(network.shapes).join(", ")}.`,
       );
     }
-    return { kind: "drawn", variable: variable.name, network, tag: given.tag };
+    return { kind: "drawn", variable: variable.name, network, tag: declared.tag };
   }
-  if (typeof given?.from === "function" && isDomain(given.of)) {
-    rejectUnknownMembers(place, given, ["of", "from"]);
-    return { kind: "from", of: given.of, from: given.from };
+  if (typeof declared?.from === "function" && isDomain(declared.of)) {
+    rejectUnknownMembers(location, declared, ["of", "from"]);
+    return { kind: "from", of: declared.of, from: declared.from };
   }
-  if (Array.isArray(given))
-    return { kind: "domain", ...createListedDomain(place, given), array: given };
-  const domain = resolveDomain(place, given);
+  if (Array.isArray(declared))
+    return { kind: "domain", ...createListedDomain(location, declared), array: declared };
+  const domain = resolveDomain(location, declared);
   if (domain !== undefined) return { kind: "domain", ...domain };
   throw new SpecError(
-    `${place} has no domain. Give a domain, an array of values, network.any(type), or { of: a domain, from: a function of the state }.`,
+    `${location} has no domain. Give a domain, an array of values, network.any(type), or { of: a domain, from: a function of the state }.`,
   );
 };
 
-const isDomain = (given: Untyped): given is ScalarSchema =>
-  typeof given === "object" && given !== null && isScalar(given) && Array.isArray(given.values);
+const isDomain = (declared: Untyped): declared is ScalarSchema =>
+  typeof declared === "object" &&
+  declared !== null &&
+  isScalar(declared) &&
+  Array.isArray(declared.values);
 
-/** A fault's recipes are given the variable it acts upon. */
+/** Returns the name of the variable that a fault acts on, or undefined for an ordinary action. */
 const findFaultVariable = (
-  place: string,
+  location: string,
   action: Partial<Fault<unknown>>,
   variables: Variables,
 ): string | undefined => {
@@ -93,33 +98,33 @@ const findFaultVariable = (
   if (variable) return variable.name;
   if (action.upon.kind === "ids")
     throw new SpecError(
-      `${place}: ${action.fault} acts upon the ids ${formatTypeName(action.upon)}. Give it the map of the state: const map = mapOf(the ids, record({ ... })), declared before the spec, and both state: { map } and ${action.fault}(map, ...).`,
+      `${location}: ${action.fault} was given the ids ${formatTypeName(action.upon)}. It needs a map variable. Declare const map = mapOf(ids, record({ ... })) before the spec, and use it in both state: { map } and ${action.fault}(map, ...).`,
     );
   throw new SpecError(
-    `${place}: ${action.fault} acts upon a ${action.upon.kind} that is no variable of the spec; its variables are ${formatVariableNames(variables)}. Name the ${action.upon.kind} in state, or leave the fault out.`,
+    `${location}: ${action.fault} was given a ${action.upon.kind} that is not a variable of the spec; the variables are ${formatVariableNames(variables)}. Add the ${action.upon.kind} to state, or remove the fault.`,
   );
 };
 
-const buildConditions = (place: string, guard: Untyped): readonly GuardCondition[] => {
+const buildConditions = (location: string, guard: Untyped): readonly GuardCondition[] => {
   if (guard === undefined) return [];
   if (typeof guard === "function") return [{ name: undefined, holds: guard }];
   return Object.entries<Untyped>(guard).map(([name, holds]) => {
     if (typeof holds !== "function")
       throw new SpecError(
-        `${place}.guard.${name}: expected a function that returns true or false.`,
+        `${location}.guard.${name}: expected a function that returns true or false.`,
       );
     return { name, holds };
   });
 };
 
 const validateActor = (
-  place: string,
+  location: string,
   by: Untyped,
   parameters: readonly Parameter[],
 ): ModelAction["by"] => {
   if (by === undefined || typeof by === "function" || parameters.some(({ name }) => name === by))
     return by;
   throw new SpecError(
-    `${place}: by: unknown parameter "${String(by)}"; the parameters are ${parameters.map(({ name }) => name).join(", ") || "none"}.`,
+    `${location}: by: unknown parameter "${String(by)}"; the parameters are ${parameters.map(({ name }) => name).join(", ") || "none"}.`,
   );
 };

@@ -1,3 +1,9 @@
+// Validates an instance and turns it into a `Model` (model.ts), which is what the engines search.
+//
+// A spec may run without a type check, so validate-spec.ts first checks its shape. Each section
+// then has its own file: actions.ts (with parameter-domains.ts, listed-arguments.ts and
+// identity-check.ts), properties.ts, fairness.ts and symmetric-domains.ts. Initial states, bounds
+// and the remaining options of the instance are handled here.
 import type { Instance } from "../../../specs/language/instance.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -17,77 +23,12 @@ import { buildProperties, DEADLOCK } from "./properties.ts";
 import { selectSymmetricDomains } from "./symmetric-domains.ts";
 import { validateMemberNames, validateMemberTypes } from "./validate-spec.ts";
 
-/** What cuts the search: a bound that is one function goes by the name of its kind, in a record by its own. */
-export const buildBounds = ({
-  target,
-  options,
-}: Instance<Untyped>): Pick<Model, "within" | "allow"> => {
-  const bounds = {
-    within: listBoundConditions(target, "within", options.within),
-    allow: listBoundConditions(target, "allow", options.allow),
-  };
-  const twice = bounds.within.find(({ name }) => bounds.allow.some((other) => other.name === name));
-  if (twice)
-    throw new SpecError(
-      `${target}: "${twice.name}" names a condition of within and one of allow. What they cut is counted by name: give each its own.`,
-    );
-  return bounds;
-};
-
-const listBoundConditions = (
-  target: string,
-  kind: string,
-  bound: Untyped,
-): readonly { readonly name: string; readonly holds: Untyped }[] => {
-  if (bound === undefined) return [];
-  if (typeof bound === "function") return [{ name: kind, holds: bound }];
-  return Object.entries<Untyped>(bound).map(([name, holds]) => {
-    if (typeof holds !== "function")
-      throw new SpecError(
-        `${target}: ${kind}.${name}: expected a function that returns true or false.`,
-      );
-    return { name, holds };
-  });
-};
-
-/** The initial states in declared order, in the form of `init`: the instance's own, or else the spec's. */
-export const listInitialStates = (
-  { target, spec, options }: Instance<Untyped>,
-  variables: Variables,
-): readonly Untyped[] => {
-  const init = options.init ?? spec.init;
-  const place = options.init === undefined ? `${spec.name}: init` : `${target}: its own init`;
-  if (typeof init !== "object" || init === null)
-    throw new SpecError(`${place} is missing. Give each variable a value.`);
-  const initials = isInitChoice(init, variables) ? expandInitChoice(place, init) : [init];
-  if (initials.length === 0)
-    throw new SpecError(`${place} has no states: one of its parameters has no values.`);
-  for (const initial of initials) buildState(variables, initial, place);
-  return initials;
-};
-
-const isInitChoice = (init: Untyped, variables: Variables): boolean =>
-  typeof init.state === "function" &&
-  typeof init.params === "object" &&
-  !variables.some(({ name }) => name === "params");
-
-const expandInitChoice = (
-  place: string,
-  choice: { params: Untyped; state: (args: Arguments) => Untyped },
-): Untyped[] => {
-  rejectUnknownMembers(place, choice, ["params", "state"]);
-  return listArgumentChoices(place, choice.params).map((row) =>
-    callSpec(
-      () => place,
-      "function",
-      () => requireSync(choice.state(row), "state"),
-    ),
-  );
-};
-
 /**
- * An instance with its optional parts settled and its references resolved; a SpecError says what is wrong with it. Given
- * names, those properties alone are checked, and deadlock only if it is named. Symmetry is as the instance says, or as given.
+ * Builds the model of an instance.
+ * @param properties Checks only the properties with these names. Deadlock is then checked only if
+ *   it is named.
+ * @param symmetry Overrides the instance's option.
+ * @throws SpecError if the spec or the instance is invalid.
  */
 export const buildModel = (
   instance: Instance<AnySpec>,
@@ -111,7 +52,7 @@ export const buildModel = (
   const fairRefinements = instance.options.fairRefinement
     ? selected.refinements.filter(({ of }) => declaresFairness(of.spec))
     : [];
-  const promised = { ...selected, fairRefinements };
+  const checked = { ...selected, fairRefinements };
   return addIdentityChecks({
     target,
     spec,
@@ -119,12 +60,12 @@ export const buildModel = (
     variables,
     actions,
     initials: listInitialStates(instance, variables),
-    ...promised,
+    ...checked,
     fairness: buildFairness(spec, actions),
     symmetric: selectSymmetricDomains(
       instance,
       symmetry ?? instance.options.symmetry ?? false,
-      promised,
+      checked,
     ),
     ...buildBounds(instance),
     deadlock: shouldCheckDeadlock(instance, properties),
@@ -132,10 +73,84 @@ export const buildModel = (
   });
 };
 
+/** Builds `within` and `allow`. A bound that is a single function is named "within" or "allow". */
+export const buildBounds = ({
+  target,
+  options,
+}: Instance<Untyped>): Pick<Model, "within" | "allow"> => {
+  const bounds = {
+    within: listBoundConditions(target, "within", options.within),
+    allow: listBoundConditions(target, "allow", options.allow),
+  };
+  const duplicate = bounds.within.find(({ name }) =>
+    bounds.allow.some((other) => other.name === name),
+  );
+  if (duplicate)
+    throw new SpecError(
+      `${target}: "${duplicate.name}" is the name of a condition in both within and allow. Results count cut steps by name, so rename one of them.`,
+    );
+  return bounds;
+};
+
+const listBoundConditions = (
+  target: string,
+  kind: string,
+  bound: Untyped,
+): readonly { readonly name: string; readonly holds: Untyped }[] => {
+  if (bound === undefined) return [];
+  if (typeof bound === "function") return [{ name: kind, holds: bound }];
+  return Object.entries<Untyped>(bound).map(([name, holds]) => {
+    if (typeof holds !== "function")
+      throw new SpecError(
+        `${target}: ${kind}.${name}: expected a function that returns true or false.`,
+      );
+    return { name, holds };
+  });
+};
+
+/**
+ * Lists and validates the initial states, in the form of `init`. The instance's `init` overrides
+ * the spec's.
+ */
+export const listInitialStates = (
+  { target, spec, options }: Instance<Untyped>,
+  variables: Variables,
+): readonly Untyped[] => {
+  const init = options.init ?? spec.init;
+  const location = options.init === undefined ? `${spec.name}: init` : `${target}: options.init`;
+  if (typeof init !== "object" || init === null)
+    throw new SpecError(`${location} is missing. Give each variable a value.`);
+  const initials = isInitChoice(init, variables) ? expandInitChoice(location, init) : [init];
+  if (initials.length === 0)
+    throw new SpecError(`${location} has no states: one of its parameters has no values.`);
+  for (const initial of initials) buildState(variables, initial, location);
+  return initials;
+};
+
+/** Whether `init` has the form `{ params, state }`, and these are not just names of variables. */
+const isInitChoice = (init: Untyped, variables: Variables): boolean =>
+  typeof init.state === "function" &&
+  typeof init.params === "object" &&
+  !variables.some(({ name }) => name === "params");
+
+const expandInitChoice = (
+  location: string,
+  choice: { params: Untyped; state: (args: Arguments) => Untyped },
+): Untyped[] => {
+  rejectUnknownMembers(location, choice, ["params", "state"]);
+  return listArgumentChoices(location, choice.params).map((args) =>
+    callSpec(
+      () => location,
+      "function",
+      () => requireSync(choice.state(args), "state"),
+    ),
+  );
+};
+
 const declaresFairness = ({ fairness = {}, fairTogether = [] }: AnySpec): boolean =>
   Object.keys(fairness).length + fairTogether.length > 0;
 
-/** Only a network that loses messages anyway may lose the newest when it is full. */
+/** `whenFull: "loseNewest"` is only sound for a network that can lose messages anyway. */
 const validateLossyNetworks = (
   spec: AnySpec,
   variables: Variables,
@@ -148,7 +163,7 @@ const validateLossyNetworks = (
     if ((schema as NetworkSchema).whenFull !== "loseNewest") continue;
     if (lossy.some(({ upon }: Untyped) => findVariable(variables, upon)?.name === name)) continue;
     throw new SpecError(
-      `${spec.name}.state.${name} loses the newest message when full, yet no action loses its messages. Add loses(${name}) to the actions, or leave whenFull out.`,
+      `${spec.name}.state.${name} has whenFull: "loseNewest", but no action loses its messages. Add loses(${name}) to the actions, or remove whenFull.`,
     );
   }
 };

@@ -1,14 +1,16 @@
+// Separates an instance's own options from those that its `bounds` function computes. This is
+// needed to create the instance again with other constants or in a worker.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 
 type Options = Instance<AnySpec>["options"];
 
-/** The options of an instance without those that `bounds` made of its constants. */
+/** Returns the options of an instance without those that `bounds` computed. */
 export const getDeclaredOptions = ({ options, constants }: Instance<AnySpec>): Options => {
-  const made = options.bounds?.(constants) ?? {};
-  return Object.fromEntries(Object.entries(options).filter(([name]) => !(name in made)));
+  const computed = options.bounds?.(constants) ?? {};
+  return Object.fromEntries(Object.entries(options).filter(([name]) => !(name in computed)));
 };
 
-/** The `bounds` of these instances, if all that have any have the same. */
+/** Returns the `bounds` function of these instances, if all that have one share the same. */
 export const findSharedBounds = (
   instances: readonly Instance<AnySpec>[],
 ): Pick<Options, "bounds"> => {

@@ -100,7 +100,9 @@ const checkAction = (action: ModelAction): ModelAction => {
   };
 };
 
-/** Checks a function without side effects. The extra calls stay out of a violation's explanation. */
+/**
+ * Checks a function without side effects. The extra calls stay out of a violation's explanation.
+ */
 const checkRead = (action: ModelAction, args: Arguments, read: (args: Arguments) => unknown) =>
   checkArgumentIdentity(action, args, (probe) =>
     withQuantifierListener(

@@ -1,3 +1,11 @@
+// The model: a validated spec with its constants and bounds, in the form that the engines search.
+//
+// The folders of model/, lowest first:
+// - schema/ describes the types of variables, and checks, orders and formats their values.
+// - state/ represents a state as frozen JavaScript objects, called a plain state.
+// - definition/ builds a `Model` from an instance, starting in build-model.ts.
+// - semantics/ defines steps and properties on plain states. It is the meaning of a spec.
+// - symmetry/ permutes ids in plain states, and checks that a spec is symmetric.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Obligation } from "../../../specs/language/property.ts";
 import {
@@ -8,15 +16,19 @@ import {
   type Untyped,
 } from "../schema/schema.ts";
 
+/** The arguments of an action, by parameter name. */
 export type Arguments = Readonly<Record<string, unknown>>;
 
-/** Where a parameter's values come from, in the order in which they are tried. */
+/**
+ * Where a parameter's values come from: a fixed domain, the receivable messages of a network
+ * ("drawn"), or a function of the state ("from").
+ */
 export type ParameterSource =
   | {
       readonly kind: "domain";
       readonly domain: Schema;
       readonly values: readonly unknown[];
-      /** The author's array, if the values were listed. */
+      /** The spec's own array, if the values were listed in one. */
       readonly array?: readonly unknown[];
       /** Has an entry for each value in which a listed object was replaced by an equal one. */
       readonly probes?: ReadonlyMap<unknown, IdentityProbe> | undefined;
@@ -25,6 +37,7 @@ export type ParameterSource =
       readonly kind: "drawn";
       readonly variable: string;
       readonly network: NetworkSchema;
+      /** The message type, if the parameter is limited to one. */
       readonly tag: string | undefined;
     }
   | {
@@ -47,27 +60,32 @@ export interface Parameter {
 }
 
 export interface GuardCondition {
-  /** Undefined of a guard that is one function. */
+  /** Undefined if the guard is a single function. */
   readonly name: string | undefined;
-  readonly holds: (seen: Untyped, args: Arguments) => boolean;
+  readonly holds: (state: Untyped, args: Arguments) => boolean;
 }
 
-/** An action of the spec, or a fault. `upon` names the variable that a fault's recipes are given instead of the state. */
+/** An action of the spec, or a fault. */
 export interface ModelAction {
   readonly name: string;
+  /** Position in `Model.actions`. */
   readonly index: number;
+  /** Whether it is a step of the environment. Such steps do not prevent a deadlock. */
   readonly environment: boolean;
+  /** For a fault, the variable that its guard and effect are given instead of the whole state. */
   readonly upon: string | undefined;
   readonly parameters: readonly Parameter[];
+  /** The guard. The action is enabled if all conditions hold. */
   readonly conditions: readonly GuardCondition[];
   readonly effect: (draft: Untyped, args: Arguments) => unknown;
+  /** The process that acts: the name of a parameter, or a function of the arguments. */
   readonly by: string | ((args: Arguments) => unknown) | undefined;
 }
 
 export interface StateProperty {
   readonly name: string;
   readonly holds: (state: Untyped) => boolean;
-  /** Of an invariant made by `implies`. */
+  /** Set for an invariant made by `implies`. */
   readonly premise?: (state: Untyped) => boolean;
 }
 export interface StepProperty {
@@ -77,28 +95,32 @@ export interface StepProperty {
     after: Untyped,
     action: { readonly name: string; readonly args: Arguments },
   ) => boolean;
-  /** Of one that stands for a refinement. */
+  /** Set if this property implements a refinement check, as it does in the compiled engine. */
   readonly refines?: Refinement;
 }
 export interface Refinement {
   readonly name: string;
+  /** The abstract spec. */
   readonly of: Instance<AnySpec>;
-  /** The other spec's state, in the form of its `init`. */
+  /** Returns the abstract spec's state, in the form of its `init`. */
   readonly mapping: (state: Untyped) => Untyped;
 }
 export interface LivenessProperty {
   readonly name: string;
-  /** What a state says of it. */
+  /** Evaluates the property's conditions in one state. */
   readonly of: (state: Untyped) => Obligation;
-  /** Of a property that `forEach` makes several of, all by the same name: for which values this one is. */
+  /** The values that `forEach` chose for this property. All its copies have the same name. */
   readonly choice?: readonly { readonly domain: Schema; readonly value: unknown }[];
 }
-/** Steps that a fair run does not put off: those of some actions together, or, for each choice of `by`, those that share it. */
+/**
+ * A set of steps that a fair run cannot postpone forever. If `by` lists parameters, the constraint
+ * applies separately to each choice of their values.
+ */
 export interface FairnessConstraint {
   readonly kind: "weak" | "strong";
-  /** Each action once, and as many parameters of each. */
+  /** Each action appears once, and all have the same number of `by` parameters. */
   readonly actions: readonly { readonly action: number; readonly by: readonly Parameter[] }[];
-  /** Which of their steps count, if not all. */
+  /** Limits the constraint to some steps of these actions. */
   readonly where?: (action: number, args: Arguments) => boolean;
 }
 export interface WithinBound {
@@ -110,8 +132,9 @@ export interface AllowBound {
   readonly holds: StepProperty["holds"];
 }
 
-/** What both engines explore: an instance with its optional parts settled and its references resolved. */
+/** A validated instance, with disabled parts removed and references resolved. */
 export interface Model {
+  /** The instance's full name, such as `two-phase-commit/3`. */
   readonly target: string;
   readonly spec: AnySpec;
   readonly instance: Instance<AnySpec>;
@@ -128,16 +151,16 @@ export interface Model {
   readonly fairRefinements: readonly Refinement[];
   readonly liveness: readonly LivenessProperty[];
   readonly fairness: readonly FairnessConstraint[];
-  /** States are counted up to exchanging ids of these domains; usually there are none. */
+  /** The id domains used for symmetry reduction. Empty if the reduction is off. */
   readonly symmetric: readonly ScalarSchema[];
   readonly within: readonly WithinBound[];
   readonly allow: readonly AllowBound[];
-  /** Whether a state without a step of the protocol is a mistake. */
+  /** Whether to report a state in which only the environment can act, unless it is terminal. */
   readonly deadlock: boolean;
   readonly terminal: ((state: Untyped) => boolean) | undefined;
 }
 
-/** The schema of what a parameter can be. */
+/** Returns the schema of a parameter's values. */
 export const getParameterSchema = (source: ParameterSource): Schema => {
   switch (source.kind) {
     case "domain":
@@ -149,9 +172,10 @@ export const getParameterSchema = (source: ParameterSource): Schema => {
   }
 };
 
-// What a model asks of its states and of its steps: whoever samples asks all of it.
-
-/** Of states: properties, bounds, and whether they are terminal. */
+/**
+ * Lists every predicate on states: invariants, witnesses, `within` and `terminal`. Checks that
+ * sample states, such as the symmetry check, must cover all of them.
+ */
 export const listStatePredicates = ({
   invariants,
   witnesses,
@@ -164,26 +188,32 @@ export const listStatePredicates = ({
   ...(terminal ? [{ name: "terminal", holds: terminal }] : []),
 ];
 
-/** Of steps: properties and bounds. Of what stands for a refinement its mapping, and the other spec, are to be asked instead. */
+/**
+ * Lists every predicate on steps: step properties and `allow`. Refinements are left out, because
+ * their mapping and abstract spec have to be checked instead.
+ */
 export const listStepPredicates = ({ steps, allow }: Model): Model["allow"] => [
   ...steps.filter(({ refines }) => refines === undefined),
   ...allow,
 ];
 
-/** Refinements, also those that properties of steps stand for. */
+/** Lists all refinements, including those that were converted to step properties. */
 export const listRefinements = ({ refinements, steps }: Model): readonly Refinement[] => [
   ...refinements,
   ...steps.flatMap(({ refines }) => refines ?? []),
 ];
 
-/** The model with its refinements as such, where properties of steps stand for them. */
+/** Returns the model with any refinements that were converted to step properties changed back. */
 export const restoreRefinements = (model: Model): Model => ({
   ...model,
   steps: model.steps.filter(({ refines }) => refines === undefined),
   refinements: listRefinements(model),
 });
 
-/** The properties that are about infinite runs, and so need the whole graph of states: liveness, and fair refinements. */
+/**
+ * Names the properties of infinite runs, which need the whole state graph: liveness properties and
+ * fair refinements.
+ */
 export const listLivenessNames = ({
   liveness,
   fairRefinements,

@@ -1,3 +1,5 @@
+// Lists the values of a parameter that does not depend on the state. Actions, `init` and `forEach`
+// all have such parameters.
 import { listAllValues } from "../../../specs/language/domain.ts";
 import { isInterned } from "../../../specs/language/intern.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -14,7 +16,7 @@ import {
 import { validateSchema } from "../schema/validate-schema.ts";
 import type { Arguments } from "./model.ts";
 
-/** What a parameter ranges over, with its values in the order in which they are tried. */
+/** A parameter's schema, and its values in the order in which they are tried. */
 export interface DomainValues {
   readonly domain: Schema;
   readonly values: readonly unknown[];
@@ -23,34 +25,42 @@ export interface DomainValues {
 const MAX_DOMAIN_SIZE = 100_000;
 const COMPOSITE_KINDS: readonly unknown[] = ["tuple", "list", "record", "variants"];
 
-/** What was given to a parameter as its domain: a domain, a type whose values are enumerated, or an array of values. */
-export const resolveDomain = (place: string, given: Untyped): DomainValues | undefined => {
-  if (typeof given !== "object" || given === null) return undefined;
-  if (Array.isArray(given)) {
-    const domain = createListedDomain(place, given);
+/**
+ * Resolves a domain, a type whose values can be enumerated, or an array. Returns undefined for
+ * anything else.
+ */
+export const resolveDomain = (location: string, declared: Untyped): DomainValues | undefined => {
+  if (typeof declared !== "object" || declared === null) return undefined;
+  if (Array.isArray(declared)) {
+    const domain = createListedDomain(location, declared);
     domain.values.forEach(freezeDeeply);
     return domain;
   }
-  if (isScalar(given))
-    return Array.isArray(given.values) ? { domain: given, values: given.values } : undefined;
-  if (!COMPOSITE_KINDS.includes(given.kind)) return undefined;
-  validateSchema(given, place);
-  const size = countValues(given);
+  if (isScalar(declared))
+    return Array.isArray(declared.values)
+      ? { domain: declared, values: declared.values }
+      : undefined;
+  if (!COMPOSITE_KINDS.includes(declared.kind)) return undefined;
+  validateSchema(declared, location);
+  const size = countValues(declared);
   if (size > MAX_DOMAIN_SIZE)
     throw new SpecError(
-      `${place} has ${size > 1e15 ? "too many" : size.toLocaleString("en")} values to try each, at most ${MAX_DOMAIN_SIZE.toLocaleString("en")} are allowed. Let the state offer them: { of: a domain, from: (s) => ... }.`,
+      `${location} has ${size > 1e15 ? "too many" : size.toLocaleString("en")} values, but at most ${MAX_DOMAIN_SIZE.toLocaleString("en")} can be tried. Compute them from the state instead: { of: a domain, from: (s) => ... }.`,
     );
-  return { domain: given, values: enumerateType(given) };
+  return { domain: declared, values: enumerateType(declared) };
 };
 
-/** The distinct values of an array, not frozen yet. */
-export const createListedDomain = (place: string, given: readonly unknown[]): DomainValues => {
-  const odd = given.findIndex((value) => !isJsonValue(value));
-  if (odd >= 0)
+/** Creates a domain from the distinct values of an array. The caller has to freeze them. */
+export const createListedDomain = (
+  location: string,
+  declared: readonly unknown[],
+): DomainValues => {
+  const invalidIndex = declared.findIndex((value) => !isJsonValue(value));
+  if (invalidIndex >= 0)
     throw new SpecError(
-      `${place}: value ${odd} of the array is ${formatUnknown(given[odd])}. Give strings, numbers, booleans, null, and arrays or objects of these.`,
+      `${location}: value ${invalidIndex} of the array is ${formatUnknown(declared[invalidIndex])}. Give strings, numbers, booleans, null, and arrays or objects of these.`,
     );
-  const values = [...new Map(given.map((value) => [JSON.stringify(value), value])).values()];
+  const values = [...new Map(declared.map((value) => [JSON.stringify(value), value])).values()];
   const domain: ScalarSchema = { kind: "listed", title: `one of ${formatUnknown(values)}`, values };
   return { domain, values };
 };
@@ -67,28 +77,31 @@ const isJsonValue = (value: unknown): boolean => {
   );
 };
 
-/** The author's own objects: a spec may compare them by identity. See listed-arguments.ts for those that are interned. */
+/**
+ * Freezes in place and does not copy, because a spec may compare its objects by identity. For the
+ * parameters of actions, see listed-arguments.ts.
+ */
 const freezeDeeply = (value: unknown): unknown => {
   if (typeof value === "object" && value !== null)
     Object.values(Object.freeze(value)).forEach(freezeDeeply);
   return value;
 };
 
-/** All values of a type, in declared order. */
+/** Lists all values of a type, in declared order. */
 const enumerateType = memoizeByObject((schema: Schema): readonly unknown[] =>
   listAllValues(schema as ValueType<unknown>, MAX_DOMAIN_SIZE),
 );
 
-/** Every choice of parameters that range over domains, in declared order. */
-export const listArgumentChoices = (place: string, params: Untyped): readonly Arguments[] => {
-  let rows: Arguments[] = [{}];
-  for (const [name, given] of Object.entries<Untyped>(params)) {
-    const domain = resolveDomain(`${place}: parameter ${name}`, given);
+/** Lists every combination of the parameters' values, in declared order. */
+export const listArgumentChoices = (location: string, params: Untyped): readonly Arguments[] => {
+  let choices: Arguments[] = [{}];
+  for (const [name, declared] of Object.entries<Untyped>(params)) {
+    const domain = resolveDomain(`${location}: parameter ${name}`, declared);
     if (domain === undefined)
       throw new SpecError(
-        `${place}: parameter ${name} has no domain. Give it one: ids, range, oneOf, boolean, subsets or an array of values.`,
+        `${location}: parameter ${name} has no domain. Give it one: ids, range, oneOf, boolean, subsets or an array of values.`,
       );
-    rows = rows.flatMap((row) => domain.values.map((value) => ({ ...row, [name]: value })));
+    choices = choices.flatMap((args) => domain.values.map((value) => ({ ...args, [name]: value })));
   }
-  return rows.map((row) => Object.freeze(row));
+  return choices.map((args) => Object.freeze(args));
 };

@@ -1,3 +1,4 @@
+// Validates the properties of a spec, and selects those that are to be checked.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import type { Obligation } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
@@ -8,52 +9,18 @@ import type { Untyped } from "../schema/schema.ts";
 import type { LivenessProperty, Model } from "./model.ts";
 import { resolveDomain } from "./parameter-domains.ts";
 
-type ForEachChoice = NonNullable<LivenessProperty["choice"]>;
-
-/** A liveness property, once for each value that `forEach` gives it. */
-export const buildLiveness = (
-  place: string,
-  name: string,
-  property: Untyped,
-  toModelValue: (value: unknown) => unknown,
-  choice: ForEachChoice = [],
-): readonly LivenessProperty[] => {
-  const {
-    domain,
-    promised,
-  }: { domain?: Untyped; promised?: (value: unknown) => (state: Untyped) => Obligation } = property;
-  if (promised === undefined)
-    return [{ name, of: property, ...(choice.length === 0 ? {} : { choice }) }];
-  const over = resolveDomain(place, domain);
-  if (over === undefined || typeof promised !== "function")
-    throw new SpecError(
-      `${place}: expected forEach(a domain, (value) => leadsTo(...)), for example forEach(Node, (n) => ...).`,
-    );
-  return over.values.map(toModelValue).flatMap((value) => {
-    const one = callSpec(
-      () => place,
-      "function",
-      () => requireSync(promised(value), "the function given to forEach"),
-    );
-    if (typeof one !== "function")
-      throw new SpecError(
-        `${place}: the function given to forEach returned no property. Return leadsTo(...), eventually(...) or the like.`,
-      );
-    return buildLiveness(place, name, one, toModelValue, [
-      ...choice,
-      { domain: over.domain, value },
-    ]);
-  });
-};
-
-/** The name by which a search that looks for deadlocks alone is asked for. */
+/** The reserved property name that selects the deadlock check. */
 export const DEADLOCK = "deadlock";
 
 type Properties = Pick<Model, "invariants" | "steps" | "witnesses" | "refinements" | "liveness">;
+
 const PROPERTY_SECTIONS = ["invariants", "steps", "witnesses", "refines", "liveness"] as const;
+
 type PropertyEntries = readonly (readonly [name: string, property: Untyped])[];
 
-/** The spec's properties of each kind, without the optional ones that these constants leave out; of those, the selected. */
+/**
+ * Builds the selected properties, or all of them, by kind. Those disabled by `when` are left out.
+ */
 export const buildProperties = (
   spec: AnySpec,
   selected: readonly string[] | undefined,
@@ -71,43 +38,84 @@ export const buildProperties = (
         `${spec.name}: unknown property "${name}"; ${suggestion(name, known, "properties")}`,
       );
   }
-  const chosen = (kind: (typeof PROPERTY_SECTIONS)[number]) =>
+  const select = (kind: (typeof PROPERTY_SECTIONS)[number]) =>
     held[kind].filter(([name]) => selected === undefined || selected.includes(name));
   return {
-    invariants: chosen("invariants").map(([name, holds]) => ({
+    invariants: select("invariants").map(([name, holds]) => ({
       name,
       holds,
       ...(holds.premise ? { premise: holds.premise } : {}),
     })),
-    steps: chosen("steps").map(([name, holds]) => ({ name, holds })),
-    witnesses: chosen("witnesses").map(([name, holds]) => ({ name, holds })),
-    refinements: chosen("refines").map(([name, mapping]) => buildRefinement(spec, name, mapping)),
-    liveness: chosen("liveness").flatMap(([name, property]) =>
+    steps: select("steps").map(([name, holds]) => ({ name, holds })),
+    witnesses: select("witnesses").map(([name, holds]) => ({ name, holds })),
+    refinements: select("refines").map(([name, mapping]) => buildRefinement(spec, name, mapping)),
+    liveness: select("liveness").flatMap(([name, property]) =>
       buildLiveness(`${spec.name}.liveness.${name}`, name, property, toModelValue),
     ),
   };
 };
 
+type ForEachChoice = NonNullable<LivenessProperty["choice"]>;
+
+/**
+ * Builds a liveness property. `forEach`, which may be nested, expands to one property per value.
+ */
+export const buildLiveness = (
+  location: string,
+  name: string,
+  property: Untyped,
+  toModelValue: (value: unknown) => unknown,
+  choice: ForEachChoice = [],
+): readonly LivenessProperty[] => {
+  const {
+    domain,
+    promised,
+  }: { domain?: Untyped; promised?: (value: unknown) => (state: Untyped) => Obligation } = property;
+  if (promised === undefined)
+    return [{ name, of: property, ...(choice.length === 0 ? {} : { choice }) }];
+  const resolved = resolveDomain(location, domain);
+  if (resolved === undefined || typeof promised !== "function")
+    throw new SpecError(
+      `${location}: expected forEach(a domain, (value) => leadsTo(...)), for example forEach(Node, (n) => ...).`,
+    );
+  return resolved.values.map(toModelValue).flatMap((value) => {
+    const instantiated = callSpec(
+      () => location,
+      "function",
+      () => requireSync(promised(value), "the function given to forEach"),
+    );
+    if (typeof instantiated !== "function")
+      throw new SpecError(
+        `${location}: the function given to forEach did not return a property. Return a liveness property, such as leadsTo(...) or eventually(...).`,
+      );
+    return buildLiveness(location, name, instantiated, toModelValue, [
+      ...choice,
+      { domain: resolved.domain, value },
+    ]);
+  });
+};
+
+/** Collects the properties of all sections, and checks that their names are unique. */
 const collectDeclaredProperties = (spec: AnySpec) => {
   const held = { invariants: [], steps: [], witnesses: [], refines: [], liveness: [] } as Record<
     (typeof PROPERTY_SECTIONS)[number],
     PropertyEntries
   >;
   const leftOut: string[] = [];
-  const seen = new Map<string, string>([[DEADLOCK, "by the checker"]]);
+  const usedBy = new Map<string, string>([[DEADLOCK, "by the checker"]]);
   for (const kind of PROPERTY_SECTIONS) {
-    const named = Object.entries<Untyped>(spec[kind] ?? {});
-    for (const [name, property] of named) {
-      const place = `${spec.name}.${kind}.${name}`;
+    const entries = Object.entries<Untyped>(spec[kind] ?? {});
+    for (const [name, property] of entries) {
+      const location = `${spec.name}.${kind}.${name}`;
       if (typeof property !== "function")
-        throw new SpecError(`${place}: expected a function that returns true or false.`);
-      const other = seen.get(name);
+        throw new SpecError(`${location}: expected a function that returns true or false.`);
+      const other = usedBy.get(name);
       if (other)
-        throw new SpecError(`${place}: the name is already used ${other}. Choose another one.`);
-      seen.set(name, `by ${kind}.${name}`);
+        throw new SpecError(`${location}: the name is already used ${other}. Choose another one.`);
+      usedBy.set(name, `by ${kind}.${name}`);
       if (property.when === false) leftOut.push(name);
     }
-    held[kind] = named.filter(([, property]) => property.when !== false);
+    held[kind] = entries.filter(([, property]) => property.when !== false);
   }
   return { held, leftOut };
 };
@@ -119,7 +127,7 @@ const buildRefinement = (
 ): Properties["refinements"][number] => {
   if (property.of?.kind !== "instance" || typeof property.mapping !== "function") {
     throw new SpecError(
-      `${spec.name}.refines.${name} is no refinement. Write refinement(an instance, a mapping of the state).`,
+      `${spec.name}.refines.${name} is not a refinement. Write refinement(instance, (s) => abstractState).`,
     );
   }
   return { name, of: property.of, mapping: property.mapping };

@@ -1,3 +1,5 @@
+// Checks the shape of a spec and its instance at run time. Specs are often run without a type
+// check, and a misspelled or mistyped member would otherwise be ignored silently.
 import type { Expectation, Instance, InstanceOptions } from "../../../specs/language/instance.ts";
 import type { Action, AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -5,18 +7,18 @@ import { listMembers, rejectUnknownMembers } from "../../../specs/language/unkno
 import { formatUnknown } from "../schema/format.ts";
 import type { Untyped } from "../schema/schema.ts";
 
-/** What may stand under a name, and the words in which it is asked for. */
+/** A test for a member's value, and the text that describes it in an error. */
 interface MemberType {
-  readonly accepts: (given: Untyped) => boolean;
+  readonly accepts: (value: Untyped) => boolean;
   readonly expected: string;
   readonly hint?: string;
 }
 
-const isGroup = (given: Untyped): boolean =>
-  typeof given === "object" && given !== null && !Array.isArray(given);
-const isFunction = (given: Untyped): boolean => typeof given === "function";
-const isText = (given: Untyped): boolean =>
-  typeof given === "string" && /^[^\n]*\S[^\n]*$/.test(given);
+const isRecord = (value: Untyped): boolean =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+const isFunction = (value: Untyped): boolean => typeof value === "function";
+const isText = (value: Untyped): boolean =>
+  typeof value === "string" && /^[^\n]*\S[^\n]*$/.test(value);
 const VERDICTS: readonly unknown[] = [
   "verified",
   "violated",
@@ -26,60 +28,64 @@ const VERDICTS: readonly unknown[] = [
   "error",
 ];
 
-const group: MemberType = {
-  accepts: isGroup,
-  expected: "an object with a name for each: { name: ... }",
+const namedParts: MemberType = {
+  accepts: isRecord,
+  expected: "an object with named entries: { name: ... }",
 };
-const bound: MemberType = {
-  accepts: (given) => isFunction(given) || isGroup(given),
-  expected: "a function, or an object with several",
+const functionOrNamedParts: MemberType = {
+  accepts: (value) => isFunction(value) || isRecord(value),
+  expected: "a function, or an object of named functions",
 };
 const predicate: MemberType = { accepts: isFunction, expected: "a function of the state" };
 const flag: MemberType = {
-  accepts: (given) => given === true || given === false,
+  accepts: (value) => value === true || value === false,
   expected: "true or false",
   hint: " For an optional constant write: constants.lossy ?? false.",
 };
 const text: MemberType = { accepts: isText, expected: "text on one line" };
 const list: MemberType = { accepts: Array.isArray, expected: "a list: [...]" };
 const count: MemberType = {
-  accepts: (given) => Number.isInteger(given) && given >= 0,
+  accepts: (value) => Number.isInteger(value) && value >= 0,
   expected: "a whole number",
 };
 const verdict: MemberType = {
-  accepts: (given) => VERDICTS.includes(given),
+  accepts: (value) => VERDICTS.includes(value),
   expected: `one of ${VERDICTS.join(", ")}`,
 };
 
 type MemberTypes = Readonly<Record<string, MemberType>>;
 
-const REQUIRED_SPEC_TYPES: MemberTypes = { name: text, state: group, actions: group };
+const REQUIRED_SPEC_TYPES: MemberTypes = { name: text, state: namedParts, actions: namedParts };
 const SPEC_TYPES: MemberTypes = {
-  invariants: group,
-  steps: group,
-  witnesses: group,
-  refines: group,
-  liveness: group,
-  fairness: group,
+  invariants: namedParts,
+  steps: namedParts,
+  witnesses: namedParts,
+  refines: namedParts,
+  liveness: namedParts,
+  fairness: namedParts,
   fairTogether: list,
   symmetric: list,
   terminal: predicate,
 };
-const ACTION_TYPES: MemberTypes = { environment: flag, params: group, guard: bound };
+const ACTION_TYPES: MemberTypes = {
+  environment: flag,
+  params: namedParts,
+  guard: functionOrNamedParts,
+};
 const OPTION_TYPES: MemberTypes = {
   name: text,
   default: flag,
-  within: bound,
-  allow: bound,
+  within: functionOrNamedParts,
+  allow: functionOrNamedParts,
   deadlockAllowed: { accepts: isText, expected: "the reason as text on one line" },
   bounds: {
-    accepts: (given) => typeof given === "function",
+    accepts: (value) => typeof value === "function",
     expected: "a function: (constants) => ({ within: ... })",
   },
   outOfReach: list,
   symmetry: flag,
   fairRefinement: flag,
-  expect: group,
+  expect: namedParts,
 };
 const EXPECTATION_TYPES: MemberTypes = {
   verdict,
@@ -89,56 +95,67 @@ const EXPECTATION_TYPES: MemberTypes = {
   depth: count,
 };
 
-/** Refuses what is not of the kind that its name asks for: a function in place of several by name would never be asked. */
+/**
+ * Rejects members of the wrong type. For example, `invariants: (s) => ...` would never be
+ * evaluated.
+ */
 export const validateMemberTypes = ({ spec, target, options }: Instance<AnySpec>): void => {
   validateTypes(isText(spec.name) ? spec.name : "the spec", spec, REQUIRED_SPEC_TYPES, true);
   validateTypes(spec.name, spec, SPEC_TYPES);
   for (const [name, action] of Object.entries<Untyped>(spec.actions)) {
-    const place = `${spec.name}.${name}`;
-    if (!isGroup(action))
+    const location = `${spec.name}.${name}`;
+    if (!isRecord(action))
       throw createTypeError(
-        place,
+        location,
         action,
         "an object with its effect: { effect: (s, args) => { ... } }",
       );
-    validateTypes(place, action, ACTION_TYPES);
-    validateWhen(place, action);
+    validateTypes(location, action, ACTION_TYPES);
+    validateWhen(location, action);
   }
   for (const kind of ["invariants", "steps", "witnesses", "refines", "liveness"] as const)
     for (const [name, property] of Object.entries<Untyped>(spec[kind] ?? {}))
       validateWhen(`${spec.name}.${kind}.${name}`, property);
-  if (!isGroup(options))
+  if (!isRecord(options))
     throw createTypeError(`${target}: options`, options, "an object: { name, within, ... }");
   validateTypes(`${target}: options`, options, OPTION_TYPES);
   validateTypes(`${target}: options.expect`, options.expect ?? {}, EXPECTATION_TYPES);
 };
 
-const createTypeError = (place: string, given: unknown, asks: string, hint = ""): SpecError =>
-  new SpecError(`${place}: expected ${asks}, got ${describeValue(given)}.${hint}`);
+const createTypeError = (
+  location: string,
+  value: unknown,
+  expected: string,
+  hint = "",
+): SpecError =>
+  new SpecError(`${location}: expected ${expected}, got ${describeValue(value)}.${hint}`);
 
-const describeValue = (given: unknown): string => {
-  if (typeof given === "function") return "a function";
-  return Array.isArray(given) ? "a list" : formatUnknown(given);
+const describeValue = (value: unknown): string => {
+  if (typeof value === "function") return "a function";
+  return Array.isArray(value) ? "a list" : formatUnknown(value);
 };
 
 const validateTypes = (
-  place: string,
+  location: string,
   holder: Untyped,
-  kinds: MemberTypes,
-  areNeeded = false,
+  types: MemberTypes,
+  areRequired = false,
 ): void => {
-  for (const [name, { accepts: is, expected: asks, hint }] of Object.entries(kinds)) {
-    const given = holder[name];
-    if ((areNeeded || given !== undefined) && !is(given))
-      throw createTypeError(`${place}.${name}`, given, asks, hint);
+  for (const [name, { accepts, expected, hint }] of Object.entries(types)) {
+    const value = holder[name];
+    if ((areRequired || value !== undefined) && !accepts(value))
+      throw createTypeError(`${location}.${name}`, value, expected, hint);
   }
 };
 
-/** A condition that is undefined is a constant that was not given, and says nothing about what is to be left out. */
-const validateWhen = (place: string, part: Untyped): void => {
-  const isPart = typeof part === "function" || isGroup(part);
+/**
+ * Rejects `when: undefined`. It comes from a missing constant, so it is unclear whether the part
+ * should be left out.
+ */
+const validateWhen = (location: string, part: Untyped): void => {
+  const isPart = typeof part === "function" || isRecord(part);
   if (isPart && Object.hasOwn(part, "when") && !flag.accepts(part.when))
-    throw createTypeError(`${place}: when`, part.when, flag.expected, flag.hint);
+    throw createTypeError(`${location}: when`, part.when, flag.expected, flag.hint);
 };
 
 const SPEC_MEMBERS = listMembers<Omit<AnySpec, "properties">>({
@@ -188,7 +205,9 @@ const EXPECTATION_MEMBERS = listMembers<Expectation>({
   depth: true,
 });
 
-/** Refuses whatever stands under a misspelt name in an instance or its spec, also in actions that these constants leave out. */
+/**
+ * Rejects misspelled member names in an instance and its spec, even in actions with `when: false`.
+ */
 export const validateMemberNames = ({ spec, target, options }: Instance<AnySpec>): void => {
   rejectUnknownMembers(spec.name, spec, SPEC_MEMBERS, ["properties"]);
   for (const [name, action] of Object.entries(spec.actions ?? {})) {

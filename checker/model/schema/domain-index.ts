@@ -1,8 +1,8 @@
+// Finds the index of a value in its domain. The index defines the order of values and their keys.
 import { memoizeByObject } from "./memoize.ts";
-import type { Untyped } from "./schema.ts";
-import { isScalar, type ScalarSchema, type Schema } from "./schema.ts";
+import { isScalar, type ScalarSchema, type Schema, type Untyped } from "./schema.ts";
 
-/** Subsets, and what an optional holds, are equal by their parts. */
+/** Returns a key under which equal objects, such as subsets and optional records, are the same. */
 const toContentKey = (schema: ScalarSchema, value: unknown): unknown => {
   if (typeof value !== "object" || value === null) return value;
   return schema.kind === "optional" && schema.of !== undefined
@@ -10,11 +10,14 @@ const toContentKey = (schema: ScalarSchema, value: unknown): unknown => {
     : JSON.stringify(value);
 };
 
-/** The positions of all scalars in the value: the same for equal values, in whichever order their fields were written. */
+/**
+ * Encodes the indices of all scalars in a value. The order in which fields were written does not
+ * matter.
+ */
 const encodeContent = (schema: Schema, value: Untyped): string => {
   if (isScalar(schema)) return String(indexInDomain(schema, value));
   if (typeof value !== "object" || value === null) return "none";
-  const fieldsOf = (fields: Readonly<Record<string, Schema>>) =>
+  const encodeFields = (fields: Readonly<Record<string, Schema>>) =>
     Object.keys(fields).map((name) => encodeContent(fields[name], value[name]));
   switch (schema.kind) {
     case "tuple":
@@ -22,10 +25,10 @@ const encodeContent = (schema: Schema, value: Untyped): string => {
     case "list":
       return `[${Array.from(value, (item) => encodeContent(schema.of, item)).join()}]`;
     case "record":
-      return `{${fieldsOf(schema.fields).join()}}`;
+      return `{${encodeFields(schema.fields).join()}}`;
     case "variants":
       return Object.hasOwn(schema.shapes, value.type)
-        ? `${value.type}{${fieldsOf(schema.shapes[value.type]).join()}}`
+        ? `${value.type}{${encodeFields(schema.shapes[value.type]).join()}}`
         : "none";
     default:
       return "none";
@@ -34,17 +37,19 @@ const encodeContent = (schema: Schema, value: Untyped): string => {
 
 const getIndexByContent = memoizeByObject(
   (schema: ScalarSchema): ReadonlyMap<unknown, number> =>
-    new Map(schema.values.map((value, position) => [toContentKey(schema, value), position])),
+    new Map(schema.values.map((value, index) => [toContentKey(schema, value), index])),
 );
 
 const getIndexByIdentity = memoizeByObject(
   (schema: ScalarSchema): ReadonlyMap<unknown, number> =>
-    new Map(schema.values.map((value, position) => [value, position])),
+    new Map(schema.values.map((value, index) => [value, index])),
 );
 
-/** Where the value stands in its domain's declared order; -1 of a value outside it. */
+/**
+ * Returns the index of a value in the domain's declared order, or -1 if it is not in the domain.
+ */
 export const indexInDomain = (schema: ScalarSchema, value: unknown): number => {
-  const position = getIndexByIdentity(schema).get(value);
-  if (position !== undefined || typeof value !== "object" || value === null) return position ?? -1;
+  const index = getIndexByIdentity(schema).get(value);
+  if (index !== undefined || typeof value !== "object" || value === null) return index ?? -1;
   return getIndexByContent(schema).get(toContentKey(schema, value)) ?? -1;
 };

@@ -1,10 +1,12 @@
-// Values and domains as messages show them.
+// Formats values and types for error messages and reports.
 import { ignorePromise } from "../../../specs/language/synchronous.ts";
 import { indexInDomain } from "./domain-index.ts";
-import type { Untyped } from "./schema.ts";
-import { isScalar, type ScalarSchema, type Schema } from "./schema.ts";
+import { isScalar, type ScalarSchema, type Schema, type Untyped } from "./schema.ts";
 
-/** A value of the schema in one line: ids by name, records as `{ term: 1 }`, messages as `Vote(to=server1)`. */
+/**
+ * Formats a value on one line: ids by name, records as `{ term: 1 }`, messages as
+ * `Vote(to=server1)`.
+ */
 export const formatValue = (schema: Schema, value: Untyped): string => {
   if (isScalar(schema))
     return indexInDomain(schema, value) < 0 ? formatUnknown(value) : formatScalar(schema, value);
@@ -38,13 +40,15 @@ const isObject = (value: unknown): boolean => typeof value === "object" && value
 const formatFields = (
   fields: Readonly<Record<string, Schema>>,
   value: Untyped,
-  sign: string,
+  separator: string,
 ): string =>
   Object.entries(fields)
-    .map(([name, schema]) => `${name}${sign}${formatValue(schema, value[name])}`)
+    .map(([name, schema]) => `${name}${separator}${formatValue(schema, value[name])}`)
     .join(", ");
 
-/** The name of a scalar: `rm1` of an id, `[rm1, rm2]` of a subset. Two values of a domain never share one. */
+/**
+ * Formats a scalar: an id as `rm1`, a subset as `[rm1, rm2]`. The text is unique within the domain.
+ */
 export const formatScalar = (schema: ScalarSchema, value: Untyped): string => {
   if (schema.kind === "ids") return `${schema.title}${indexInDomain(schema, value) + 1}`;
   if (schema.kind === "optional")
@@ -54,7 +58,7 @@ export const formatScalar = (schema: ScalarSchema, value: Untyped): string => {
   return typeof value === "object" ? JSON.stringify(value) : String(value);
 };
 
-/** A value of no known type; long ones are cut off. */
+/** Formats a value whose type is not known. Long texts are truncated. */
 export const formatUnknown = (value: unknown): string => {
   if (typeof value === "function") return "a function";
   if (ignorePromise(value)) return "a promise";
@@ -72,7 +76,7 @@ const tryStringify = (value: unknown): string => {
   }
 };
 
-/** What a domain is called where a value is refused: `oneOf(a, b)`, `rm (rm1 to rm3)`. */
+/** Describes a type in an error message: `oneOf(a, b)`, `rm (rm1 to rm3)`. */
 export const formatSchema = (schema: Schema): string => {
   if (isScalar(schema)) return formatScalarSchema(schema);
   switch (schema.kind) {
@@ -87,7 +91,7 @@ export const formatSchema = (schema: Schema): string => {
       return `a record of ${Object.keys(schema.fields).join(", ")}`;
     case "variants":
     case "network":
-      return `those of type ${Object.keys(schema.shapes).join(", ")}`;
+      return `the types ${Object.keys(schema.shapes).join(", ")}`;
     case "map":
       return `a map from ${formatSchema(schema.keys)}`;
   }
@@ -97,9 +101,7 @@ const formatScalarSchema = (schema: ScalarSchema): string => {
   if (schema.kind === "optional") return `optional ${formatSchema(schema.of as Schema)}`;
   if (schema.kind !== "ids") return schema.title;
   const { title, values } = schema;
-  return values.length === 0
-    ? `${title} (none)`
-    : values.length === 1
-      ? `${title} (${title}1)`
-      : `${title} (${title}1 to ${title}${values.length})`;
+  if (values.length === 0) return `${title} (none)`;
+  if (values.length === 1) return `${title} (${title}1)`;
+  return `${title} (${title}1 to ${title}${values.length})`;
 };

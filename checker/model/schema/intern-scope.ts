@@ -13,7 +13,9 @@ export interface InternScope {
   readonly intern: (value: unknown) => unknown;
 }
 
-/** Variants and networks are looked up by their `shapes`, which a network shares with its messages. */
+/**
+ * Variants and networks are looked up by their `shapes`, which a network shares with its messages.
+ */
 type ScopeKey = Schema | VariantsSchema["shapes"];
 
 const scopes = new WeakMap<ScopeKey, InternScope>();

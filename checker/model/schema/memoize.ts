@@ -1,11 +1,11 @@
-/** Remembers what follows from an object alone, as long as the object is there. */
-export const memoizeByObject = <K extends object, T>(make: (of: K) => T): ((of: K) => T) => {
-  const known = new WeakMap<K, T>();
-  return (of) => {
-    const found = known.get(of);
-    if (found !== undefined) return found;
-    const made = make(of);
-    known.set(of, made);
-    return made;
+/** Memoizes a function of one object. A result is kept for as long as its object is alive. */
+export const memoizeByObject = <K extends object, T>(compute: (key: K) => T): ((key: K) => T) => {
+  const cache = new WeakMap<K, T>();
+  return (key) => {
+    const cached = cache.get(key);
+    if (cached !== undefined) return cached;
+    const result = compute(key);
+    cache.set(key, result);
+    return result;
   };
 };

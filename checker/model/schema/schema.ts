@@ -1,16 +1,25 @@
+// Schemas: the types of a spec's variables, as the checker sees them at run time.
+//
+// They are the objects that `range`, `record`, `setOf` and the like return. The language gives
+// those precise TypeScript types for the spec's author; here they are a plain tagged union.
+//
+// The other files of this folder work by recursion over a schema. validate-schema.ts and
+// variables.ts check the schemas themselves. type-check.ts checks values, values.ts orders and
+// interns them (with domain-index.ts and intern-scope.ts), and format.ts prints them.
 import type { AnyType } from "../../../specs/language/type.ts";
 import { memoizeByObject } from "./memoize.ts";
 
-// The types of the language as the checker walks them: loose inside, since the exact faces are the author's.
-
 type Named<T> = Readonly<Record<string, T>>;
 
-/** Scalars and other values that are enumerated: `values` stand in the declared order. */
+/**
+ * A type whose values are all listed in `values`, in declared order. A value may be an object, such
+ * as a subset.
+ */
 export interface ScalarSchema {
   readonly kind: "ids" | "oneOf" | "range" | "boolean" | "optional" | "subsets" | "listed";
   readonly title: string;
   readonly values: readonly unknown[];
-  /** Of an optional: what it holds. Of subsets: the domain beneath. */
+  /** For `optional`, the type of the value. For `subsets`, the domain of the members. */
   readonly of?: Schema;
 }
 export interface TupleSchema {
@@ -45,10 +54,10 @@ export interface NetworkSchema {
   readonly kind: "network";
   readonly title: string;
   readonly discipline: "sent" | "unordered" | "ordered";
-  /** Fields by message type, `from` and `to` first where the network carries envelopes. */
+  /** The fields of each message type. If messages have `from` and `to`, these come first. */
   readonly shapes: Named<Named<Schema>>;
   readonly between?: ScalarSchema;
-  /** Undefined of sent messages that are kept as a bit each. */
+  /** Undefined for a `sentMessages` network that is stored as one bit per possible message. */
   readonly atMost?: number;
   readonly whenFull?: "error" | "loseNewest";
 }
@@ -62,24 +71,24 @@ export type Schema =
   | MapSchema
   | NetworkSchema;
 
-/** The one cast: every type that the language makes has its schema's members. */
+/** Views a type of the language as a schema. Every such type has the members of its schema. */
 export const asSchema = (type: AnyType): Schema => type as unknown as Schema;
 
 export const isScalar = (schema: Schema): schema is ScalarSchema =>
   "values" in schema && schema.kind !== "map";
 
-/** Whether maps over these keys are arrays: the keys are 0, 1, 2, ... */
+/** Whether the keys are 0, 1, 2 and so on. A map with such keys is stored as an array. */
 export const isDense = (keys: ScalarSchema): boolean => keys.values.every((key, i) => key === i);
 
 // biome-ignore lint/suspicious/noExplicitAny: states and arguments are typed where specs are written.
 export type Untyped = any;
 
-/** The schema of the messages that a network carries. */
+/** Returns the schema of the messages that a network carries. */
 export const getMessageSchema = memoizeByObject(
   ({ shapes }: NetworkSchema): VariantsSchema => ({ kind: "variants", shapes }),
 );
 
-/** The types that this one is made of. */
+/** Lists the types that this type is directly built from. */
 export const listChildSchemas = (schema: Schema): readonly Schema[] => {
   if (isScalar(schema)) return schema.of === undefined ? [] : [schema.of];
   switch (schema.kind) {
@@ -104,22 +113,22 @@ export const listChildSchemas = (schema: Schema): readonly Schema[] => {
 
 const usesDomainCache = new WeakMap<ScalarSchema, WeakMap<Schema, boolean>>();
 
-/** Whether what is of this type can hold values of the domain, be led to by them, or hold what is made of them. */
+/** Whether the domain occurs anywhere in the schema, as a value or as the keys of a map. */
 export const usesDomain = (schema: Schema, domain: ScalarSchema): boolean => {
   if (!usesDomainCache.has(domain)) usesDomainCache.set(domain, new WeakMap());
-  const ofDomain = usesDomainCache.get(domain)!;
-  const answer =
-    ofDomain.get(schema) ??
-    (schema === domain || listChildSchemas(schema).some((part) => usesDomain(part, domain)));
-  ofDomain.set(schema, answer);
-  return answer;
+  const cache = usesDomainCache.get(domain)!;
+  const result =
+    cache.get(schema) ??
+    (schema === domain || listChildSchemas(schema).some((child) => usesDomain(child, domain)));
+  cache.set(schema, result);
+  return result;
 };
 
 const countCombinations = (schemas: readonly Schema[]): number =>
   schemas.reduce((size, schema) => size * countValues(schema), 1);
 const sum = (sizes: readonly number[]): number => sizes.reduce((total, size) => total + size, 0);
 
-/** How many values a schema has, as far as a number can tell. */
+/** Counts the values of a schema. Very large counts are approximate or infinite. */
 export const countValues = (schema: Schema): number => {
   if (isScalar(schema)) return schema.values.length;
   switch (schema.kind) {

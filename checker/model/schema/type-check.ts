@@ -1,9 +1,10 @@
+// Checks whether a value belongs to a schema, and explains where it does not.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { indexInDomain } from "./domain-index.ts";
 import { formatSchema, formatUnknown } from "./format.ts";
 import { isScalar, type NetworkSchema, type Schema, type Untyped } from "./schema.ts";
 
-/** Whether the value is one of the schema's. Fields beyond the declared ones do not matter. */
+/** Whether the value belongs to the schema. Extra fields are ignored. */
 export const matchesSchema = (schema: Schema, value: Untyped): boolean => {
   if (isScalar(schema)) return indexInDomain(schema, value) >= 0;
   switch (schema.kind) {
@@ -30,7 +31,7 @@ export const matchesSchema = (schema: Schema, value: Untyped): boolean => {
   }
 };
 
-/** Holes are no values, so that every index is looked at. */
+/** Uses an index loop, because `every` would skip the holes of a sparse array. */
 const allMatch = (schema: Schema, values: readonly unknown[]): boolean => {
   for (let i = 0; i < values.length; i++) if (!matchesSchema(schema, values[i])) return false;
   return true;
@@ -42,36 +43,38 @@ const fieldsMatch = (fields: Readonly<Record<string, Schema>>, value: Untyped): 
   return true;
 };
 
-/** Where inside a value it leaves its schema, what stands there, and what may. */
+/** The part of a value that does not belong to its schema. */
 export interface TypeMismatch {
-  /** Behind the value's own name: `.term`, `[2].term`, or nothing. */
+  /** The path within the value: `.term`, `[2].term`, or empty for the value itself. */
   readonly path: string;
+  /** The offending part, formatted. */
   readonly found: string;
+  /** The type that was expected there, formatted. */
   readonly allowed: string;
   readonly schema: Schema;
-  /** What no bound would mend. */
+  /** Set if the value is malformed and not just out of range, so that no bound would help. */
   readonly problem?: string;
 }
 
-/** The first place at which the value is not one of the schema's, or undefined. */
+/** Returns the first mismatch, or undefined if the value belongs to the schema. */
 export const findTypeMismatch = (schema: Schema, value: unknown): TypeMismatch | undefined =>
   matchesSchema(schema, value) ? undefined : locateMismatch(schema, value, "");
 
 const locateMismatch = (schema: Schema, value: Untyped, path: string): TypeMismatch | undefined => {
-  const here = (found = formatUnknown(value)): TypeMismatch => ({
+  const createMismatch = (found = formatUnknown(value)): TypeMismatch => ({
     path,
     found,
     allowed: formatSchema(schema),
     schema,
   });
-  if (isScalar(schema)) return indexInDomain(schema, value) < 0 ? here() : undefined;
+  if (isScalar(schema)) return indexInDomain(schema, value) < 0 ? createMismatch() : undefined;
   switch (schema.kind) {
     case "tuple":
-      if (!Array.isArray(value) || value.length !== schema.items.length) return here();
+      if (!Array.isArray(value) || value.length !== schema.items.length) return createMismatch();
       return findFirst(schema.items, (item, i) => locateMismatch(item, value[i], `${path}[${i}]`));
     case "list":
-      if (!Array.isArray(value)) return here();
-      if (value.length > schema.atMost) return here(`a list of ${value.length}`);
+      if (!Array.isArray(value)) return createMismatch();
+      if (value.length > schema.atMost) return createMismatch(`a list of ${value.length}`);
       return findFirst(Array.from(value), (item, i) =>
         locateMismatch(schema.of, item, `${path}[${i}]`),
       );
@@ -79,17 +82,17 @@ const locateMismatch = (schema: Schema, value: Untyped, path: string): TypeMisma
     case "ghost":
       return typeof value === "object" && value !== null
         ? locateInFields(schema.fields, value, path)
-        : here();
+        : createMismatch();
     case "variants":
-      if (typeof value !== "object" || value === null) return here();
+      if (typeof value !== "object" || value === null) return createMismatch();
       if (!Object.hasOwn(schema.shapes, value.type)) {
         const names = Object.keys(schema.shapes);
-        const wrong = `there is no such type; ${suggestion(String(value.type), names, "types")}`;
-        return { ...here(`of type ${formatUnknown(value.type)}`), problem: wrong };
+        const problem = `there is no such type; ${suggestion(String(value.type), names, "types")}`;
+        return { ...createMismatch(`of type ${formatUnknown(value.type)}`), problem };
       }
       return locateInFields(schema.shapes[value.type], value, path || value.type);
     default:
-      return here(`a ${schema.kind}, which changes in place`);
+      return createMismatch(`a ${schema.kind}, which changes in place`);
   }
 };
 
@@ -110,16 +113,19 @@ const locateInFields = (
 
 const findFirst = <T>(
   items: readonly T[],
-  misfitOf: (item: T, i: number) => TypeMismatch | undefined,
+  findMismatch: (item: T, i: number) => TypeMismatch | undefined,
 ): TypeMismatch | undefined => {
   for (let i = 0; i < items.length; i++) {
-    const found = misfitOf(items[i], i);
+    const found = findMismatch(items[i], i);
     if (found) return found;
   }
   return undefined;
 };
 
-/** The first field of a query that no message of its type has; `type` when there is no such type. */
+/**
+ * Returns the first field of a `where` query that its message type lacks, or "type" if that type is
+ * unknown.
+ */
 export const findUnknownField = (
   shapes: NetworkSchema["shapes"],
   query: Untyped,
@@ -131,7 +137,10 @@ export const findUnknownField = (
   return undefined;
 };
 
-/** What keeps a value from being a message: its `type`, or the first field that it lacks. Whether the fields fit is another matter. */
+/**
+ * Returns the first field that a message lacks, or "type" if its type is unknown. The values of the
+ * fields are not checked.
+ */
 export const findMissingField = (
   shapes: NetworkSchema["shapes"],
   value: unknown,

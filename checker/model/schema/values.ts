@@ -1,4 +1,5 @@
-// Values by their structure alone. The compiled engine numbers its values; nothing here does, so that each checks the other.
+// Orders and interns immutable values. It works on their structure, whereas the compiled engine
+// works on their numbers, so each implementation is a check on the other.
 import {
   createRecordInterner,
   createVariantInterner,
@@ -8,19 +9,22 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { indexInDomain } from "./domain-index.ts";
 import { substitute } from "./intern-scope.ts";
 import { memoizeByObject } from "./memoize.ts";
-import type { Untyped } from "./schema.ts";
 import {
   isScalar,
   type ListSchema,
   type Schema,
   type TupleSchema,
+  type Untyped,
   type VariantsSchema,
 } from "./schema.ts";
 import { findTypeMismatch, matchesSchema } from "./type-check.ts";
 
 type Fields = Readonly<Record<string, Schema>>;
 
-/** Orders two values of the schema as declared: less than zero when `a` comes first, zero when they are equal. */
+/**
+ * Compares two values in declared order. The result is negative if `a` comes first, and zero if
+ * they are equal.
+ */
 export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number => {
   if (a === b) return 0;
   if (isScalar(schema)) return indexInDomain(schema, a) - indexInDomain(schema, b);
@@ -44,7 +48,7 @@ export const compareValues = (schema: Schema, a: Untyped, b: Untyped): number =>
       );
     }
     default:
-      throw new Error(`a ${schema.kind} changes in place and has no order`);
+      throw new Error(`a ${schema.kind} is edited in place, so it cannot be ordered`);
   }
 };
 
@@ -63,11 +67,14 @@ const compareFields = (fields: Fields, a: Untyped, b: Untyped): number => {
   );
 };
 
-/** Whether the value is one of the schema's. Fields beyond the declared ones do not matter: `canonical` drops them. */
+/**
+ * Like `matchesSchema`, but fast for canonical values. Extra fields are ignored, since
+ * `canonicalize` drops them.
+ */
 export const isValueOf = (schema: Schema, value: Untyped): boolean =>
   isCanonical(schema, value) || matchesSchema(schema, value);
 
-/** The value as the state holds it: interned and frozen, with the declared fields and no others. */
+/** Returns the value as the state stores it: interned, frozen and with only the declared fields. */
 export const canonicalize = (schema: Schema, value: Untyped): unknown => {
   if (isScalar(schema)) return canonicalizeScalar(schema, value);
   if (isCanonical(schema, value)) return value;
@@ -76,7 +83,9 @@ export const canonicalize = (schema: Schema, value: Untyped): unknown => {
   return interned;
 };
 
-/** The canonical form of a value that fits the schema. Any other value is left for whoever reports it. */
+/**
+ * Like `canonicalize`, but returns an invalid value unchanged, so that a later check can report it.
+ */
 export const normalize = (schema: Schema, value: unknown): unknown => {
   if (typeof value !== "object" || value === null || isCanonical(schema, value)) return value;
   return matchesSchema(schema, value) ? canonicalize(schema, value) : value;
@@ -98,15 +107,15 @@ const intern = (schema: Schema, value: Untyped): object => {
         : rejectValue(schema, value);
     }
     default:
-      throw new Error(`a ${schema.kind} changes in place and is no value`);
+      throw new Error(`a ${schema.kind} is edited in place, so it cannot be interned`);
   }
 };
 
 const rejectValue = (schema: Schema, value: unknown): never => {
-  const found = findTypeMismatch(schema, value);
+  const mismatch = findTypeMismatch(schema, value);
   throw new SpecError(
-    found
-      ? `${found.path || "the value"} is ${found.found}, outside ${found.allowed}`
+    mismatch
+      ? `${mismatch.path || "the value"} is ${mismatch.found}, outside ${mismatch.allowed}`
       : "the value changed while it was read",
   );
 };
@@ -115,8 +124,8 @@ const canonicalizeScalar = (
   schema: Schema & { readonly values: readonly unknown[] },
   value: unknown,
 ): unknown => {
-  const position = indexInDomain(schema as Untyped, value);
-  return position < 0 ? rejectValue(schema, value) : schema.values[position];
+  const index = indexInDomain(schema as Untyped, value);
+  return index < 0 ? rejectValue(schema, value) : schema.values[index];
 };
 
 const internItems = (schema: TupleSchema | ListSchema, value: Untyped): object => {
@@ -144,7 +153,7 @@ const getVariantInterners = memoizeByObject(
     new Map(Object.keys(shapes).map((tag) => [tag, createVariantInterner(shapes, tag)])),
 );
 
-/** The values that are known to fit each schema. */
+/** The interned values that are known to belong to each schema. */
 const getCanonicalValues = memoizeByObject((_: Schema) => new WeakSet<object>());
 
 const isCanonical = (schema: Schema, value: Untyped): boolean =>

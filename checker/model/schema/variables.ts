@@ -1,3 +1,4 @@
+// The variables of a spec: their names and schemas.
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { AnyType } from "../../../specs/language/type.ts";
@@ -7,7 +8,7 @@ import { rejectReservedName, validateSchema } from "./validate-schema.ts";
 
 export type Variables = readonly { readonly name: string; readonly schema: Schema }[];
 
-/** The spec's variables in declared order, each of a type that can hold something. */
+/** Validates the spec's variables and lists them in declared order. */
 export const buildVariables = (spec: AnySpec): Variables => {
   const variables = Object.entries(spec.state as Record<string, AnyType>).map(([name, type]) => ({
     name,
@@ -18,10 +19,10 @@ export const buildVariables = (spec: AnySpec): Variables => {
   for (const [i, { name, schema }] of variables.entries()) {
     rejectReservedName(name, `${spec.name}.state`);
     validateSchema(schema, `${spec.name}.state.${name}`);
-    const twin = variables.findIndex((other) => other.schema === schema);
-    if (twin < i && schema.kind === "network") {
+    const firstIndex = variables.findIndex((other) => other.schema === schema);
+    if (firstIndex < i && schema.kind === "network") {
       throw new SpecError(
-        `${spec.name}.state: ${variables[twin].name} and ${name} are the same network. Create one for each variable.`,
+        `${spec.name}.state: ${variables[firstIndex].name} and ${name} are the same network. Create one for each variable.`,
       );
     }
   }
@@ -30,16 +31,23 @@ export const buildVariables = (spec: AnySpec): Variables => {
 
 type Substitute = { readonly standsFor?: unknown };
 
-/** A mutant's network stands for the one that actions and faults refer to. */
+/**
+ * Whether a schema is `type` or replaces it. A mutant's network replaces the one that actions and
+ * faults refer to.
+ */
 const standsFor = (schema: unknown, type: unknown): boolean =>
   schema === type ||
   ((schema as Substitute).standsFor !== undefined &&
     standsFor((schema as Substitute).standsFor, type));
 
-/** The variable that is this very type: drawn messages and faults refer to variables so. */
+/**
+ * Finds the variable that was declared with this type object. Faults and `network.any()` refer to
+ * variables that way.
+ */
 export const findVariable = (variables: Variables, type: unknown): Variables[number] | undefined =>
   variables.find(({ schema }) => standsFor(schema, type));
 
+/** Returns the variables as the fields of a record. */
 export const getVariableSchemas = memoizeByObject(
   (variables: Variables): Readonly<Record<string, Schema>> =>
     Object.fromEntries(variables.map(({ name, schema }) => [name, schema])),

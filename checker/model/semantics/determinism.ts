@@ -1,10 +1,12 @@
+// Detects actions and properties that are not pure functions. A search of such a spec proves
+// nothing.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { applyAction, enabled, formatStep } from "./step.ts";
 
-/** Takes a step once more, and refuses an action that is not the same twice: what it found is then worth nothing. */
+/** Takes a step again, and throws a SpecError unless it is still enabled and leads to `after`. */
 export const assertDeterministicStep = (
   model: Model,
   action: ModelAction,
@@ -13,26 +15,29 @@ export const assertDeterministicStep = (
   after: PlainState,
 ): void => {
   const advice =
-    "It may depend on the state and its arguments alone: leave out chance, clocks and variables of its own, and declare a choice as a parameter.";
-  const differs = (what: string): never => {
+    "An action may depend only on the state and its arguments. Do not use randomness, clocks or outside variables; make each choice a parameter.";
+  const reject = (difference: string): never => {
     throw new SpecError(
-      `${formatStep(model, action, args)}: run twice on one state, ${what}. ${advice}`,
+      `${formatStep(model, action, args)} is not deterministic: when run twice on the same state, ${difference}. ${advice}`,
     );
   };
-  if (!enabled(model, action, state, args)) differs("the guard first held and then did not");
+  if (!enabled(model, action, state, args)) reject("the guard was first true and then false");
   if (
     getStateKey(model.variables, applyAction(model, action, state, args)) !==
     getStateKey(model.variables, after)
   )
-    differs("the effect led to two different states");
+    reject("the effect led to two different states");
 };
 
-/** A property that says of the same values once yes and once no. */
+/**
+ * Creates the error for a property that gave different results for equal inputs. `subject` says
+ * which inputs.
+ */
 export const createNondeterministicPropertyError = (
   { spec }: Model,
   property: string,
-  of: string,
+  subject: string,
 ): SpecError =>
   new SpecError(
-    `${spec.name}: ${property} says of the same values ${of} once yes and once no. A property may depend on what it is given alone, and on values, not on which object holds them: compare the lists, records and sets of the state with equal(a, b), never with ===.`,
+    `${spec.name}: ${property} returned both true and false for the same values ${subject}. A property may depend only on the values that it is given, not on object identity. Compare the lists, records and sets of the state with equal(a, b), not with ===.`,
   );

@@ -1,6 +1,8 @@
-// What an effect assigns is watched. A draft forgets that a part was assigned to itself, or replaced and put back: nothing has
-// changed then. To the compiled engine such a part is no value that could be assigned, and one spec means the same to both.
-// Nor does a draft refuse to be asked for what the state does not have.
+// Wraps the immer draft that an effect edits, so that it behaves as in the compiled engine.
+//
+// A bare draft is too permissive. It does not notice when a record is assigned to itself, or is
+// replaced and put back, which the compiled engine rejects. It also returns undefined for unknown
+// fields, and returns drafts of immutable values, which would break `===`.
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isProbedName } from "../../../specs/language/strict.ts";
@@ -9,10 +11,9 @@ import { isScalar, type RecordSchema, type Schema, type Untyped } from "../schem
 import { normalize } from "../schema/values.ts";
 import { describeUnknownField, describeUnknownKey, StateReadError } from "../state/read-errors.ts";
 
-// An effect may put a literal into a list and read it back. Both engines then hand out the interned value.
+const SEARCH_METHODS: ReadonlySet<PropertyKey> = new Set(["includes", "indexOf", "lastIndexOf"]);
 
-const SEARCHES: ReadonlySet<PropertyKey> = new Set(["includes", "indexOf", "lastIndexOf"]);
-
+// These map each wrapper of `withInternedElements` to its container, and back.
 const targets = new WeakMap<object, object>();
 const proxies = new WeakMap<object, object>();
 
@@ -22,12 +23,16 @@ export const hasObjectValues = (schema: Schema): boolean =>
   schema.kind === "subsets" ||
   (schema.kind === "optional" && hasObjectValues(schema.of as Schema));
 
-/** Wraps a list, or a map of values, that an effect edits, so that reading an element gives the interned value. */
+/**
+ * Wraps a list or a map of values, so that reading an element gives the interned value even if the
+ * effect has just written a literal there. Both engines use it.
+ */
 export const withInternedElements = <T extends object>(container: T, element: Schema): T => {
-  // A proxy may not answer differently from a frozen target. Nothing can be written to one, so a copy will do.
-  if (Object.isFrozen(container)) return internedCopy(container, element);
-  const known = proxies.get(container);
-  if (known) return known as T;
+  // A proxy must return a frozen target's own values. Nothing can be written to it, so a copy will
+  // do.
+  if (Object.isFrozen(container)) return copyWithInternedElements(container, element);
+  const cached = proxies.get(container);
+  if (cached) return cached as T;
   const proxy = new Proxy(container, {
     get: (target: Untyped, name) => {
       const value = target[name];
@@ -35,7 +40,7 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
         const interned = normalize(element, value);
         return interned === value || Object.isFrozen(target) ? value : interned;
       }
-      if (typeof value !== "function" || !SEARCHES.has(name)) return value;
+      if (typeof value !== "function" || !SEARCH_METHODS.has(name)) return value;
       return (sought: unknown, ...rest: unknown[]) =>
         value.call(proxy, normalize(element, sought), ...rest);
     },
@@ -46,7 +51,7 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
   return proxy;
 };
 
-const internedCopy = <T extends object>(container: T, element: Schema): T => {
+const copyWithInternedElements = <T extends object>(container: T, element: Schema): T => {
   const entries = Object.entries(container).map(([key, value]) => [key, normalize(element, value)]);
   const copy = Object.freeze(
     Object.assign(Array.isArray(container) ? [] : {}, Object.fromEntries(entries)),
@@ -55,19 +60,21 @@ const internedCopy = <T extends object>(container: T, element: Schema): T => {
   return copy;
 };
 
-/** The container behind such a wrapper. Any other value is returned as it is. */
+/** Returns the container behind a wrapper of `withInternedElements`. Other values are unchanged. */
 export const unwrapElements = <T>(value: T): T =>
   (targets.get(value as object) as T | undefined) ?? value;
 
 const EDIT_ADVICE: Readonly<Record<string, string>> = {
   record: "assign its fields one by one",
   ghost: "assign its fields one by one",
-  map: "change what it holds, key by key",
+  map: "edit its entries one by one",
   set: "use add, remove, clear or assign",
-  network: "use its verbs",
+  network: "use its methods, such as send or add",
 };
 
-/** Lists are assigned, and so are maps of values and of lists. All else that holds something is edited in place. */
+/**
+ * Whether an effect must edit this type in place. Values, lists and maps of these may be assigned.
+ */
 const isEditedInPlace = (schema: Schema): boolean =>
   Object.hasOwn(EDIT_ADVICE, schema.kind) &&
   (schema.kind !== "map" || Object.hasOwn(EDIT_ADVICE, schema.values.kind));
@@ -80,7 +87,7 @@ export const createReplacedError = (path: string, kind: string): SpecError =>
     `${path} was replaced. A ${kind === "ghost" ? "record" : kind} is edited in place: ${EDIT_ADVICE[kind]}.`,
   );
 
-/** What the effect can name: the state, a record, a map, a set or a network in it. */
+/** A location in the state, with its schema and its path for error messages. */
 export class DraftPath {
   readonly schema: Schema;
   readonly path: string;
@@ -91,7 +98,7 @@ export class DraftPath {
     this.path = path;
   }
 
-  /** The part of that name, if there is one. */
+  /** Returns the field or map entry with this name, if there is one. */
   at(name: PropertyKey): DraftPath | undefined {
     if (typeof name === "symbol") return undefined;
     if (!this.#parts.has(name)) this.#parts.set(name, this.#find(name));
@@ -115,18 +122,18 @@ export class DraftPath {
     return part;
   }
 
-  /** The same, if it is one that is edited in place. */
+  /** Like `at`, but only for a part that must be edited in place. */
   editedAt(name: PropertyKey): DraftPath | undefined {
     const part = this.at(name);
     return part && isEditedInPlace(part.schema) ? part : undefined;
   }
 
-  /** Whether it is asked for what it holds by name. */
+  /** Whether its parts are accessed as properties. */
   get hasNamedParts(): boolean {
     return ["record", "ghost", "map"].includes(this.schema.kind);
   }
 
-  /** Whether the schema has it, though an effect may just now have deleted it. */
+  /** Whether the schema has this field or key, even if the effect has deleted it from the draft. */
   has(name: string): boolean {
     const { schema } = this;
     if (schema.kind === "map") return schema.keys.values.some((key) => String(key) === name);
@@ -148,7 +155,7 @@ export class DraftPath {
 const isUnknown = (draft: object, part: DraftPath, name: PropertyKey): name is string =>
   typeof name === "string" && !(name in draft) && !part.has(name);
 
-/** What an effect has set, and the schema does not have. */
+/** Creates the error for an assignment to a field or key that the schema does not have. */
 export const createUnknownMemberError = (schema: Schema, path: string, name: string): SpecError => {
   if (schema.kind === "map")
     return new SpecError(
@@ -160,18 +167,19 @@ export const createUnknownMemberError = (schema: Schema, path: string, name: str
   );
 };
 
-/** One effect's edits. */
+/** Intercepts the reads and writes of one run of an effect. */
 export class DraftGuard {
-  readonly #faces = new Map<unknown, Untyped>();
+  readonly #proxies = new Map<unknown, Untyped>();
   readonly #drafts = new Map<unknown, unknown>();
   #replaced: DraftPath | undefined;
 
-  /** The draft as the effect is given it: all that it assigns goes through here. */
+  /** Returns the proxy that the effect gets in place of the draft. */
   wrap(draft: Untyped, part: DraftPath): Untyped {
-    const known = this.#faces.get(draft);
-    if (known) return known;
-    // What a proxy answers is checked against its target, and to ask a draft of itself takes long: the target is an empty one.
-    const face: Untyped = new Proxy(Array.isArray(draft) ? [] : {}, {
+    const cached = this.#proxies.get(draft);
+    if (cached) return cached;
+    // The target is an empty object. The runtime checks each result against the target, which would
+    // be slow on a draft.
+    const proxy: Untyped = new Proxy(Array.isArray(draft) ? [] : {}, {
       get: (_, name) => {
         const value = draft[name];
         if (value === undefined && isUnknown(draft, part, name) && !isProbedName(name))
@@ -197,16 +205,19 @@ export class DraftGuard {
       setPrototypeOf: (_, prototype) => Reflect.setPrototypeOf(draft, prototype),
       preventExtensions: () => {
         throw new SpecError(
-          `the effect freezes ${part.path || "the state"}, which is there to be edited. Freeze copies alone.`,
+          `the effect freezes ${part.path || "the state"}, which must stay writable. Freeze a copy instead.`,
         );
       },
     });
-    this.#faces.set(draft, face);
-    this.#drafts.set(face, draft);
-    return face;
+    this.#proxies.set(draft, proxy);
+    this.#drafts.set(proxy, draft);
+    return proxy;
   }
 
-  /** What the effect gets when it reads a part. Immutable values are interned, not drafts, so that === compares them. */
+  /**
+   * Returns what the effect sees of a part. Immutable values are interned, so that === compares
+   * them.
+   */
   #expose(value: object, part: DraftPath): unknown {
     const { schema } = part;
     if (part.hasNamedParts) return this.wrap(value, part);
@@ -215,7 +226,10 @@ export class DraftGuard {
     return isImmutable(schema) ? normalize(schema, value) : value;
   }
 
-  /** Refuses what was assigned, if the schema alone found nothing amiss. */
+  /**
+   * Throws if the effect assigned a part that must be edited in place. Call it after the schema
+   * check, whose errors are more specific.
+   */
   rejectReplacement(): void {
     if (this.#replaced) throw createReplacedError(this.#replaced.path, this.#replaced.schema.kind);
   }

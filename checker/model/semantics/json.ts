@@ -1,5 +1,7 @@
-// Values as JSON and back: ids by name, maps as objects by key, sets as lists, networks as lists of messages (of a bag a
-// message stands once for each copy, of channels as they were sent).
+// Converts values, states and arguments to JSON and back, for results and saved traces.
+//
+// Ids are written by name, maps as objects, and sets and networks as arrays. An unordered network
+// lists a message once per copy, and an ordered one lists each queue in the order of sending.
 import { equal } from "../../../specs/language/equal.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Json } from "../../result.ts";
@@ -60,28 +62,28 @@ const fieldsToJson = (fields: Fields, value: Untyped): { readonly [name: string]
   );
 
 const messagesToJson = (network: NetworkSchema, messages: Untyped): Json => {
-  const of = getMessageSchema(network);
+  const messageSchema = getMessageSchema(network);
   if (network.discipline !== "unordered")
-    return Array.from(messages, (message) => toJson(of, message));
+    return Array.from(messages, (message) => toJson(messageSchema, message));
   return Array.from(messages, (message) =>
-    Array<Json>(messages.copies(message)).fill(toJson(of, message)),
+    Array<Json>(messages.copies(message)).fill(toJson(messageSchema, message)),
   ).flat();
 };
 
-/** The value that JSON stands for, canonical; `path` is where it stands, for errors. */
+/** Parses and validates a value. `path` names it in errors. */
 export const fromJson = (schema: Schema, json: Json, path = "the value"): unknown => {
   if (isScalar(schema)) return scalarFromJson(schema, json, path);
-  const wrong = (): never => rejectJson(schema, json, path);
+  const reject = (): never => rejectJson(schema, json, path);
   switch (schema.kind) {
     case "tuple":
-      if (!isList(json) || json.length !== schema.items.length) return wrong();
+      if (!isList(json) || json.length !== schema.items.length) return reject();
       return canonicalize(
         schema,
         json.map((item, i) => fromJson(schema.items[i], item, `${path}[${i}]`)),
       );
     case "list":
-      if (!isList(json) || json.length > schema.atMost) return wrong();
-      // Not interned, since a list that is a variable has an array of its own.
+      if (!isList(json) || json.length > schema.atMost) return reject();
+      // The list is not interned, because each list variable has its own array.
       return Object.freeze(json.map((item, i) => fromJson(schema.of, item, `${path}[${i}]`)));
     case "set":
       return isList(json)
@@ -89,26 +91,26 @@ export const fromJson = (schema: Schema, json: Json, path = "the value"): unknow
             schema,
             json.map((member) => fromJson(schema.of, member, path)),
           )
-        : wrong();
+        : reject();
     case "record":
     case "ghost":
       return isObject(json)
         ? createPlainRecord(fieldsFromJson(schema.fields, json, path))
-        : wrong();
+        : reject();
     case "variants": {
       if (
         !isObject(json) ||
         typeof json.type !== "string" ||
         !Object.hasOwn(schema.shapes, json.type)
       )
-        return wrong();
+        return reject();
       return canonicalize(schema, {
         type: json.type,
         ...fieldsFromJson(schema.shapes[json.type], json, path),
       });
     }
     case "map": {
-      if (!isObject(json)) return wrong();
+      if (!isObject(json)) return reject();
       const names = schema.keys.values.map((key) => formatScalar(schema.keys, key));
       return createPlainMap(
         schema.keys,
@@ -116,7 +118,7 @@ export const fromJson = (schema: Schema, json: Json, path = "the value"): unknow
       );
     }
     case "network":
-      return isList(json) ? messagesFromJson(schema, json, path) : wrong();
+      return isList(json) ? messagesFromJson(schema, json, path) : reject();
   }
 };
 

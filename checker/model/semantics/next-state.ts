@@ -1,4 +1,5 @@
-// What an effect has written is held against the schema: each value in its domain, each container in its place.
+// Validates the state that an effect produced: every value must be in its domain, and no container
+// (record, map, list, set or network) may be replaced or stored in two places.
 import { isInterned } from "../../../specs/language/intern.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { formatScalar, formatSchema, formatUnknown } from "../schema/format.ts";
@@ -15,11 +16,10 @@ import { findTypeMismatch } from "../schema/type-check.ts";
 import { canonicalize } from "../schema/values.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 import { PlainCollection } from "../state/collections.ts";
-import type { PlainState } from "../state/plain-state.ts";
-import { createPlainMap } from "../state/plain-state.ts";
+import { createPlainMap, type PlainState } from "../state/plain-state.ts";
 import { createReplacedError, createUnknownMemberError } from "./draft.ts";
 
-/** The state after an effect, canonical and frozen. What the effect did not touch is the same object before and after. */
+/** Returns the validated state, canonical and frozen. Untouched parts are shared with `before`. */
 export const validateNextState = (
   variables: Variables,
   before: PlainState,
@@ -33,7 +33,7 @@ export const validateNextState = (
   });
 };
 
-/** The containers of the state before, and those met so far in the state after, by identity. */
+/** The containers of the previous state, and those found so far in the next one, by identity. */
 interface ContainerSets {
   readonly before: ReadonlySet<unknown>;
   readonly now: Set<unknown>;
@@ -46,23 +46,23 @@ const validatePart = (
   before: Untyped,
   after: Untyped,
   path: string,
-  held: ContainerSets,
+  containers: ContainerSets,
 ): unknown => {
   if (after === before) return after;
   if (isScalar(schema)) return validateElement(schema, after, path);
   switch (schema.kind) {
     case "record":
     case "ghost":
-      requireEditedInPlace(before, after, path, held, "record");
-      return validateFields(schema.fields, before, after, path, held);
+      requireEditedInPlace(before, after, path, containers, "record");
+      return validateFields(schema.fields, before, after, path, containers);
     case "map":
-      return validateMap(schema, before, after, path, held);
+      return validateMap(schema, before, after, path, containers);
     case "list":
-      return validateList(schema, after, path, held);
+      return validateList(schema, after, path, containers);
     case "set":
-      return requireEditedInPlace(before, after, path, held, "set");
+      return requireEditedInPlace(before, after, path, containers, "set");
     case "network":
-      return requireEditedInPlace(before, after, path, held, "network");
+      return requireEditedInPlace(before, after, path, containers, "network");
     default:
       return validateElement(schema, after, path);
   }
@@ -73,9 +73,9 @@ const validateFields = (
   before: Untyped,
   after: Untyped,
   path: string,
-  held: ContainerSets,
+  containers: ContainerSets,
 ): PlainState => {
-  const inside = path && `${path}.`;
+  const prefix = path && `${path}.`;
   const names = Object.keys(fields);
   const found = Object.keys(after);
   if (found.length > names.length) {
@@ -87,10 +87,10 @@ const validateFields = (
   }
   let copy: Untyped;
   for (const name of names) {
-    // A field that the effect has deleted is not asked for: its prototype would refuse.
+    // Reading a field that the effect has deleted would throw, because the prototype is strict.
     const now =
       found.length === names.length || Object.hasOwn(after, name) ? after[name] : undefined;
-    const value = validatePart(fields[name], before[name], now, inside + name, held);
+    const value = validatePart(fields[name], before[name], now, prefix + name, containers);
     if (value !== now)
       (copy ??= Object.assign(Object.create(Object.getPrototypeOf(before)), after))[name] = value;
   }
@@ -113,16 +113,16 @@ const validateMap = (
   const dense = isDense(keys);
   const names: readonly string[] =
     typeof after === "object" && after !== null ? Object.keys(after) : [];
-  const alike = dense
+  const hasSameShape = dense
     ? Array.isArray(after) && after.length === keys.values.length
     : names.length === keys.values.length;
   const extra = names.find((name) => !getKeyNames(keys).has(name));
   if (extra !== undefined) throw createUnknownMemberError(schema, path, extra);
-  if (!alike)
+  if (!hasSameShape)
     throw new SpecError(
       `${path} is a map with a value for each of ${formatSchema(keys)}, and was set to ${formatUnknown(after)}. Assign its keys one by one.`,
     );
-  const held = keys.values.map((key: Untyped) =>
+  const entries = keys.values.map((key: Untyped) =>
     after[key] === before[key]
       ? before[key]
       : validatePart(
@@ -133,17 +133,20 @@ const validateMap = (
           containers,
         ),
   );
-  return createPlainMap(keys, held);
+  return createPlainMap(keys, entries);
 };
 
-/** Always a copy: an array of the author's, put into two states, must not look like one that the state holds elsewhere. */
+/**
+ * Always copies the list. If a spec's constant array were stored, a later assignment of it would
+ * look like an alias.
+ */
 const validateList = (
   schema: ListSchema,
   after: Untyped,
   path: string,
-  held: ContainerSets,
+  containers: ContainerSets,
 ): unknown => {
-  rejectAlias(after, path, held);
+  rejectAlias(after, path, containers);
   return Object.freeze([...(validateElement(schema, after, path) as unknown[])]);
 };
 
@@ -152,51 +155,57 @@ const validateElement = (schema: Schema, after: unknown, path: string): unknown 
   if (!found) return canonicalize(schema, after);
   const advice =
     found.schema.kind === "list"
-      ? "Raise atMost, or bound it in the guard or in within."
-      : "Write a value of the domain, or bound it in the guard or in within.";
+      ? "Raise atMost, or limit the length in the guard or with the within option."
+      : "Widen the domain, or limit the value in the guard or with the within option.";
   throw new SpecError(
     `${path}${found.path} was set to ${found.found}, outside ${found.allowed}. ${advice}`,
   );
 };
 
-/** Refuses what stands in for a container that is only ever edited in place. */
+/** Throws if a container that must be edited in place was replaced by another object. */
 const requireEditedInPlace = (
   before: Untyped,
   after: Untyped,
   path: string,
-  held: ContainerSets,
+  containers: ContainerSets,
   kind: string,
 ): unknown => {
-  rejectAlias(after, path, held);
+  rejectAlias(after, path, containers);
   const same =
     typeof after === "object" &&
     after !== null &&
     Object.getPrototypeOf(after) === Object.getPrototypeOf(before);
-  if (!same || (after instanceof PlainCollection && after.holding !== before.holding)) {
+  if (
+    !same ||
+    (after instanceof PlainCollection && after.collectionType !== before.collectionType)
+  ) {
     throw createReplacedError(path, kind);
   }
   return after;
 };
 
-/** A container stands in one place only: else two places would change together, in one engine and not in the other. */
-const rejectAlias = (after: unknown, path: string, held: ContainerSets): void => {
-  // An interned value cannot change, so any number of places may be given it.
+/**
+ * Throws if a container is stored in two places. They would change together in one engine but not
+ * in the other.
+ */
+const rejectAlias = (after: unknown, path: string, containers: ContainerSets): void => {
+  // An interned value cannot change, so it can be shared.
   if (isInterned(after)) return;
-  if (held.before.has(after) || held.now.has(after)) {
+  if (containers.before.has(after) || containers.now.has(after)) {
     throw new SpecError(
       `${path} was assigned another part of the state. Copy it: [...list], or assign its fields one by one.`,
     );
   }
-  if (typeof after === "object" && after !== null) held.now.add(after);
+  if (typeof after === "object" && after !== null) containers.now.add(after);
 };
 
-// Many steps leave one state, and each asks.
+// Every step from a state needs that state's containers.
 const containerCache = new WeakMap<PlainState, ReadonlySet<unknown>>();
 
-/** Whatever in the state can be edited in place. */
+/** Returns all containers in the state. */
 const getContainers = (fields: Fields, state: PlainState): ReadonlySet<unknown> => {
-  const known = containerCache.get(state);
-  if (known) return known;
+  const cached = containerCache.get(state);
+  if (cached) return cached;
   const found = new Set<unknown>();
   collectContainers({ kind: "record", fields }, state, found);
   containerCache.set(state, found);

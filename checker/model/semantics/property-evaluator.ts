@@ -1,3 +1,4 @@
+// Evaluates a model's safety properties and bounds on plain states and steps.
 import type { PropertyKind } from "../../result.ts";
 import { evaluatePredicate } from "../call-spec.ts";
 import type { Arguments, Model } from "../definition/model.ts";
@@ -12,7 +13,7 @@ const NONE: ReadonlySet<string> = new Set();
 
 type Step = { readonly name: string; readonly args: Arguments };
 
-/** What a model's properties and bounds say of states and steps, in declared order. */
+/** Evaluates properties and bounds. Results are in declared order. */
 export class PropertyEvaluator {
   private readonly model: Model;
   readonly refinements: readonly RefinementCheck[];
@@ -24,7 +25,7 @@ export class PropertyEvaluator {
     );
   }
 
-  /** The invariants that do not hold. */
+  /** Returns the invariants that the state violates. */
   checkInvariants(state: PlainState): ViolatedProperty[] {
     const violated = this.model.invariants.filter(
       ({ name, holds }) => !this.evaluate("invariant", name, () => holds(state), state),
@@ -32,27 +33,31 @@ export class PropertyEvaluator {
     return violated.map(({ name }) => ({ kind: "invariant", property: name }));
   }
 
-  /** The refinements whose spec does not start so. */
+  /** Returns the refinements whose abstract spec cannot start in this state. */
   checkInitialState(state: PlainState): ViolatedProperty[] {
     return this.refinements
       .filter((check) => !check.allowsInitialState(state))
       .map(({ name }) => ({ kind: "refinement", property: name }));
   }
 
-  /** The step properties that do not hold, and the refinements whose spec has no such step. */
+  /**
+   * Returns the step properties that the step violates, and the refinements that do not allow it.
+   */
   checkStep(before: PlainState, after: PlainState, step: Step): ViolatedProperty[] {
     const violated = this.model.steps.filter(
       ({ name, holds }) =>
         !this.evaluate("step property", name, () => holds(before, after, step), before, after),
     );
-    const strangers = this.refinements.filter((check) => !check.allowsStep(before, after));
+    const failedRefinements = this.refinements.filter((check) => !check.allowsStep(before, after));
     return [
       ...violated.map(({ name }): ViolatedProperty => ({ kind: "step", property: name })),
-      ...strangers.map(({ name }): ViolatedProperty => ({ kind: "refinement", property: name })),
+      ...failedRefinements.map(
+        ({ name }): ViolatedProperty => ({ kind: "refinement", property: name }),
+      ),
     ];
   }
 
-  /** The witnesses that the state is, but for those that are known already, which are not asked. */
+  /** Returns the witnesses that hold in the state. Those in `known` are not evaluated. */
   findWitnesses(
     state: PlainState,
     known: { readonly has: (name: string) => boolean } = NONE,
@@ -65,14 +70,14 @@ export class PropertyEvaluator {
       .map(({ name }) => name);
   }
 
-  /** The first condition of `within` that the state does not meet. */
+  /** Returns the name of the first `within` bound that excludes the state. */
   findFailedWithin(state: PlainState): string | undefined {
     return this.model.within.find(
       ({ name, holds }) => !this.evaluate("within", name, () => holds(state), state),
     )?.name;
   }
 
-  /** The first condition of `allow` that refuses the step. */
+  /** Returns the name of the first `allow` bound that excludes the step. */
   findFailedAllow(before: PlainState, after: PlainState, step: Step): string | undefined {
     return this.model.allow.find(
       ({ name, holds }) =>
@@ -80,7 +85,7 @@ export class PropertyEvaluator {
     )?.name;
   }
 
-  /** Whether it is right that nothing more happens. */
+  /** Whether the spec may stop in this state without that being a deadlock. */
   isTerminal(state: PlainState): boolean {
     const { terminal } = this.model;
     return terminal !== undefined && this.evaluate("terminal", "", () => terminal(state), state);

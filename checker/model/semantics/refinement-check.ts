@@ -1,3 +1,5 @@
+// Checks the safety part of a refinement. Under the mapping, every initial state must be an initial
+// state of the abstract spec, and every step must be one of its steps or leave its state unchanged.
 import { callSpec } from "../call-spec.ts";
 import { buildModel } from "../definition/build-model.ts";
 import type { Model, Refinement } from "../definition/model.ts";
@@ -5,39 +7,39 @@ import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { createTransitionSystem } from "./transition-system.ts";
 
-/** Holds a model's states and steps against those of the spec that it refines. The other's bounds do not apply. */
+/** Checks one refinement of a model. The abstract instance's bounds do not apply. */
 export class RefinementCheck {
   readonly name: string;
-  /** The other spec, as a model without properties. */
+  /** The abstract spec, as a model without properties. */
   readonly abstractModel: Model;
-  private readonly place: string;
+  private readonly location: string;
   private readonly mapping: Refinement["mapping"];
   private readonly system: ReturnType<typeof createTransitionSystem>;
   private readonly initials: ReadonlySet<string>;
-  // A state is seen once for each step from it.
-  private readonly images = new WeakMap<PlainState, PlainState>();
+  // These are cached, because a state is looked up once for each step from it.
+  private readonly abstractStates = new WeakMap<PlainState, PlainState>();
   private readonly successors = new Map<string, ReadonlySet<string>>();
 
   constructor(model: Model, { name, of, mapping }: Refinement) {
     this.name = name;
     this.mapping = mapping;
-    this.place = `${model.spec.name}, seen through its refinement ${name}`;
+    this.location = `${model.spec.name}, seen through its refinement ${name}`;
     this.abstractModel = buildModel(of, []);
     this.system = createTransitionSystem(this.abstractModel);
     this.initials = new Set(Array.from(this.system.initial(), (state) => this.system.key(state)));
   }
 
-  /** The other spec's state that this one stands for. */
+  /** Applies the mapping, and returns the abstract state. */
   mapState(state: PlainState): PlainState {
-    const known = this.images.get(state);
-    if (known) return known;
+    const cached = this.abstractStates.get(state);
+    if (cached) return cached;
     const map = () => buildState(this.abstractModel.variables, this.mapping(state), "the mapping");
-    const image = callSpec(() => this.place, "mapping", map, [state]);
-    this.images.set(state, image);
-    return image;
+    const abstractState = callSpec(() => this.location, "mapping", map, [state]);
+    this.abstractStates.set(state, abstractState);
+    return abstractState;
   }
 
-  /** What is the same of two states exactly when they stand for the same. */
+  /** Returns a key that two states share exactly if they map to the same abstract state. */
   getAbstractKey(state: PlainState): string {
     return this.system.key(this.mapState(state));
   }
@@ -54,8 +56,8 @@ export class RefinementCheck {
   }
 
   private getSuccessorKeys(state: PlainState, key: string): ReadonlySet<string> {
-    const known = this.successors.get(key);
-    if (known) return known;
+    const cached = this.successors.get(key);
+    if (cached) return cached;
     const found = new Set(
       Array.from(this.system.successors(state), (step) => this.system.key(step.state)),
     );

@@ -1,4 +1,10 @@
-// One step on a plain state: whether an action is enabled, and the state after it.
+// Defines a step on plain states: which arguments an action has, whether it is enabled, and which
+// state it leads to.
+//
+// This folder is the definition of what a spec means. It is written to be obvious, not fast, and
+// the compiled engine must agree with it. An effect edits a draft (draft.ts), and the result is
+// validated (next-state.ts). property-evaluator.ts and refinement-check.ts evaluate properties,
+// determinism.ts detects impure functions, and json.ts converts states for results.
 
 import { Immer } from "immer";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -23,7 +29,7 @@ import { getStateKey } from "../state/state-key.ts";
 import { DraftGuard, DraftPath } from "./draft.ts";
 import { validateNextState } from "./next-state.ts";
 
-/** A step as errors name it: `raft.timeout(i=server1)`. */
+/** Formats a step for an error message: `raft.timeout(i=server1)`. */
 export const formatStep = (
   { spec }: Model,
   { name, parameters }: ModelAction,
@@ -31,10 +37,12 @@ export const formatStep = (
 ): string =>
   `${spec.name}.${name}(${parameters.map((parameter) => `${parameter.name}=${formatValue(getParameterSchema(parameter.source), args[parameter.name])}`).join(", ")})`;
 
-// One of our own: whoever sets immer's global options does not change what a step means.
+// A private instance, so that immer's global options cannot change what a step means.
 const { produce } = new Immer({ autoFreeze: true });
 
-/** The first condition of the action's guard that does not hold, or undefined when it is enabled. */
+/**
+ * Returns the first condition of the guard that is false, or undefined if the action is enabled.
+ */
 export const findFailedCondition = (
   model: Model,
   action: ModelAction,
@@ -60,24 +68,24 @@ const evaluateCondition = (
   state: PlainState,
   args: Arguments,
 ): boolean => {
-  const seen = action.upon === undefined ? state : state[action.upon];
-  const place = () =>
+  const input = action.upon === undefined ? state : state[action.upon];
+  const location = () =>
     `${formatStep(model, action, args)}${condition.name === undefined ? "" : `, condition ${condition.name}`}`;
-  const answer: unknown = callSpec(place, "guard", () => condition.holds(seen, args), [state]);
-  if (answer === true || answer === false) return answer;
+  const result: unknown = callSpec(location, "guard", () => condition.holds(input, args), [state]);
+  if (result === true || result === false) return result;
   throw new SpecError(
-    `${place()}: expected the guard to return true or false, got ${formatUnknown(answer)}.`,
+    `${location()}: expected the guard to return true or false, got ${formatUnknown(result)}.`,
   );
 };
 
-/** The state after the action, canonical and frozen; parts that it does not touch are the same objects. */
+/** Runs the effect and returns the next state, canonical and frozen. Untouched parts are shared. */
 export const applyAction = (
   model: Model,
   action: ModelAction,
   state: PlainState,
   args: Arguments,
 ): PlainState => {
-  const place = () => formatStep(model, action, args);
+  const location = () => formatStep(model, action, args);
   const run = () => {
     const next = runEffect(model, action, state, args);
     if (hasReplacedArguments(action))
@@ -86,7 +94,7 @@ export const applyAction = (
       );
     return next;
   };
-  return callSpec(place, "effect", run);
+  return callSpec(location, "effect", run);
 };
 
 const runEffect = (
@@ -96,15 +104,15 @@ const runEffect = (
   args: Arguments,
 ): PlainState => {
   let returned: unknown;
-  const editing = new DraftGuard();
+  const draftGuard = new DraftGuard();
   const after = produce(state, (draft: Untyped) => {
-    const seen = editing.wrap(draft, getRootPath(model.variables));
-    returned = action.effect(action.upon === undefined ? seen : seen[action.upon], args);
+    const input = draftGuard.wrap(draft, getRootPath(model.variables));
+    returned = action.effect(action.upon === undefined ? input : input[action.upon], args);
   });
   if (returned !== undefined) rejectEffectResult(returned);
-  const conformed = validateNextState(model.variables, state, after);
-  editing.rejectReplacement();
-  return conformed;
+  const validated = validateNextState(model.variables, state, after);
+  draftGuard.rejectReplacement();
+  return validated;
 };
 
 const getRootPath = memoizeByObject(
@@ -115,7 +123,7 @@ const getRootPath = memoizeByObject(
 const rejectEffectResult = (returned: unknown): never => {
   if (typeof (returned as Untyped)?.then !== "function") {
     throw new SpecError(
-      `expected the effect to return nothing, got ${formatUnknown(returned)}. It edits the draft: (s) => { s.count = 1; }.`,
+      `expected the effect to return nothing, got ${formatUnknown(returned)}. Change the state in place: (s) => { s.count = 1; }.`,
     );
   }
   (returned as Promise<unknown>).then(undefined, () => {});
@@ -123,36 +131,39 @@ const rejectEffectResult = (returned: unknown): never => {
 };
 
 const NO_ARGUMENTS: readonly Arguments[] = [Object.freeze({})];
-// Those of an action whose parameters range over domains alone are the same in every state.
+// If all parameters range over fixed domains, the arguments are the same in every state.
 const constantArguments = new WeakMap<ModelAction, readonly Arguments[]>();
 
-/** The arguments that an action can be given in a state, before any guard is asked, in declared order. */
+/**
+ * Lists the arguments to try an action with in a state, in declared order. The guard is not
+ * evaluated.
+ */
 export const listArguments = (
   model: Model,
   action: ModelAction,
   state: PlainState,
 ): readonly Arguments[] => {
-  const known = constantArguments.get(action);
-  if (known) return known;
-  let rows = NO_ARGUMENTS;
+  const cached = constantArguments.get(action);
+  if (cached) return cached;
+  let choices = NO_ARGUMENTS;
   for (const { name, source } of action.parameters) {
-    const place = () => `${model.spec.name}.${action.name}: parameter ${name}`;
-    rows = rows.flatMap((row) =>
-      listParameterValues(source, state, row, place).map((value) =>
-        Object.freeze({ ...row, [name]: value }),
+    const location = () => `${model.spec.name}.${action.name}: parameter ${name}`;
+    choices = choices.flatMap((args) =>
+      listParameterValues(source, state, args, location).map((value) =>
+        Object.freeze({ ...args, [name]: value }),
       ),
     );
   }
   if (action.parameters.every(({ source }) => source.kind === "domain"))
-    constantArguments.set(action, rows);
-  return rows;
+    constantArguments.set(action, choices);
+  return choices;
 };
 
 const listParameterValues = (
   source: ParameterSource,
   state: PlainState,
-  row: Arguments,
-  place: () => string,
+  args: Arguments,
+  location: () => string,
 ): readonly unknown[] => {
   switch (source.kind) {
     case "domain":
@@ -160,33 +171,35 @@ const listParameterValues = (
     case "drawn":
       return (state as Untyped)[source.variable].receivable(source.tag);
     case "from":
-      return listStateDependentValues(source, state, row, place);
+      return listStateDependentValues(source, state, args, location);
   }
 };
 
-/** Those of the domain that the state offers: in the domain's order, each once. */
+/**
+ * Lists the distinct values that the parameter's `from` function returns, in the domain's order.
+ */
 const listStateDependentValues = (
   { of, from }: ParameterSource & { kind: "from" },
   state: PlainState,
-  row: Arguments,
-  place: () => string,
+  args: Arguments,
+  location: () => string,
 ): readonly unknown[] => {
-  const positions = callSpec(
-    place,
+  const indices = callSpec(
+    location,
     "guard",
     () => {
       const found = new Set<number>();
-      for (const value of requireSync(from(state, row), "from")) {
-        const position = indexInDomain(of, value);
-        if (position < 0)
+      for (const value of requireSync(from(state, args), "from")) {
+        const index = indexInDomain(of, value);
+        if (index < 0)
           throw new SpecError(
-            `its function of the state gave ${formatUnknown(value)}, outside ${formatSchema(of)}. Give values of the domain alone.`,
+            `its from function returned ${formatUnknown(value)}, outside ${formatSchema(of)}. Return only values of that domain.`,
           );
-        found.add(position);
+        found.add(index);
       }
       return [...found];
     },
     [state],
   );
-  return positions.sort((a, b) => a - b).map((position) => of.values[position]);
+  return indices.sort((a, b) => a - b).map((index) => of.values[index]);
 };

@@ -1,28 +1,38 @@
+// The interface of anything whose states can be explored, and its implementation for a model.
 import type { Arguments, Model } from "../definition/model.ts";
 import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { applyAction, enabled, listArguments } from "./step.ts";
 
-/** A step from a state: what was done, with what arguments, and the state after it. */
+/** One step of a `TransitionSystem`. */
 export interface Transition<State, Args = unknown, Action extends string = string> {
+  /** The name of the action that was taken. */
   readonly action: Action;
+  /** The arguments of the action. */
   readonly args: Args;
+  /** The state after the step. */
   readonly state: State;
 }
 
 /**
- * Anything that can be explored: where it starts, where each state leads, and when two states are the same. With its actions by
- * name, a mapping that lacks one of them does not compile, nor does a step that is called otherwise.
+ * A system whose states can be explored, such as an implementation under a simulated network. If
+ * `Action` is a union of names, TypeScript reports a mapping that lacks one of them, and a step
+ * with any other name.
  */
 export interface TransitionSystem<State, Args = unknown, Action extends string = string> {
+  /** Returns the initial states. */
   initial(): Iterable<State>;
-  /** In the order in which they are to be tried; a step that changes nothing is one, too. */
+  /**
+   * Returns the steps from a state, in the order in which to try them. Include steps that change
+   * nothing.
+   */
   successors(state: State): Iterable<Transition<State, Args, Action>>;
+  /** Returns a string that two states share exactly if they are equal. */
   key(state: State): string;
 }
 
-/** A model as a transition system, every step through the reference engine. The model's bounds do not apply. */
+/** Presents a model as a transition system on plain states. The model's bounds do not apply. */
 export const createTransitionSystem = (model: Model): TransitionSystem<PlainState, Arguments> => ({
   initial: () =>
     model.initials.map((initial) =>
@@ -32,7 +42,7 @@ export const createTransitionSystem = (model: Model): TransitionSystem<PlainStat
   key: (state) => getStateKey(model.variables, state),
 });
 
-/** Every enabled action with its arguments, in declared order. */
+/** Yields a step for every enabled action and choice of arguments, in declared order. */
 function* listSuccessors(
   model: Model,
   state: PlainState,

@@ -1,9 +1,16 @@
+// Builds a plain state from a description in the form of `init`. Refinement mappings return the
+// same form.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { formatScalar, formatUnknown } from "../schema/format.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { isScalar, type MapSchema, type NetworkSchema, type Schema } from "../schema/schema.ts";
+import {
+  isScalar,
+  type MapSchema,
+  type NetworkSchema,
+  type Schema,
+  type Untyped,
+} from "../schema/schema.ts";
 import { findTypeMismatch } from "../schema/type-check.ts";
 import { canonicalize } from "../schema/values.ts";
 import type { Variables } from "../schema/variables.ts";
@@ -14,83 +21,88 @@ import {
   createPlainChannels,
   createPlainSent,
 } from "./networks.ts";
-import type { PlainState } from "./plain-state.ts";
-import { createPlainMap, createPlainRecord } from "./plain-state.ts";
+import { createPlainMap, createPlainRecord, type PlainState } from "./plain-state.ts";
 
-/** The plain state that an initial state, in the form of `init`, stands for. `place` says in errors who gave it. */
-export const buildState = (variables: Variables, initial: Untyped, place: string): PlainState =>
+/** Validates the description and builds the state. `location` names its source in errors. */
+export const buildState = (variables: Variables, initial: Untyped, location: string): PlainState =>
   buildRecord(
     Object.fromEntries(variables.map(({ name, schema }) => [name, schema])),
     initial,
     "",
-    place,
+    location,
   );
 
-const buildValue = (schema: Schema, given: Untyped, path: string, place: string): unknown => {
+const buildValue = (schema: Schema, input: Untyped, path: string, location: string): unknown => {
   switch (schema.kind) {
     case "record":
     case "ghost":
-      return buildRecord(schema.fields, given, path, place);
+      return buildRecord(schema.fields, input, path, location);
     case "map":
-      return buildMap(schema, given, path, place);
+      return buildMap(schema, input, path, location);
     case "set":
-      return withErrorPrefix(`${place}: ${path}`, () =>
-        createPlainSet(schema, requireIterable(given)),
+      return withErrorPrefix(`${location}: ${path}`, () =>
+        createPlainSet(schema, requireIterable(input)),
       );
     case "network":
-      return withErrorPrefix(place, () => buildNetwork(schema, requireIterable(given, path), path));
+      return withErrorPrefix(location, () =>
+        buildNetwork(schema, requireIterable(input, path), path),
+      );
     default:
-      return buildElement(schema, given, path, place);
+      return buildElement(schema, input, path, location);
   }
 };
 
 const buildRecord = (
   fields: Readonly<Record<string, Schema>>,
-  given: Untyped,
+  input: Untyped,
   path: string,
-  place: string,
+  location: string,
 ) => {
   const names = Object.keys(fields);
-  const inside = path ? `${path}.` : "";
+  const prefix = path ? `${path}.` : "";
   const what = path ? `fields of ${path}` : "variables";
-  if (typeof given !== "object" || given === null)
+  if (typeof input !== "object" || input === null)
     throw new SpecError(
-      `${place}: ${path || "the state"}: expected an object with ${names.join(", ")}, got ${formatUnknown(given)}.`,
+      `${location}: ${path || "the state"}: expected an object with ${names.join(", ")}, got ${formatUnknown(input)}.`,
     );
-  requireSync(given, path ? `${place}: ${path}` : place);
-  // A mapping may hand on a record of the state that has more fields, as it may to the compiled engine.
-  const isLiteral = Object.getPrototypeOf(given) === Object.prototype;
+  requireSync(input, path ? `${location}: ${path}` : location);
+  // Only literals are checked for extra fields. As in the compiled engine, a mapping may pass on a
+  // larger record of the state.
+  const isLiteral = Object.getPrototypeOf(input) === Object.prototype;
   const unknown = isLiteral
-    ? Object.keys(given).find((name) => !Object.hasOwn(fields, name))
+    ? Object.keys(input).find((name) => !Object.hasOwn(fields, name))
     : undefined;
   if (unknown !== undefined)
     throw new SpecError(
-      `${place}: unknown ${path ? "field" : "variable"} ${inside}${unknown}; ${suggestion(unknown, names, path ? "fields" : "variables")}`,
+      `${location}: unknown ${path ? "field" : "variable"} ${prefix}${unknown}; ${suggestion(unknown, names, path ? "fields" : "variables")}`,
     );
-  const missing = names.find((name) => !(name in given) || given[name] === undefined);
+  const missing = names.find((name) => !(name in input) || input[name] === undefined);
   if (missing !== undefined)
     throw new SpecError(
-      `${place}: ${inside}${missing} is missing. Give all ${what}: ${names.join(", ")}.`,
+      `${location}: ${prefix}${missing} is missing. Give all ${what}: ${names.join(", ")}.`,
     );
   return createPlainRecord(
     Object.fromEntries(
-      names.map((name) => [name, buildValue(fields[name], given[name], `${inside}${name}`, place)]),
+      names.map((name) => [
+        name,
+        buildValue(fields[name], input[name], `${prefix}${name}`, location),
+      ]),
     ),
   );
 };
 
-/** One value for every key, or a function of the key. */
+/** Builds a map from one value for all keys, or from a function of the key. */
 const buildMap = (
   { keys, values }: MapSchema,
-  given: Untyped,
+  input: Untyped,
   path: string,
-  place: string,
+  location: string,
 ): unknown => {
-  const held = keys.values.map((key) => {
-    const value = typeof given === "function" ? given(key) : given;
-    return buildValue(values, value, `${path}[${formatScalar(keys, key)}]`, place);
+  const entries = keys.values.map((key) => {
+    const value = typeof input === "function" ? input(key) : input;
+    return buildValue(values, value, `${path}[${formatScalar(keys, key)}]`, location);
   });
-  return createPlainMap(keys, held);
+  return createPlainMap(keys, entries);
 };
 
 const buildNetwork = (
@@ -113,32 +125,32 @@ const pairWithCopies = function* (messages: Untyped): Iterable<readonly [unknown
   for (const message of messages) yield [message, copies(message)];
 };
 
-const buildElement = (schema: Schema, given: unknown, path: string, place: string): unknown => {
-  const found = findTypeMismatch(schema, given);
-  if (found)
+const buildElement = (schema: Schema, input: unknown, path: string, location: string): unknown => {
+  const mismatch = findTypeMismatch(schema, input);
+  if (mismatch)
     throw new SpecError(
-      `${place} gives ${path}${found.path} as ${found.found}, outside ${found.allowed}.`,
+      `${location} gives ${path}${mismatch.path} as ${mismatch.found}, outside ${mismatch.allowed}.`,
     );
-  const value = canonicalize(schema, given);
-  // A list belongs to one place of one state: two places must not hold the same array.
+  const value = canonicalize(schema, input);
+  // Each list variable needs its own array, so the interned one is copied.
   return isScalar(schema) || schema.kind !== "list"
     ? value
     : Object.freeze([...(value as unknown[])]);
 };
 
-const requireIterable = (given: Untyped, name?: string): Iterable<unknown> => {
-  if (typeof given?.[Symbol.iterator] === "function" && typeof given !== "string") return given;
+const requireIterable = (input: Untyped, name?: string): Iterable<unknown> => {
+  if (typeof input?.[Symbol.iterator] === "function" && typeof input !== "string") return input;
   throw new SpecError(
-    `${name === undefined ? "" : `${name}: `}expected a list of members, got ${formatUnknown(given)}.`,
+    `${name === undefined ? "" : `${name}: `}expected a list of members, got ${formatUnknown(input)}.`,
   );
 };
 
-const withErrorPrefix = <T>(place: string, make: () => T): T => {
+const withErrorPrefix = <T>(location: string, run: () => T): T => {
   try {
-    return make();
+    return run();
   } catch (error) {
     if (error instanceof SpecError)
-      throw new SpecError(`${place}: ${error.message}`, { cause: error });
+      throw new SpecError(`${location}: ${error.message}`, { cause: error });
     throw error;
   }
 };

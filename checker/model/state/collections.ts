@@ -1,4 +1,5 @@
-// The collections of plain states, from what they hold. Members and messages may come in any order, those of channels as they were sent.
+// Sets in a plain state, and the base class that they share with networks (networks.ts). A
+// collection keeps its members in an immutable sorted array, which each write replaces.
 import { immerable } from "immer";
 import { COLLECTION_KIND, type CollectionKind } from "../../../specs/language/equal.ts";
 import { count, every, filter, some } from "../../../specs/language/quantify.ts";
@@ -17,12 +18,15 @@ import { findTypeMismatch, type TypeMismatch } from "../schema/type-check.ts";
 import { canonicalize, compareValues, isValueOf } from "../schema/values.ts";
 import { describeUnknownMethod, StateReadError } from "./read-errors.ts";
 
-/** What a collection is of. An instance of a class, so that immer neither drafts nor freezes the schemas in it. */
+/**
+ * The type of a collection. It is a class instance so that immer neither drafts nor freezes its
+ * schemas.
+ */
 export class CollectionType {
   readonly schema: SetSchema | NetworkSchema;
-  /** Of its members. */
+  /** The schema of the members. */
   readonly of: Schema;
-  /** What messages and quantifiers call it: the variable of a network, the title of a set. */
+  /** The name in errors and explanations: a network's variable, or a set's type. */
   readonly name: string;
 
   constructor(schema: SetSchema | NetworkSchema, of: Schema, name: string) {
@@ -31,25 +35,25 @@ export class CollectionType {
     this.name = name;
   }
 
-  /** The value as a member, or an error that says why it cannot be one. */
+  /** Returns the canonical value, or throws a SpecError that says why it cannot be a member. */
   toMember(value: unknown): unknown {
     if (isValueOf(this.of, value)) return canonicalize(this.of, value);
-    const found = findTypeMismatch(this.of, value) as TypeMismatch;
-    if (found.problem) {
-      const given = found.found.startsWith("of type")
-        ? `one ${found.found}`
+    const mismatch = findTypeMismatch(this.of, value) as TypeMismatch;
+    if (mismatch.problem) {
+      const description = mismatch.found.startsWith("of type")
+        ? `one ${mismatch.found}`
         : formatValue(this.of, value);
-      throw new SpecError(`${this.name} was given ${given}: ${found.problem}`);
+      throw new SpecError(`${this.name} was given ${description}: ${mismatch.problem}`);
     }
-    const what = found.path
-      ? `${formatValue(this.of, value)}, where ${found.path} is ${found.found}`
-      : found.found;
+    const detail = mismatch.path
+      ? `${formatValue(this.of, value)}, where ${mismatch.path} is ${mismatch.found}`
+      : mismatch.found;
     throw new SpecError(
-      `${this.name} was given ${what}, outside ${found.allowed}. Bound it in a guard or in within, or widen the domain.`,
+      `${this.name} was given ${detail}, outside ${mismatch.allowed}. Widen the domain, or limit the value in a guard or with the within option.`,
     );
   }
 
-  /** The values as members: sorted, each once. */
+  /** Returns the canonical values, sorted and without duplicates. */
   toSortedMembers(values: Iterable<unknown>): readonly unknown[] {
     const order = (a: unknown, b: unknown) => compareValues(this.of, a, b);
     const sorted = Array.from(values, (value) => this.toMember(value));
@@ -57,17 +61,19 @@ export class CollectionType {
     return sorted.sort(order).filter((value, i) => i === 0 || order(sorted[i - 1], value) !== 0);
   }
 
-  throwFull(value: unknown, most: string): never {
+  throwFull(value: unknown, capacity: string): never {
     throw new SpecError(
-      `${this.name} is full: ${formatValue(this.of, value)} would be one more than ${most}. Raise atMost, or bound it in a guard or in within.`,
+      `${this.name} is full: ${formatValue(this.of, value)} would be one more than ${capacity}. Raise atMost, or limit the size in a guard or with the within option.`,
     );
   }
 }
 
-/** The members of a collection, and how often each is held: never changed, only replaced, and no draft of immer's. */
+/**
+ * The members of a collection. It is frozen and immer does not draft it, so a write replaces it.
+ */
 export class CollectionContents {
   readonly members: readonly unknown[];
-  /** Of a bag: the copies of each member. */
+  /** For an unordered network, the number of copies of each member. */
   readonly copies: readonly number[];
 
   constructor(members: readonly unknown[], copies: readonly number[] = []) {
@@ -77,53 +83,56 @@ export class CollectionContents {
   }
 }
 
-/** What a set and every network can be asked. Members stand in declared order. */
+/** The read methods of sets and networks. Members are in declared order. */
 export abstract class PlainCollection implements ReadSet<Untyped> {
   static readonly [immerable] = true;
-  readonly holding: CollectionType;
-  protected kept: CollectionContents;
+  readonly collectionType: CollectionType;
+  protected contents: CollectionContents;
 
-  constructor(holding: CollectionType, kept: CollectionContents) {
-    this.holding = holding;
-    this.kept = kept;
+  constructor(collectionType: CollectionType, contents: CollectionContents) {
+    this.collectionType = collectionType;
+    this.contents = contents;
   }
 
   get size(): number {
-    return this.kept.members.length;
+    return this.contents.members.length;
   }
   has(value: unknown): boolean {
     return this.position(value) >= 0;
   }
   some(holds: (value: Untyped) => boolean): boolean {
-    return some(this.holding.name, this.kept.members, holds);
+    return some(this.collectionType.name, this.contents.members, holds);
   }
   every(holds: (value: Untyped) => boolean): boolean {
-    return every(this.holding.name, this.kept.members, holds);
+    return every(this.collectionType.name, this.contents.members, holds);
   }
   filter(keep: (value: Untyped) => boolean): Untyped[] {
-    return filter(this.holding.name, this.kept.members, keep);
+    return filter(this.collectionType.name, this.contents.members, keep);
   }
   count(keep: (value: Untyped) => boolean): number {
-    return count(this.holding.name, this.kept.members, keep);
+    return count(this.collectionType.name, this.contents.members, keep);
   }
   [Symbol.iterator](): IterableIterator<Untyped> {
-    return this.kept.members[Symbol.iterator]();
+    return this.contents.members[Symbol.iterator]();
   }
   get [COLLECTION_KIND](): CollectionKind {
-    const { schema } = this.holding;
+    const { schema } = this.collectionType;
     return schema.kind === "set" ? "set" : schema.discipline;
   }
-  /** The members as an array, with each copy of a message. */
+  /** Returns the members as an array, with a message repeated for each copy. */
   toJSON(): unknown[] {
-    const { members, copies } = this.kept;
+    const { members, copies } = this.contents;
     return members.flatMap((member, i) => Array(copies[i] ?? 1).fill(member));
   }
 
-  /** Where the value stands among the sorted members; of one that is not there, the complement of where it would. */
+  /**
+   * Finds a value by binary search. If it is absent, returns the complement (`~`) of its insertion
+   * point.
+   */
   protected position(value: unknown): number {
-    const { of } = this.holding;
+    const { of } = this.collectionType;
     if (!isValueOf(of, value)) return ~0;
-    const { members } = this.kept;
+    const { members } = this.contents;
     let low = 0;
     let high = members.length;
     while (low < high) {
@@ -140,34 +149,35 @@ export abstract class PlainCollection implements ReadSet<Untyped> {
 const rejectUnknownMethod = (name: string, of: object): never => {
   throw new StateReadError(
     of,
-    describeUnknownMethod(name, (of as Partial<PlainCollection>).holding?.name ?? "a set"),
+    describeUnknownMethod(name, (of as Partial<PlainCollection>).collectionType?.name ?? "a set"),
   );
 };
 Object.setPrototypeOf(
   PlainCollection.prototype,
   createStrictPrototype(Object.prototype, rejectUnknownMethod),
 );
-declareFields(PlainCollection.prototype, ["holding", "kept"]);
+declareFields(PlainCollection.prototype, ["collectionType", "contents"]);
 
 /** A set of values in a plain state. */
 export class PlainSet extends PlainCollection implements WriteSet<Untyped> {
   add(value: unknown): void {
-    const member = this.holding.toMember(value);
+    const member = this.collectionType.toMember(value);
     const position = this.position(member);
     if (position >= 0) return;
-    const { atMost } = this.holding.schema as SetSchema;
+    const { atMost } = this.collectionType.schema as SetSchema;
     if (atMost !== undefined && this.size >= atMost)
-      this.holding.throwFull(value, `its ${atMost} members`);
-    this.kept = new CollectionContents(this.kept.members.toSpliced(~position, 0, member));
+      this.collectionType.throwFull(value, `its ${atMost} members`);
+    this.contents = new CollectionContents(this.contents.members.toSpliced(~position, 0, member));
   }
 
   remove(value: unknown): void {
     const position = this.position(value);
-    if (position >= 0) this.kept = new CollectionContents(this.kept.members.toSpliced(position, 1));
+    if (position >= 0)
+      this.contents = new CollectionContents(this.contents.members.toSpliced(position, 1));
   }
 
   clear(): void {
-    if (this.size > 0) this.kept = new CollectionContents([]);
+    if (this.size > 0) this.contents = new CollectionContents([]);
   }
 
   assign(values: Iterable<unknown>): void {
@@ -179,18 +189,22 @@ export class PlainSet extends PlainCollection implements WriteSet<Untyped> {
 
 export const EMPTY_CONTENTS = new CollectionContents([]);
 
+/** Builds the contents of a set, or of a `sentMessages` network, from values in any order. */
 export const createDistinctContents = (
-  holding: CollectionType,
+  collectionType: CollectionType,
   values: Iterable<unknown>,
 ): CollectionContents => {
-  const members = holding.toSortedMembers(values);
-  const { atMost, kind } = holding.schema;
+  const members = collectionType.toSortedMembers(values);
+  const { atMost, kind } = collectionType.schema;
   if (atMost !== undefined && members.length > atMost)
-    holding.throwFull(members[atMost], `its ${atMost} ${kind === "set" ? "members" : "messages"}`);
+    collectionType.throwFull(
+      members[atMost],
+      `its ${atMost} ${kind === "set" ? "members" : "messages"}`,
+    );
   return members.length > 0 ? new CollectionContents(members) : EMPTY_CONTENTS;
 };
 
-/** `Object.freeze` would hide the protected members from the compiler. */
+/** Freezes a collection. The return type of `Object.freeze` would lose its protected members. */
 export const freezeCollection = <T>(collection: T): T => {
   Object.freeze(collection);
   return collection;
@@ -198,23 +212,28 @@ export const freezeCollection = <T>(collection: T): T => {
 
 const collectionTypes = new WeakMap<SetSchema | NetworkSchema, CollectionType>();
 
-/** One for each schema, and one more for each other name that a network goes by. */
+/**
+ * Returns the cached type for a schema. A network that is used under another name gets a new one.
+ */
 export const getCollectionType = (
   schema: SetSchema | NetworkSchema,
   name: string,
 ): CollectionType => {
-  const known = collectionTypes.get(schema);
-  if (known?.name === name) return known;
-  const holding = new CollectionType(
+  const cached = collectionTypes.get(schema);
+  if (cached?.name === name) return cached;
+  const collectionType = new CollectionType(
     schema,
     schema.kind === "set" ? schema.of : getMessageSchema(schema),
     name,
   );
-  collectionTypes.set(schema, holding);
-  return holding;
+  collectionTypes.set(schema, collectionType);
+  return collectionType;
 };
 
+/** Creates a frozen set from values in any order. */
 export const createPlainSet = (schema: SetSchema, values: Iterable<unknown>): PlainSet => {
-  const holding = getCollectionType(schema, schema.title);
-  return freezeCollection(new PlainSet(holding, createDistinctContents(holding, values)));
+  const collectionType = getCollectionType(schema, schema.title);
+  return freezeCollection(
+    new PlainSet(collectionType, createDistinctContents(collectionType, values)),
+  );
 };

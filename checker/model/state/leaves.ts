@@ -1,22 +1,24 @@
+// Flattens the state into its leaves, for coverage and for finding networks inside records and
+// maps.
 import { formatScalar } from "../schema/format.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import type { NetworkSchema, ScalarSchema, Schema, Untyped } from "../schema/schema.ts";
 import type { Variables } from "../schema/variables.ts";
 import type { PlainState } from "./plain-state.ts";
 
-/** A place of the state that is read as a whole: records and maps are followed into their parts. */
+/** A part of the state that is neither a record nor a map. */
 export interface StateLeaf {
-  /** `rm[rm1].state` */
+  /** For example `rm[rm1].state`. */
   readonly path: string;
-  /** The path without keys, which all processes share: `rm[].state` */
+  /** The path without map keys, such as `rm[].state`. It is the same for all processes. */
   readonly group: string;
-  /** The keys that lead there, each with its domain. */
+  /** The map keys on the path, each with its domain. */
   readonly keys: readonly (readonly [domain: ScalarSchema, key: unknown])[];
   readonly schema: Schema;
   read(state: PlainState): unknown;
 }
 
-/** In declared order. */
+/** Lists the leaves in declared order. */
 export const listLeaves = (variables: Variables): readonly StateLeaf[] =>
   variables.flatMap(({ name, schema }) =>
     collectLeaves(schema, name, name, [], (state) => state[name]),
@@ -43,10 +45,10 @@ const collectLeaves = (
       );
     case "map":
       return schema.keys.values.flatMap((key) => {
-        const below = `${path}[${formatScalar(schema.keys, key)}]`;
+        const entryPath = `${path}[${formatScalar(schema.keys, key)}]`;
         return collectLeaves(
           schema.values,
-          below,
+          entryPath,
           `${group}[]`,
           [...keys, [schema.keys, key]],
           (state) => read(state)[key as string],
@@ -57,17 +59,25 @@ const collectLeaves = (
   }
 };
 
-/** Whether each of its values was declared by name, so that one never seen is worth a word. */
+/**
+ * Whether each value was declared by name, so that a value that never occurs is worth reporting.
+ */
 export const isEnumeration = (schema: Schema): schema is ScalarSchema => schema.kind === "oneOf";
 
-/** A network whose `atMost` is a bound on the search, because it drops what is sent while it is full. */
+/**
+ * A network that drops new messages while it is full. Its `atMost` is therefore a bound on the
+ * search.
+ */
 export interface LossyNetwork {
   /** The name under which the steps that lost a message are counted: `network.atMost`. */
   readonly name: string;
   readonly schema: Schema;
 }
 
-/** The networks with `whenFull: "loseNewest"`, in declared order. Those in one map count as one. */
+/**
+ * Lists the networks with `whenFull: "loseNewest"` in declared order. Those in one map count as
+ * one.
+ */
 export const listLossyNetworks = memoizeByObject((variables: Variables): readonly LossyNetwork[] =>
   listLeaves(variables)
     .filter(({ schema }) => (schema as NetworkSchema).whenFull === "loseNewest")

@@ -1,3 +1,5 @@
+// The three kinds of network in a plain state: `PlainSent` for `sentMessages`, `PlainBag` for
+// `unordered`, and `PlainChannels` for `ordered`.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import type { Flight, Messages, Sent } from "../../../specs/language/network.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -16,22 +18,24 @@ import {
   PlainCollection,
 } from "./collections.ts";
 
-/** What every network can be asked. */
+/** The read methods of all networks. */
 export abstract class PlainNetwork extends PlainCollection implements Messages<Untyped> {
   override has(message: Untyped): boolean {
-    validateCompleteMessage(this.holding, message);
+    validateCompleteMessage(this.collectionType, message);
     return super.has(message);
   }
 
   where(fields: Untyped): readonly Untyped[] {
-    validateQuery(this.holding, fields);
+    validateQuery(this.collectionType, fields);
     const names = Object.keys(fields).filter((name) => fields[name] !== undefined);
     return this.distinct().filter((message: Untyped) =>
       names.every((name) => isDeepEqual(message[name], fields[name])),
     );
   }
 
-  /** The messages that can be received now, of one type when one is given, in declared order. */
+  /**
+   * Lists the messages that can be received now, in declared order. `type` limits them to one type.
+   */
   receivable(type?: string): readonly Untyped[] {
     return type === undefined
       ? this.distinct()
@@ -39,7 +43,7 @@ export abstract class PlainNetwork extends PlainCollection implements Messages<U
   }
 
   protected distinct(): readonly Untyped[] {
-    return this.kept.members;
+    return this.contents.members;
   }
 }
 
@@ -66,12 +70,12 @@ const validateCompleteMessage = ({ name, schema }: CollectionType, message: Unty
 };
 
 const createUnknownTypeError = (
-  verb: string,
+  method: string,
   shapes: NetworkSchema["shapes"],
   type: unknown,
 ): SpecError =>
   new SpecError(
-    `${verb}: unknown message type ${String(type)}; ${suggestion(String(type), Object.keys(shapes), "types")}`,
+    `${method}: unknown message type ${String(type)}; ${suggestion(String(type), Object.keys(shapes), "types")}`,
   );
 
 const isDeepEqual = (a: Untyped, b: Untyped): boolean => {
@@ -83,19 +87,20 @@ const isDeepEqual = (a: Untyped, b: Untyped): boolean => {
   );
 };
 
-/** Every message ever sent, in a plain state. */
+/** A network that keeps every message that was ever sent. */
 export class PlainSent extends PlainNetwork implements Sent<Untyped> {
   add(message: unknown): void {
-    const member = this.holding.toMember(message);
+    const member = this.collectionType.toMember(message);
     const position = this.position(member);
     if (position >= 0) return;
-    const { atMost } = this.holding.schema;
+    const { atMost } = this.collectionType.schema;
     if (atMost !== undefined && this.size >= atMost)
-      this.holding.throwFull(message, `its ${atMost} messages`);
-    this.kept = new CollectionContents(this.kept.members.toSpliced(~position, 0, member));
+      this.collectionType.throwFull(message, `its ${atMost} messages`);
+    this.contents = new CollectionContents(this.contents.members.toSpliced(~position, 0, member));
   }
 }
 
+/** Collects lossy networks while `recordLosses` runs. */
 let losses: Set<Schema> | undefined;
 
 /** Runs a step, and also returns the networks that dropped a message because they were full. */
@@ -111,21 +116,21 @@ export const recordLosses = <T>(
   }
 };
 
-/** What bags and channels have in common: messages are sent, and consumed when received. */
+/** The base class of networks from which a message disappears when it is received. */
 export abstract class PlainFlight extends PlainNetwork implements Flight<Untyped> {
   abstract copies(message: Untyped): number;
   abstract consume(message: Untyped): void;
   protected abstract insert(message: Untyped): void;
-  /** Whether one more message finds no room, and beside how many. */
+  /** Whether there is no room for this message. */
   protected abstract isFull(message: Untyped): boolean;
 
   send(message: Untyped): void {
-    const member = this.holding.toMember(message);
+    const member = this.collectionType.toMember(message);
     if (!this.isFull(member)) return this.insert(member);
-    const { atMost, whenFull } = this.holding.schema as NetworkSchema;
+    const { atMost, whenFull } = this.collectionType.schema as NetworkSchema;
     if (whenFull !== "loseNewest")
-      this.holding.throwFull(member, this.describeCapacity(member, atMost as number));
-    losses?.add(this.holding.schema);
+      this.collectionType.throwFull(member, this.describeCapacity(member, atMost as number));
+    losses?.add(this.collectionType.schema);
   }
 
   reply(request: Untyped, response: Untyped): void {
@@ -137,26 +142,29 @@ export abstract class PlainFlight extends PlainNetwork implements Flight<Untyped
     return `the ${atMost} that can be in flight`;
   }
 
-  protected throwNotReceivable(message: Untyped, why: string, advice: string): never {
+  protected throwNotReceivable(message: Untyped, expected: string, advice: string): never {
     throw new SpecError(
-      `${this.holding.name} was asked to consume ${formatValue(this.holding.of, message)}, which is not ${why}. ${advice}`,
+      `${this.collectionType.name} was asked to consume ${formatValue(this.collectionType.of, message)}, which is not ${expected}. ${advice}`,
     );
   }
 }
 
-/** Messages in flight in any order, each some number of times. Whoever iterates meets each message once. */
+/**
+ * A multiset of messages, which are delivered in any order. Iteration yields each distinct message
+ * once.
+ */
 export class PlainBag extends PlainFlight {
   override get size(): number {
-    return this.kept.copies.reduce((total, copies) => total + copies, 0);
+    return this.contents.copies.reduce((total, copies) => total + copies, 0);
   }
 
   copies(message: Untyped): number {
-    return this.kept.copies[this.position(message)] ?? 0;
+    return this.contents.copies[this.position(message)] ?? 0;
   }
 
-  /** Each message with its copies. */
+  /** Yields each message with its number of copies. */
   *entries(): IterableIterator<readonly [message: Untyped, copies: number]> {
-    const { members, copies } = this.kept;
+    const { members, copies } = this.contents;
     for (let i = 0; i < members.length; i++) yield [members[i], copies[i]];
   }
 
@@ -166,10 +174,10 @@ export class PlainBag extends PlainFlight {
       this.throwNotReceivable(
         message,
         "in flight",
-        "Consume what was received, and once; or ask with has or copies first.",
+        "Consume a received message only once, or check with has or copies first.",
       );
-    const { members, copies } = this.kept;
-    this.kept =
+    const { members, copies } = this.contents;
+    this.contents =
       copies[position] === 1
         ? new CollectionContents(members.toSpliced(position, 1), copies.toSpliced(position, 1))
         : new CollectionContents(members, copies.with(position, copies[position] - 1));
@@ -177,8 +185,8 @@ export class PlainBag extends PlainFlight {
 
   protected insert(message: Untyped): void {
     const position = this.position(message);
-    const { members, copies } = this.kept;
-    this.kept =
+    const { members, copies } = this.contents;
+    this.contents =
       position < 0
         ? new CollectionContents(
             members.toSpliced(~position, 0, message),
@@ -188,70 +196,70 @@ export class PlainBag extends PlainFlight {
   }
 
   protected isFull(): boolean {
-    return this.size >= (this.holding.schema.atMost as number);
+    return this.size >= (this.collectionType.schema.atMost as number);
   }
 }
 
 /**
- * A queue from each process to each other. Whoever iterates meets every message in flight, a repeated one repeatedly: by
- * sender, then receiver, then as they were sent.
+ * A FIFO queue for each pair of processes. All queues share one array, ordered by sender, then by
+ * receiver, then by the time of sending. Iteration yields every copy of a message.
  */
 export class PlainChannels extends PlainFlight {
   copies(message: Untyped): number {
-    return this.kept.members.filter((member) => this.isSame(member, message)).length;
+    return this.contents.members.filter((member) => this.isSame(member, message)).length;
   }
 
-  /** Queues are not sorted. */
+  /** Uses a linear search, because a queue is not sorted. */
   protected override position(message: Untyped): number {
-    return this.kept.members.findIndex((member) => this.isSame(member, message));
+    return this.contents.members.findIndex((member) => this.isSame(member, message));
   }
 
   override receivable(type?: string): readonly Untyped[] {
-    const heads = this.kept.members.filter(
+    const heads = this.contents.members.filter(
       (message, i, all) => i === 0 || this.channelOrder(all[i - 1], message) !== 0,
     );
     return type === undefined ? heads : heads.filter((message: Untyped) => message.type === type);
   }
 
   consume(message: Untyped): void {
-    const { members } = this.kept;
-    const head = isValueOf(this.holding.of, message)
+    const { members } = this.contents;
+    const head = isValueOf(this.collectionType.of, message)
       ? members.findIndex((member) => this.channelOrder(member, message) === 0)
       : -1;
     if (head < 0 || !this.isSame(members[head], message)) {
       this.throwNotReceivable(
         message,
-        "the first of its queue",
-        "Only the first message of a queue can be received: consume the one that was drawn, and once.",
+        "first in its queue",
+        "Only the first message of a queue can be received. Consume the message that the action was given, and only once.",
       );
     }
-    this.kept = new CollectionContents(members.toSpliced(head, 1));
+    this.contents = new CollectionContents(members.toSpliced(head, 1));
   }
 
   protected override distinct(): readonly Untyped[] {
-    const { members } = this.kept;
+    const { members } = this.contents;
     return members.filter(
       (message, i) => members.findIndex((other) => this.isSame(other, message)) === i,
     );
   }
 
   protected insert(message: Untyped): void {
-    const { members } = this.kept;
-    const behind = members.findIndex((member) => this.channelOrder(member, message) > 0);
-    this.kept = new CollectionContents(
-      members.toSpliced(behind < 0 ? members.length : behind, 0, message),
+    const { members } = this.contents;
+    const nextQueueStart = members.findIndex((member) => this.channelOrder(member, message) > 0);
+    this.contents = new CollectionContents(
+      members.toSpliced(nextQueueStart < 0 ? members.length : nextQueueStart, 0, message),
     );
   }
 
   protected isFull(message: Untyped): boolean {
-    const queued = this.kept.members.filter(
+    const queued = this.contents.members.filter(
       (member) => this.channelOrder(member, message) === 0,
     ).length;
-    return queued >= (this.holding.schema.atMost as number);
+    return queued >= (this.collectionType.schema.atMost as number);
   }
 
   protected override describeCapacity({ from, to }: Untyped, atMost: number): string {
-    const process = (this.holding.schema as NetworkSchema).between;
+    const process = (this.collectionType.schema as NetworkSchema).between;
     const name = (id: unknown) => (process ? formatScalar(process, id) : String(id));
     return `the ${atMost} of the queue from ${name(from)} to ${name(to)}`;
   }
@@ -259,13 +267,14 @@ export class PlainChannels extends PlainFlight {
   private isSame(member: Untyped, message: Untyped): boolean {
     return (
       member === message ||
-      (isValueOf(this.holding.of, message) && compareValues(this.holding.of, member, message) === 0)
+      (isValueOf(this.collectionType.of, message) &&
+        compareValues(this.collectionType.of, member, message) === 0)
     );
   }
 
-  /** By sender, then by receiver; zero of two messages in one queue. */
+  /** Compares by sender and then by receiver. The result is zero for messages of the same queue. */
   private channelOrder(a: Untyped, b: Untyped): number {
-    const between = (this.holding.schema as NetworkSchema).between;
+    const between = (this.collectionType.schema as NetworkSchema).between;
     if (!between) return 0;
     return (
       indexInDomain(between, a.from) - indexInDomain(between, b.from) ||
@@ -274,14 +283,16 @@ export class PlainChannels extends PlainFlight {
   }
 }
 
-/** `variable` is what errors and quantifiers call the network; so for all networks. */
+/** Creates a frozen network. Here and below, `variable` is its name in errors and explanations. */
 export const createPlainSent = (
   schema: NetworkSchema,
   messages: Iterable<unknown>,
   variable: string = schema.title,
 ): PlainSent => {
-  const holding = getCollectionType(schema, variable);
-  return freezeCollection(new PlainSent(holding, createDistinctContents(holding, messages)));
+  const collectionType = getCollectionType(schema, variable);
+  return freezeCollection(
+    new PlainSent(collectionType, createDistinctContents(collectionType, messages)),
+  );
 };
 
 export const createPlainBag = (
@@ -294,6 +305,7 @@ export const createPlainBag = (
   return freezeCollection(bag);
 };
 
+/** The messages of each queue must be in the order of sending. */
 export const createPlainChannels = (
   schema: NetworkSchema,
   messages: Iterable<unknown>,
@@ -304,8 +316,11 @@ export const createPlainChannels = (
   return freezeCollection(channels);
 };
 
-/** How many copies stand for one message that is given: a bag gives each message once, whatever else holds messages each copy by itself. */
+/**
+ * Returns a function that tells how many copies each iterated message stands for. An unordered
+ * network yields a message once however many copies it has; any other iterable yields every copy.
+ */
 export const createCopyCounter = (messages: Untyped): ((message: unknown) => number) => {
-  const isOnce = "copies" in Object(messages) && messages.size !== [...messages].length;
-  return isOnce ? (message) => messages.copies(message) : () => 1;
+  const yieldsDistinct = "copies" in Object(messages) && messages.size !== [...messages].length;
+  return yieldsDistinct ? (message) => messages.copies(message) : () => 1;
 };

@@ -1,3 +1,9 @@
+// Plain states: states as frozen JavaScript objects that the functions of a spec can read directly.
+// The reference engine searches them, and the compiled engine decodes its packed states to them.
+//
+// This file has the records and maps; collections.ts and networks.ts have the sets and networks.
+// Reading a member that does not exist throws an error (read-errors.ts). build-state.ts builds a
+// state from `init`, state-key.ts identifies states, and leaves.ts lists their parts.
 import { immerable } from "immer";
 import { createStrictPrototype, declareFields } from "../../../specs/language/strict.ts";
 import { formatScalar, formatSchema } from "../schema/format.ts";
@@ -11,31 +17,37 @@ import {
 } from "./read-errors.ts";
 
 /**
- * A state as plain values, frozen: records are objects, maps arrays or objects (schema.ts, `isDense`), lists arrays, sets and
- * networks the collections of collections.ts, elements frozen values.
+ * The frozen value of each variable. Records are objects and lists are arrays. Maps are arrays if
+ * their keys are dense (see `isDense`), and objects otherwise.
  */
 export type PlainState = Readonly<Record<string, unknown>>;
 
-/** A record of the state. Its class tells one that was edited in place from an object that was put there instead. */
+/**
+ * The class distinguishes a record that was edited in place from an object that was assigned
+ * instead.
+ */
 class PlainRecord {
   static readonly [immerable] = true;
 }
 
-const rejectUnknownField = (name: string, of: object): never => {
-  throw new StateReadError(of, describeUnknownField(name, Object.keys(of)));
+const rejectUnknownField = (name: string, record: object): never => {
+  throw new StateReadError(record, describeUnknownField(name, Object.keys(record)));
 };
 Object.setPrototypeOf(
   PlainRecord.prototype,
   createStrictPrototype(Object.prototype, rejectUnknownField),
 );
 
-/** Records with the same fields share a prototype that expects them, since every step copies some records field by field. */
+/**
+ * Records with the same fields share a prototype that declares them. That speeds up copying records
+ * field by field, which every step does.
+ */
 const recordPrototypes = new Map<string, object>();
 
 const getRecordPrototype = (names: readonly string[]): object => {
   const key = JSON.stringify(names.toSorted());
-  const known = recordPrototypes.get(key);
-  if (known) return known;
+  const cached = recordPrototypes.get(key);
+  if (cached) return cached;
   const prototype: object = Object.create(PlainRecord.prototype);
   declareFields(prototype, names);
   PATH_FORMATTERS.set(prototype, (path, name) => (path ? `${path}.${name}` : name));
@@ -43,13 +55,13 @@ const getRecordPrototype = (names: readonly string[]): object => {
   return prototype;
 };
 
-/** A frozen record of the state, with these fields in declared order. */
+/** Creates a frozen record. The fields must be in declared order. */
 export const createPlainRecord = (
   fields: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> =>
   Object.freeze(Object.assign(Object.create(getRecordPrototype(Object.keys(fields))), fields));
 
-/** Objects of another prototype than their own are draftable only when they say so. */
+/** Immer drafts an object with a custom prototype only if it has this mark. */
 const DRAFTABLE = { [immerable]: true };
 
 const mapPrototypes = new Map<string, object>();
@@ -58,12 +70,12 @@ const getMapPrototype = memoizeByObject((keys: ScalarSchema): object => {
   const names = new Map(keys.values.map((key) => [String(key), formatScalar(keys, key)]));
   // isDeepStrictEqual compares prototypes, so maps over equal domains share one.
   const signature = JSON.stringify([formatSchema(keys), [...names]]);
-  const known = mapPrototypes.get(signature);
-  if (known) return known;
+  const cached = mapPrototypes.get(signature);
+  if (cached) return cached;
   const prototype = createStrictPrototype(
     isDense(keys) ? Array.prototype : DRAFTABLE,
     (name, map) => {
-      // A draft may have deleted it, to set it anew.
+      // An effect may have deleted a valid key in order to set it again.
       if (names.has(name)) return undefined;
       throw new StateReadError(map, describeUnknownKey(keys, name));
     },
@@ -74,7 +86,7 @@ const getMapPrototype = memoizeByObject((keys: ScalarSchema): object => {
   return prototype;
 });
 
-/** A frozen map of the state, with these values in the order of its keys. */
+/** Creates a frozen map from values in the order of its keys. */
 export const createPlainMap = (keys: ScalarSchema, values: readonly unknown[]): unknown => {
   if (isDense(keys))
     return Object.freeze(Object.setPrototypeOf([...values], getMapPrototype(keys)));

@@ -1,38 +1,42 @@
+// Errors for reading a field, key or method that a part of the state does not have.
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { formatSchema } from "../schema/format.ts";
 import type { ScalarSchema, Untyped } from "../schema/schema.ts";
 
-/** A part of the state was asked for what it does not have. Where the part stands is found out when the error is told. */
+/**
+ * An invalid read. A part of the state does not know its own path, so `messageIn` looks it up
+ * later.
+ */
 export class StateReadError extends SpecError {
   readonly #part: unknown;
-  readonly #told: (path: string) => string;
+  readonly #formatMessage: (path: string) => string;
 
-  constructor(part: unknown, told: (path: string) => string, path = "") {
-    super(told(path));
+  constructor(part: unknown, formatMessage: (path: string) => string, path = "") {
+    super(formatMessage(path));
     this.#part = part;
-    this.#told = told;
+    this.#formatMessage = formatMessage;
   }
 
-  /** The message, with the place of the part in one of these states. */
+  /** Returns the message with the path of the part, if one of these states contains it. */
   messageIn(states: readonly unknown[]): string {
     for (const state of states) {
       const path = findPath(this.#part, state, "");
-      if (path !== undefined) return this.#told(path);
+      if (path !== undefined) return this.#formatMessage(path);
     }
     return this.message;
   }
 }
 
 export const SIZE_HINT =
-  "Use equal(a, b) to compare maps: isDeepStrictEqual asks them for their size.";
+  "Use equal(a, b) to compare maps: isDeepStrictEqual reads their size, which they do not have.";
 
 export const describeUnknownKey =
   (keys: ScalarSchema, name: string) =>
   (path: string): string =>
     `${path || "a map"} has no key ${name}. It has one value for each of ${formatSchema(keys)}.${name === "size" ? ` ${SIZE_HINT}` : ""}`;
 
-/** Without a path it is the state itself. */
+/** An empty path means the state itself. */
 export const describeUnknownField =
   (name: string, fields: readonly string[]) =>
   (path: string): string =>
@@ -41,25 +45,26 @@ export const describeUnknownField =
       : `the state has no variable ${name}; ${suggestion(name, fields, "variables")}`;
 
 export const COLLECTION_METHODS_HINT =
-  "Sets have add, remove, clear and assign; networks add, or send, consume and reply; both has, size, every, some, filter and count, and [...all] is an array";
+  "Sets have add, remove, clear and assign. Networks have either add, or send, consume and reply. Both support has, size, every, some, filter and count, and [...x] gives an array";
 
 export const describeUnknownMethod =
   (name: string, collection: string) =>
   (path: string): string =>
     `${path || collection} has no ${name}. ${COLLECTION_METHODS_HINT}.`;
 
-/** By the prototype of each part of a state that has parts of its own: how one of these is called. */
+/** Formats the path of a child. The keys are the prototypes of records and maps. */
 export const PATH_FORMATTERS = new WeakMap<object, (path: string, name: string) => string>();
 
-const findPath = (part: unknown, whole: Untyped, path: string): string | undefined => {
-  if (whole === part) return path;
-  const nameOfPart =
-    typeof whole === "object" &&
-    whole !== null &&
-    PATH_FORMATTERS.get(Object.getPrototypeOf(whole));
-  if (!nameOfPart) return undefined;
-  for (const name of Object.keys(whole)) {
-    const found = findPath(part, whole[name], nameOfPart(path, name));
+/** Searches the records and maps of a state for `part`, by identity. */
+const findPath = (part: unknown, container: Untyped, path: string): string | undefined => {
+  if (container === part) return path;
+  const formatChildPath =
+    typeof container === "object" &&
+    container !== null &&
+    PATH_FORMATTERS.get(Object.getPrototypeOf(container));
+  if (!formatChildPath) return undefined;
+  for (const name of Object.keys(container)) {
+    const found = findPath(part, container[name], formatChildPath(path, name));
     if (found !== undefined) return found;
   }
   return undefined;

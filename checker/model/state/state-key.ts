@@ -1,10 +1,11 @@
+// Encodes plain states as strings that identify them, and hashes sets of such keys.
 import { indexInDomain } from "../schema/domain-index.ts";
 import { memoizeByObject } from "../schema/memoize.ts";
 import { getMessageSchema, isScalar, type Schema, type Untyped } from "../schema/schema.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 import type { PlainState } from "./plain-state.ts";
 
-/** A text that two states of the same variables share when they are equal, and only then. */
+/** Returns a string that two states of the same variables share exactly if they are equal. */
 export const getStateKey = (variables: Variables, state: PlainState): string =>
   getFieldsEncoder(getVariableSchemas(variables))(state);
 
@@ -12,10 +13,13 @@ export const getValueKey = (schema: Schema, value: Untyped): string => getEncode
 
 type KeyEncoder = (value: Untyped) => string;
 
-// Every search asks it of every state that it meets: what follows from the schema alone is settled once.
+// Encoders run for every state of a search, so each is built once per schema.
 const getEncoder = memoizeByObject((schema: Schema): KeyEncoder => createEncoder(schema));
 
-/** Each value ends by itself: with `,` a scalar, with `)` a list, with `}` a collection, and records have a known number of fields. */
+/**
+ * The encoding is unambiguous, because each value marks its own end: a scalar with `,`, a list with
+ * `)` and a collection with `}`. Records have a fixed number of fields.
+ */
 const createEncoder = (schema: Schema): KeyEncoder => {
   if (isScalar(schema)) return (value) => `${indexInDomain(schema, value)},`;
   switch (schema.kind) {
@@ -65,17 +69,17 @@ const getFieldsEncoder = memoizeByObject((shape: Readonly<Record<string, Schema>
   return (value) => concatKeys(fields, ({ name, of }) => of(value[name]));
 });
 
-const concatKeys = <T>(items: readonly T[], keyOfItem: (item: T, i: number) => string): string => {
+const concatKeys = <T>(items: readonly T[], encodeItem: (item: T, i: number) => string): string => {
   let key = "";
-  for (let i = 0; i < items.length; i++) key += keyOfItem(items[i], i);
+  for (let i = 0; i < items.length; i++) key += encodeItem(items[i], i);
   return key;
 };
 
 const WORD_RANGE = 2 ** 32;
 
 /**
- * A 64-bit hash of a set of keys, as 16 hex digits: the sum of the keys' own, so that neither their order matters nor who
- * found them.
+ * Returns a 64-bit hash of a set of keys, as 16 hex digits. It is the sum of the keys' hashes, so
+ * it does not depend on their order or on which thread found them.
  */
 export const hashStateKeys = (keys: Iterable<string>): string => {
   let high = 0;
@@ -91,7 +95,7 @@ export const hashStateKeys = (keys: Iterable<string>): string => {
 
 const toHex = (word: number): string => word.toString(16).padStart(8, "0");
 
-/** Two multiplicative hashes side by side, mixed into each other at the end (after cyrb53 by bryc). */
+/** Computes two multiplicative hashes and mixes them at the end (after cyrb53 by bryc). */
 const hashKey = (key: string): readonly [high: number, low: number] => {
   let one = 0xdeadbeef;
   let two = 0x41c6ce57;

@@ -1,5 +1,6 @@
-import type { Model } from "../definition/model.ts";
-import { listRefinements } from "../definition/model.ts";
+// Corrects coverage for symmetry reduction. The search sees only one representative of each orbit,
+// so something that looks constant may still differ in the other states of an orbit.
+import { listRefinements, type Model } from "../definition/model.ts";
 import { formatScalar } from "../schema/format.ts";
 import { RefinementCheck } from "../semantics/refinement-check.ts";
 import { listLeaves, type StateLeaf } from "../state/leaves.ts";
@@ -8,45 +9,49 @@ import { getValueKey } from "../state/state-key.ts";
 import { listSwaps } from "./permutation.ts";
 import { permuteState } from "./permute.ts";
 
-/** The refinements that map all states to one, given those that map all representatives to one and any one of these. */
+/**
+ * Returns the refinements that map all states to the same one. `candidates` are those that do so
+ * for all representatives, and `sample` is any representative.
+ */
 export const findConstantMappings = (
   model: Model,
-  amongRepresentatives: readonly string[],
-  one: PlainState,
+  candidates: readonly string[],
+  sample: PlainState,
 ): readonly string[] => {
   const images = listSwaps(model.symmetric).map(({ permutation }) =>
-    permuteState(model.variables, one, permutation),
+    permuteState(model.variables, sample, permutation),
   );
   return listRefinements(model)
-    .filter(({ name }) => amongRepresentatives.includes(name))
+    .filter(({ name }) => candidates.includes(name))
     .map((refinement) => new RefinementCheck(model, refinement))
     .filter((check) =>
-      images.every((image) => check.getAbstractKey(image) === check.getAbstractKey(one)),
+      images.every((image) => check.getAbstractKey(image) === check.getAbstractKey(sample)),
     )
     .map(({ name }) => name);
 };
 
 /**
- * The parts of the state that have one value in all states, by their paths, given those that have one in all representatives and
- * any one of these: ids that lead to such a part are exchanged, and so are those in it, in some other state of the orbit.
+ * Returns the paths of the leaves that have the same value in all states. `candidates` are those
+ * that are constant over all representatives, and `sample` is any representative. A swap can change
+ * both the ids in a leaf and the map keys that lead to it.
  */
 export const findConstantLeaves = (
   { variables, symmetric }: Model,
-  amongRepresentatives: readonly string[],
-  one: PlainState,
+  candidates: readonly string[],
+  sample: PlainState,
 ): readonly string[] => {
   const images = listSwaps(symmetric).map(({ permutation }) =>
-    permuteState(variables, one, permutation),
+    permuteState(variables, sample, permutation),
   );
-  const valueIn = ({ schema, read }: StateLeaf, state: PlainState) =>
+  const getLeafKey = ({ schema, read }: StateLeaf, state: PlainState) =>
     getValueKey(schema, read(state));
-  const changes = (leaf: StateLeaf): boolean =>
-    !amongRepresentatives.includes(leaf.path) ||
-    images.some((image) => valueIn(leaf, image) !== valueIn(leaf, one));
-  /** What exchanging ids that lead there leads to. */
-  const orbitOf = ({ group, keys }: StateLeaf): string =>
+  const isChanged = (leaf: StateLeaf): boolean =>
+    !candidates.includes(leaf.path) ||
+    images.some((image) => getLeafKey(leaf, image) !== getLeafKey(leaf, sample));
+  /** Leaves whose paths differ only in symmetric ids get the same key. */
+  const getOrbitKey = ({ group, keys }: StateLeaf): string =>
     `${group} ${keys.map(([domain, key]) => (symmetric.includes(domain) ? "" : formatScalar(domain, key))).join()}`;
   const leaves = listLeaves(variables);
-  const changed = new Set(leaves.filter(changes).map(orbitOf));
-  return leaves.filter((leaf) => !changed.has(orbitOf(leaf))).map(({ path }) => path);
+  const changed = new Set(leaves.filter(isChanged).map(getOrbitKey));
+  return leaves.filter((leaf) => !changed.has(getOrbitKey(leaf))).map(({ path }) => path);
 };

@@ -1,11 +1,12 @@
+// Permutations of symmetric ids, and the swaps (transpositions) that generate them.
 import type { ScalarSchema } from "../schema/schema.ts";
 
-/** Of each symmetric domain, where each of its ids goes, by position. */
+/** For each permuted domain, the new index of each id. */
 export type Permutation = ReadonlyMap<ScalarSchema, readonly number[]>;
 
 export const IDENTITY_PERMUTATION: Permutation = new Map();
 
-/** Every permutation of the domains, the one that changes nothing first. */
+/** Lists every permutation of the domains, starting with the identity. */
 export const listPermutations = (domains: readonly ScalarSchema[]): readonly Permutation[] =>
   domains.reduce<Permutation[]>(
     (all, domain) =>
@@ -17,7 +18,7 @@ export const listPermutations = (domains: readonly ScalarSchema[]): readonly Per
     [new Map()],
   );
 
-/** Every order of the items, the given one first. */
+/** Lists every order of the items, starting with the given one. */
 export const listOrderings = (items: readonly number[]): number[][] =>
   items.length <= 1
     ? [[...items]]
@@ -25,23 +26,27 @@ export const listOrderings = (items: readonly number[]): number[][] =>
         listOrderings(items.toSpliced(i, 1)).map((rest) => [first, ...rest]),
       );
 
-/** Two ids that are exchanged, and which. */
+/** A permutation that swaps two ids. */
 export interface IdSwap {
   readonly permutation: Permutation;
+  /** Names the two ids in messages: `node1 and node2`. */
   readonly description: string;
 }
 
-/** Whoever asks again for those of the same list gets the same ones, so that what is made of a permutation is made once. */
+/**
+ * The same array of domains always gives the same objects, so that results can be cached by
+ * permutation.
+ */
 const swapCache = new WeakMap<readonly ScalarSchema[], readonly IdSwap[]>();
 
-/** Any two ids of these domains, now of the one, now of another. */
+/** Lists the swaps of all pairs of ids, alternating between the domains. */
 export const listSwaps = (domains: readonly ScalarSchema[]): readonly IdSwap[] => {
-  const exchanges = swapCache.get(domains) ?? interleave(domains.map(listDomainSwaps));
-  swapCache.set(domains, exchanges);
-  return exchanges;
+  const swaps = swapCache.get(domains) ?? interleave(domains.map(listDomainSwaps));
+  swapCache.set(domains, swaps);
+  return swaps;
 };
 
-/** Of these, neighbours alone: one after the other they lead to every order. */
+/** Lists the swaps of adjacent ids. Every permutation is a sequence of these. */
 export const listAdjacentSwaps = (domains: readonly ScalarSchema[]): readonly IdSwap[] =>
   listSwaps(domains).filter(({ permutation }) =>
     [...permutation.values()].every((images) =>
@@ -49,12 +54,15 @@ export const listAdjacentSwaps = (domains: readonly ScalarSchema[]): readonly Id
     ),
   );
 
-/** Any two ids. Neighbours come first, since by exchanging these every order is reached, and then those that are far apart. */
+/**
+ * Lists adjacent pairs first, since they generate all permutations, and then the others from the
+ * farthest apart.
+ */
 const listDomainSwaps = (domain: ScalarSchema): IdSwap[] => {
   const { length } = domain.values;
   const pairs = Array.from({ length: length - 1 }, (_, i) => [i, i + 1]);
-  for (let apart = length - 1; apart > 1; apart--)
-    for (let one = 0; one + apart < length; one++) pairs.push([one, one + apart]);
+  for (let distance = length - 1; distance > 1; distance--)
+    for (let one = 0; one + distance < length; one++) pairs.push([one, one + distance]);
   return pairs.map(([one, other]) => {
     const images = domain.values.map((_, position) => position);
     [images[one], images[other]] = [other, one];
@@ -65,26 +73,31 @@ const listDomainSwaps = (domain: ScalarSchema): IdSwap[] => {
   });
 };
 
-/** The first of each list, then the second of each, and so on. */
+/** Takes the first item of each list, then the second of each, and so on. */
 const interleave = <T>(lists: readonly (readonly T[])[]): T[] =>
   Array.from({ length: Math.max(0, ...lists.map(({ length }) => length)) }, (_, i) =>
     lists.flatMap((list) => list.slice(i, i + 1)),
   ).flat();
 
-/** A search keeps its states alive, and so would keep all that was made of them: the whole orbit of each. */
+/**
+ * The cache is cleared after this many entries. A search keeps its states alive, so a weak cache
+ * alone would keep the whole orbit of each.
+ */
 export const MAX_MEMOIZED = 4_096;
 
-/** What is made of frozen objects and permutations, remembered for a while; of what is no object it is made again. */
-export const memoizeByPermutation = <V, T>(make: (value: V, permutation: Permutation) => T) => {
-  let known = new WeakMap<object, Map<Permutation, T>>();
+/**
+ * Memoizes a function of a frozen object and a permutation. Results for primitives are not cached.
+ */
+export const memoizeByPermutation = <V, T>(compute: (value: V, permutation: Permutation) => T) => {
+  let cache = new WeakMap<object, Map<Permutation, T>>();
   let count = 0;
   return (value: V, permutation: Permutation): T => {
-    if (typeof value !== "object" || value === null) return make(value, permutation);
-    const remembered = known.get(value)?.get(permutation);
-    if (remembered !== undefined) return remembered;
-    if (++count % MAX_MEMOIZED === 0) known = new WeakMap();
-    const made = make(value, permutation);
-    known.set(value, (known.get(value) ?? new Map<Permutation, T>()).set(permutation, made));
-    return made;
+    if (typeof value !== "object" || value === null) return compute(value, permutation);
+    const cached = cache.get(value)?.get(permutation);
+    if (cached !== undefined) return cached;
+    if (++count % MAX_MEMOIZED === 0) cache = new WeakMap();
+    const result = compute(value, permutation);
+    cache.set(value, (cache.get(value) ?? new Map<Permutation, T>()).set(permutation, result));
+    return result;
   };
 };

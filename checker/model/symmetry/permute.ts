@@ -1,3 +1,4 @@
+// Applies a permutation of symmetric ids to values, plain states and arguments.
 import { type Arguments, getParameterSchema, type ModelAction } from "../definition/model.ts";
 import { indexInDomain } from "../schema/domain-index.ts";
 import {
@@ -17,9 +18,7 @@ import { createPlainBag, createPlainChannels, createPlainSent } from "../state/n
 import { createPlainMap, createPlainRecord, type PlainState } from "../state/plain-state.ts";
 import type { Permutation } from "./permutation.ts";
 
-// Exchanging ids of symmetric domains for one another, in a value as it stands in plain states.
-
-/** The value with its ids exchanged. */
+/** Permutes the ids in an immutable value. The result is not interned. */
 export const permuteValue = (schema: Schema, value: Untyped, permutation: Permutation): Untyped => {
   if (isScalar(schema)) return permuteScalar(schema, value, permutation);
   switch (schema.kind) {
@@ -33,7 +32,7 @@ export const permuteValue = (schema: Schema, value: Untyped, permutation: Permut
     case "variants":
       return { type: value.type, ...permuteFields(schema.shapes[value.type], value, permutation) };
     default:
-      throw new Error(`internal error: a ${schema.kind} is no value.`);
+      throw new Error(`internal error: a ${schema.kind} is not an immutable value.`);
   }
 };
 
@@ -56,9 +55,10 @@ const permuteFields = (
     Object.keys(fields).map((name) => [name, permuteValue(fields[name], value[name], permutation)]),
   );
 
-// Exchanging ids of symmetric domains for one another, in a plain state.
-
-/** The state with its ids exchanged, and canonical again. Parts that can hold none of them are the same objects. */
+/**
+ * Permutes the ids in a state and returns a canonical state. Parts that cannot contain such ids are
+ * shared.
+ */
 export const permuteState = (
   variables: Variables,
   state: PlainState,
@@ -93,7 +93,7 @@ const permutePart = (schema: Schema, part: Untyped, permutation: Permutation): u
     case "network":
       return permuteNetwork(schema, part, permutation);
     case "list":
-      // A list that is a variable has an array of its own, not an interned one.
+      // Each list variable needs its own array, so the interned one is copied.
       return Object.freeze([
         ...(canonicalize(schema, permuteValue(schema, part, permutation)) as unknown[]),
       ]);
@@ -121,26 +121,26 @@ const permuteNetwork = (
   permutation: Permutation,
 ): unknown => {
   const of = getMessageSchema(schema);
-  const image = (message: unknown) => permuteValue(of, message, permutation);
-  const { name } = network.holding;
+  const permuteMessage = (message: unknown) => permuteValue(of, message, permutation);
+  const { name } = network.collectionType;
   switch (schema.discipline) {
     case "sent":
-      return createPlainSent(schema, Array.from(network, image), name);
+      return createPlainSent(schema, Array.from(network, permuteMessage), name);
     case "ordered":
-      return createPlainChannels(schema, Array.from(network, image), name);
+      return createPlainChannels(schema, Array.from(network, permuteMessage), name);
     case "unordered":
       return createPlainBag(
         schema,
         Array.from(
           network.entries(),
-          ([message, copies]: [unknown, number]) => [image(message), copies] as const,
+          ([message, copies]: [unknown, number]) => [permuteMessage(message), copies] as const,
         ),
         name,
       );
   }
 };
 
-/** The arguments of an action with their ids exchanged, interned like any others. */
+/** Permutes the ids in an action's arguments, and interns the results. */
 export const permuteArguments = (
   { parameters }: ModelAction,
   args: Arguments,

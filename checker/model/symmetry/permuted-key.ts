@@ -1,12 +1,17 @@
-// A state with ids exchanged, as a text: two are the same exactly when the states are. No such state is built.
+// Computes the key of a permuted state without building that state. Two keys are equal exactly if
+// the permuted states are.
 
 import { indexInDomain } from "../schema/domain-index.ts";
-import type { Untyped } from "../schema/schema.ts";
-import { isScalar, type NetworkSchema, type ScalarSchema, type Schema } from "../schema/schema.ts";
+import {
+  isScalar,
+  type NetworkSchema,
+  type ScalarSchema,
+  type Schema,
+  type Untyped,
+} from "../schema/schema.ts";
 import type { Variables } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
-import type { Permutation } from "./permutation.ts";
-import { memoizeByPermutation } from "./permutation.ts";
+import { memoizeByPermutation, type Permutation } from "./permutation.ts";
 
 export const getPermutedKey = (
   variables: Variables,
@@ -19,24 +24,30 @@ export const getPermutedKey = (
   return text;
 };
 
-/** The same for many states: steps leave most parts of a state as they are, and of those the texts are known. */
+/**
+ * Returns a `getPermutedKey` that caches each variable's key. A step leaves most variables
+ * unchanged.
+ */
 export const createPermutedKeyCache = (
   variables: Variables,
 ): ((state: PlainState, permutation: Permutation) => string) => {
   const texts = variables.map(({ name, schema }) => {
-    const textOf = memoizeByPermutation((part, permutation) =>
+    const encode = memoizeByPermutation((part, permutation) =>
       getPermutedValueKey(schema, part, permutation),
     );
-    return (state: PlainState, permutation: Permutation) => textOf(state[name], permutation);
+    return (state: PlainState, permutation: Permutation) => encode(state[name], permutation);
   });
   return (state, permutation) => {
     let text = "";
-    for (const textOf of texts) text += textOf(state, permutation);
+    for (const encode of texts) text += encode(state, permutation);
     return text;
   };
 };
 
-/** Each value ends by itself: with `,` a scalar, with `)` a list, with `}` a collection, and records have a known number of fields. */
+/**
+ * The encoding is unambiguous, because each value marks its own end: a scalar with `,`, a list with
+ * `)` and a collection with `}`. Records have a fixed number of fields.
+ */
 export const getPermutedValueKey = (
   schema: Schema,
   value: Untyped,
@@ -75,10 +86,10 @@ export const getPermutedValueKey = (
   }
 };
 
-const permuteIndex = (schema: ScalarSchema, position: number, permutation: Permutation): number =>
-  permutation.get(schema)?.[position] ?? position;
+const permuteIndex = (schema: ScalarSchema, index: number, permutation: Permutation): number =>
+  permutation.get(schema)?.[index] ?? index;
 
-/** What is in no order stands in that of its texts. */
+/** Sorts the members' keys, since a permutation may change their order. */
 const encodeUnordered = (texts: string[]): string => `{${texts.sort().join("")}}`;
 
 const encodeScalar = (schema: ScalarSchema, value: Untyped, permutation: Permutation): string => {
@@ -109,19 +120,19 @@ const encodeMessages = (
   permutation: Permutation,
 ): string => {
   const tags = Object.keys(schema.shapes);
-  const textOf = (message: Untyped) =>
+  const encode = (message: Untyped) =>
     `${tags.indexOf(message.type)},${encodeFields(schema.shapes[message.type], message, permutation)}`;
   if (schema.discipline !== "ordered") {
     const copies = (message: unknown) =>
       schema.discipline === "unordered" ? `${messages.copies(message)}*` : "";
-    return encodeUnordered(Array.from(messages, (message) => copies(message) + textOf(message)));
+    return encodeUnordered(Array.from(messages, (message) => copies(message) + encode(message)));
   }
   const queues = new Map<string, string>();
   for (const message of messages) {
-    const ends =
+    const channel =
       encodeScalar(schema.between!, message.from, permutation) +
       encodeScalar(schema.between!, message.to, permutation);
-    queues.set(ends, (queues.get(ends) ?? "") + textOf(message));
+    queues.set(channel, (queues.get(channel) ?? "") + encode(message));
   }
-  return encodeUnordered(Array.from(queues, ([ends, texts]) => `${ends}(${texts})`));
+  return encodeUnordered(Array.from(queues, ([channel, texts]) => `${channel}(${texts})`));
 };

@@ -1,3 +1,5 @@
+// Checks that a refinement is symmetric. The abstract spec must be symmetric in the ids that it
+// shares with the concrete spec, and the mapping must commute with permutations.
 import { listRefinements, type Model, type Refinement } from "../definition/model.ts";
 import { matchSymmetricDomains } from "../definition/symmetric-domains.ts";
 import type { ScalarSchema } from "../schema/schema.ts";
@@ -7,44 +9,44 @@ import { IDENTITY_PERMUTATION, type IdSwap, type Permutation } from "./permutati
 import { createPermutedKeyCache } from "./permuted-key.ts";
 import { type RefinementSymmetry, SymmetryCheck } from "./symmetry-check.ts";
 
-/** What of a refined spec is exchanged with the ids of the spec that refines it. */
+/** The id domains that an abstract spec shares with the spec that refines it. */
 export class SharedDomains {
   readonly #domains: ReadonlyMap<ScalarSchema, ScalarSchema>;
   readonly #permutations = new Map<Permutation, Permutation>();
 
-  /** Throws a SpecError when the refined spec holds such ids and does not call them symmetric. */
+  /** Throws a SpecError if the abstract spec does not declare a shared domain symmetric. */
   constructor({ symmetric, target }: Model, refinement: Refinement) {
     this.#domains = matchSymmetricDomains(refinement, symmetric, target);
   }
 
-  /** Of the refined spec. */
+  /** The abstract spec's side of the shared domains. */
   get domains(): readonly ScalarSchema[] {
     return [...this.#domains.values()];
   }
 
-  /** The permutation of the refined spec's ids. */
+  /** Translates a permutation of the concrete spec's ids to the abstract spec's. */
   toAbstract(permutation: Permutation): Permutation {
-    const known = this.#permutations.get(permutation);
-    if (known) return known;
-    const there = new Map(
-      [...this.#domains].flatMap(([here, there]) => {
-        const images = permutation.get(here);
-        return images === undefined ? [] : [[there, images] as const];
+    const cached = this.#permutations.get(permutation);
+    if (cached) return cached;
+    const translated = new Map(
+      [...this.#domains].flatMap(([concrete, abstract]) => {
+        const images = permutation.get(concrete);
+        return images === undefined ? [] : [[abstract, images] as const];
       }),
     );
-    this.#permutations.set(permutation, there);
-    return there;
+    this.#permutations.set(permutation, translated);
+    return translated;
   }
 }
 
-/** A refined spec as the reference engine sees it. */
+/** Checks the symmetry of one refinement on plain states, for the reference engine. */
 export class PlainRefinementSymmetry implements RefinementSymmetry {
   readonly name: string;
-  readonly #check: RefinementCheck;
+  readonly #refinement: RefinementCheck;
   readonly #shared: SharedDomains;
-  readonly #symmetric: SymmetryCheck;
-  readonly #textOf: (state: PlainState, permutation: Permutation) => string;
-  readonly #known = new Set<string>();
+  readonly #abstractCheck: SymmetryCheck;
+  readonly #getKey: (state: PlainState, permutation: Permutation) => string;
+  readonly #checkedKeys = new Set<string>();
 
   static createAll(model: Model): readonly PlainRefinementSymmetry[] {
     return listRefinements(model).map(
@@ -54,44 +56,44 @@ export class PlainRefinementSymmetry implements RefinementSymmetry {
 
   constructor(model: Model, refinement: Refinement) {
     this.name = refinement.name;
-    this.#check = new RefinementCheck(model, refinement);
+    this.#refinement = new RefinementCheck(model, refinement);
     this.#shared = new SharedDomains(model, refinement);
-    const { abstractModel: other } = this.#check;
-    this.#textOf = createPermutedKeyCache(other.variables);
-    this.#symmetric = new SymmetryCheck(
-      { ...other, within: [], allow: [], symmetric: this.#shared.domains },
+    const { abstractModel } = this.#refinement;
+    this.#getKey = createPermutedKeyCache(abstractModel.variables);
+    this.#abstractCheck = new SymmetryCheck(
+      { ...abstractModel, within: [], allow: [], symmetric: this.#shared.domains },
       [],
     );
   }
 
   checkInitialStates(): void {
-    this.#symmetric.checkInitialStates();
+    this.#abstractCheck.checkInitialStates();
   }
 
-  /** Many states look alike from there: each such is asked about once. */
+  /** Many states map to the same abstract state, so each of those is checked only once. */
   checkState(state: PlainState): void {
-    const image = this.mapState(state);
-    const text = this.#textOf(image, IDENTITY_PERMUTATION);
-    if (this.#known.has(text)) return;
-    this.#known.add(text);
-    this.#symmetric.checkOrbit(image);
+    const abstractState = this.mapState(state);
+    const key = this.#getKey(abstractState, IDENTITY_PERMUTATION);
+    if (this.#checkedKeys.has(key)) return;
+    this.#checkedKeys.add(key);
+    this.#abstractCheck.checkOrbit(abstractState);
   }
 
-  isMappingSymmetric(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean {
-    const [one, other] = [this.mapState(state), this.mapState(exchanged)];
+  isMappingSymmetric(state: PlainState, permuted: PlainState, permutation: Permutation): boolean {
+    const [original, mappedPermuted] = [this.mapState(state), this.mapState(permuted)];
     return (
-      this.#textOf(one, this.#shared.toAbstract(permutation)) ===
-      this.#textOf(other, IDENTITY_PERMUTATION)
+      this.#getKey(original, this.#shared.toAbstract(permutation)) ===
+      this.#getKey(mappedPermuted, IDENTITY_PERMUTATION)
     );
   }
 
-  /** The other spec's state that this one stands for. */
+  /** Applies the mapping, and returns the abstract state. */
   mapState(state: PlainState): PlainState {
-    return this.#check.mapState(state);
+    return this.#refinement.mapState(state);
   }
 
-  /** Exchanges these ids, of the other spec, in a state of it. */
-  checkSwap(image: PlainState, exchange: IdSwap): void {
-    this.#symmetric.checkSwap(image, exchange);
+  /** Checks one swap of the abstract spec's ids in one of its states. */
+  checkSwap(abstractState: PlainState, swap: IdSwap): void {
+    this.#abstractCheck.checkSwap(abstractState, swap);
   }
 }

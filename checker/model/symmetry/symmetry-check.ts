@@ -1,3 +1,5 @@
+// Checks that a spec treats its symmetric ids the same, which symmetry reduction relies on. It
+// swaps two ids in a state and compares the steps and properties before and after the swap.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import {
   type Arguments,
@@ -22,72 +24,79 @@ import { permuteState } from "./permute.ts";
 import { createPermutedKeyCache, getPermutedValueKey } from "./permuted-key.ts";
 
 export const ASYMMETRY_ADVICE =
-  "Treat them alike there, take them off symmetric, or search without symmetry.";
+  "Treat all ids the same there, remove their domain from symmetric, or turn symmetry off.";
 
-/** What says something else of a state or a step when two ids are exchanged. */
-export const createAsymmetricResultError = (what: string, said: string): SpecError =>
+/** Creates the error for a property or mapping whose result changes when two ids are swapped. */
+export const createAsymmetricResultError = (subject: string, swappedIds: string): SpecError =>
   new SpecError(
-    `${what} is not symmetric: it says something else when ${said} are exchanged. ${ASYMMETRY_ADVICE}`,
+    `${subject} is not symmetric: its result changes when ${swappedIds} are swapped. ${ASYMMETRY_ADVICE}`,
   );
 
-/** What cannot be done, or does something else, when two ids are exchanged. */
+/** Creates the error for a step that is disabled or has another result when two ids are swapped. */
 export const createAsymmetricStepError = (
   model: Model,
   action: ModelAction,
   args: Arguments,
-  said: string,
+  swappedIds: string,
 ): SpecError =>
   new SpecError(
-    `${formatStep(model, action, args)} is not symmetric: with ${said} exchanged, in the state and in the arguments, it cannot be taken, or leads elsewhere. ${ASYMMETRY_ADVICE}`,
+    `${formatStep(model, action, args)} is not symmetric: when ${swappedIds} are swapped in the state and the arguments, it is disabled or leads to a different state. ${ASYMMETRY_ADVICE}`,
   );
 
-/** No run of the spec does what was found up to symmetry: something tells ids apart that no sample came upon. */
+/**
+ * Creates the error for a counterexample that cannot be replayed without symmetry. This means that
+ * the samples missed an asymmetry.
+ */
 export const createAsymmetricTraceError = (
   { spec }: Model,
   property: string | undefined,
 ): SpecError =>
   new SpecError(
     property === undefined
-      ? `${spec.name} is not symmetric: a run that was found up to symmetry is none of the spec's. ${ASYMMETRY_ADVICE}`
-      : `${spec.name}: ${property} is not symmetric: at the end of a run it says something else when ids are exchanged. ${ASYMMETRY_ADVICE}`,
+      ? `${spec.name} is not symmetric: a trace that was found with symmetry reduction cannot be replayed without it. ${ASYMMETRY_ADVICE}`
+      : `${spec.name}: ${property} is not symmetric: its result at the end of a trace changes when ids are swapped. ${ASYMMETRY_ADVICE}`,
   );
 
-/** Any two ids are exchanged, up to so many pairs, in so many states, then two in so many, and later two in one of so many. */
+// The first states are checked with several swaps each, and the next few with one. After that, one
+// state in every SAMPLE_INTERVAL is checked with one swap.
 const MAX_SWAPS_PER_STATE = 8;
 const STATES_WITH_ALL_SWAPS = 3;
 const STATES_WITH_ONE_SWAP = 21;
 const SAMPLE_INTERVAL = 13;
 
-/** Which ids are exchanged in the first state, the second, and so on: now these, now others. */
+/** Chooses the swaps to check in each successive state, rotating through all of them. */
 export class SwapSchedule {
-  readonly #exchanges: readonly IdSwap[];
+  readonly #swaps: readonly IdSwap[];
   #states = 0;
 
-  constructor(exchanges: readonly IdSwap[]) {
-    this.#exchanges = exchanges;
+  constructor(swaps: readonly IdSwap[]) {
+    this.#swaps = swaps;
   }
 
   next(): readonly IdSwap[] {
-    const nth = this.#states++;
-    if (nth < STATES_WITH_ALL_SWAPS) return this.#exchanges.slice(0, MAX_SWAPS_PER_STATE);
+    const index = this.#states++;
+    if (index < STATES_WITH_ALL_SWAPS) return this.#swaps.slice(0, MAX_SWAPS_PER_STATE);
     if (
-      this.#exchanges.length === 0 ||
-      (nth >= STATES_WITH_ALL_SWAPS + STATES_WITH_ONE_SWAP && nth % SAMPLE_INTERVAL !== 0)
+      this.#swaps.length === 0 ||
+      (index >= STATES_WITH_ALL_SWAPS + STATES_WITH_ONE_SWAP && index % SAMPLE_INTERVAL !== 0)
     )
       return [];
-    return [this.#exchanges[nth % this.#exchanges.length]];
+    return [this.#swaps[index % this.#swaps.length]];
   }
 }
 
-/** A spec that is refined, seen through the mapping: it must be symmetric, too, in the ids that it shares. */
+/** Checks one refinement. Its abstract spec must be symmetric in the shared ids, too. */
 export interface RefinementSymmetry {
   readonly name: string;
-  /** Throws a SpecError when its initial states are not symmetric. */
+  /** Throws a SpecError if the abstract spec's initial states are not symmetric. */
   checkInitialStates(): void;
-  /** Throws a SpecError when, where this state stands for one whose turn it is, ids cannot be exchanged there. */
+  /**
+   * Throws a SpecError if the abstract spec is not symmetric in the state that this one maps to. An
+   * implementation may check only a sample.
+   */
   checkState(state: PlainState): void;
-  /** Whether the mapping leads from a state with ids exchanged to the other spec's state with these exchanged. */
-  isMappingSymmetric(state: PlainState, exchanged: PlainState, permutation: Permutation): boolean;
+  /** Whether mapping the permuted state gives the same result as permuting the mapped state. */
+  isMappingSymmetric(state: PlainState, permuted: PlainState, permutation: Permutation): boolean;
 }
 
 /** A step from a state. */
@@ -97,150 +106,162 @@ export interface EnabledStep {
   readonly after: PlainState;
 }
 
-/** What is the same of two states, the first of them with ids exchanged, exactly when they are the same. */
+/** Returns the key that a state would have after a permutation. */
 export type PermutedKeyFunction = (state: PlainState, permutation: Permutation) => string;
 
 /**
- * Whether a spec is symmetric: what can be done in a state can be done with two ids exchanged in the state with
- * these exchanged, leads to the state with these exchanged, and every property says the same of both. Throws a SpecError that names
- * what is not so.
+ * Checks that swapping two ids preserves the behavior of a spec. Every step of a state must have a
+ * counterpart in the swapped state, with swapped arguments and a swapped result, and every property
+ * must give the same result on both. The methods throw a SpecError that names the first difference.
  */
 export class SymmetryCheck {
   readonly #model: Model;
-  readonly #exchanges: readonly IdSwap[];
-  readonly #neighbours: readonly IdSwap[];
-  readonly #mirrors: readonly RefinementSymmetry[];
-  readonly #ofStates: ReturnType<typeof listStatePredicates>;
-  readonly #ofSteps: ReturnType<typeof listStepPredicates>;
+  readonly #swaps: readonly IdSwap[];
+  readonly #adjacentSwaps: readonly IdSwap[];
+  readonly #refinements: readonly RefinementSymmetry[];
+  readonly #statePredicates: ReturnType<typeof listStatePredicates>;
+  readonly #stepPredicates: ReturnType<typeof listStepPredicates>;
   readonly #states: SwapSchedule;
-  readonly #imageOf: (state: PlainState, permutation: Permutation) => PlainState;
-  readonly #keyOf: PermutedKeyFunction;
-  /** What was asked of the spec to hold against each other: all steps from so many states, or one; and so many choices of arguments. */
+  readonly #permute: (state: PlainState, permutation: Permutation) => PlainState;
+  readonly #getKey: PermutedKeyFunction;
+  /** The work done so far: states expanded, steps taken, and choices of arguments tried. */
   readonly compared = { states: 0, steps: 0, choices: 0 };
 
-  /** Given what tells states with ids exchanged apart: their texts, unless there is something quicker. */
+  /** The compiled engine may pass a faster `getKey`. */
   constructor(
     model: Model,
-    mirrors: readonly RefinementSymmetry[],
-    keyOf: PermutedKeyFunction = createPermutedKeyCache(model.variables),
+    refinements: readonly RefinementSymmetry[],
+    getKey: PermutedKeyFunction = createPermutedKeyCache(model.variables),
   ) {
     this.#model = model;
-    this.#mirrors = mirrors;
-    this.#imageOf = memoizeByPermutation((state, permutation) =>
+    this.#refinements = refinements;
+    this.#permute = memoizeByPermutation((state, permutation) =>
       permuteState(model.variables, state, permutation),
     );
-    this.#keyOf = keyOf;
-    this.#exchanges = listSwaps(model.symmetric);
-    this.#neighbours = listAdjacentSwaps(model.symmetric);
-    this.#states = new SwapSchedule(this.#exchanges);
-    this.#ofStates = listStatePredicates(model);
-    this.#ofSteps = listStepPredicates(model);
+    this.#getKey = getKey;
+    this.#swaps = listSwaps(model.symmetric);
+    this.#adjacentSwaps = listAdjacentSwaps(model.symmetric);
+    this.#states = new SwapSchedule(this.#swaps);
+    this.#statePredicates = listStatePredicates(model);
+    this.#stepPredicates = listStepPredicates(model);
   }
 
-  /** The initial states as a set are symmetric. */
+  /** Checks that every swap maps the set of initial states to itself. */
   checkInitialStates(): void {
     const { variables, initials, spec } = this.#model;
     const states = initials.map((initial) => buildState(variables, initial, `${spec.name}: init`));
-    const texts = new Set(states.map((state) => this.#keyOf(state, IDENTITY_PERMUTATION)));
-    for (const mirror of this.#mirrors) mirror.checkInitialStates();
-    for (const { permutation, description: said } of this.#exchanges) {
-      if (states.every((state) => texts.has(this.#keyOf(state, permutation)))) continue;
+    const keys = new Set(states.map((state) => this.#getKey(state, IDENTITY_PERMUTATION)));
+    for (const refinement of this.#refinements) refinement.checkInitialStates();
+    for (const { permutation, description } of this.#swaps) {
+      if (states.every((state) => keys.has(this.#getKey(state, permutation)))) continue;
       throw new SpecError(
-        `${spec.name}: init is not symmetric: it changes when ${said} are exchanged. ${ASYMMETRY_ADVICE}`,
+        `${spec.name}: init is not symmetric: it changes when ${description} are swapped. ${ASYMMETRY_ADVICE}`,
       );
     }
   }
 
-  /** Exchanges ids in a state whose turn it is; the steps from it may be known. */
+  /**
+   * Checks the swaps that the schedule picks for this state, if any. Pass its steps if they are
+   * known.
+   */
   sampleState(state: PlainState, steps?: readonly EnabledStep[]): void {
-    const exchanges = this.#states.next();
-    if (exchanges.length === 0) return;
-    const here = steps ?? this.#taken(state);
-    for (const mirror of this.#mirrors) mirror.checkState(state);
-    for (const exchange of exchanges) this.#exchange(state, here, exchange);
+    const swaps = this.#states.next();
+    if (swaps.length === 0) return;
+    const originalSteps = steps ?? this.#listSteps(state);
+    for (const refinement of this.#refinements) refinement.checkState(state);
+    for (const swap of swaps) this.#compareSwapped(state, originalSteps, swap);
   }
 
-  /** Exchanges ids in every state that this one becomes by that. */
+  /** Checks every state of the orbit with every adjacent swap, which covers all permutations. */
   checkOrbit(state: PlainState): void {
     const steps = new Map<string, readonly EnabledStep[]>();
-    const from = (one: PlainState): readonly EnabledStep[] => {
-      const key = this.#keyOf(one, IDENTITY_PERMUTATION);
-      const known = steps.get(key) ?? this.#taken(one);
+    const getSteps = (one: PlainState): readonly EnabledStep[] => {
+      const key = this.#getKey(one, IDENTITY_PERMUTATION);
+      const known = steps.get(key) ?? this.#listSteps(one);
       steps.set(key, known);
       return known;
     };
-    for (const one of this.#orbitOf(state)) {
-      for (const mirror of this.#mirrors) mirror.checkState(one);
-      for (const exchange of this.#neighbours)
-        this.#exchange(one, from(one), exchange, () =>
-          from(this.#imageOf(one, exchange.permutation)),
+    for (const one of this.#listOrbit(state)) {
+      for (const refinement of this.#refinements) refinement.checkState(one);
+      for (const swap of this.#adjacentSwaps)
+        this.#compareSwapped(one, getSteps(one), swap, () =>
+          getSteps(this.#permute(one, swap.permutation)),
         );
     }
   }
 
-  /** The same of properties of states and bounds alone. */
+  /** Like `checkOrbit`, but only for state predicates. */
   checkOrbitProperties(state: PlainState): void {
-    for (const one of this.#orbitOf(state))
-      for (const { permutation, description: said } of this.#neighbours)
-        this.#properties(one, this.#imageOf(one, permutation), said);
+    for (const one of this.#listOrbit(state))
+      for (const { permutation, description: swappedIds } of this.#adjacentSwaps)
+        this.#compareStatePredicates(one, this.#permute(one, permutation), swappedIds);
   }
 
-  *#orbitOf(state: PlainState): Iterable<PlainState> {
-    const met = new Set<string>();
+  *#listOrbit(state: PlainState): Iterable<PlainState> {
+    const visited = new Set<string>();
     const next = [state];
     for (let one = next.pop(); one !== undefined; one = next.pop()) {
-      const key = this.#keyOf(one, IDENTITY_PERMUTATION);
-      if (met.has(key)) continue;
-      met.add(key);
+      const key = this.#getKey(one, IDENTITY_PERMUTATION);
+      if (visited.has(key)) continue;
+      visited.add(key);
       yield one;
-      for (const { permutation } of this.#neighbours) next.push(this.#imageOf(one, permutation));
+      for (const { permutation } of this.#adjacentSwaps) next.push(this.#permute(one, permutation));
     }
   }
 
-  /** Exchanges these ids in a state. */
-  checkSwap(state: PlainState, exchange: IdSwap): void {
-    this.#exchange(state, this.#taken(state), exchange);
+  /** Checks one swap in one state. */
+  checkSwap(state: PlainState, swap: IdSwap): void {
+    this.#compareSwapped(state, this.#listSteps(state), swap);
   }
 
-  #exchange(
+  #compareSwapped(
     state: PlainState,
-    here: readonly EnabledStep[],
-    { permutation, description: said }: IdSwap,
-    thereFrom?: () => readonly EnabledStep[],
+    originalSteps: readonly EnabledStep[],
+    { permutation, description: swappedIds }: IdSwap,
+    getSwappedSteps?: () => readonly EnabledStep[],
   ): void {
     const { actions, spec } = this.#model;
     const isFixed = this.#isFixed(state, permutation);
-    const image = isFixed ? state : this.#imageOf(state, permutation);
-    if (!isFixed) this.#properties(state, image, said);
-    for (const mirror of this.#mirrors) {
-      if (!mirror.isMappingSymmetric(state, image, permutation))
-        throw createAsymmetricResultError(`${spec.name}: the mapping of ${mirror.name}`, said);
+    const swapped = isFixed ? state : this.#permute(state, permutation);
+    if (!isFixed) this.#compareStatePredicates(state, swapped, swappedIds);
+    for (const refinement of this.#refinements) {
+      if (!refinement.isMappingSymmetric(state, swapped, permutation))
+        throw createAsymmetricResultError(
+          `${spec.name}: the mapping of ${refinement.name}`,
+          swappedIds,
+        );
     }
-    const there = isFixed ? here : (thereFrom?.() ?? this.#taken(image));
-    const twins = new Map(there.map((taken) => [this.#text(taken, IDENTITY_PERMUTATION), taken]));
-    for (const taken of here) {
-      const twin = twins.get(this.#text(taken, permutation));
-      if (twin === undefined)
-        throw createAsymmetricStepError(this.#model, actions[taken.action], taken.args, said);
-      this.#stepProperties(state, taken, image, twin, said);
+    const swappedSteps = isFixed
+      ? originalSteps
+      : (getSwappedSteps?.() ?? this.#listSteps(swapped));
+    const counterparts = new Map(
+      swappedSteps.map((step) => [this.#getStepKey(step, IDENTITY_PERMUTATION), step]),
+    );
+    for (const step of originalSteps) {
+      const counterpart = counterparts.get(this.#getStepKey(step, permutation));
+      if (counterpart === undefined)
+        throw createAsymmetricStepError(this.#model, actions[step.action], step.args, swappedIds);
+      this.#compareStepPredicates(state, step, swapped, counterpart, swappedIds);
     }
     for (const { name, index } of actions) {
-      const [times, without] = [there, here].map(
+      const [swappedCount, originalCount] = [swappedSteps, originalSteps].map(
         (all) => all.filter(({ action }) => action === index).length,
       );
-      if (times !== without)
+      if (swappedCount !== originalCount)
         throw new SpecError(
-          `${spec.name}.${name} is not symmetric: with ${said} exchanged it can be taken ${times} times, and ${without} times without. ${ASYMMETRY_ADVICE}`,
+          `${spec.name}.${name} is not symmetric: it has ${originalCount} enabled steps, but ${swappedCount} when ${swappedIds} are swapped. ${ASYMMETRY_ADVICE}`,
         );
     }
   }
 
-  /** Whether the state stays the same: nothing need then be asked of it again. */
+  /**
+   * Whether the permutation leaves the state unchanged, so that nothing has to be evaluated again.
+   */
   #isFixed(state: PlainState, permutation: Permutation): boolean {
-    return this.#keyOf(state, permutation) === this.#keyOf(state, IDENTITY_PERMUTATION);
+    return this.#getKey(state, permutation) === this.#getKey(state, IDENTITY_PERMUTATION);
   }
 
-  #taken(state: PlainState): EnabledStep[] {
+  #listSteps(state: PlainState): EnabledStep[] {
     const model = this.#model;
     this.compared.states++;
     return model.actions.flatMap((action) => {
@@ -256,34 +277,37 @@ export class SymmetryCheck {
     });
   }
 
-  /** The step with ids exchanged, in its arguments and in the state that it leads to, as a text. */
-  #text({ action, args, after }: EnabledStep, permutation: Permutation): string {
-    const given = this.#model.actions[action].parameters.map(({ name, source }) =>
+  /** Returns the key of a step after permuting its arguments and its result. */
+  #getStepKey({ action, args, after }: EnabledStep, permutation: Permutation): string {
+    const argumentKeys = this.#model.actions[action].parameters.map(({ name, source }) =>
       getPermutedValueKey(getParameterSchema(source), args[name], permutation),
     );
-    return `${action}|${given.join("|")}|${this.#keyOf(after, permutation)}`;
+    return `${action}|${argumentKeys.join("|")}|${this.#getKey(after, permutation)}`;
   }
 
-  #properties(state: PlainState, image: PlainState, said: string): void {
-    for (const { name, holds } of this.#ofStates) {
-      if (Boolean(holds(state)) !== Boolean(holds(image)))
-        throw createAsymmetricResultError(`${this.#model.spec.name}: ${name}`, said);
+  #compareStatePredicates(state: PlainState, swapped: PlainState, swappedIds: string): void {
+    for (const { name, holds } of this.#statePredicates) {
+      if (Boolean(holds(state)) !== Boolean(holds(swapped)))
+        throw createAsymmetricResultError(`${this.#model.spec.name}: ${name}`, swappedIds);
     }
   }
 
-  #stepProperties(
+  #compareStepPredicates(
     before: PlainState,
-    taken: EnabledStep,
-    image: PlainState,
-    twin: EnabledStep,
-    said: string,
+    step: EnabledStep,
+    swapped: PlainState,
+    counterpart: EnabledStep,
+    swappedIds: string,
   ): void {
     const { spec, actions } = this.#model;
-    const { name } = actions[taken.action];
-    for (const property of this.#ofSteps) {
-      const one = Boolean(property.holds(before, taken.after, { name, args: taken.args }));
-      const other = Boolean(property.holds(image, twin.after, { name, args: twin.args }));
-      if (one !== other) throw createAsymmetricResultError(`${spec.name}: ${property.name}`, said);
+    const { name } = actions[step.action];
+    for (const property of this.#stepPredicates) {
+      const one = Boolean(property.holds(before, step.after, { name, args: step.args }));
+      const other = Boolean(
+        property.holds(swapped, counterpart.after, { name, args: counterpart.args }),
+      );
+      if (one !== other)
+        throw createAsymmetricResultError(`${spec.name}: ${property.name}`, swappedIds);
     }
   }
 }
