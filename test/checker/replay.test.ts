@@ -284,7 +284,7 @@ describe("a trace is not confirmed", () => {
     } as const;
     expect(replay(trace, wrong)).toMatchObject({
       confirmed: false,
-      message: "counter/6: its own init gives n as 9, outside range(0, 6).",
+      message: "counter/6: options.init gives n as 9, outside range(0, 6).",
     });
   });
 });

@@ -99,7 +99,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
         no: leadsTo(((s: Untyped) => s.client[Client.values[0]].state) as never, () => false),
       },
     }),
-    /^liveness property no: what raises it returned "idle"\./,
+    /^liveness property no: the trigger returned "idle"\./,
   ],
   "a number for what meets one": [
     () => ({
@@ -107,7 +107,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
         no: infinitelyOften(((s: Untyped) => s.client[Client.values[0]].done + 1) as never),
       },
     }),
-    /^liveness property no: what meets it returned 1\./,
+    /^liveness property no: the goal returned 1\./,
   ],
   "a predicate for an obligation": [
     () => ({ liveness: { no: ((s: Untyped) => s.client[Client.values[0]].done === 0) as never } }),

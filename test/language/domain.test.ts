@@ -98,7 +98,7 @@ describe("what is no domain is refused, with the rule and the place", () => {
     [
       "a value given twice",
       () => oneOf("low", "high", "low"),
-      /oneOf\(low, high, low\): a word is repeated/,
+      /oneOf\(low, high, low\): a value is repeated/,
     ],
     ["a range that runs backwards", () => range(3, 1), /range\(3, 1\): .*the smaller first/],
     ["a range of fractions", () => range(0, 0.5), /range\(0, 0\.5\)/],

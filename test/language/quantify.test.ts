@@ -88,6 +88,6 @@ test.each<[string, () => unknown, string]>([
 
 test("implies inside a predicate is refused, since nobody would call what it returns", () => {
   expect(() => RM.every(() => implies(true as never, false as never) as never)).toThrow(
-    "implies: expected two functions of the state, in place of an invariant: implies((s) => ..., (s) => ...). Inside a predicate write !a || b",
+    "implies: expected two functions of the state. Use it as a whole invariant: implies((s) => ..., (s) => ...). Inside a predicate write !a || b",
   );
 });

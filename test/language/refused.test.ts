@@ -60,8 +60,8 @@ describe("what a word would not do is refused where it is written", () => {
       () => unordered({ between: Node, messages: { A: null }, atMost: 1 } as Loose),
       "message A: expected its fields, or {} if it has none: { A: {} }",
     ],
-    ["numbers as words", () => oneOf(...([1, 2] as Loose)), 'oneOf takes words: oneOf("a", "b")'],
-    ["words in a list", () => oneOf(["a", "b"] as Loose), "oneOf takes words"],
+    ["numbers as words", () => oneOf(...([1, 2] as Loose)), 'oneOf takes strings: oneOf("a", "b")'],
+    ["words in a list", () => oneOf(["a", "b"] as Loose), "oneOf takes strings"],
     [
       "numbers that run into each other",
       () => range(2 ** 53, 2 ** 53 + 3),
@@ -95,7 +95,7 @@ describe("what a word would not do is refused where it is written", () => {
     [
       "a crash of whom",
       () => crashes(node, undefined as Loose, { up: false }),
-      "crashes: expected a function that says which processes run",
+      "crashes: expected a function that tells whether a process is running",
     ],
     [
       "a restart to nothing",
@@ -120,8 +120,8 @@ describe("what a mutant could not keep is refused where it is written", () => {
   const breaks = "low";
 
   test.each<[string, Loose, Loose, string]>([
-    ["no name", undefined, { breaks }, "a mutant needs a name in words, on one line"],
-    ["two lines", "one\ntwo", { breaks }, "a mutant needs a name in words, on one line"],
+    ["no name", undefined, { breaks }, "a mutant needs a one-line name"],
+    ["two lines", "one\ntwo", { breaks }, "a mutant needs a one-line name"],
     ["nothing", "odd", undefined, 'mutant "odd": name the property that it breaks'],
     ["no property", "odd", { actions: {} }, 'mutant "odd": name the property that it breaks'],
     [

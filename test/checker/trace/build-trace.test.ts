@@ -58,9 +58,11 @@ describe("a run of states", () => {
     const of = (kind: "invariant" | "step", property: string) => () =>
       buildTrace(buildModel(counting(6)), states(0, 1), { verdict: "violated", kind, property });
     expect(of("step", "slow")).toThrow(
-      "counter: slow says of the same values at the end of a run once yes and once no.",
+      "counter: slow returned both true and false for the same values at the end of a run.",
     );
-    expect(of("invariant", "small")).toThrow("counter: small says of the same values");
+    expect(of("invariant", "small")).toThrow(
+      "counter: small returned both true and false for the same values",
+    );
   });
 });
 

@@ -92,17 +92,17 @@ test.each<[string, string, object]>([
   ],
   [
     "how a record stores a field",
-    "named says of the same values at the end of a run",
+    "named returned both true and false for the same values at the end of a run",
     { invariants: { named: (s: Untyped) => isStoredInPlace(s.node[one].latest) } },
   ],
   [
     "a promise",
-    "named says of the same values of a state",
+    "named returned both true and false for the same values of a state",
     { liveness: { named: eventually((s: Untyped) => isStoredInPlace(s.node[one].latest)) } },
   ],
   [
     "how a record stores a field, of a witness",
-    "named says of the same values of a state",
+    "named returned both true and false for the same values of a state",
     { witnesses: { named: (s: Untyped) => isStoredInPlace(s.node[one].latest) } },
   ],
 ])("%s is no value", async (_, says, properties) => {
@@ -128,7 +128,7 @@ test.each([false, true])(
     expect({ verdict, message }).toEqual({
       verdict: "error",
       message: expect.stringContaining(
-        "logs: the mapping of lamp says of the same values of a state once yes and once no",
+        "logs: the mapping of lamp returned both true and false for the same values of a state",
       ),
     });
   },

@@ -117,7 +117,7 @@ test.each<[string, unknown, string]>([
   [
     "a type of too many values",
     listOf(range(0, 99), { atMost: 3 }),
-    "parameter p has 1,010,101 values to try each, at most 100,000 are allowed. Let the state offer them",
+    "parameter p has 1,010,101 values, but at most 100,000 can be tried. Compute them from the state instead",
   ],
 ])("%s are refused", async (_what, domain, message) => {
   const { spec: sound } = two;

@@ -5,7 +5,7 @@ import { modelled, network } from "./sample.ts";
 
 const effect = () => undefined;
 const never = () => false;
-const GROUP = "expected an object with a name for each: { name: ... }";
+const GROUP = "expected an object with named entries: { name: ... }";
 const FLAG = "expected true or false";
 const HINT = "For an optional constant write: constants.lossy ?? false.";
 
@@ -70,7 +70,7 @@ describe("what is not of the kind that its name asks for is refused, since nothi
       "true in place of a guard",
       act({ guard: true }),
       {},
-      "sample.act.guard: expected a function, or an object with several, got true.",
+      "sample.act.guard: expected a function, or an object of named functions, got true.",
     ],
     [
       "an environment in words",
@@ -106,7 +106,7 @@ describe("what is not of the kind that its name asks for is refused, since nothi
       "true in place of a bound",
       {},
       { within: true },
-      "sample/1: options.within: expected a function, or an object with several, got true.",
+      "sample/1: options.within: expected a function, or an object of named functions, got true.",
     ],
     [
       "a name that is empty",

@@ -45,7 +45,7 @@ describe("types that would lose what they hold, or that no state has room for", 
       "a list of more than a state has room for",
       held(listOf(P, { atMost: 1e9 }), []),
       {},
-      "sample.state.x: atMost of a list: expected at most 65536, because every state has room for that many, got 1000000000.",
+      "sample.state.x: atMost of a list: expected at most 65536, because every state reserves space for that many, got 1000000000.",
     ],
     [
       "a ghost in a list",

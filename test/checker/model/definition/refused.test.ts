@@ -56,7 +56,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
       "the same of the instance's own",
       {},
       { init: { n: 4 } },
-      "sample/1: its own init gives n as 4, outside range(0, 3).",
+      "sample/1: options.init gives n as 4, outside range(0, 3).",
     ],
     [
       "the same in the depth",
@@ -124,7 +124,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
       "a set with too many possible members",
       held(setOf(wide), []),
       {},
-      "sample.state.x: setOf(record) has 1000000 possible members, more than 512. Say how many it holds: { atMost }.",
+      "sample.state.x: setOf(record) has 1000000 possible members, more than 512. Limit its size with { atMost }.",
     ],
     [
       "sent messages of too many kinds",
@@ -217,25 +217,25 @@ describe("what is wrong is told with its place and what was allowed", () => {
       "a network that the spec does not hold",
       { actions: { act: { effect, params: { m: net.any() } } } },
       {},
-      "sample.act: parameter m is drawn from a network that is no variable of the spec; its variables are n.",
+      "sample.act: parameter m takes messages from a network that is not a variable of the spec; the variables are n.",
     ],
     [
       "a crash of ids, and not of their map",
       { actions: { crash: crashes(ids("node", 2) as never, () => true, {}) } },
       {},
-      "sample.crash: crashes acts upon the ids node. Give it the map of the state: const map = mapOf(the ids, record({ ... })), declared before the spec, and both state: { map } and crashes(map, ...).",
+      "sample.crash: crashes was given the ids node. It needs a map variable. Declare const map = mapOf(ids, record({ ... })) before the spec, and use it in both state: { map } and crashes(map, ...).",
     ],
     [
       "a fault upon what the spec does not hold",
       { actions: { lose: loses(net) } },
       {},
-      "sample.lose: loses acts upon a network that is no variable of the spec; its variables are n.",
+      "sample.lose: loses was given a network that is not a variable of the spec; the variables are n.",
     ],
     [
       "a lossy network that nobody loses from",
       held(lossy, []),
       {},
-      "sample.state.x loses the newest message when full, yet no action loses its messages. Add loses(x)",
+      'sample.state.x has whenFull: "loseNewest", but no action loses its messages. Add loses(x)',
     ],
     [
       "two properties of one name",
@@ -301,7 +301,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
       "one name for two bounds",
       {},
       { within: { low: () => true }, allow: { low: () => true } },
-      'sample/1: "low" names a condition of within and one of allow.',
+      'sample/1: "low" is the name of a condition in both within and allow.',
     ],
   ])("%s", (_name, parts, options, message) => {
     expect(() => modelled(parts, options)).toThrow(message);

@@ -107,7 +107,7 @@ describe("a state as JSON", () => {
     ],
     [{ up: "p1" }, 'up: expected a set of a record of p, n, got "p1".'],
     [{ quorum: ["p1"] }, 'quorum: expected optional majorities(p), got ["p1"].'],
-    [{ sent: [{ type: "C" }] }, 'sent: expected those of type B, A, got {"type":"C"}.'],
+    [{ sent: [{ type: "C" }] }, 'sent: expected the types B, A, got {"type":"C"}.'],
   ])("%#: JSON of another type is refused with its place", (change, message) => {
     expect(() => stateFromJson(variables, { ...json, ...change } as never)).toThrow(message);
   });

@@ -50,7 +50,7 @@ describe("arguments", () => {
       { a: 2, b: 2 },
     ]);
     expect(() => rows({ b: { of: range(0, 2), from: () => [7] } })).toThrow(
-      "sample.act: parameter b: its function of the state gave 7, outside range(0, 2).",
+      "sample.act: parameter b: its from function returned 7, outside range(0, 2).",
     );
   });
 

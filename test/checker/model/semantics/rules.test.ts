@@ -10,7 +10,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
     [
       "a value outside its domain",
       (s) => void (s.node[1].term = 5),
-      "node[p2].term was set to 5, outside range(0, 2). Write a value of the domain, or bound it in the guard or in within.",
+      "node[p2].term was set to 5, outside range(0, 2). Widen the domain, or limit the value in the guard or with the within option.",
     ],
     [
       "a misspelt word",
@@ -45,7 +45,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
     [
       "a long list",
       (s) => void s.node[0].log.push({ term: 1 }, { term: 1 }),
-      "node[p1].log was set to a list of 3, outside a list of a record of term, at most 2. Raise atMost, or bound it",
+      "node[p1].log was set to a list of 3, outside a list of a record of term, at most 2. Raise atMost, or limit the length",
     ],
     [
       "an element outside",
@@ -117,7 +117,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
     [
       "a map of records",
       (s) => void (s.node = s.node.map((node: Untyped) => node)),
-      "node was replaced. A map is edited in place: change what it holds, key by key.",
+      "node was replaced. A map is edited in place: edit its entries one by one.",
     ],
     [
       "records sorted, even if they were in order",
@@ -137,7 +137,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
     [
       "a record frozen",
       (s) => void Object.freeze(s.node[0]),
-      "the effect freezes node[p1], which is there to be edited. Freeze copies alone.",
+      "the effect freezes node[p1], which must stay writable. Freeze a copy instead.",
     ],
     [
       "an array for a set",
@@ -147,27 +147,27 @@ describe("an effect that breaks a rule is told which, and where", () => {
     [
       "an array for a network",
       (s) => void (s.network = []),
-      "network was replaced. A network is edited in place: use its verbs.",
+      "network was replaced. A network is edited in place: use its methods, such as send or add.",
     ],
     [
       "a write to a message",
       (_s, { m }) => void (m.term = 2),
-      "the effect writes to what cannot change (TypeError: Cannot assign to read only property 'term'",
+      "the effect modifies an immutable value (TypeError: Cannot assign to read only property 'term'",
     ],
     [
       "a write to an element",
       (s) => void (s.node[0].log[0].term = 2),
-      "the effect writes to what cannot change",
+      "the effect modifies an immutable value",
     ],
     [
       "a write to its arguments",
       (_s, args) => void (args.i = 1),
-      "the effect writes to what cannot change",
+      "the effect modifies an immutable value",
     ],
     [
       "a returned value",
       (s) => s.node[0].term,
-      "expected the effect to return nothing, got 0. It edits the draft: (s) => { s.count = 1; }.",
+      "expected the effect to return nothing, got 0. Change the state in place: (s) => { s.count = 1; }.",
     ],
     [
       "a promise",
@@ -187,12 +187,12 @@ describe("an effect that breaks a rule is told which, and where", () => {
     [
       "a clone",
       (s) => void structuredClone(s.node[0]),
-      "the effect clones what is of the state (DataCloneError: ",
+      "the effect clones a part of the state (DataCloneError: ",
     ],
     [
       "a word of arrays",
       (s) => void s.node[0].votes.delete(1),
-      "the effect threw TypeError: s.node[0].votes.delete is not a function. Sets have add, remove, clear and assign;",
+      "the effect threw TypeError: s.node[0].votes.delete is not a function. Sets have add, remove, clear and assign.",
     ],
     [
       "a message without a field",
@@ -221,7 +221,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
     });
     take();
     expect(refusal(take)).toContain(
-      "uses a draft of an earlier step. A draft lives as long as its effect",
+      "uses the state of an earlier step. The state that an effect is given is valid only during that call",
     );
   });
 
@@ -238,7 +238,9 @@ describe("an effect that breaks a rule is told which, and where", () => {
           random.take(),
         ),
       ),
-    ).toContain("run twice on one state, the effect led to two different states");
+    ).toContain(
+      "is not deterministic: when run twice on the same state, the effect led to two different states",
+    );
     const fickle = step(
       () => undefined,
       () => n++ < 3,
@@ -254,7 +256,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
           fickle.take(),
         ),
       ),
-    ).toContain("the guard first held and then did not");
+    ).toContain("the guard was first true and then false");
   });
 });
 
@@ -264,20 +266,20 @@ describe("a guard", () => {
     [
       "that assigns",
       (s) => (s.leader = 1),
-      "the guard assigns leader. Only effects write: did you mean ===?",
+      "the guard assigns leader. Only effects may write. Did you mean ===?",
     ],
     [
       "that assigns a field",
       (s) => (s.node[0].term = 1),
-      "the guard assigns term. Only effects write: did you mean ===?",
+      "the guard assigns term. Only effects may write. Did you mean ===?",
     ],
-    ["that changes a list", (s) => s.node[0].log.push({ term: 1 }), "the guard writes"],
-    ["that sorts a map", (s) => s.node.sort().length === 1, "the guard writes"],
-    ["that adds to a set", (s) => s.node[0].votes.add(1), "the guard writes"],
+    ["that changes a list", (s) => s.node[0].log.push({ term: 1 }), "the guard modifies the state"],
+    ["that sorts a map", (s) => s.node.sort().length === 1, "the guard modifies the state"],
+    ["that adds to a set", (s) => s.node[0].votes.add(1), "the guard modifies the state"],
     [
       "that sends",
       (s) => s.network.send({ type: "Vote", from: 0, to: 1, term: 0 }),
-      "the guard writes",
+      "the guard modifies the state",
     ],
     [
       "that returns no boolean",

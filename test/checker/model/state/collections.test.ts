@@ -109,7 +109,7 @@ describe("a set", () => {
   test("refuses what is outside its domain, and more than its bound", () => {
     const full = createPlainSet(set(1), [[0, "b"]]);
     expect(() => edited(full, (draft) => draft.add([0, "c"]))).toThrow(
-      /setOf\(.*\) was given .*\[1\] is "c", outside oneOf\(b, a\)\. Bound it/,
+      /setOf\(.*\) was given .*\[1\] is "c", outside oneOf\(b, a\)\. Widen the domain/,
     );
     expect(() => edited(full, (draft) => draft.add([1, "b"]))).toThrow(
       /is full: \(p2, b\) would be one more than its 1 members\. Raise atMost/,
@@ -187,7 +187,7 @@ describe("a bag", () => {
         draft.send(ping(2, 0));
       });
     expect(() => fill()).toThrow(
-      "network is full: Ping(from=p3, to=p1) would be one more than the 3 that can be in flight. Raise atMost, or bound it in a guard or in within.",
+      "network is full: Ping(from=p3, to=p1) would be one more than the 3 that can be in flight. Raise atMost, or limit the size in a guard or with the within option.",
     );
     expect([...fill("loseNewest").entries()]).toEqual([
       [ping(0, 1), 2],
@@ -231,10 +231,10 @@ describe("channels", () => {
     const after = edited(some, (draft) => draft.consume(vote(1, 0, 2)));
     expect([...after]).toEqual([ping(0, 1), vote(1, 0, 1)]);
     expect(() => edited(some, (draft) => draft.consume(vote(1, 0, 1)))).toThrow(
-      "which is not the first of its queue",
+      "which is not first in its queue",
     );
     expect(() => edited(some, (draft) => draft.consume(ping(2, 2)))).toThrow(
-      "which is not the first of its queue",
+      "which is not first in its queue",
     );
     expect(() => edited(some, (draft) => draft.send(ping(1, 0)))).toThrow(
       "one more than the 2 of the queue from p2 to p1",

@@ -61,6 +61,6 @@ test("what else a mutant breaks is not known where it cannot be decided, and not
   expect(await checkMutant(strays)).toMatchObject({
     verdict: "violated",
     asPromised: false,
-    message: expect.stringContaining("arrives cannot be decided with symmetry"),
+    message: expect.stringContaining("arrives cannot be checked with symmetry"),
   });
 });

@@ -78,7 +78,7 @@ test.each(
     ),
   ),
 )("%s: the %s favours id %i", async (_, bias, favoured, most, others) => {
-  const message = `leading: ${bias} is not symmetric: it says something else when`;
+  const message = `leading: ${bias} is not symmetric: its result changes when`;
   expect(
     (await check(leading(bias, favoured, most, others), { symmetry: true })).message,
   ).toContain(message);

@@ -6,12 +6,12 @@ import { type Bias, lateBias } from "./late-bias.ts";
 const NAMED: Readonly<Record<Bias, string>> = {
   guard: "late.work() is not symmetric: with",
   effect: "late.work() is not symmetric: with",
-  invariant: "late: free is not symmetric: it says something else when",
-  step: "late: kept is not symmetric: it says something else when",
-  witness: "late: led is not symmetric: it says something else when",
-  within: "late: within is not symmetric: it says something else when",
-  allow: "late: allow is not symmetric: it says something else when",
-  terminal: "late: terminal is not symmetric: it says something else when",
+  invariant: "late: free is not symmetric: its result changes when",
+  step: "late: kept is not symmetric: its result changes when",
+  witness: "late: led is not symmetric: its result changes when",
+  within: "late: within is not symmetric: its result changes when",
+  allow: "late: allow is not symmetric: its result changes when",
+  terminal: "late: terminal is not symmetric: its result changes when",
 };
 const biases = Object.entries(NAMED) as [Bias, string][];
 
@@ -61,7 +61,7 @@ const poked = (favoured: number | undefined) =>
 test.each([0, 1, 2])(
   "a property of who took a step that leaves all ids alike, id %i",
   async (favoured) => {
-    const message = "poked: kind is not symmetric: it says something else when";
+    const message = "poked: kind is not symmetric: its result changes when";
     const result = await check(poked(favoured), { symmetry: true });
     expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
     expect(await check(poked(undefined), { symmetry: true })).toMatchObject({

@@ -164,16 +164,16 @@ describe("what would make it unsound is found", () => {
   test.each<[Parameters<typeof chosen>[0], string]>([
     [
       "first",
-      "election: the mapping of choice is not symmetric: it says something else when node1 and node",
+      "election: the mapping of choice is not symmetric: its result changes when node1 and node",
     ],
     [
       "unlike",
-      "choice cannot be decided with symmetry, since choice does not call its nodes symmetric",
+      "choice cannot be checked with symmetry, because choice does not declare its nodes symmetric",
     ],
-    ["fewer", "choice cannot be decided with symmetry, since choice has 2 nodes and not 3"],
+    ["fewer", "choice cannot be checked with symmetry, because choice has 2 nodes instead of 3"],
     ["asymmetric", "choice.resign"],
     ["breaking", "choice.choose(n=node1): the effect threw Error: not the first"],
-    ["starting", "choice: init is not symmetric: it changes when node1 and node2 are exchanged"],
+    ["starting", "choice: init is not symmetric: it changes when node1 and node2 are swapped"],
   ])("%s", async (how, message) => {
     for (const engine of ["compiled", "reference"] as const) {
       const result = await check(chosen(how), { symmetry: true, engine });

@@ -208,14 +208,11 @@ const favoured = (favour: "guard" | "effect" | "init" | "witness" | "within") =>
 
 describe("what is not symmetric is found on samples, and named", () => {
   test.each([
-    ["guard", "favoured.start(n=node1) is not symmetric: with node1 and node2 exchanged"],
-    ["effect", "favoured.start(n=node1) is not symmetric: with node1 and node2 exchanged"],
-    ["init", "favoured: init is not symmetric: it changes when node1 and node2 are exchanged"],
-    [
-      "witness",
-      "favoured: someoneBusy is not symmetric: it says something else when node1 and node",
-    ],
-    ["within", "favoured: held is not symmetric: it says something else when node"],
+    ["guard", "favoured.start(n=node1) is not symmetric: when node1 and node2 are swapped"],
+    ["effect", "favoured.start(n=node1) is not symmetric: when node1 and node2 are swapped"],
+    ["init", "favoured: init is not symmetric: it changes when node1 and node2 are swapped"],
+    ["witness", "favoured: someoneBusy is not symmetric: its result changes when node1 and node"],
+    ["within", "favoured: held is not symmetric: its result changes when node"],
   ] as const)("%s", async (favour, message) => {
     for (const engine of ["compiled", "reference"] as const) {
       const result = await check(favoured(favour), { symmetry: true, engine });
@@ -232,7 +229,7 @@ describe("what is not sound with symmetry is refused", () => {
       "liveness",
       instance(paxos, { acceptors: 2, values: 1, ballots: 1, live: true }),
       {},
-      "lastDecides cannot be decided with symmetry: what happens at last tells apart",
+      "lastDecides cannot be checked with symmetry, because symmetry reduction is unsound for liveness",
     ],
     [
       "a hash of states",
@@ -253,7 +250,7 @@ describe("what is not sound with symmetry is refused", () => {
         {},
       ),
       {},
-      "does not say which of its ids are symmetric",
+      "does not declare any symmetric ids",
     ],
   ])("%s", async (_what, one, options, message) => {
     const result = await check(one, { symmetry: true, ...options });

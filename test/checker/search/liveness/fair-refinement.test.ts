@@ -109,7 +109,7 @@ describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) 
 test("what cannot decide liveness does not verify a fair refinement", async () => {
   const one = asked(false, "weak");
   expect((await check(one, { symmetry: true })).message).toContain(
-    "jobs cannot be decided with symmetry",
+    "jobs cannot be checked with symmetry",
   );
   expect((await check(one, { cluster: { redis: "unused", store: "unused" } })).message).toContain(
     "cannot check liveness: jobs",

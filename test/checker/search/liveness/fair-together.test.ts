@@ -142,7 +142,7 @@ test.each([
   ],
   [
     { weak: both, where: () => 1 },
-    "doors.fairTogether[0].where: it returned 1. A predicate must return true or false",
+    "doors.fairTogether[0].where: the function returned 1. A predicate must return true or false",
   ],
 ])("%o is refused", async (wrong, message) => {
   const result = await check(fair("wrong", { fairTogether: [wrong as never] }));

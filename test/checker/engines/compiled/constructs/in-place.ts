@@ -70,11 +70,11 @@ export const REPLACED: Table = {
   ),
   "a subset written to": both(
     { effect: on((self) => (self.quorum[0] = 1)) },
-    /writes to what cannot change/,
+    /modifies an immutable value/,
   ),
   "a tuple written to": both(
     { effect: on((self) => (self.pair[0] = 2)) },
-    /writes to what cannot change/,
+    /modifies an immutable value/,
   ),
   "a field that does not exist": both(
     {
@@ -167,11 +167,11 @@ export const GUARDS: Table = {
         return true;
       }),
     },
-    /the guard writes/,
+    /the guard modifies the state/,
   ),
   "a guard that sorts": both(
     { guard: when((self) => self.log.sort().length > 0) },
-    /the guard writes/,
+    /the guard modifies the state/,
   ),
   "a guard that writes to a map": both(
     {

@@ -134,16 +134,16 @@ export const COLLECTIONS: Table = {
   }, /line was asked to consume/),
   "a message written to": outside((_self, _s, { m }) => {
     m.round = 0;
-  }, /the effect writes to what cannot change/),
+  }, /the effect modifies an immutable value/),
   "a list in a message written to": outside((_self, _s, { m }) => {
     m.log.push(0);
-  }, /the effect writes to what cannot change/),
+  }, /the effect modifies an immutable value/),
   "an element written to": outside((self) => {
     self.entries[0].term = 2;
-  }, /the effect writes to what cannot change/),
+  }, /the effect modifies an immutable value/),
   "arguments written to": sampled(
     { effect: (_s, args) => void (args.i = 1) },
-    /the effect writes to what cannot change/,
+    /the effect modifies an immutable value/,
   ),
 };
 

@@ -16,10 +16,10 @@ test("one that is not exported is made again, whatever else the module exports",
 
 test("of two that look alike none is taken for the other", async () => {
   for (const one of [twins.alike, twins.other])
-    await expect(loadInstance(createLocator(one)!)).rejects.toThrow("exports no counter/");
+    await expect(loadInstance(createLocator(one)!)).rejects.toThrow("does not export counter/");
 });
 
 test("nor is a bound of one's own taken for that of the module", async () => {
   const own = { ...twins.wide, options: { ...twins.wide.options, within: () => false } };
-  await expect(loadInstance(createLocator(own)!)).rejects.toThrow("exports no counter/");
+  await expect(loadInstance(createLocator(own)!)).rejects.toThrow("does not export counter/");
 });
