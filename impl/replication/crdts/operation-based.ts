@@ -18,7 +18,7 @@ import { type LwwRegister, lwwRegister } from "./lww-register.ts";
 import { type Sequence, sequence } from "./sequence.ts";
 import { assertReplicaName, getOwn, type SortedRecord, toSortedRecord } from "./sorted-record.ts";
 
-/** An update, as it is sent to the other replicas. */
+/** An update to send to the other replicas. */
 export interface Operation<C> {
   /** The name of the replica that made the update. */
   readonly by: string;

@@ -41,8 +41,8 @@ export { type Plan, type Register, registerConstants, type Store } from "./plan.
 
 /**
  * @param nodes The nodes, in the order of the spec's replicas.
- * @param isHeard Whether a coordinator will receive a reply, if that is known, as it is for a
- *   finished run. It reduces the possibilities to track for operations that never finish.
+ * @param isHeard Whether a coordinator will receive a reply. This is known for a finished run, and
+ *   reduces the possibilities to track for operations that never finish.
  */
 export const quorumStoreMapping =
   (nodes: readonly NodeId[], plan: Plan, isHeard: DeliveryOracle = () => true) =>

@@ -84,7 +84,7 @@ test.each([
   [
     "a time that is none",
     () => lwwRegister.set(lwwRegister.create(1), "a", 2, Number.NaN),
-    "the time must be in milliseconds, as from Date.now(), but it is NaN",
+    "the time must be in milliseconds, as from Date\\.now\\(\\), but it is NaN",
   ],
   [
     "an element that is no text",
