@@ -1,54 +1,61 @@
-// The text of how the kernel stores what is expanded for it in batches.
+// Generates the kernel's side of batch expansion: it hands many states at once to a
+// `BatchExpander`, which wasm/ implements, and inserts the successors that come back.
 import type { InternedStep } from "../memo/action-instances.ts";
 
-/** Expands states at which there is nothing to report, counts their steps, and checks the properties of their successors. */
+/** Expands states at which there is nothing to report, counts their steps and checks properties. */
 export interface BatchExpander {
   /**
-   * Returns how many of these states it has expanded; their successors are at most `room`. If it has not expanded all, the caller
-   * must expand the next one itself. Filtered, it leaves out successors that it has met a little before.
+   * Expands states from index `from` on, with at most `room` successors in all, and returns how
+   * many. If it stops before `to`, the caller must expand the next state itself. With `isFiltered`,
+   * it omits successors that it has seen recently.
    */
   expand(from: number, to: number, room: number, isFiltered: boolean): number;
-  /** The same of states that were expanded before, in a model with liveness: no filter, no properties, and a tag for each successor. */
+  /**
+   * Expands states a second time, to build the graph for liveness checking. It uses no filter,
+   * checks no properties, and writes a tag for each successor.
+   */
   expandAgain(from: number, to: number): number;
+  /** For each successor, the index in `steps` of the step that led to it. */
   readonly tags: Int32Array;
-  /** By tag. It only grows, until another list takes its place. */
+  /** The steps by tag. The array only grows, until another array replaces it. */
   readonly steps: readonly InternedStep[];
-  /** How many successors there are, their words, and their parents' places in the batch. */
+  /** The number of successors. The next two fields hold their words and their parents' offsets. */
   readonly returned: number;
   readonly successors: Int32Array;
   readonly parents: Int32Array;
-  /** Throws what a property threw at the state that was left. A property that depends on chance may not throw it twice. */
+  /** Throws what a property threw at the state where it stopped. It might not throw again. */
   rethrow(): void;
-  /** Successors that were returned so far may not have been stored. */
+  /** Empties the filter. Call this if returned successors may not have been stored. */
   forgetRecent(): void;
-  /** The place in the batch of the state at which a property never returned; otherwise 0. */
+  /** If a property was interrupted, the offset of its state in the batch. Otherwise 0. */
   readonly ahead: number;
 }
 
 export const batchSource = (words: number): string => `
   let batches;
-  /** Tables do not grow here, and no limit is reached: the state that has no room is expanded by itself. */
+  /** A batch never grows a table or reaches the limit. A state that would is expanded by itself. */
   function runBatch(to) {
-    const room = Math.min(most, capacity - batch, mostInTable - batch) - count;
+    const room = Math.min(maxStates, capacity - stagedCapacity, tableLimit - stagedCapacity) - count;
     if (room <= 0) return false;
-    at = -1;
+    currentAction = -1;
     const expanded = batches.expand(head, to, room, true);
     insertBatch(batches.successors, batches.parents, batches.returned);
-    staged = settled = 0;
+    staged = inserted = 0;
     head += expanded;
     if (head < to) { expand(); if (!isFull) batches.rethrow(); }
     return true;
   }
-  /** A batch of the state at hand must give what is staged, and count what was counted since the counts were as given. */
-  function compareBatch(counts) {
-    const expected = counts.map(([counted]) => counted.slice());
-    for (const [counted, before] of counts) counted.set(before);
-    at = -1;
+  /** Checks that a batch of the state at head gives the staged successors and the same counts. */
+  function compareBatch(snapshots) {
+    const expected = snapshots.map(([counters]) => counters.slice());
+    for (const [counters, saved] of snapshots) counters.set(saved);
+    currentAction = -1;
     if (batches.expand(head, head + 1, Infinity, false) === 1) {
-      const areCounted = counts.every(([counted], i) => counted.every((n, j) => n === expected[i][j]));
-      const areStaged = batches.returned === staged && B.subarray(0, staged * ${words}).every((word, i) => word === batches.successors[i]);
-      if (!areCounted || !areStaged) disagree();
+      const countsMatch = snapshots.every(([counters], i) => counters.every((n, j) => n === expected[i][j]));
+      const statesMatch = batches.returned === staged &&
+        stagedWords.subarray(0, staged * ${words}).every((word, i) => word === batches.successors[i]);
+      if (!countsMatch || !statesMatch) throwMismatch();
     }
-    counts.forEach(([counted], i) => counted.set(expected[i]));
+    snapshots.forEach(([counters], i) => counters.set(expected[i]));
     load(head);
   }`;

@@ -1,4 +1,5 @@
-// What the text of a kernel refers to by name: the author's functions over the words at hand, and what is remembered of them.
+// The values that a kernel's generated code refers to by name: the spec's functions, memoized where
+// possible, and the accessors to call them with.
 
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import type {
@@ -34,105 +35,109 @@ import type { PropertyBits } from "./action-source.ts";
 import type { KernelListener } from "./listener.ts";
 import { buildQueries, type QueriesByKind } from "./queries.ts";
 
-// What a parameter ranges over at the state at hand, where that is no domain.
-
-/** Of the faces of networks, which are made from text, what is asked here. */
+/** The methods of a network's view that are used here. */
 interface NetworkView {
   heads(): { readonly type: string }[];
   members(): unknown[];
   where(query: { readonly type: string | undefined }): unknown[];
 }
 
-/** The messages that can now be received; undefined of a parameter that is not drawn from a network. */
+/** Creates a function that lists a parameter's receivable messages, if it takes a message. */
 export const createMessageLister = (
   parameter: Parameter,
   view: Readonly<Record<string, unknown>>,
 ): (() => unknown[]) | undefined => {
   if (parameter.source.kind !== "drawn") return undefined;
   const { variable, network, tag } = parameter.source;
-  const held = view[variable] as NetworkView;
+  const networkView = view[variable] as NetworkView;
   const query = { type: tag };
   if (network.discipline === "ordered") {
     return tag === undefined
-      ? () => held.heads()
-      : () => held.heads().filter((message) => message.type === tag);
+      ? () => networkView.heads()
+      : () => networkView.heads().filter((message) => message.type === tag);
   }
-  return tag === undefined ? () => held.members() : () => held.where(query);
+  return tag === undefined ? () => networkView.members() : () => networkView.where(query);
 };
 
-/** The values that a function of the state offers, in the order of their domain. */
+/** Creates a function that lists the values of a `from` parameter, in the domain's order. */
 export const createArgumentLister = (model: Model) => {
   return (action: number, parameter: number, view: unknown, earlier: object): unknown[] => {
     const { name, source } = model.actions[action].parameters[parameter];
     if (source.kind !== "from") return [];
-    const given = source.from(view, earlier as Readonly<Record<string, unknown>>);
-    const offered = new Set(Array.from(given, (value) => indexInDomain(source.of, value)));
+    const values = source.from(view, earlier as Readonly<Record<string, unknown>>);
+    const offered = new Set(Array.from(values, (value) => indexInDomain(source.of, value)));
     if (offered.has(-1))
-      throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
+      throw new SpecRuleError(
+        `the from function of parameter ${name} returned a value outside its domain`,
+      );
     return source.of.values.filter((_, position) => offered.has(position));
   };
 };
 
-/** Names bound for the text, with their values. */
+/** Returns the bindings by name, and the dirty bit that was assigned to each property. */
 export const createBindings = (
   model: Model,
   layout: Layout,
   listener: KernelListener,
   equivariance?: Equivariance,
-): { readonly bindings: Readonly<Record<string, unknown>>; readonly framed: PropertyBits } => {
-  const frames = new PropertyDependencies();
-  const framed = {
+): {
+  readonly bindings: Readonly<Record<string, unknown>>;
+  readonly propertyBits: PropertyBits;
+} => {
+  const dependencies = new PropertyDependencies();
+  const propertyBits = {
     step: [] as number[],
     within: [] as number[],
     invariant: [] as number[],
     witness: [] as number[],
   };
-  const { view, draft, guardView: seen } = getAccessors(layout.root, currentStore);
+  const { view, draft, guardView } = getAccessors(layout.root, currentStore);
   const { view: viewBefore } = getAccessors(layout.root, beforeStore);
-  const upon = (action: ModelAction, face: Readonly<Record<string, unknown>>) =>
-    action.upon === undefined ? face : face[action.upon];
+  const scope = (action: ModelAction, state: Readonly<Record<string, unknown>>) =>
+    action.upon === undefined ? state : state[action.upon];
   const name = (action: number) => `${model.spec.name}.${model.actions[action].name}`;
   const predicates: MemoizedPredicate<unknown>[] = [];
-  const questions: QueriesByKind = { allow: [], steps: [], within: [], invariant: [], witness: [] };
+  const queries: QueriesByKind = { allow: [], steps: [], within: [], invariant: [], witness: [] };
   const bindings: Record<string, unknown> = {
-    codePredicates: () => {
+    compilePredicates: () => {
       for (const predicate of predicates) predicate.compile();
     },
     predicateMeters: () => predicates.flatMap(({ meter }) => meter ?? []),
-    W: CURRENT,
+    CURRENT,
     BEFORE,
     VIEW: view,
-    SEEN: seen,
+    GUARD_VIEW: guardView,
     UNCATCHABLE,
     clearLosses,
-    lossCounter: (counts: Float64Array) => createLossCounter(model, counts, model.within.length),
+    createLossCounter: (counts: Float64Array) =>
+      createLossCounter(model, counts, model.within.length),
     VIEW_BEFORE: viewBefore,
-    LOADED: LOADED_ARRAYS,
-    writeBack: writeBackArrays,
+    LOADED_ARRAYS,
+    writeBackArrays,
     listener,
     DOMAINS: model.actions.map(({ parameters }) =>
       parameters.map(({ source }) => (source.kind === "domain" ? source.values : [])),
     ),
-    DRAWS: model.actions.map(({ parameters }) =>
+    LIST_MESSAGES: model.actions.map(({ parameters }) =>
       parameters.map((parameter) => createMessageLister(parameter, view)),
     ),
-    offered: createArgumentLister(model),
-    notBoolean: (action: number, value: unknown) => {
+    listArguments: createArgumentLister(model),
+    throwNotBoolean: (action: number, value: unknown) => {
       throw new SpecRuleError(
-        `${name(action)}: the guard gave ${String(value)} instead of true or false`,
+        `${name(action)}: the guard returned ${String(value)} instead of true or false`,
       );
     },
-    refuseReturned: rejectEffectResult,
-    disagree: () => {
+    rejectEffectResult,
+    throwMismatch: () => {
       throw new Error(
-        `${model.spec.name}: the code made of its recipes takes other steps than the recipes; this is a mistake of the checker`,
+        `${model.spec.name}: the compiled actions took different steps than the spec's own. This is a bug in the checker. Please report it.`,
       );
     },
   };
   for (const action of createCheckedActions(model, layout, currentStore)) {
     bindings[`EFFECT${action.index}`] = action.effect;
-    bindings[`SEEN${action.index}`] = upon(action, seen);
-    bindings[`DRAFT${action.index}`] = upon(action, draft);
+    bindings[`GUARD_VIEW${action.index}`] = scope(action, guardView);
+    bindings[`DRAFT${action.index}`] = scope(action, draft);
     action.conditions.forEach(({ holds }, c) => {
       bindings[`GUARD${action.index}_${c}`] = holds;
     });
@@ -150,58 +155,64 @@ export const createBindings = (
   bindings.TERMINAL = equivariance
     ? isTerminal.holds
     : (state: unknown) => requireBooleanResult(runAndRethrowCaught(() => terminal!(state)));
-  const ofState = { within: model.within, invariant: model.invariants, witness: model.witnesses };
+  const stateProperties = {
+    within: model.within,
+    invariant: model.invariants,
+    witness: model.witnesses,
+  };
   for (const kind of ["within", "invariant", "witness"] as const) {
-    ofState[kind].forEach(({ name, holds }, i) => {
-      const bit = frames.add(() => remembered);
-      const remembered = memoizeStatePredicate(
+    stateProperties[kind].forEach(({ name, holds }, i) => {
+      const bit = dependencies.add(() => memoized);
+      const memoized = memoizeStatePredicate(
         `${model.spec.name}: ${name}`,
         holds,
         tracingView,
-        () => frames.onNewPath(bit),
+        () => dependencies.onNewPath(bit),
         equivariance,
       );
-      framed[kind].push(bit);
-      questions[kind].push(remembered.query);
-      predicates.push(remembered);
-      bindings[`${kind.toUpperCase()}${i}`] = remembered.holds;
+      propertyBits[kind].push(bit);
+      queries[kind].push(memoized.query);
+      predicates.push(memoized);
+      bindings[`${kind.toUpperCase()}${i}`] = memoized.holds;
     });
   }
   const { view: tracingViewBefore } = getAccessors(layout.root, tracingBeforeStore);
-  const ofStep = (step: StepProperty, learnt?: () => void) => {
-    const remembered = memoizeStepProperty(
+  const memoizeStep = (step: StepProperty, onNewPath?: () => void) => {
+    const memoized = memoizeStepProperty(
       model.spec.name,
       step,
       tracingViewBefore,
       tracingView,
-      learnt,
+      onNewPath,
       equivariance,
     );
-    predicates.push(remembered);
-    const untraced = (taken: InternedStep) => remembered.holds(viewBefore, view, taken);
-    return Object.assign(remembered, { query: { ...remembered.query, holdsUntraced: untraced } });
+    predicates.push(memoized);
+    const holdsUntraced = (label: InternedStep) => memoized.holds(viewBefore, view, label);
+    return Object.assign(memoized, { query: { ...memoized.query, holdsUntraced } });
   };
   model.steps.forEach((step, i) => {
-    const bit = frames.add(() => remembered);
-    const remembered = ofStep(step, () => frames.onNewPath(bit));
-    framed.step.push(bit);
-    questions.steps.push(remembered.query);
-    frames.stepPropertyBits =
-      bit === 0 || frames.stepPropertyBits === undefined
+    const bit = dependencies.add(() => memoized);
+    const memoized = memoizeStep(step, () => dependencies.onNewPath(bit));
+    propertyBits.step.push(bit);
+    queries.steps.push(memoized.query);
+    dependencies.stepPropertyBits =
+      bit === 0 || dependencies.stepPropertyBits === undefined
         ? undefined
-        : frames.stepPropertyBits | bit;
-    bindings[`STEP${i}`] = remembered.holds;
-    bindings[`STEP${i}_STILL`] = remembered.holdsOnStutter;
+        : dependencies.stepPropertyBits | bit;
+    bindings[`STEP${i}`] = memoized.holds;
+    bindings[`STEP${i}_HOLDS_ON_STUTTER`] = memoized.holdsOnStutter;
   });
   model.allow.forEach((allow, i) => {
-    const { holds, query: question } = ofStep(allow);
+    const { holds, query } = memoizeStep(allow);
     bindings[`ALLOW${i}`] = holds;
-    questions.allow.push(question);
+    queries.allow.push(query);
   });
   model.invariants.forEach(({ premise }, i) => {
     bindings[`PREMISE${i}`] =
-      premise && ((seen: unknown) => requireSync(premise(seen), "the premise"));
+      premise && ((guardView: unknown) => requireSync(premise(guardView), "the premise"));
   });
-  bindings.questions = buildQueries(model, questions, isTerminal.query, view);
-  return { bindings: { ...bindings, FRAMES: frames, UNSURE: frames.alwaysDirty }, framed };
+  bindings.queries = buildQueries(model, queries, isTerminal.query, view);
+  bindings.dependencies = dependencies;
+  bindings.ALWAYS_DIRTY = dependencies.alwaysDirty;
+  return { bindings, propertyBits };
 };

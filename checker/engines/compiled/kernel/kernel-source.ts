@@ -1,59 +1,84 @@
-// The text of a kernel. kernel.ts says what each part of it does.
+// Generates the JavaScript of a kernel: the breadth-first loop, and the object that implements the
+// `Kernel` interface of kernel.ts.
+//
+// The result is a single scope. It also holds the state table (state/store/), the actions
+// (action-source.ts), batches (batch-source.ts) and windows (window-source.ts). Its free names come
+// from bindings.ts and kernel.ts. No compiler checks any of these names.
 
 import type { Model } from "../../../model/definition/model.ts";
 import { listLossyNetworks } from "../../../model/state/leaves.ts";
 import type { Layout } from "../state/encoding/layout.ts";
 import { tableSource } from "../state/store/table-source.ts";
 import { wordParameters } from "../state/store/words-source.ts";
-import type { PropertyBits } from "./action-source.ts";
-import { actionSource, finishStepSource, ifDirtySource } from "./action-source.ts";
+import {
+  actionSource,
+  finishStepSource,
+  ifDirtySource,
+  type PropertyBits,
+} from "./action-source.ts";
 import { batchSource } from "./batch-source.ts";
 import { windowSource } from "./window-source.ts";
 
-/** How states are kept. */
+/** How a kernel stores its states. */
 export interface TableOptions {
-  /** Whether the place of a known state matters, and not only that it is known. */
+  /** Whether inserting a known state must return its index, as liveness checking needs. */
   readonly isIndexed: boolean;
-  /** Puts the representative of a state in its place. */
+  /** For symmetry reduction: replaces a state, in place, by its canonical representative. */
   readonly canonical?: ((words: Int32Array) => void) | undefined;
-  /** Whether other threads may take part. */
+  /** Whether other threads may use the table. */
   readonly isShared?: boolean;
-  /** Not together with `isShared`. */
+  /** Whether states are compressed. It cannot be combined with `isShared`. */
   readonly isCompressed?: boolean;
-  /** How many states are stored before successors that were met a little before are left out; as a rule none ever are. */
+  /** The number of stored states beyond which recent states are cached. The default is never. */
   readonly recentCacheFrom?: number;
 }
 
-const propertySource = (model: Model, framed: PropertyBits): string => {
-  const invariants = model.invariants.map(
-    ({ premise }, i) =>
-      `${premise ? `if (!premisesHeld[${i}] && ${ifDirtySource(framed.invariant[i])}PREMISE${i}(VIEW)) premisesHeld[${i}] = 1;` : ""} if (${ifDirtySource(framed.invariant[i])}!INVARIANT${i}(VIEW)) listener.invariantViolated(${i}, index, ordinal);`,
-  );
+/** Generates the checks of a new state: its invariants, their premises, and the witnesses. */
+const propertySource = (model: Model, propertyBits: PropertyBits): string => {
+  const invariants = model.invariants.map(({ premise }, i) => {
+    const ifDirty = ifDirtySource(propertyBits.invariant[i]);
+    const notePremise = `if (!premisesHeld[${i}] && ${ifDirty}PREMISE${i}(VIEW)) premisesHeld[${i}] = 1;`;
+    return `${premise ? notePremise : ""}
+      if (${ifDirty}!INVARIANT${i}(VIEW)) listener.invariantViolated(${i}, index, ordinal);`;
+  });
   const witnesses = model.witnesses.map(
-    (_, i) =>
-      `if (!seen${i} && ${ifDirtySource(framed.witness[i])}WITNESS${i}(VIEW)) { seen${i} = true; listener.witnessed(${i}, index); }`,
+    (_, i) => `if (!witnessed${i} && ${ifDirtySource(propertyBits.witness[i])}WITNESS${i}(VIEW)) {
+      witnessed${i} = true;
+      listener.witnessed(${i}, index);
+    }`,
   );
   return [...invariants, ...witnesses].join("\n");
 };
 
-/** What is told of in a window, and to whom, changes. */
+/** Generates the methods of `window` that set the kernel's own variables. */
 const windowSettersSource = ({ witnesses }: Model): string => `
-  window.setWitnessed = (witnessed) => { ${witnesses.map((_, i) => `seen${i} = witnessed[${i}] === 1;`).join(" ")} };
-  window.setListener = (other) => { listener = other; };`;
+  window.setWitnessed = (flags) => {
+    ${witnesses.map((_, i) => `witnessed${i} = flags[${i}] === 1;`).join(" ")}
+  };
+  window.setListener = (newListener) => { listener = newListener; };`;
 
-/** Which properties of steps are not known to hold of a step that changes nothing. */
-const stutterSource = (model: Model, framed: PropertyBits): string => {
-  const asked = model.steps.map((_, i) => `if (!STEP${i}_STILL()) unstill |= ${framed.step[i]};`);
-  return `unstill = together; at = -1; ${asked.join(" ")} UNSURE[1] = unstill;`;
+/**
+ * Generates the code that sets `dirtyFromHead`. A step property can be skipped after a step that
+ * changes nothing it reads only if it holds of a stuttering step from this state.
+ */
+const stutterSource = (model: Model, propertyBits: PropertyBits): string => {
+  const tests = model.steps.map(
+    (_, i) => `if (!STEP${i}_HOLDS_ON_STUTTER()) dirtyFromHead |= ${propertyBits.step[i]};`,
+  );
+  return `dirtyFromHead = untrackedProperties;
+    currentAction = -1;
+    ${tests.join(" ")}
+    ALWAYS_DIRTY[1] = dirtyFromHead;`;
 };
 
 const unionStatePropertyBits = ({ within, invariant, witness }: PropertyBits): number =>
   [...within, ...invariant, ...witness].reduce((bits, bit) => bits | bit, 0);
 
+/** Generates the body of a function that returns a `Kernel`. */
 export const kernelSource = (
   model: Model,
   layout: Layout,
-  framed: PropertyBits,
+  propertyBits: PropertyBits,
   {
     isIndexed,
     canonical,
@@ -63,7 +88,7 @@ export const kernelSource = (
   }: TableOptions,
 ): string => {
   const { words } = layout;
-  const lossy = listLossyNetworks(model.variables).length;
+  const lossyCount = listLossyNetworks(model.variables).length;
   let conditions = 0;
   const firstCondition: number[] = [];
   for (const action of model.actions) {
@@ -71,148 +96,188 @@ export const kernelSource = (
     conditions += action.conditions.length;
   }
   const actions = model.actions.flatMap((action) => [
-    finishStepSource(model, action, words, framed),
-    actionSource(action, firstCondition[action.index], lossy > 0),
+    finishStepSource(model, action, words, propertyBits),
+    actionSource(action, firstCondition[action.index], lossyCount > 0),
   ]);
-  const all = model.actions.map(({ index }) => `a${index}();`).join(" ");
-  const asked = propertySource(model, framed);
-  const deadlock = model.deadlock
-    ? `if (!live) { at = -1; ${model.terminal ? "if (!TERMINAL(VIEW))" : ""} listener.deadlocked(head); }`
+  const isSymmetric = canonical !== undefined;
+  const checks = propertySource(model, propertyBits);
+  const hasStateProperties = checks !== "";
+  const statePropertyBits = unionStatePropertyBits(propertyBits);
+  const checkDeadlock = model.deadlock
+    ? `if (!isLive) {
+        currentAction = -1;
+        ${model.terminal ? "if (!TERMINAL(VIEW))" : ""} listener.deadlocked(head);
+      }`
     : "";
   const stageParameters = wordParameters(words);
-  const needsBefore = model.steps.length + model.allow.length > 0;
+  const loadBefore = model.steps.length + model.allow.length > 0 ? "loadBefore(head);" : "";
+  const window = isShared
+    ? `${windowSource(layout, { isIndexed, hasStateProperties, statePropertyBits })}
+      ${windowSettersSource(model)}`
+    : "const window = undefined;";
   return `"use strict";
-  /** Properties of states that are asked after every step: other threads have asked of the state before, or, where states are symmetric, of one like it, and read what is not known here. */
-  let together = ${canonical === undefined ? 0 : unionStatePropertyBits(framed)};
-  let unstill = -1, head = 0, settled = 0, at = -1, ordinal = 0, live = false, recording = false, recorder = null;
-  const taken = new Float64Array(${model.actions.length}), withinCut = new Float64Array(${model.within.length + lossy}), allowCut = new Float64Array(${model.allow.length});
-  const countLosses = lossCounter(withinCut);
-  const F = new Uint8Array(${conditions}), E = new Uint8Array(${conditions}), premisesHeld = new Uint8Array(${model.invariants.length});
-  ${model.witnesses.map((_, i) => `let seen${i} = false;`).join(" ")}
+  /**
+   * State properties that are always dirty, because what they read in the parent is not known here.
+   * Another thread or a batch checked the parent, or, with symmetry, an equivalent state.
+   */
+  let untrackedProperties = ${isSymmetric ? statePropertyBits : 0};
+  /** The state being expanded, and the properties that are dirty after every step from it. */
+  let head = 0, dirtyFromHead = -1;
+  /** The number of its steps so far, and how many of its staged successors are inserted. */
+  let ordinal = 0, inserted = 0;
+  /** Whether it has a step that is not the environment's, so that it is not deadlocked. */
+  let isLive = false;
+  let currentAction = -1, isRecording = false, recorder = null;
+  const taken = new Float64Array(${model.actions.length});
+  const withinCut = new Float64Array(${model.within.length + lossyCount});
+  const allowCut = new Float64Array(${model.allow.length});
+  const countLosses = createLossCounter(withinCut);
+  const falsified = new Uint8Array(${conditions}), evaluated = new Uint8Array(${conditions});
+  const premisesHeld = new Uint8Array(${model.invariants.length});
+  ${model.witnesses.map((_, i) => `let witnessed${i} = false;`).join(" ")}
   const record = (action, args) => recorder(action, args);
   const stepViolated = (step) => listener.stepViolated(step, head, ordinal);
   const outsideViolated = (invariant) => listener.outsideViolated(invariant, head, ordinal);
-  ${tableSource(layout, { isIndexed, isSymmetric: canonical !== undefined, isShared, isCompressed, recentCacheFrom })}
+  ${tableSource(layout, { isIndexed, isSymmetric, isShared, isCompressed, recentCacheFrom })}
   ${actions.join("\n")}
-  function ask(index, ordinal, asked = -1) { at = -1; asked |= UNSURE[0] | together; ${asked} }
-  function settle() {
-    if (count > 10000) touch();
-    for (; settled < staged; settled++) {
-      const j = settled, before = count, index = insert(j, head);
+  /** Checks the new state in CURRENT, which is stored at this index. */
+  function checkState(index, ordinal, dirty = -1) {
+    currentAction = -1;
+    dirty |= ALWAYS_DIRTY[0] | untrackedProperties;
+    ${checks}
+  }
+  /** Inserts and checks the staged successors, and advances head unless the table fills up. */
+  function insertStaged() {
+    if (count > 10000) prefetchStaged();
+    for (; inserted < staged; inserted++) {
+      const j = inserted, countBefore = count, index = insert(j, head);
       if (isFull) return;
-      ${asked === "" ? "" : "if (index === before) { load(index); ask(index, O[j], M[j]); }"}
+      ${hasStateProperties ? "if (index === countBefore) { load(index); checkState(index, stagedOrdinals[j], stagedDirty[j]); }" : ""}
     }
     head++;
   }
-  function untraced() { ${all} }
-  let steps = untraced, recordedSteps = untraced;
-  /** The steps recorded, and again as they are taken when they are not: both must stage the same. */
-  function stepsTwice() {
-    const counts = [taken, withinCut, allowCut].map((counted) => [counted, counted.slice()]);
+  function runAllActions() { ${model.actions.map(({ index }) => `runAction${index}();`).join(" ")} }
+  let steps = runAllActions, recordedSteps = runAllActions;
+  /** Takes the steps with recording, and again on the fast paths, and compares the results. */
+  function takeAndCompareSteps() {
+    const snapshots = [taken, withinCut, allowCut].map((counters) => [counters, counters.slice()]);
     recordedSteps();
-    if (batches !== undefined) compareBatch(counts);
+    if (batches !== undefined) compareBatch(snapshots);
     if (steps === recordedSteps) return;
-    recording = false;
-    const n = staged, expected = B.slice(0, n * ${words});
-    for (const [counted, before] of counts) counted.set(before);
+    isRecording = false;
+    const expectedCount = staged, expected = stagedWords.slice(0, staged * ${words});
+    for (const [counters, saved] of snapshots) counters.set(saved);
     staged = 0; ordinal = 0;
-    ${needsBefore ? "loadBefore(head);" : ""}
+    ${loadBefore}
     steps();
-    if (staged !== n || expected.some((word, i) => word !== B[i])) disagree();
+    if (staged !== expectedCount || expected.some((word, i) => word !== stagedWords[i])) throwMismatch();
   }
-  function takeSteps(areSifted) {
+  /** Stages the successors of the state at head. */
+  function takeSteps(shouldSkipRecent) {
     load(head);
-    keep();
-    ${needsBefore ? "loadBefore(head);" : ""}
-    staged = 0; settled = 0; ordinal = 0; live = false;
-    ${stutterSource(model, framed)}
-    if (recording) stepsTwice();
-    else { sift(areSifted); steps(); sift(false); }
-    ${deadlock}
+    saveParent();
+    ${loadBefore}
+    staged = 0; inserted = 0; ordinal = 0; isLive = false;
+    ${stutterSource(model, propertyBits)}
+    if (isRecording) takeAndCompareSteps();
+    else { setSkipRecent(shouldSkipRecent); steps(); setSkipRecent(false); }
+    ${checkDeadlock}
   }
   function expand() {
-    if (settled >= staged) takeSteps(true);
-    settle();
+    if (inserted >= staged) takeSteps(true);
+    insertStaged();
   }
   ${batchSource(words)}
   function run(states, end) {
-    if (batches !== undefined && settled >= staged && !isFull && runBatch(Math.min(end, head + states))) return;
-    for (let done = 0; done < states && head < end && !isFull; done++) {
+    const canBatch = batches !== undefined && inserted >= staged && !isFull;
+    if (canBatch && runBatch(Math.min(end, head + states))) return;
+    for (let expanded = 0; expanded < states && head < end && !isFull; expanded++) {
       expand();
-      // Batches wait for no more than this state: one that was half expanded, or one that makes a table grow.
-      if (batches !== undefined || count + batch > capacity || count + batch > mostInTable) return;
+      // With batches, only one state is expanded here: a half-expanded one, or one that needs room.
+      if (batches !== undefined) return;
+      if (count + stagedCapacity > capacity || count + stagedCapacity > tableLimit) return;
     }
   }
-  ${isShared ? windowSource(layout, { isIndexed, hasStateProperties: asked !== "", statePropertyBits: unionStatePropertyBits(framed) }) : "const window = undefined;"}
-  ${isShared ? windowSettersSource(model) : ""}
+  ${window}
   return {
     addInitial(ordinal = 0) {
       staged = 0; stageCurrent();
-      const before = count, index = insert(0, -1), isNew = index === before;
+      const countBefore = count, index = insert(0, -1), isNew = index === countBefore;
       staged = 0;
-      // After clear, what the batches have met is no longer stored. Their filter needs a first state to begin with.
-      if (before === 0) batches?.forgetRecent();
-      // What bounds a state was asked before it came here; what is asked of it after a step hangs on what that reads of this one.
-      if (isNew) { load(index); ${model.within.map((_, i) => `WITHIN${i}(VIEW);`).join(" ")} ask(index, ordinal); }
+      // After clear, the batches' recent states are stale. Their filter needs one stored state.
+      if (countBefore === 0) batches?.forgetRecent();
+      if (isNew) {
+        load(index);
+        // The caller has checked the bounds. They run here so that their reads become known.
+        ${model.within.map((_, i) => `WITHIN${i}(VIEW);`).join(" ")}
+        checkState(index, ordinal);
+      }
       return { index, isNew };
     },
     run,
     runRecorded() {
-      recording = true; recorder = listener.record;
-      try { expand(); } finally { recording = false; }
+      isRecording = true; recorder = listener.record;
+      try { expand(); } finally { isRecording = false; }
     },
     successors(index) {
-      const headKept = head;
-      head = index; staged = 0; load(head); keep();
+      const savedHead = head;
+      head = index; staged = 0; load(head); saveParent();
       steps();
       const found = [];
       for (let j = 0; j < staged; j++) found.push(insert(j, -1));
-      staged = 0; head = headKept;
+      staged = 0; head = savedHead;
       return found;
     },
-    forEachStep(index, step) {
-      const headKept = head, done = [];
-      head = index; staged = 0; load(head); keep();
-      ${needsBefore ? "loadBefore(head);" : ""}
-      recording = true; recorder = (action, args) => { done.push({ action, args, staged }); };
-      try { recordedSteps(); } finally { recording = false; }
-      done.forEach(({ action, args, staged: j }, i) => {
-        if (j < (i + 1 < done.length ? done[i + 1].staged : staged)) step(insert(j, -1), action, args);
+    forEachStep(index, onStep) {
+      const savedHead = head, recorded = [];
+      head = index; staged = 0; load(head); saveParent();
+      ${loadBefore}
+      isRecording = true; recorder = (action, args) => { recorded.push({ action, args, staged }); };
+      try { recordedSteps(); } finally { isRecording = false; }
+      recorded.forEach(({ action, args, staged: j }, i) => {
+        const wasStaged = j < (i + 1 < recorded.length ? recorded[i + 1].staged : staged);
+        if (wasStaged) onStep(insert(j, -1), action, args);
       });
-      staged = 0; head = headKept;
+      staged = 0; head = savedHead;
     },
-    copyStatesFrom(from, states, next) {
+    copyStatesFrom(other, states, newHead) {
       for (let index = 0; index < states; index++) {
-        from.load(index);
+        other.load(index);
         staged = 0; stageCurrent();
-        insert(0, from.parentOf(index));
+        insert(0, other.parentOf(index));
       }
-      staged = settled = 0; head = next;
+      staged = inserted = 0; head = newHead;
     },
-    clear(witnessed) {
-      count = head = staged = settled = 0; since = ++mark;
-      for (const cleared of [T, taken, withinCut, allowCut]) cleared.fill(0);
-      ${model.witnesses.map((_, i) => `seen${i} = witnessed[${i}];`).join(" ")}
+    clear(flags) {
+      count = head = staged = inserted = 0; validSince = ++epoch;
+      for (const array of [table, taken, withinCut, allowCut]) array.fill(0);
+      ${model.witnesses.map((_, i) => `witnessed${i} = flags[${i}];`).join(" ")}
     },
-    dependencies: FRAMES,
-    load, loadBefore, parentOf, arena, findIndexes: placesOf,
-    words() { return W.slice(0, ${words}); },
+    dependencies,
+    load, loadBefore, parentOf, arena, findIndexes,
+    words() { return CURRENT.slice(0, ${words}); },
     get count() { return count; },
     get head() { return batches === undefined ? head : head + batches.ahead; },
-    setMaxStates(states) { most = states; if (count < most) isFull = false; },
+    setMaxStates(states) { maxStates = states; if (count < maxStates) isFull = false; },
     get isFull() { return isFull; },
-    get isHalfExpanded() { return settled < staged; },
-    get currentAction() { return at; },
-    set currentAction(action) { at = action; },
-    setStepFunctions(quick, recorded = quick) { steps = quick; recordedSteps = recorded; },
-    stage: (${[...stageParameters, "asked = -1"].join(", ")}) => { ordinal++; stage(${[...stageParameters, "asked"].join(", ")}); },
-    setBatchExpander(given) { batches = given; if (given !== undefined) together = ${unionStatePropertyBits(framed)}; },
-    witnessed() { return [${model.witnesses.map((_, i) => `seen${i}`).join(", ")}]; },
-    compilePredicates: codePredicates, predicateMeters, queries: questions, countLosses,
-    countSteps(action, n, isLive) { taken[action] += n; if (isLive) live = true; },
-    runUnmemoized: [${model.actions.map(({ index }) => `a${index}`).join(", ")}],
-    finishStep: [${model.actions.map(({ index }) => `done${index}`).join(", ")}],
+    get isHalfExpanded() { return inserted < staged; },
+    get currentAction() { return currentAction; },
+    set currentAction(action) { currentAction = action; },
+    setStepFunctions(fast, recorded = fast) { steps = fast; recordedSteps = recorded; },
+    stage: (${[...stageParameters, "dirty = -1"].join(", ")}) => {
+      ordinal++;
+      stage(${[...stageParameters, "dirty"].join(", ")});
+    },
+    setBatchExpander(expander) {
+      batches = expander;
+      if (expander !== undefined) untrackedProperties = ${statePropertyBits};
+    },
+    witnessed() { return [${model.witnesses.map((_, i) => `witnessed${i}`).join(", ")}]; },
+    compilePredicates, predicateMeters, queries, countLosses,
+    countSteps(action, n, isProtocolStep) { taken[action] += n; if (isProtocolStep) isLive = true; },
+    runUnmemoized: [${model.actions.map(({ index }) => `runAction${index}`).join(", ")}],
+    finishStep: [${model.actions.map(({ index }) => `finishStep${index}`).join(", ")}],
     firstCondition: ${JSON.stringify(firstCondition)},
-    bytes, bytesAfterGrowth: bytesGrown, taken, withinCut, allowCut, falsified: F, evaluated: E, premisesHeld, window,
+    bytes, bytesAfterGrowth, taken, withinCut, allowCut, falsified, evaluated, premisesHeld, window,
   };`;
 };

@@ -1,4 +1,12 @@
-// The compiled search of one model: generated loops around the author's recipes, over packed words.
+// The kernel: a breadth-first search over packed states, generated as JavaScript for one model.
+//
+// This is the main file of kernel/. It declares the kernel's interface and creates one.
+// - kernel-source.ts generates the code, with action-source.ts for the actions. bindings.ts gives
+//   that code the spec's functions, and listener.ts receives what it finds.
+// - A kernel starts by running guards and effects directly. ../memo/ then replaces its step
+//   functions, and in a long search wasm/ expands whole batches (batch-source.ts, queries.ts).
+//   tuning.ts says when.
+// - window-kernel.ts and window-source.ts let several threads share one state table.
 import type { Model } from "../../../model/definition/model.ts";
 import type { CostMeter } from "../memo/cost-meter.ts";
 import type { Equivariance } from "../memo/equivariance.ts";
@@ -15,62 +23,72 @@ import type { KernelListener } from "./listener.ts";
 import type { KernelQueries } from "./queries.ts";
 import type { WindowKernel } from "./window-kernel.ts";
 
+/** States are identified by their index, which is the order in which they were found. */
 export interface Kernel extends StepSink {
-  /** Inserts the state in CURRENT as an initial one, which has its place among those; the index, and whether it is new. */
+  /** Inserts `CURRENT` as an initial state. `ordinal` is its position among the initial states. */
   addInitial(ordinal?: number): { readonly index: number; readonly isNew: boolean };
-  /** Expands up to so many states before `end`, and stops early when a table is about to grow. */
+  /** Expands up to `states` states before index `end`. Stops early if a table is about to grow. */
   run(states: number, end: number): void;
-  /** Expands one state with every step recorded. */
+  /** Expands one state, and passes each step to the listener's `record`. */
   runRecorded(): void;
-  /** The successors of a state other than itself, inserted, repeats included; CURRENT is the state afterwards. */
+  /** Inserts and lists a state's successors, with duplicates but not itself. Leaves it loaded. */
   successors(index: number): number[];
-  /** The same, each with the action that leads there and its arguments. Counts what it does as if it had been done again. */
+  /** Like `successors`, but with each step's action and arguments. The steps are counted again. */
   forEachStep(index: number, step: (target: number, action: number, args: object) => void): void;
-  /** Stores the first states of another kernel, in their order, as if those before `head` had been expanded. */
+  /** Stores the first states of another kernel, as if those before `head` had been expanded. */
   copyStatesFrom(from: Pick<Kernel, "load" | "parentOf">, states: number, head: number): void;
-  /** Forgets all states and counts, and keeps what is known of the recipes. The witnesses that are marked are not asked again. */
+  /** Drops all states and counts, but keeps the memos. Marked witnesses are not checked again. */
   clear(witnessed: readonly boolean[]): void;
+  /** Copies a stored state to `CURRENT`. */
   load(index: number): void;
+  /** Copies a stored state to `BEFORE`. */
   loadBefore(index: number): void;
   parentOf(index: number): number;
-  /** The words of these stored states, one after another. They are not to be kept or changed. */
+  /** Returns the words of a range of states. The caller must not keep or change them. */
   arena(from?: number, to?: number): Int32Array;
-  /** Notes where so many states are stored, or -1. Only for a table that is indexed, and not while a state is half expanded. */
-  findIndexes(states: Int32Array, many: number, places: Int32Array): void;
-  /** The words of the state at hand. */
+  /** Looks up packed states; -1 if absent. Needs an indexed table and no half-expanded state. */
+  findIndexes(states: Int32Array, count: number, indexes: Int32Array): void;
+  /** Returns a copy of the current state. */
   words(): Int32Array;
-  /** At most so many states are stored from now on; `isFull` once there was one more, and what it came from is then half expanded. */
+  /** Limits the stored states. One more sets `isFull`, and leaves its parent half expanded. */
   setMaxStates(states: number): void;
   readonly isFull: boolean;
-  /** Whether the next expansion goes on with the state of the last, which found no room for all of its successors. */
+  /** Whether the state at `head` has successors that were not inserted, for lack of room. */
   readonly isHalfExpanded: boolean;
+  /** The number of stored states. */
   readonly count: number;
+  /** The next state to expand, which is also the number of expanded states. */
   readonly head: number;
-  /** Puts other ways of taking all steps from the state at hand in place of running the recipes. The recorded ones call `done`. */
+  /** Replaces the function that takes all steps. `recorded` must call `finishStep` for each. */
   setStepFunctions(steps: () => void, recorded?: () => void): void;
-  /** Has states expanded in batches from now on, or no longer. */
+  /** Starts or stops expanding states in batches. */
   setBatchExpander(batches: BatchExpander | undefined): void;
   readonly queries: KernelQueries;
-  /** Of each witness, whether it was reached. */
+  /** For each witness, whether it was reached. */
   witnessed(): readonly boolean[];
-  /** Makes code of what is known of the properties by now. */
+  /** Compiles the properties' memos as they are now. */
   compilePredicates(): void;
-  /** What the properties and bounds took. */
+  /** Returns the time spent in each property and bound. */
   predicateMeters(): readonly CostMeter[];
-  /** Which properties are asked after a step. */
+  /** Tells which properties must be evaluated after a step. */
   readonly dependencies: PropertyDependencies;
-  /** All that is allocated, once so many states are stored in what there is. */
+  /** Returns the memory allocated once `stored` states are stored, without growing a table. */
   bytes(stored?: number): number;
+  /** Returns the memory that would be allocated if the tables that are nearly full grew. */
   bytesAfterGrowth(): number;
+  /** The number of steps that each action took. */
   readonly taken: Float64Array;
-  /** The steps cut by each `within`, and then those that lost a message in each lossy network. */
+  /** The steps cut by each `within` bound, then those that lost a message in each lossy network. */
   readonly withinCut: Float64Array;
+  /** The steps cut by each `allow` bound. */
   readonly allowCut: Float64Array;
+  /** For each invariant, 1 if its premise was ever true. */
   readonly premisesHeld: Uint8Array;
-  /** Of a kernel that shares its table with those of other threads. */
+  /** Defined only if the table is shared with other threads. */
   readonly window: WindowKernel | undefined;
 }
 
+/** Generates and instantiates the kernel of a model. */
 export const createKernel = (
   model: Model,
   layout: Layout,
@@ -78,24 +96,28 @@ export const createKernel = (
   table: TableOptions,
   equivariance?: Equivariance,
 ): Kernel => {
-  const { bindings: named, framed } = createBindings(model, layout, listener, equivariance);
-  const space = table.isShared ? allocateGrowableInts : allocateInts;
+  const { bindings: modelBindings, propertyBits } = createBindings(
+    model,
+    layout,
+    listener,
+    equivariance,
+  );
   const bindings = {
-    ...named,
-    canonical: table.canonical,
-    space,
-    lengthened: growInts,
-    grownCapacity: nextCapacity,
+    ...modelBindings,
+    canonicalize: table.canonical,
+    allocateInts: table.isShared ? allocateGrowableInts : allocateInts,
+    growInts,
+    nextCapacity,
     CompressedArena,
   };
-  return new Function(...Object.keys(bindings), kernelSource(model, layout, framed, table))(
+  return new Function(...Object.keys(bindings), kernelSource(model, layout, propertyBits, table))(
     ...Object.values(bindings),
   ) as Kernel;
 };
 
 type StepCounters = Pick<Kernel, "taken" | "withinCut" | "allowCut">;
 
-/** What a kernel counts as it takes steps. */
+/** Lists the counters that a kernel increments as it takes steps. */
 export const getCounters = ({
   taken,
   withinCut,
@@ -106,7 +128,7 @@ export const clearCounters = (kernel: StepCounters): void => {
   for (const counts of getCounters(kernel)) counts.fill(0);
 };
 
-/** Takes steps that are not to be counted, or not yet. */
+/** Runs a function that takes steps, and then restores the counters. */
 export const withoutCounting = <T>(kernel: StepCounters, run: () => T): T => {
   const before = getCounters(kernel).map((counts) => counts.slice());
   try {

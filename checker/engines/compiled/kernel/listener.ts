@@ -1,16 +1,20 @@
-/** What the kernel tells of as it runs; ordinals count the steps taken from the state being expanded. */
+// The events that a kernel reports while it runs.
+
+/** States are given by index. `ordinal` numbers the steps from the state being expanded. */
 export interface KernelListener {
   invariantViolated(invariant: number, state: number, ordinal: number): void;
   stepViolated(step: number, parent: number, ordinal: number): void;
+  /** An invariant fails in a successor that is outside the bounds, and so is not stored. */
   outsideViolated(invariant: number, parent: number, ordinal: number): void;
   deadlocked(state: number): void;
   witnessed(witness: number, state: number): void;
+  /** Called for each step while steps are recorded, with the successor in `CURRENT`. */
   record(action: number, args: object): void;
 }
 
 const ignore = () => {};
 
-/** For who takes a kernel's steps and asks nothing of them. */
+/** A listener that ignores all events. */
 export const NO_OP_LISTENER: KernelListener = {
   invariantViolated: ignore,
   stepViolated: ignore,

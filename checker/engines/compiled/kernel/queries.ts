@@ -1,16 +1,18 @@
+// The bounds and properties of a model, in the form in which a batch expander evaluates them.
+
 import type { Model } from "../../../model/definition/model.ts";
 import type { PredicateQuery } from "../memo/memoized-predicates.ts";
 
-/** What is asked as a state is expanded. Unless it is a bound, a question holds if there is nothing to report. */
+/** A bound holds if the step is kept. Any other query holds if there is nothing to report. */
 export interface KernelQueries {
   readonly allow: readonly PredicateQuery[];
   readonly steps: readonly PredicateQuery[];
   readonly within: readonly PredicateQuery[];
-  /** Of a successor beyond the bounds. */
+  /** The checks of a successor that is outside the bounds. */
   readonly outside: readonly PredicateQuery[];
-  /** Of a successor within them, given which witnesses were reached and which premises have held. */
+  /** The checks of any other successor. Reaching a new witness or premise counts as a report. */
   inside(witnessed: readonly boolean[], premisesHeld: Uint8Array): readonly PredicateQuery[];
-  /** Of a state in which the protocol can do nothing. */
+  /** The check of a state in which only the environment can act. */
   readonly terminal: PredicateQuery;
 }
 
@@ -30,15 +32,15 @@ export const buildQueries = (
   outside: invariant,
   terminal,
   inside: (witnessed, premisesHeld) => [
-    // An invariant reads all that its premise reads.
-    ...invariant.map((question, i) => {
+    // The invariant's reads include those of its premise, so the premise needs no tracing.
+    ...invariant.map((query, i) => {
       const { premise } = invariants[i];
       return premise && !premisesHeld[i]
-        ? { ...question, holds: () => question.holds(undefined) && !premise(view) }
-        : question;
+        ? { ...query, holds: () => query.holds(undefined) && !premise(view) }
+        : query;
     }),
     ...witness
       .filter((_, i) => !witnessed[i])
-      .map((question) => ({ ...question, holds: () => !question.holds(undefined) })),
+      .map((query) => ({ ...query, holds: () => !query.holds(undefined) })),
   ],
 });

@@ -1,25 +1,27 @@
-// How often a search looks up: for the clock, for the reference engine, and for code to be made.
+// The thresholds at which a search checks the clock, compares itself with the reference engine,
+// and switches to faster ways of expanding states.
 
 export const STATES_PER_CLOCK_CHECK = 256;
 
-/** When the search trusts itself; tests of it have it trust sooner. */
+/** Thresholds that do not affect results. Tests lower them to reach the fast paths sooner. */
 export interface Tuning {
-  /** Every step is compared with the reference engine until so many are, and then those of one state in so many. */
+  /** Every step is compared with the reference engine until this many have been. */
   readonly comparedSteps: number;
+  /** After that, the steps of one state in this many are compared. */
   readonly comparedStates: number;
-  /** Recipes become code after so many states, and again each time that there are CODED_AGAIN times as many. */
+  /** Memos are compiled after this many states, and again as `RECOMPILE_FACTOR` says. */
   readonly compileFrom: number;
-  /** Successors that were met a little before are left out once so many states are stored. */
+  /** Recently seen successors are skipped once this many states are stored. */
   readonly recentCacheFrom: number;
-  /** States are expanded in WebAssembly after so many, or once so many are stored; never, if it is left out. */
+  /** WebAssembly is used once this many states are expanded or stored. Never, if omitted. */
   readonly wasmFrom?: number;
-  /** Its memos are judged, and perhaps split, when their misses have cost so much. */
+  /** A WebAssembly memo is reviewed, and perhaps split, when its misses have cost this much. */
   readonly memoReviewCost?: number;
-  /** A memo that reads at most so many bits stays a table, which is faster than a tree: it will soon have all their values. */
+  /** A memo that reads at most this many bits stays a table, since it will soon have all keys. */
   readonly narrowBits?: number;
-  /** A table of steps that has so many bytes gets rows, which answer for it more quickly. */
+  /** A step property's table of this size gets a cache of rows in front of it. */
   readonly rowsFromBytes?: number;
-  /** Whether stored states are compressed, which is slower. Only for a search by one thread. */
+  /** Whether stored states are compressed, which is slower. Only for a single thread. */
   readonly isCompressed?: boolean;
 }
 export const DEFAULT_TUNING: Tuning = {
@@ -31,13 +33,14 @@ export const DEFAULT_TUNING: Tuning = {
   narrowBits: 20,
 };
 
-/** To ask a guard in vain is so many times cheaper than to compare a step, and not for nothing either. */
+/** Evaluating this many false guards costs about as much as comparing one step. */
 export const CHOICES_PER_STEP = 16;
 
-/** Of recipes that are remembered fewer steps are compared: what each does was compared when it was learnt. */
+/** Divides `comparedSteps` if all actions are memoized, as new paths are compared anyway. */
 export const MEMOIZED_COMPARISON_DIVISOR = 10;
 
+/** Memos are compiled again each time that the number of expanded states grows by this factor. */
 export const RECOMPILE_FACTOR = 4;
 
-/** ... unless hardly more is known: new code is slow until it is optimised, and what it lacks is looked up. */
+/** The memos must also have grown by this factor, because new code is slow until optimized. */
 export const MIN_RECOMPILE_GROWTH = 1.2;

@@ -1,68 +1,79 @@
-/** The state table of a search, as threads share it. */
+// The interface between a kernel and the parallel search in ../threads/.
+//
+// Threads work on a "window" of the queue, divided into chunks, in three phases:
+// 1. Expand: threads take chunks, and write the successors to a shared buffer as "candidates".
+// 2. Claim: each thread enters into the index the candidates that hash to its own regions. The
+//    first of several equal candidates wins the slot.
+// 3. Store: threads copy the winners into the arena, in the order that one thread would use.
+// window-source.ts generates the implementation.
+
+/** The arrays of a state table, which threads share. */
 export interface SharedTable {
   readonly arena: Int32Array;
   readonly parents: Int32Array;
   readonly table: Int32Array;
 }
 
-/** The successors of a window's states, repeats that were noticed at once left out; and what became of them. */
+/** The successors of a window's states, less the duplicates that were noticed right away. */
 export interface Candidates {
   readonly words: Int32Array;
   readonly hashes: Int32Array;
+  /** The index of each parent. It is complemented if the candidate is not checked yet. */
   readonly parents: Int32Array;
-  /** Of each thread a list of the candidates that are new states of its regions, and of their slots in the index. */
+  /** For each thread, a list of the candidates that won a slot. `slots` holds those slots. */
   readonly won: Int32Array;
   readonly slots: Int32Array;
-  /** By chunk and thread: how long that list was before the chunk. */
+  /** By chunk and thread: the length of that list before the chunk. */
   readonly wonBefore: Int32Array;
 }
 
-/** A thread among all, and the regions of the index that are its, as bits. */
+/** A thread's number, the number of threads, and a bit for each index region that it owns. */
 export interface ThreadShare {
   readonly thread: number;
   readonly threads: number;
   readonly regions: number;
 }
 
-/** What the kernel of one thread does in a window. A candidate goes by its place among all. */
+/** One thread's operations on a window. Candidates are identified by their buffer position. */
 export interface WindowKernel {
   readonly memory: SharedTable;
+  /** Uses another thread's table from now on. */
   adoptMemory(memory: SharedTable): void;
-  /** The search is no longer this thread's alone: where candidates lie, and what its share is. */
+  /** Joins a parallel search. */
   join(candidates: Candidates, share: ThreadShare): void;
-  /** So many states are stored, and this one is expanded next. */
+  /** Sets the number of stored states, and the next state to expand. */
   setPosition(stored: number, next: number): void;
-  /** States met from now on bear this mark, and those that were met since that one are stored, or will be with the window. */
+  /** Tags recent states with `now`. Those tagged `since` or later are stored or in this window. */
   setEpoch(now: number, since: number): void;
-  /** Expands states and puts candidates from `at` on, before `end`; the place behind them, or -1 when there was no room. */
+  /** Expands states into positions `at` to `end`. Returns the next position, or -1 if full. */
   expand(from: number, to: number, at: number, end: number): number;
-  /** The same of one state, with its steps recorded. */
+  /** Like `expand` for one state, with its steps recorded. */
   expandRecorded(state: number, at: number, end: number): number;
-  /** Stores a chunk's new states, and asks of them what is asked of new states; false, and nothing done, if they might not fit. */
-  store(from: number, to: number, mostStored: number): boolean;
-  /** Takes out what `store` has put behind so many states. */
+  /** Stores and checks a chunk's new states without claims. False if they might not fit. */
+  store(from: number, to: number, maxStored: number): boolean;
+  /** Undoes `store`, down to this number of states. */
   rollBack(stored: number): void;
-  /** Puts a chunk's candidates of this thread's regions into the index, the first of those that are alike; false when there is no room. */
+  /** Claims slots for a chunk's candidates in this thread's regions. False if there is no room. */
   claim(chunk: number, from: number, to: number): boolean;
-  /** Stores those of a chunk's candidates that were won, from this place on, and asks of them what is asked of new states. */
+  /** Stores and checks the winners of a chunk, from arena position `index` on. */
   storeClaimed(chunk: number, from: number, to: number, index: number): void;
-  /** Takes what was won in these chunks out of the index again. */
+  /** Frees the slots that were won in these chunks. */
   releaseClaims(from: number, to: number): void;
   needsLargerArena(stored: number): boolean;
   needsLargerIndex(stored: number): boolean;
   growArena(stored: number): void;
-  /** The bytes that a larger index would add. */
+  /** Returns the number of bytes that `growIndex` would add. */
   indexGrowthBytes(): number;
-  /** Makes the index larger. It is of no use until it is filled. */
+  /** Enlarges the index. It is unusable until every thread has called `rebuildIndex`. */
   growIndex(): void;
-  /** Does this thread's share in rebuilding the index, which had this length before. */
-  rebuildIndex(former: number): void;
-  /** Takes all steps from a state and lets them go: a number that tells one way of taking them from another. */
+  /** Rebuilds this thread's regions of the index. */
+  rebuildIndex(oldLength: number): void;
+  /** Takes all steps from a state, discards the successors, and returns a hash of them. */
   dryRun(state: number): number;
-  /** The same, with its steps recorded. */
+  /** Like `dryRun`, with the steps recorded. */
   dryRunRecorded(state: number): number;
-  /** Witnesses that were reached already are not asked for. */
+  /** Sets which witnesses were already reached, and so need no checking. */
   setWitnessed(witnessed: Uint8Array): void;
-  /** Who is told of what is found. */
+  /** Replaces the kernel's listener. */
   setListener(listener: unknown): void;
 }

@@ -1,317 +1,344 @@
-// The text of what a thread does in a window, beside the text of the search: it shares its arena and its index.
+// Generates the kernel's code for a parallel search: the `window` object that window-kernel.ts
+// describes. It goes into the scope of kernel-source.ts, and shares that kernel's arena and index.
 
 import type { Layout } from "../state/encoding/layout.ts";
 import { canInlineStates, nextSlotSource } from "../state/store/index-source.ts";
 import { MAX_LOAD, REGIONS } from "../state/store/table-source.ts";
-import { copySource, hashSource, MAX_UNROLLED_WORDS } from "../state/store/words-source.ts";
+import {
+  copySource,
+  hashSource,
+  MAX_UNROLLED_WORDS,
+  repeatSource,
+} from "../state/store/words-source.ts";
 
-// The text of what a thread does with its part of the index: it puts candidates there, many at a time, so that it waits for memory once.
-
+/** The code that differs between the two kinds of index (see state/store/index-source.ts). */
 interface SharedIndexFragments {
-  /** Puts the candidate `CW[o..]`, whose hash is `h`, into a `slot` of the index. Goes on with the next one if it is known. */
+  /** Puts the candidate `candidateWords[offset..]` into a `slot`, or skips it if it is known. */
   readonly claim: string;
-  /** Gives the state that was put there its place in the arena. */
-  readonly settle: (slot: string, index: string) => string;
+  /** Makes a claimed slot refer to the state's final index in the arena. */
+  readonly setIndex: (slot: string, index: string) => string;
   readonly clear: (slot: string) => string;
-  /** Finds the `slot` of the state that is stored at `index`, lies at `A[a..]`, and has the hash `h`. */
+  /** Finds the `slot` of the stored state at `index`, given its `hash` and `storedAt`. */
   readonly locate: string;
-  /** Does this thread's part in rebuilding the index, which had the length `former`. */
-  readonly fill: string;
-  /** Functions that only these statements call. */
-  readonly declared?: string;
+  /** Rebuilds this thread's regions of an index that had the length `oldLength`. */
+  readonly rebuild: string;
+  /** Helper functions for these statements. */
+  readonly declarations?: string;
 }
 
-/** Whether words of one array are those of another, an expression. */
-const sameSource = (words: number, one: string, i: string, other: string, j: string): string =>
+/** Generates an expression for whether the states at `a[aAt..]` and `b[bAt..]` are equal. */
+const sameSource = (words: number, a: string, aAt: string, b: string, bAt: string): string =>
   words <= MAX_UNROLLED_WORDS
-    ? Array.from({ length: words }, (_, k) => `${one}[${i} + ${k}] === ${other}[${j} + ${k}]`).join(
-        " && ",
-      )
-    : `same(${one}, ${i}, ${other}, ${j})`;
+    ? repeatSource(words, (i) => `${a}[${aAt} + ${i}] === ${b}[${bAt} + ${i}]`, " && ")
+    : `areStatesEqual(${a}, ${aAt}, ${b}, ${bAt})`;
 
 const inlineIndexFragments = (words: number): SharedIndexFragments => {
   const last = words - 1;
-  const home = words === 2 ? "(h & mask) << 1" : "h & mask";
-  const isThere = words === 2 ? "x === marked && T[slot] === CW[o]" : "x === marked";
+  const home = words === 2 ? "(hash & mask) << 1" : "hash & mask";
+  const isSame =
+    words === 2 ? "entry === marked && table[slot] === candidateWords[offset]" : "entry === marked";
+  const firstWordDiffers = words === 2 ? " || table[slot] !== arenaWords[storedAt]" : "";
   return {
     claim: `
-    const marked = CW[o + ${last}] | 0x80000000;
-    let slot = ${home}, passed = 0;
-    for (let x = T[slot + ${last}]; x !== 0; x = T[slot + ${last}]) {
-      if (${isThere}) continue candidates;
+    const marked = candidateWords[offset + ${last}] | 0x80000000;
+    let slot = ${home}, probes = 0;
+    for (let entry = table[slot + ${last}]; entry !== 0; entry = table[slot + ${last}]) {
+      if (${isSame}) continue candidates;
       slot = ${nextSlotSource(words)};
     }
-    ${words === 2 ? "T[slot] = CW[o];" : ""} T[slot + ${last}] = marked;`,
-    settle: () => "",
-    clear: (slot) => `T[${slot} + ${last}] = 0;`,
+    ${words === 2 ? "table[slot] = candidateWords[offset];" : ""} table[slot + ${last}] = marked;`,
+    setIndex: () => "",
+    clear: (slot) => `table[${slot} + ${last}] = 0;`,
     locate: `
-    let slot = ${home}, passed = 0;
-    while (T[slot + ${last}] !== (A[a + ${last}] | 0x80000000)${words === 2 ? " || T[slot] !== A[a]" : ""}) slot = ${nextSlotSource(words)};`,
-    fill: `const size = former / ${REGIONS};
-      for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) split(region * size, (region + 1) * size, former);`,
+    let slot = ${home}, probes = 0;
+    while (table[slot + ${last}] !== (arenaWords[storedAt + ${last}] | 0x80000000)${firstWordDiffers})
+      slot = ${nextSlotSource(words)};`,
+    rebuild: `const size = oldLength / ${REGIONS};
+      for (let region = 0; region < ${REGIONS}; region++)
+        if ((regions >>> region) & 1) rehashRange(region * size, (region + 1) * size, oldLength);`,
   };
 };
 
 /**
- * Until it is settled, a new state's place is one beyond those stored; from there `won` leads to it among the candidates. Threads
- * number what they win each for itself, since none looks into another's regions.
+ * Until it is stored, a claimed state has a provisional index of `count` or more, from which `won`
+ * leads to the candidate. Each thread numbers its own claims, since none reads another's regions.
  */
 const pointerIndexFragments = (words: number): SharedIndexFragments => {
   const next = nextSlotSource(1);
   return {
     claim: `
-    const tag = h & ~mask;
-    let slot = h & mask, passed = 0;
-    for (let e = T[slot]; e !== 0; e = T[slot]) {
-      if ((e & ~mask) === tag) {
-        const index = (e & mask) - 1, isStored = index < count, X = isStored ? A : CW, x = (isStored ? index : won[list + index - count]) * ${words};
-        if (${sameSource(words, "X", "x", "CW", "o")}) continue candidates;
+    const tag = hash & ~mask;
+    let slot = hash & mask, probes = 0;
+    for (let entry = table[slot]; entry !== 0; entry = table[slot]) {
+      if ((entry & ~mask) === tag) {
+        const index = (entry & mask) - 1, isStored = index < count;
+        const other = isStored ? arenaWords : candidateWords;
+        const otherAt = (isStored ? index : won[wonStart + index - count]) * ${words};
+        if (${sameSource(words, "other", "otherAt", "candidateWords", "offset")}) continue candidates;
       }
       slot = ${next};
     }
-    T[slot] = tag | (count + claimed + 1);`,
-    settle: (slot, index) => `T[${slot}] = (T[${slot}] & ~mask) | (${index} + 1);`,
-    clear: (slot) => `T[${slot}] = 0;`,
-    locate: `let slot = h & mask, passed = 0; while ((T[slot] & mask) !== index + 1) slot = ${next};`,
-    fill: `const size = T.length / ${REGIONS};
-      for (let region = 0; region < ${REGIONS}; region++) if ((regions >>> region) & 1) T.fill(0, region * size, (region + 1) * size);
-      makeRoom(H.length);
-      for (let first = 0; first < count; first += H.length) {
-        const states = Math.min(H.length, count - first);
-        hashAll(A, first, states, H);
-        const n = listOwn(0, states, H, mask, regions, own, ownHashes);
-        touched ^= readHomes(n, ownHashes, T, mask);
-        enterAll(n, own, ownHashes, first, T, mask);
+    table[slot] = tag | (count + wonCount + 1);`,
+    setIndex: (slot, index) => `table[${slot}] = (table[${slot}] & ~mask) | (${index} + 1);`,
+    clear: (slot) => `table[${slot}] = 0;`,
+    locate: `let slot = hash & mask, probes = 0;
+      while ((table[slot] & mask) !== index + 1) slot = ${next};`,
+    rebuild: `const size = table.length / ${REGIONS};
+      for (let region = 0; region < ${REGIONS}; region++)
+        if ((regions >>> region) & 1) table.fill(0, region * size, (region + 1) * size);
+      reserveOwn(stagedHashes.length);
+      for (let first = 0; first < count; first += stagedHashes.length) {
+        const states = Math.min(stagedHashes.length, count - first);
+        hashAll(arenaWords, first, states, stagedHashes);
+        const n = listOwn(0, states, stagedHashes, mask, regions, own, ownHashes);
+        prefetchSink ^= prefetchSlots(n, ownHashes, table, mask);
+        reinsertOwn(n, own, ownHashes, first, table, mask);
       }`,
-    declared: `
-  function enterAll(n, own, H, first, T, mask) {
+    declarations: `
+  function reinsertOwn(n, own, hashes, first, table, mask) {
     for (let i = 0; i < n; i++) {
-      let slot = H[i] & mask, passed = 0;
-      while (T[slot] !== 0) slot = ${next};
-      T[slot] = (H[i] & ~mask) | (first + own[i] + 1);
+      let slot = hashes[i] & mask, probes = 0;
+      while (table[slot] !== 0) slot = ${next};
+      table[slot] = (hashes[i] & ~mask) | (first + own[i] + 1);
     }
   }`,
   };
 };
 
-/** How it is done with states that lie in the index themselves, and with such that the index leads to. */
-export const sharedIndexFragments = (layout: Layout, isIndexed: boolean): SharedIndexFragments =>
+const sharedIndexFragments = (layout: Layout, isIndexed: boolean): SharedIndexFragments =>
   canInlineStates(layout, isIndexed)
     ? inlineIndexFragments(layout.words)
     : pointerIndexFragments(layout.words);
 
 /**
- * `listOwn` lists which of a chunk's candidates are this thread's and says how many; `claimOwn` claims so many. What does not change
- * meanwhile is given to loops as arguments: a variable of the kernel would be read in every round.
+ * Generates the code with which a thread claims index slots for candidates. It handles a whole
+ * chunk at a time, so that the memory accesses overlap. The hot loops take the kernel's variables
+ * as parameters, because V8 would otherwise reload them in every iteration.
  */
-export const claimSource = (
-  words: number,
-  { claim, declared = "" }: SharedIndexFragments,
-): string => `
-  /** The candidates of a chunk that are this thread's, and their hashes. */
+const claimSource = (words: number, { claim, declarations = "" }: SharedIndexFragments): string => `
+  /** The candidates of a chunk that belong in this thread's regions, and their hashes. */
   let own = new Int32Array(0), ownHashes = new Int32Array(0);
-  ${declared}
-  function same(X, x, Y, y) { for (let i = 0; i < ${words}; i++) if (X[x + i] !== Y[y + i]) return false; return true; }
-  function makeRoom(candidates) {
-    if (own.length < candidates) { own = new Int32Array(2 * candidates); ownHashes = new Int32Array(2 * candidates); }
+  ${declarations}
+  function areStatesEqual(a, aAt, b, bAt) {
+    for (let i = 0; i < ${words}; i++) if (a[aAt + i] !== b[bAt + i]) return false;
+    return true;
   }
-  function listOwn(from, to, CH, mask, regions, own, ownHashes) {
+  function reserveOwn(candidates) {
+    if (own.length >= candidates) return;
+    own = new Int32Array(2 * candidates);
+    ownHashes = new Int32Array(2 * candidates);
+  }
+  /** Fills own and ownHashes, and returns their length. */
+  function listOwn(from, to, hashes, mask, regions, own, ownHashes) {
     const shift = ${32 - Math.log2(REGIONS)} - Math.clz32(mask);
     let n = 0;
-    // No branch, since half of them would be a surprise.
-    for (let c = from; c < to; c++) {
-      const h = CH[c];
-      own[n] = c; ownHashes[n] = h;
-      n += (regions >>> ((h & mask) >>> shift)) & 1;
+    // This avoids a branch, which would be mispredicted half of the time.
+    for (let candidate = from; candidate < to; candidate++) {
+      const hash = hashes[candidate];
+      own[n] = candidate; ownHashes[n] = hash;
+      n += (regions >>> ((hash & mask) >>> shift)) & 1;
     }
     return n;
   }
-  function claimAll(n, own, H, CW, T, A, won, slots, mask, count, list, claimed) {
+  function claimAll(n, own, hashes, candidateWords, table, arenaWords, won, wonSlots, mask, count, wonStart, wonCount) {
     candidates: for (let i = 0; i < n; i++) {
-      const o = own[i] * ${words}, h = H[i];
+      const offset = own[i] * ${words}, hash = hashes[i];
       ${claim}
-      won[list + claimed] = own[i];
-      slots[list + claimed++] = slot;
+      won[wonStart + wonCount] = own[i];
+      wonSlots[wonStart + wonCount++] = slot;
     }
-    return claimed;
+    return wonCount;
   }
   function claimOwn(n) {
-    touched ^= fetch(n, ownHashes, T, A, mask, count);
-    claimed = claimAll(n, own, ownHashes, CW, T, A, won, slots, mask, count, list, claimed);
+    prefetchSink ^= prefetch(n, ownHashes, table, arenaWords, mask, count);
+    wonCount = claimAll(n, own, ownHashes, candidateWords, table, arenaWords, won, wonSlots, mask, count, wonStart, wonCount);
   }`;
 
-/** So full may an index become before a window is stored: nobody may ever look for a free slot in vain. */
+/** The highest load factor that claims may reach. A probe must always find a free slot. */
 const MAX_WINDOW_LOAD = 0.85;
 
 export interface WindowConfig {
   readonly isIndexed: boolean;
-  /** What is asked of a new state that is at hand and stored at `index`, with ordinal 0. */
+  /** Whether new states have invariants or witnesses to check. */
   readonly hasStateProperties: boolean;
-  /** The bits of all properties of states. */
+  /** The union of the dirty bits of all state properties. */
   readonly statePropertyBits: number;
 }
 
-/** A `window` to be returned by the kernel; `WindowKernel` in window-kernel.ts says what each part of it does. */
+/** Generates the declaration of `window`, except for two setters that kernel-source.ts adds. */
 export const windowSource = (
   layout: Layout,
-  { isIndexed, hasStateProperties: isAsked, statePropertyBits: ofStates }: WindowConfig,
+  { isIndexed, hasStateProperties, statePropertyBits }: WindowConfig,
 ): string => {
   const { words } = layout;
-  const ways = sharedIndexFragments(layout, isIndexed);
-  const perSlot = canInlineStates(layout, isIndexed) ? words : 1;
+  const fragments = sharedIndexFragments(layout, isIndexed);
+  const isInline = canInlineStates(layout, isIndexed);
   return `
-  let CW = new Int32Array(0), CH = CW, CP = CW, won = CW, slots = CW, wonBefore = CW;
+  let candidateWords = new Int32Array(0);
+  let candidateHashes = candidateWords, candidateParents = candidateWords;
+  let won = candidateWords, wonSlots = candidateWords, wonBefore = candidateWords;
   let thread = 0, threads = 1, regions = 0;
-  /** Where this thread's list of what it won begins, and how long it is. */
-  let list = 0, claimed = 0;
-  /** Of a chunk's candidates, the slots of those that are new. */
-  let settling = new Int32Array(1024);
-  ${claimSource(words, ways)}
-  /** The properties of these candidates are still to be checked. That is noted by the complement of their parent's place. */
-  function collect(at, end) {
+  /** Where this thread's list starts in won, and its length. */
+  let wonStart = 0, wonCount = 0;
+  /** For each candidate of the chunk being stored, the slot that it won, or -1. */
+  let slotByCandidate = new Int32Array(1024);
+  ${claimSource(words, fragments)}
+  /** Turns the staged states into candidates. The complemented parent marks them as unchecked. */
+  function collectStaged(at, end) {
     if (at + staged > end) return -1;
     for (let j = 0; j < staged; j++) {
-      const b = j * ${words}, c = at * ${words};
-      ${copySource(words, "CW", "c", "B", "b")}
-      CH[at] = H[j];
-      CP[at++] = ~head;
+      const stagedAt = j * ${words}, candidateAt = at * ${words};
+      ${copySource(words, "candidateWords", "candidateAt", "stagedWords", "stagedAt")}
+      candidateHashes[at] = stagedHashes[j];
+      candidateParents[at++] = ~head;
     }
     return at;
   }
-  /** Copies in the loop, since V8's own copy into shared memory is slow. */
-  function collectBatch(X, parents, n, head, CW, CH, CP, at) {
+  /** Copies word by word, because V8's own copy into shared memory is slow. */
+  function collectBatch(source, parents, n, head, candidateWords, candidateHashes, candidateParents, at) {
     for (let j = 0; j < n; j++) {
-      const x = j * ${words}, c = (at + j) * ${words};
-      ${copySource(words, "CW", "c", "X", "x")}
-      ${hashSource(words, (i) => `X[x + ${i}]`)}
-      CH[at + j] = h;
-      CP[at + j] = head + parents[j];
+      const offset = j * ${words}, candidateAt = (at + j) * ${words};
+      ${copySource(words, "candidateWords", "candidateAt", "source", "offset")}
+      ${hashSource(words, (i) => `source[offset + ${i}]`)}
+      candidateHashes[at + j] = hash;
+      candidateParents[at + j] = head + parents[j];
     }
     return at + n;
   }
-  /** Where in the lists lies what a thread has won in this chunk. */
-  function wonFrom(chunk, t) { return (t * (won.length / threads) + wonBefore[chunk * threads + t]) | 0; }
-  /** Notes their slots, both by candidate and in a list of which there are n already. */
-  function listWon(first, end, won, slots, from, settling, listed, n) {
-    for (let i = first; i < end; i++) listed[n++] = settling[won[i] - from] = slots[i];
+  /** Returns the position in won at which thread t's entries for this chunk start. */
+  function wonFrom(chunk, t) {
+    return (t * (won.length / threads) + wonBefore[chunk * threads + t]) | 0;
+  }
+  /** Records the slots of these entries by candidate, and appends them to a list of length n. */
+  function listWon(first, end, won, wonSlots, from, slotByCandidate, list, n) {
+    for (let i = first; i < end; i++) list[n++] = slotByCandidate[won[i] - from] = wonSlots[i];
     return n;
   }
-  function nextUnchecked(P, index, end) {
-    while (index < end && P[index] >= 0) index++;
+  function nextUnchecked(arenaParents, index, end) {
+    while (index < end && arenaParents[index] >= 0) index++;
     return index;
   }
   const window = {
-    get memory() { return { arena: A, parents: P, table: T }; },
-    adoptMemory({ arena, parents, table }) {
-      A = arena; P = parents; T = table;
-      capacity = P.length;
-      mask = T.length / ${perSlot} - 1;
-      bits = 32 - Math.clz32(mask);
-      mostInTable = Math.floor(mask * ${MAX_LOAD});
+    get memory() { return { arena: arenaWords, parents: arenaParents, table }; },
+    adoptMemory(memory) {
+      arenaWords = memory.arena; arenaParents = memory.parents; table = memory.table;
+      capacity = arenaParents.length;
+      mask = table.length / ${isInline ? words : 1} - 1;
+      tableBits = 32 - Math.clz32(mask);
+      tableLimit = Math.floor(mask * ${MAX_LOAD});
     },
     join(candidates, share) {
-      ({ words: CW, hashes: CH, parents: CP, won, slots, wonBefore } = candidates);
+      ({ words: candidateWords, hashes: candidateHashes, parents: candidateParents } = candidates);
+      ({ won, slots: wonSlots, wonBefore } = candidates);
       ({ thread, threads, regions } = share);
-      list = (thread * (won.length / threads)) | 0;
-      together = ${ofStates};
+      wonStart = (thread * (won.length / threads)) | 0;
+      untrackedProperties = ${statePropertyBits};
     },
-    setPosition(stored, next) { count = stored; head = next; staged = 0; settled = 0; },
-    setEpoch(now, from) { if (from !== since) batches?.forgetRecent(); mark = now; since = from; },
+    setPosition(stored, next) { count = stored; head = next; staged = 0; inserted = 0; },
+    setEpoch(now, since) {
+      if (since !== validSince) batches?.forgetRecent();
+      epoch = now; validSince = since;
+    },
     expand(from, to, at, end) {
       for (head = from; head < to && at >= 0; head++) {
-        const isBatched = batches !== undefined && !recording;
+        const isBatched = batches !== undefined && !isRecording;
         if (isBatched) {
           const expanded = batches.expand(head, to, end - at, true);
-          at = collectBatch(batches.successors, batches.parents, batches.returned, head, CW, CH, CP, at);
+          at = collectBatch(batches.successors, batches.parents, batches.returned, head, candidateWords, candidateHashes, candidateParents, at);
           head += expanded;
           if (head === to) break;
         }
         takeSteps(true);
-        at = collect(at, end);
+        at = collectStaged(at, end);
         if (isBatched) batches.rethrow();
       }
-      staged = 0; settled = 0;
+      staged = 0; inserted = 0;
       return at;
     },
     expandRecorded(state, at, end) {
-      recording = true; recorder = listener.record;
-      try { return window.expand(state, state + 1, at, end); } finally { recording = false; }
+      isRecording = true; recorder = listener.record;
+      try { return window.expand(state, state + 1, at, end); } finally { isRecording = false; }
     },
     dryRunRecorded(state) {
-      recording = true; recorder = listener.record;
-      try { return window.dryRun(state); } finally { recording = false; }
+      isRecording = true; recorder = listener.record;
+      try { return window.dryRun(state); } finally { isRecording = false; }
     },
-    store(from, to, mostStored) {
-      if (count + to - from > Math.min(mostStored, mostInTable)) return false;
+    store(from, to, maxStored) {
+      if (count + to - from > Math.min(maxStored, tableLimit)) return false;
       window.growArena(count + to - from);
-      const before = count;
-      for (let first = from; first < to; first += batch) {
-        const n = Math.min(batch, to - first), hashes = CH.subarray(first, first + n);
-        touched ^= fetch(n, hashes, T, A, mask, count);
-        count = insertAll(CW, CP, first, n, 0, hashes, T, A, P, mask, count);
+      const countBefore = count;
+      for (let first = from; first < to; first += stagedCapacity) {
+        const n = Math.min(stagedCapacity, to - first);
+        const hashes = candidateHashes.subarray(first, first + n);
+        prefetchSink ^= prefetch(n, hashes, table, arenaWords, mask, count);
+        count = insertAll(candidateWords, candidateParents, first, n, 0, hashes, table, arenaWords, arenaParents, mask, count);
       }
-      for (let index = before; (index = nextUnchecked(P, index, count)) < count; index++) {
-        P[index] = ~P[index];
-        ${isAsked ? "load(index); ask(index, 0);" : ""}
+      for (let index = countBefore; (index = nextUnchecked(arenaParents, index, count)) < count; index++) {
+        arenaParents[index] = ~arenaParents[index];
+        ${hasStateProperties ? "load(index); checkState(index, 0);" : ""}
       }
       return true;
     },
     rollBack(stored) {
-      // The last first: the search for a state passes only slots that were taken before it.
+      // Remove the newest first, because a state's probe sequence passes only older states.
       while (count > stored) {
-        const index = --count, a = index * ${words};
-        ${hashSource(words, (i) => `A[a + ${i}]`)}
-        ${ways.locate}
-        ${ways.clear("slot")}
+        const index = --count, storedAt = index * ${words};
+        ${hashSource(words, (i) => `arenaWords[storedAt + ${i}]`)}
+        ${fragments.locate}
+        ${fragments.clear("slot")}
       }
     },
     claim(chunk, from, to) {
-      makeRoom(to - from);
-      const n = listOwn(from, to, CH, mask, regions, own, ownHashes);
-      claimed = wonBefore[chunk * threads + thread];
-      const hasRoom = claimed + n <= won.length / threads && count + (claimed + n) * threads <= mask * ${MAX_WINDOW_LOAD};
+      reserveOwn(to - from);
+      const n = listOwn(from, to, candidateHashes, mask, regions, own, ownHashes);
+      wonCount = wonBefore[chunk * threads + thread];
+      const hasRoom = wonCount + n <= won.length / threads &&
+        count + (wonCount + n) * threads <= mask * ${MAX_WINDOW_LOAD};
       if (hasRoom) claimOwn(n);
-      wonBefore[(chunk + 1) * threads + thread] = claimed;
+      wonBefore[(chunk + 1) * threads + thread] = wonCount;
       return hasRoom;
     },
     storeClaimed(chunk, from, to, index) {
-      if (settling.length < to - from) settling = new Int32Array(2 * (to - from));
-      settling.fill(-1, 0, to - from);
-      makeRoom(to - from);
+      if (slotByCandidate.length < to - from) slotByCandidate = new Int32Array(2 * (to - from));
+      slotByCandidate.fill(-1, 0, to - from);
+      reserveOwn(to - from);
       let n = 0;
-      for (let t = 0; t < threads; t++) n = listWon(wonFrom(chunk, t), wonFrom(chunk + 1, t), won, slots, from, settling, own, n);
-      ${canInlineStates(layout, isIndexed) ? "" : "touched ^= readHomes(n, own, T, mask);"}
-      for (let c = from; c < to; c++) {
-        const slot = settling[c - from];
+      for (let t = 0; t < threads; t++)
+        n = listWon(wonFrom(chunk, t), wonFrom(chunk + 1, t), won, wonSlots, from, slotByCandidate, own, n);
+      ${isInline ? "" : "prefetchSink ^= prefetchSlots(n, own, table, mask);"}
+      for (let candidate = from; candidate < to; candidate++) {
+        const slot = slotByCandidate[candidate - from];
         if (slot < 0) continue;
-        const a = index * ${words}, b = c * ${words};
-        ${copySource(words, "A", "a", "CW", "b")}
-        const parent = CP[c];
-        P[index] = parent < 0 ? ~parent : parent;
-        ${ways.settle("slot", "index")}
-        ${isAsked ? "if (parent < 0) { load(index); ask(index, 0); }" : ""}
+        const storedAt = index * ${words}, candidateAt = candidate * ${words};
+        ${copySource(words, "arenaWords", "storedAt", "candidateWords", "candidateAt")}
+        const parent = candidateParents[candidate];
+        arenaParents[index] = parent < 0 ? ~parent : parent;
+        ${fragments.setIndex("slot", "index")}
+        ${hasStateProperties ? "if (parent < 0) { load(index); checkState(index, 0); }" : ""}
         index++;
       }
     },
     releaseClaims(from, to) {
-      for (let t = 0; t < threads; t++) for (let i = wonFrom(from, t); i < wonFrom(to, t); i++) ${ways.clear("slots[i]")}
+      for (let t = 0; t < threads; t++)
+        for (let i = wonFrom(from, t); i < wonFrom(to, t); i++) ${fragments.clear("wonSlots[i]")}
     },
     needsLargerArena(stored) { return stored > capacity; },
-    needsLargerIndex(stored) { return stored > mostInTable; },
-    indexGrowthBytes() { return (grownTable() - T.length) * 4; },
-    growIndex: widen,
+    needsLargerIndex(stored) { return stored > tableLimit; },
+    indexGrowthBytes() { return (nextTableLength() - table.length) * 4; },
+    growIndex: extendTable,
     growArena(stored) { while (stored > capacity) growArena(); },
-    rebuildIndex(former) {
-      ${ways.fill}
+    rebuildIndex(oldLength) {
+      ${fragments.rebuild}
     },
     dryRun(state) {
       head = state;
       takeSteps(false);
-      ${isAsked ? "ask(state, 0);" : ""}
-      let sum = staged;
-      for (let i = 0; i < staged * ${words}; i++) sum = Math.imul(sum ^ B[i], 0x85ebca6b) ^ (sum >>> 15);
-      staged = 0; settled = 0;
-      return sum;
+      ${hasStateProperties ? "checkState(state, 0);" : ""}
+      let digest = staged;
+      for (let i = 0; i < staged * ${words}; i++)
+        digest = Math.imul(digest ^ stagedWords[i], 0x85ebca6b) ^ (digest >>> 15);
+      staged = 0; inserted = 0;
+      return digest;
     },
   };`;
 };

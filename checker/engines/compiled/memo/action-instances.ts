@@ -1,4 +1,7 @@
-// The ways an action can be taken: one root for each choice of arguments, in declared order.
+// An action instance is an action with one choice of arguments. Each has its own decision tree.
+//
+// Most actions have few enough instances to list up front. An action that receives a message from a
+// large network gets its instances lazily instead, as each message is first seen.
 import type { Arguments, ModelAction, Parameter } from "../../../model/definition/model.ts";
 import type { NetworkSchema } from "../../../model/schema/schema.ts";
 import { hasNarrowSlots } from "../state/accessors/slots.ts";
@@ -13,7 +16,10 @@ import type {
 import type { ReceivedMessage } from "../state/tracer.ts";
 import { DecisionTree } from "./decision-tree.ts";
 
-/** A step as properties see it, one object for each choice of arguments as long as a search lasts: what is remembered of it is found by it. */
+/**
+ * An action's name and arguments, as step properties see them. There is one object for each
+ * instance during a search, so that memos can use it as a key.
+ */
 export class InternedStep {
   readonly name: string;
   readonly args: Arguments;
@@ -25,21 +31,21 @@ export class InternedStep {
   }
 }
 
-/** An action with its arguments, and what is known of it. */
+/** An action with one choice of arguments, and the memo of what it does. */
 export interface ActionInstance {
   readonly action: number;
   readonly step: InternedStep;
-  /** The message that was drawn for it from slots. */
+  /** The message that it receives, if that comes from a network stored in slots. */
   readonly received: ReceivedMessage | undefined;
-  /** Bits that say of the messages drawn whether they are there. */
+  /** The bits that must be set for the messages that it receives from bitset networks. */
   readonly present: readonly { readonly word: number; readonly bit: number }[];
   readonly tree: DecisionTree;
 }
 
-/** Beyond this many choices of arguments an action is run as it is. */
+/** An action with more choices of arguments is not memoized. */
 const MAX_INSTANCES = 4_096;
 
-/** The ranks of the messages of a type, or of all. */
+/** Returns the half-open range of ranks of one message type, or of all if `tag` is undefined. */
 export const getRankRange = (
   { shapes }: NetworkSchema,
   tag: string | undefined,
@@ -61,17 +67,17 @@ type Choice = { readonly value: unknown; readonly bit?: number };
 const getVariableLayout = (layout: Layout, variable: string): PartLayout =>
   layout.root.fields[layout.root.names.indexOf(variable)];
 
-/** What a parameter can be, whatever the state; undefined when that is too much to list. */
+/** Lists a parameter's values over all states. Undefined for messages outside a bitset. */
 const listChoices = (parameter: Parameter, layout: Layout): readonly Choice[] | undefined => {
   const { source } = parameter;
   if (source.kind === "domain") return source.values.map((value) => ({ value }));
   if (source.kind === "from") return source.of.values.map((value) => ({ value }));
-  const place = getVariableLayout(layout, source.variable) as BitsetLayout;
-  if (place.kind !== "bits") return undefined;
+  const part = getVariableLayout(layout, source.variable) as BitsetLayout;
+  if (part.kind !== "bits") return undefined;
   const { first, end } = getRankRange(source.network, source.tag);
   return Array.from({ length: end - first }, (_, i) => ({
-    value: place.codec.unrank(first + i),
-    bit: place.firstBit + first + i,
+    value: part.codec.unrank(first + i),
+    bit: part.firstBit + first + i,
   }));
 };
 
@@ -95,7 +101,7 @@ const listArgumentRows = (
   return rows;
 };
 
-/** The roots of an action whose arguments can be listed. */
+/** Lists an action's instances in declared order, or returns undefined if there are too many. */
 export const listInstances = (
   action: ModelAction,
   layout: Layout,
@@ -108,62 +114,64 @@ export const listInstances = (
     tree: new DecisionTree(),
   }));
 
-/** The roots of an action one of whose parameters is drawn from slots or queues, by that message's rank. */
+/** The instances of an action that receives a message from slots or queues, created lazily. */
 export interface ReceivingInstances {
   readonly part: SlotsLayout | QueuesLayout;
-  /** How many different messages can be drawn from one state at most. */
+  /** The most distinct messages that can be received in one state. */
   readonly maxMessages: number;
+  /** The ranks of the messages that the action accepts are `first` to `end - 1`. */
   readonly first: number;
   readonly end: number;
-  /** Choices of the parameters before the message's, and after it. */
+  /** The number of choices for the parameters declared before the message, and after it. */
   readonly before: number;
   readonly after: number;
-  /** A root for each choice before and after. */
+  /** Returns the `before * after` instances for a message, in declared order. */
   forMessage(rank: number): readonly ActionInstance[];
-  /** The roots of the ranks met so far. */
+  /** The instances created so far, by the rank of their message. */
   readonly known: ReadonlyMap<number, readonly ActionInstance[]>;
 }
 
+/** Returns undefined if the action receives no narrow message, or has too many other choices. */
 export const createReceivingInstances = (
   action: ModelAction,
   layout: Layout,
 ): ReceivingInstances | undefined => {
-  const at = action.parameters.findIndex(({ source }) => source.kind === "drawn");
-  const parameter = action.parameters[at];
+  const messageIndex = action.parameters.findIndex(({ source }) => source.kind === "drawn");
+  const parameter = action.parameters[messageIndex];
   if (parameter?.source.kind !== "drawn") return undefined;
-  const place = getVariableLayout(layout, parameter.source.variable);
-  if (place.kind !== "slots" && place.kind !== "queues") return undefined;
-  if (place.kind === "slots" ? !hasNarrowSlots(place) : !isNarrow(place.codec)) return undefined;
-  const before = listArgumentRows(action.parameters.slice(0, at), layout);
-  const after = listArgumentRows(action.parameters.slice(at + 1), layout);
+  const part = getVariableLayout(layout, parameter.source.variable);
+  if (part.kind !== "slots" && part.kind !== "queues") return undefined;
+  if (part.kind === "slots" ? !hasNarrowSlots(part) : !isNarrow(part.codec)) return undefined;
+  const before = listArgumentRows(action.parameters.slice(0, messageIndex), layout);
+  const after = listArgumentRows(action.parameters.slice(messageIndex + 1), layout);
   if (!before || !after || [...before, ...after].some(({ bits }) => bits.length > 0))
     return undefined;
 
   const known = new Map<number, readonly ActionInstance[]>();
-  const make = (rank: number): readonly ActionInstance[] => {
-    const message = place.codec.unrank(rank);
-    const roots = before.flatMap((b) =>
+  const create = (rank: number): readonly ActionInstance[] => {
+    const message = part.codec.unrank(rank);
+    const instances = before.flatMap((b) =>
       after.map((a) => ({
         action: action.index,
         step: new InternedStep(action.name, { ...b.args, [parameter.name]: message, ...a.args }),
-        received: place.kind === "slots" ? { part: place, message } : undefined,
+        received: part.kind === "slots" ? { part, message } : undefined,
         present: [],
         tree: new DecisionTree(),
       })),
     );
-    known.set(rank, roots);
-    return roots;
+    known.set(rank, instances);
+    return instances;
   };
   const { first, end } = getRankRange(parameter.source.network, parameter.source.tag);
-  const most = place.kind === "slots" ? place.atMost : place.queues.length;
+  const maxMessages = part.kind === "slots" ? part.atMost : part.queues.length;
   return {
-    part: place,
-    maxMessages: most,
+    part,
+    maxMessages,
     first,
     end,
     before: before.length,
     after: after.length,
-    forMessage: (rank) => known.get(rank) ?? make(rank),
+    forMessage: (rank) => known.get(rank) ?? create(rank),
     known,
   };
 };

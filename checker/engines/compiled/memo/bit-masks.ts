@@ -1,24 +1,25 @@
-/** How many bits are set. */
+// Operations on sets of state bits, represented as a map from word index to mask.
+
+/** Counts the bits that are set in a 32-bit integer. */
 export const popCount = (bits: number): number => {
   let count = 0;
   for (let rest = bits; rest !== 0; rest &= rest - 1) count++;
   return count;
 };
 
-export const countBits = (reads: ReadonlyMap<number, number>): number =>
-  [...reads.values()].reduce((sum, mask) => sum + popCount(mask), 0);
+export const countBits = (masks: ReadonlyMap<number, number>): number =>
+  [...masks.values()].reduce((sum, mask) => sum + popCount(mask), 0);
 
 export const countCommonBits = (
-  one: ReadonlyMap<number, number>,
-  other: ReadonlyMap<number, number>,
-): number =>
-  [...one].reduce((sum, [word, mask]) => sum + popCount(mask & (other.get(word) ?? 0)), 0);
+  a: ReadonlyMap<number, number>,
+  b: ReadonlyMap<number, number>,
+): number => [...a].reduce((sum, [word, mask]) => sum + popCount(mask & (b.get(word) ?? 0)), 0);
 
 export const unionMasks = (
-  one: ReadonlyMap<number, number>,
-  other: ReadonlyMap<number, number>,
+  a: ReadonlyMap<number, number>,
+  b: ReadonlyMap<number, number>,
 ): Map<number, number> => {
-  const union = new Map(one);
-  for (const [word, mask] of other) union.set(word, (union.get(word) ?? 0) | mask);
+  const union = new Map(a);
+  for (const [word, mask] of b) union.set(word, (union.get(word) ?? 0) | mask);
   return union;
 };

@@ -1,5 +1,6 @@
-// Actions that refuse to depend on a ghost, or on which object stands for an argument. The checks are part of the effect, so a
-// traced one is remembered together with all that they read, and every step of the search is covered.
+// Wraps actions in two checks: an effect must not depend on a ghost (a history variable), and an
+// action must not depend on the identity of an argument. The checks run inside the effect, so their
+// reads are traced and memoized with it. They therefore cover every step of the search.
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import {
   checkArgumentIdentity,
@@ -15,7 +16,7 @@ import type { WordStore } from "../state/encoding/words.ts";
 import { hasRead, tracingStore } from "../state/tracer.ts";
 import { EffectRunner } from "./effect-runner.ts";
 
-/** The model's actions, to be run on the faces over this store. */
+/** Returns the model's actions with the checks added, for use with accessors over `store`. */
 export const createCheckedActions = (
   model: Model,
   layout: Layout,
@@ -33,12 +34,13 @@ export const createCheckedActions = (
   });
 };
 
-/** The most histories that one step is tried with. */
+/** The most alternative values of the ghosts ("histories") that one step is rerun with. */
 const MAX_HISTORIES = 64;
 
 /**
- * An effect that has read a ghost runs again with the history of the initial state, and must do the same to all other variables.
- * So it does the same with any two histories. If it throws with that history, the next one in a list takes its place.
+ * Reruns an effect that read a ghost with the ghosts of the initial state, and requires the same
+ * result for all other variables. By transitivity, any two histories then give the same result. If
+ * the effect throws with that history, the next one in a list is used instead.
  */
 const withGhostCheck = (
   model: Model,
@@ -60,7 +62,8 @@ const withGhostCheck = (
     if (!(store === tracingStore ? hasRead(ghostBits) : GHOST_ACCESS.wasRead)) return;
     if (histories.length === 0) histories.push(encodeInitialState(model, layout));
     for (const history of histories) {
-      // The bare effect, because a rerun within a rerun would trace the other history as if it were the state's.
+      // Rerun the unwrapped effect. A nested rerun would trace the substituted history as if it
+      // were part of the state.
       const other = runner.rerun(model.actions[action.index].effect, draft, args, () =>
         load(history),
       );
@@ -79,9 +82,10 @@ const encodeInitialState = ({ initials }: Model, { root, words }: Layout): Int32
   return initial;
 };
 
+/** Creates the error for behavior, described by `what`, that depends on a ghost. */
 export const createGhostError = (what: string): SpecError =>
   new SpecError(
-    `${what} depends on a ghost. With the history of another state it would be otherwise: effects write ghosts and properties read them, and nothing that the protocol does may depend on them.`,
+    `${what} depends on a ghost. It changes when the ghosts are given their values from another state. Effects may write ghosts and properties may read them, but the protocol's behavior must not depend on them.`,
   );
 
 /** Rejects an effect that compares an argument with a listed object that was replaced. */

@@ -1,4 +1,5 @@
-// Recipes whose message is drawn, looked up by message: one look-up tells what all actions do with it.
+// Generates the code that takes steps through clusters (see clusters.ts). It first looks up every
+// cluster, and then calls a function for each action instance that the lookups found enabled.
 
 import type { ReceivableMessages } from "../state/accessors/queue-accessors.ts";
 import type { ActionInstance, ReceivingInstances } from "./action-instances.ts";
@@ -15,92 +16,105 @@ import type { InstanceSource } from "./instance-source.ts";
 import type { MemoizedActions, ReceivingAction } from "./memoized-actions.ts";
 import { type RankTableSource, rankTableSource } from "./rank-table-source.ts";
 
-// Recipes whose arguments are listed, looked up in clusters, as code: first all look-ups, then what they found.
-
+/** For each instance, the case numbers of its leaves in its generated function. */
 export type InstanceLeafNumbers = Map<ActionInstance, ReadonlyMap<DecisionLeaf, number>>;
 
-/** The text of a recipe as a function of the number of its leaf. */
+/** Generates a function that takes an instance's step, given the number of the leaf. */
 export const leafFunctionSource = (
   name: string,
-  root: ActionInstance,
+  instance: ActionInstance,
   {
     text,
     numbers,
     isEnvironment,
   }: { text: InstanceSource; numbers: InstanceLeafNumbers; isEnvironment: boolean },
 ): string => {
-  const taken = text.leafSwitchSource(root);
-  numbers.set(root, taken.numbers);
-  return `function ${name}(leaf) { ${text.functionBody(taken.text, root.action, isEnvironment)} }`;
+  const cases = text.leafSwitchSource(instance);
+  numbers.set(instance, cases.numbers);
+  return `function ${name}(leaf) { ${text.functionBody(cases.text, instance.action, isEnvironment)} }`;
 };
 
-/** Recipes whose arguments are listed. */
+/** Clusters of listed instances, grouped by the bits that they read. */
 export class ListedClusters {
   readonly #clusters: readonly InstanceCluster[];
-  readonly #places = new Map<ActionInstance, { readonly cluster: number; readonly bit: number }>();
+  readonly #positions = new Map<
+    ActionInstance,
+    { readonly cluster: number; readonly bit: number }
+  >();
   readonly #numbers: InstanceLeafNumbers = new Map();
 
-  constructor(traced: MemoizedActions) {
-    const roots = traced.instances.flatMap((ways) => (ways && "listed" in ways ? ways.listed : []));
-    this.#clusters = buildClusters(roots.filter((root) => !traced.unclustered.has(root)));
+  constructor(actions: MemoizedActions) {
+    const members = actions.instances.flatMap((instances) =>
+      instances && "listed" in instances ? instances.listed : [],
+    );
+    this.#clusters = buildClusters(
+      members.filter((instance) => !actions.unclustered.has(instance)),
+    );
     this.#clusters.forEach((cluster, c) => {
-      for (const [root, bit] of cluster.members) this.#places.set(root, { cluster: c, bit });
+      for (const [instance, bit] of cluster.members)
+        this.#positions.set(instance, { cluster: c, bit });
     });
   }
 
-  has(root: ActionInstance): boolean {
-    return this.#places.has(root);
+  has(instance: ActionInstance): boolean {
+    return this.#positions.has(instance);
   }
 
-  /** The functions of some roots of an action, and the call of them. */
+  /** Generates the functions of some instances of one action, and the statement to call them. */
   steps(
     name: string,
-    roots: readonly ActionInstance[],
+    members: readonly ActionInstance[],
     text: InstanceSource,
     isEnvironment: boolean,
   ): { readonly functions: string; readonly calls: string } {
-    const parts = roots.map((root, i) => {
-      const { cluster, bit } = this.#places.get(root)!;
+    const parts = members.map((instance, i) => {
+      const { cluster, bit } = this.#positions.get(instance)!;
       return {
         cluster,
         bit,
-        step: leafFunctionSource(`${name}_${i}`, root, {
+        step: leafFunctionSource(`${name}_${i}`, instance, {
           text,
           numbers: this.#numbers,
           isEnvironment,
         }),
-        call: `if ((b${cluster} & ${1 << bit}) !== 0) ${name}_${i}(LL[e${cluster} * LT.stride + ${bit}]);`,
+        call: `if ((enabled${cluster} & ${1 << bit}) !== 0) ${name}_${i}(listedLeaves[entry${cluster} * listedTable.stride + ${bit}]);`,
       };
     });
     const masks = new Map<number, number>();
     for (const { cluster, bit } of parts)
       masks.set(cluster, (masks.get(cluster) ?? 0) | (1 << bit));
-    const any = [...masks].map(([cluster, mask]) => `(b${cluster} & ${mask})`).join(" | ");
+    const any = [...masks].map(([cluster, mask]) => `(enabled${cluster} & ${mask})`).join(" | ");
     return {
       functions: `${parts.map(({ step }) => step).join("\n")} function ${name}() { ${parts.map(({ call }) => call).join(" ")} }`,
       calls: `if ((${any}) !== 0) ${name}();`,
     };
   }
 
-  get declared(): string {
-    return `let LL; ${this.#clusters.map((_, c) => `let e${c} = 0, b${c} = 0;`).join(" ")}`;
+  /** Declares, for each cluster, its table entry for the current state and the entry's bits. */
+  get declarations(): string {
+    const variables = this.#clusters.map((_, c) => `let entry${c} = 0, enabled${c} = 0;`);
+    return `let listedLeaves; ${variables.join(" ")}`;
   }
 
+  /** Sets those variables. The table's arrays are read last, since `find` may replace them. */
   get lookUps(): string {
     if (this.#clusters.length === 0) return "";
-    const found = this.#clusters.map((_, c) => `e${c} = LT.find(${c}, ${c + 1});`);
-    const read = this.#clusters.map((_, c) => `b${c} = LB[e${c}];`);
-    return `${found.join(" ")} const LB = LT.bits; LL = LT.leaves; ${read.join(" ")}`;
+    const finds = this.#clusters.map((_, c) => `entry${c} = listedTable.find(${c}, ${c + 1});`);
+    const reads = this.#clusters.map((_, c) => `enabled${c} = listedBits[entry${c}];`);
+    return `${finds.join(" ")}
+      const listedBits = listedTable.bits;
+      listedLeaves = listedTable.leaves;
+      ${reads.join(" ")}`;
   }
 
-  table(traced: MemoizedActions): ClusterTable {
+  table(actions: MemoizedActions): ClusterTable {
     return new ClusterTable(this.#clusters, this.#clusters.length, this.#numbers, (cluster) =>
-      traced.uncluster(cluster.members.keys()),
+      actions.uncluster(cluster.members.keys()),
     );
   }
 }
 
-/** An action that draws its message, and the first of its bits: one for each choice of its other parameters. */
+/** An action that receives a message. It has one bit for each choice of its other arguments. */
 interface Receiver {
   readonly action: number;
   readonly receiving: ReceivingInstances;
@@ -109,85 +123,87 @@ interface Receiver {
 
 const countChoices = ({ before, after }: ReceivingInstances): number => before * after;
 
-/** The actions that draw from one network. */
+/**
+ * The clusters of the actions that receive from one network. There is one cluster for each message,
+ * so that one lookup tells what all the actions do with it.
+ */
 export class MessageClusters {
-  /** What its variables are called in the code. */
+  /** The prefix of this network's variables in the generated code. */
   readonly name: string;
   readonly messages: ReceivableMessages;
   readonly maxMessages: number;
-  readonly #drawings: readonly Receiver[];
+  readonly #receivers: readonly Receiver[];
+  /** By the rank of the message. */
   readonly #clusters = new Map<number, InstanceCluster>();
   readonly #numbers: InstanceLeafNumbers = new Map();
 
-  constructor(name: string, from: ReceivableMessages, drawings: readonly Receiver[]) {
+  constructor(name: string, messages: ReceivableMessages, receivers: readonly Receiver[]) {
     this.name = name;
-    this.messages = from;
-    this.#drawings = drawings;
-    this.maxMessages = drawings[0].receiving.maxMessages;
-    for (const rank of new Set(
-      drawings.flatMap(({ receiving: drawn }) => [...drawn.known.keys()]),
-    )) {
-      const roots = this.#rootsOf(rank);
-      if (roots) this.#clusters.set(rank, createCluster(roots));
+    this.messages = messages;
+    this.#receivers = receivers;
+    this.maxMessages = receivers[0].receiving.maxMessages;
+    for (const rank of new Set(receivers.flatMap(({ receiving }) => [...receiving.known.keys()]))) {
+      const members = this.#membersFor(rank);
+      if (members) this.#clusters.set(rank, createCluster(members));
     }
   }
 
-  /** One for each network that enough actions draw from. */
-  static of(traced: MemoizedActions): readonly MessageClusters[] {
+  /** Creates the clusters of each network that enough actions receive from. */
+  static forNetworks(actions: MemoizedActions): readonly MessageClusters[] {
     const byNetwork = new Map<ReceivableMessages, Receiver[]>();
-    traced.instances.forEach((ways, action) => {
-      if (ways === undefined || !("receiving" in ways)) return;
-      const { messages: from, receiving: drawn } = ways;
-      const drawings = byNetwork.get(from) ?? [];
-      const last = drawings.at(-1);
+    actions.instances.forEach((instances, action) => {
+      if (instances === undefined || !("receiving" in instances)) return;
+      const { messages, receiving } = instances;
+      const receivers = byNetwork.get(messages) ?? [];
+      const last = receivers.at(-1);
       const firstBit = last === undefined ? 0 : last.firstBit + countChoices(last.receiving);
-      if (firstBit + countChoices(drawn) <= MAX_CLUSTER_SIZE)
-        byNetwork.set(from, [...drawings, { action, receiving: drawn, firstBit }]);
+      if (firstBit + countChoices(receiving) <= MAX_CLUSTER_SIZE)
+        byNetwork.set(messages, [...receivers, { action, receiving, firstBit }]);
     });
     return [...byNetwork]
-      .filter(([, drawings]) => drawings.length >= MIN_CLUSTER_SIZE)
-      .map(([from, drawings], i) => new MessageClusters(`n${i}`, from, drawings))
-      .filter((network) => network.#clusters.size > 0 && !network.#isScattered(traced));
+      .filter(([, receivers]) => receivers.length >= MIN_CLUSTER_SIZE)
+      .map(([messages, receivers], i) => new MessageClusters(`network${i}`, messages, receivers))
+      .filter((network) => network.#clusters.size > 0 && !network.#isUnclustered(actions));
   }
 
-  #isScattered(traced: MemoizedActions): boolean {
-    return [...this.#clusters.values()].some(({ members: roots }) =>
-      [...roots.keys()].some((root) => traced.unclustered.has(root)),
+  #isUnclustered(actions: MemoizedActions): boolean {
+    return [...this.#clusters.values()].some(({ members }) =>
+      [...members.keys()].some((instance) => actions.unclustered.has(instance)),
     );
   }
 
-  /** The recipes for a message with their bits; undefined unless each action that can draw it has met it. */
-  #rootsOf(rank: number): ReadonlyMap<ActionInstance, number> | undefined {
-    const roots = new Map<ActionInstance, number>();
-    for (const { receiving: drawn, firstBit } of this.#drawings) {
-      if (rank < drawn.first || rank >= drawn.end) continue;
-      const known = drawn.known.get(rank);
+  /** Maps a message's instances to their bits. Undefined until each receiver has seen it. */
+  #membersFor(rank: number): ReadonlyMap<ActionInstance, number> | undefined {
+    const members = new Map<ActionInstance, number>();
+    for (const { receiving, firstBit } of this.#receivers) {
+      if (rank < receiving.first || rank >= receiving.end) continue;
+      const known = receiving.known.get(rank);
       if (known === undefined) return undefined;
-      known.forEach((root, i) => void roots.set(root, firstBit + i));
+      known.forEach((instance, i) => void members.set(instance, firstBit + i));
     }
-    return roots;
+    return members;
   }
 
   has(action: number): boolean {
-    return this.#drawings.some((drawing) => drawing.action === action);
+    return this.#receivers.some((receiver) => receiver.action === action);
   }
 
-  /** The functions of an action, by message, and the call of what was found for it. */
+  /** Generates an action's functions for all known messages, and the statement to call them. */
   steps(
-    { receiving: drawn }: ReceivingAction,
+    { receiving }: ReceivingAction,
     action: number,
     text: InstanceSource,
     isEnvironment: boolean,
   ): { readonly functions: string; readonly calls: string } {
     const { name } = this;
-    const { firstBit } = this.#drawings.find((drawing) => drawing.action === action)!;
-    const at = text.receivers.push(drawn) - 1;
-    const bits = Array.from({ length: countChoices(drawn) }, (_, i) => firstBit + i);
-    const functions = [...this.#clusters.values()].flatMap(({ members: roots }, c) =>
-      [...roots]
-        .filter(([root]) => root.action === action)
-        .map(([root, bit]) =>
-          leafFunctionSource(`${name}_${bit}_${c}`, root, {
+    const { firstBit } = this.#receivers.find((receiver) => receiver.action === action)!;
+    const at = text.receivers.push(receiving) - 1;
+    const bits = Array.from({ length: countChoices(receiving) }, (_, i) => firstBit + i);
+    const functions = [...this.#clusters.values()].flatMap(({ members }, c) =>
+      [...members]
+        .filter(([instance]) => instance.action === action)
+        .map(([instance, bit]) =>
+          leafFunctionSource(`${name}_${bit}_${c}`, instance, {
             text,
             numbers: this.#numbers,
             isEnvironment,
@@ -195,68 +211,77 @@ export class MessageClusters {
         ),
     );
     const tables = bits.map((bit) => {
-      const entries = [...this.#clusters.values()].map(({ members: roots }, c) =>
-        [...roots.values()].includes(bit) ? `${name}_${bit}_${c}` : "undefined",
+      const entries = [...this.#clusters.values()].map(({ members }, c) =>
+        [...members.values()].includes(bit) ? `${name}_${bit}_${c}` : "undefined",
       );
       return `const ${name}_${bit} = [${entries.join(", ")}];`;
     });
-    const loops = Array.from({ length: drawn.before }, (_, b) => {
-      const own = bits.slice(b * drawn.after, (b + 1) * drawn.after);
+    const loops = Array.from({ length: receiving.before }, (_, choice) => {
+      const own = bits.slice(choice * receiving.after, (choice + 1) * receiving.after);
       const calls = own.map(
         (bit) =>
-          `if ((x & ${1 << bit}) !== 0) ${name}_${bit}[${name}c[i]](${name}L[e * ${name}T.stride + ${bit}]);`,
+          `if ((enabled & ${1 << bit}) !== 0) ${name}_${bit}[${name}Clusters[i]](${name}Leaves[entry * ${name}Table.stride + ${bit}]);`,
       );
-      return `for (let i = 0; i < ${name}n; i++) {
-        const x = ${name}b[i], e = ${name}e[i];
-        if (e !== 0) { ${calls.join(" ")} continue; }
-        const rank = ${name}r[i];
-        if (rank >= ${drawn.first} && rank < ${drawn.end}) takeDrawn(D[${at}], ${b}, rank);
+      return `for (let i = 0; i < ${name}Count; i++) {
+        const enabled = ${name}Enabled[i], entry = ${name}Entries[i];
+        if (entry !== 0) { ${calls.join(" ")} continue; }
+        const rank = ${name}Ranks[i];
+        if (rank >= ${receiving.first} && rank < ${receiving.end}) takeReceiving(RECEIVERS[${at}], ${choice}, rank);
       }`;
     });
     const mask = bits.reduce((sum, bit) => sum | (1 << bit), 0);
     return {
-      functions: `${functions.join("\n")} ${tables.join("\n")} function ${name}_s${action}() { ${loops.join("\n")} }`,
-      calls: `if ((${name}a & ${mask}) !== 0) ${name}_s${action}();`,
+      functions: `${functions.join("\n")} ${tables.join("\n")} function ${name}Action${action}() { ${loops.join("\n")} }`,
+      calls: `if ((${name}AnyEnabled & ${mask}) !== 0) ${name}Action${action}();`,
     };
   }
 
-  /** The messages at hand: how many, and of each its rank, its cluster, its entry and the entry's bits; all of those together. */
-  get declared(): string {
+  /**
+   * Declares, for each message in the current state, its rank, its cluster, its table entry and
+   * that entry's bits. `AnyEnabled` is the union of those bits.
+   */
+  get declarations(): string {
     const { name } = this;
-    const arrays = ["r", "c", "e", "b"].map(
-      (kind) => `${name}${kind} = new Int32Array(${this.maxMessages})`,
+    const arrays = ["Ranks", "Clusters", "Entries", "Enabled"].map(
+      (suffix) => `${name}${suffix} = new Int32Array(${this.maxMessages})`,
     );
-    return `const ${arrays.join(", ")}; ${this.#clusterOf.declared} let ${name}n = 0, ${name}a = 0, ${name}L;`;
+    return `const ${arrays.join(", ")};
+      ${this.#clusterByRank.declared}
+      let ${name}Count = 0, ${name}AnyEnabled = 0, ${name}Leaves;`;
   }
 
-  /** The clusters by rank. */
-  get #clusterOf(): RankTableSource {
+  /** A table from the rank of a message to the number of its cluster. */
+  get #clusterByRank(): RankTableSource {
     return rankTableSource(
-      `${this.name}o`,
+      `${this.name}ClusterByRank`,
       [...this.#clusters.keys()].map((rank, c) => [rank, String(c)]),
       "-1",
     );
   }
 
+  /** Sets those variables. A message without a cluster gets entry 0 and counts as enabled. */
   lookUps(slots: string): string {
     const { name } = this;
     return `
-    ${name}n = 0; ${name}a = 0;
+    ${name}Count = 0; ${name}AnyEnabled = 0;
     for (let i = 0, rank = ${slots}.rankAt(0); rank >= 0; rank = ${slots}.rankAt(++i)) {
-      const c = ${this.#clusterOf.at("rank")};
-      ${name}r[i] = rank; ${name}c[i] = c; ${name}n++;
-      ${name}e[i] = c < 0 ? 0 : ${name}T.find(c, i + 1);
+      const cluster = ${this.#clusterByRank.at("rank")};
+      ${name}Ranks[i] = rank; ${name}Clusters[i] = cluster; ${name}Count++;
+      ${name}Entries[i] = cluster < 0 ? 0 : ${name}Table.find(cluster, i + 1);
     }
-    ${name}L = ${name}T.leaves;
-    for (let i = 0; i < ${name}n; i++) ${name}a |= ${name}b[i] = ${name}e[i] === 0 ? -1 : ${name}T.bits[${name}e[i]];`;
+    ${name}Leaves = ${name}Table.leaves;
+    for (let i = 0; i < ${name}Count; i++) {
+      ${name}Enabled[i] = ${name}Entries[i] === 0 ? -1 : ${name}Table.bits[${name}Entries[i]];
+      ${name}AnyEnabled |= ${name}Enabled[i];
+    }`;
   }
 
-  table(traced: MemoizedActions): ClusterTable {
+  table(actions: MemoizedActions): ClusterTable {
     return new ClusterTable(
       [...this.#clusters.values()],
       this.maxMessages,
       this.#numbers,
-      ({ members: roots }) => traced.uncluster(roots.keys()),
+      ({ members }) => actions.uncluster(members.keys()),
     );
   }
 }

@@ -1,107 +1,116 @@
-// Which recipes read nearly the same bits: one look at those bits then tells which of them take a step, and how.
+// A cluster is a group of action instances that read nearly the same bits. One hash lookup by those
+// bits then tells which of them are enabled, and at which leaf, without walking any of their trees.
 
 import { CURRENT } from "../state/encoding/words.ts";
 import type { ActionInstance } from "./action-instances.ts";
 import { countBits, countCommonBits, unionMasks } from "./bit-masks.ts";
 import type { DecisionLeaf } from "./decision-tree.ts";
 
-/** Recipes that are looked up together, by the bits that they read: masks by word. Of what is found, each has a bit. */
+/** Instances that are looked up together. */
 export interface InstanceCluster<R extends Pick<ActionInstance, "tree"> = ActionInstance> {
+  /** Each member, with the position of its bit in a table entry. */
   readonly members: ReadonlyMap<R, number>;
+  /** The bits that any member reads, as masks by word. */
   readonly reads: ReadonlyMap<number, number>;
 }
 
-/** What a look-up tells of its recipes is one bit for each, of a word that has a sign. */
+/** An entry has one bit for each member, in a signed 32-bit integer. */
 export const MAX_CLUSTER_SIZE = 31;
-/** Fewer are asked one by one as fast. */
+/** For fewer members, walking their trees is just as fast. */
 export const MIN_CLUSTER_SIZE = 4;
 
-/** The recipes of one look-up, whatever they read. */
+/** Creates a cluster of the given members, whatever they read. */
 export const createCluster = <R extends Pick<ActionInstance, "tree">>(
-  roots: ReadonlyMap<R, number>,
+  members: ReadonlyMap<R, number>,
 ): InstanceCluster<R> => ({
-  members: roots,
-  reads: [...roots.keys()].reduce(
+  members,
+  reads: [...members.keys()].reduce(
     (reads, { tree }) => unionMasks(reads, tree.reads),
     new Map<number, number>(),
   ),
 });
 
-/** Recipes in declared order, each put where it has most in common: at least half of what it or what the others read. */
-export const buildClusters = (roots: readonly ActionInstance[]): readonly InstanceCluster[] => {
+/**
+ * Groups instances greedily. Each joins the cluster with which it shares the most bits, provided
+ * that those are at least half of what the instance reads, or of what the cluster reads.
+ */
+export const buildClusters = (members: readonly ActionInstance[]): readonly InstanceCluster[] => {
   const clusters: { members: Map<ActionInstance, number>; reads: Map<number, number> }[] = [];
-  for (const root of roots) {
-    const { reads } = root.tree;
-    if (root.present.length > 0 || reads.size === 0) continue;
+  for (const instance of members) {
+    const { reads } = instance.tree;
+    if (instance.present.length > 0 || reads.size === 0) continue;
     let best: (typeof clusters)[number] | undefined;
-    let most = 0;
+    let max = 0;
     for (const cluster of clusters) {
       const common = countCommonBits(cluster.reads, reads);
-      if (cluster.members.size === MAX_CLUSTER_SIZE || common <= most) continue;
+      if (cluster.members.size === MAX_CLUSTER_SIZE || common <= max) continue;
       if (2 * common < Math.min(countBits(reads), countBits(cluster.reads))) continue;
       best = cluster;
-      most = common;
+      max = common;
     }
-    if (best === undefined) clusters.push({ members: new Map([[root, 0]]), reads: new Map(reads) });
+    if (best === undefined)
+      clusters.push({ members: new Map([[instance, 0]]), reads: new Map(reads) });
     else {
-      best.members.set(root, best.members.size);
+      best.members.set(instance, best.members.size);
       best.reads = unionMasks(best.reads, reads);
     }
   }
   return clusters.filter((cluster) => cluster.members.size >= MIN_CLUSTER_SIZE);
 };
 
-// What was found of clusters: for the bits that each reads, which of its recipes take a step, and at which leaf.
-
-/** Clusters that are met with more values than this depend on too much to be looked up. */
+/** A cluster that needs more table entries than this depends on too much to be worth it. */
 const MAX_ENTRIES = 1 << 14;
-/** Beyond this many words a key is compared in loops. */
+/** A key of more words is hashed and compared in loops. */
 const MAX_UNROLLED_WORDS = 12;
 
-/** Of each recipe, the numbers that its leaves have in its code. */
+/** For each member, the case numbers of its leaves in its generated function. */
 export type LeafNumbers<R> = ReadonlyMap<R, ReadonlyMap<DecisionLeaf, number>>;
 
-/** At what leaf the tree of a recipe must be walked: it is not known, or there is no code of it. */
+/** The leaf number that means "walk the tree": the leaf is unknown, or it has no code. */
 const WALK_TREE = -1;
 
+/** Generates `ClusterTable.find` for a key that consists of the cluster and these words. */
 const findSource = (words: readonly number[]): string => {
   const n = words.length;
-  const each = (text: (i: number) => string, between: string) =>
-    words.map((_, i) => text(i)).join(between);
-  const mix = (key: string) => `h = Math.imul(h ^ ${key}, 0x85ebca6b); h ^= h >>> 15;`;
-  const probe = (isSame: string) => `
-    for (let e = t.index[slot]; e !== 0; e = t.index[slot]) {
-      const o = e * ${n + 1};
-      ${isSame}
-      slot = (slot + 1) & t.mask;
+  const each = (text: (i: number) => string, separator: string) =>
+    words.map((_, i) => text(i)).join(separator);
+  const mix = (key: string) => `hash = Math.imul(hash ^ ${key}, 0x85ebca6b); hash ^= hash >>> 15;`;
+  const probe = (returnIfSame: string) => `
+    for (let entry = table.index[slot]; entry !== 0; entry = table.index[slot]) {
+      const keyAt = entry * ${n + 1};
+      ${returnIfSame}
+      slot = (slot + 1) & table.mask;
     }
-    return t.addEntry(cluster, slot, spare);`;
+    return table.addEntry(cluster, slot, spare);`;
   if (n <= MAX_UNROLLED_WORDS) {
+    const sameWords = each((i) => `&& table.keys[keyAt + ${i + 1}] === key${i}`, " ");
     return `(cluster, spare) => {
-      const m = cluster * ${n};
-      ${each((i) => `const k${i} = W[${words[i]}] & M[m + ${i}];`, " ")}
-      let h = cluster; ${each((i) => mix(`k${i}`), " ")}
-      let slot = h & t.mask;
-      ${probe(`if (t.keys[o] === cluster ${each((i) => `&& t.keys[o + ${i + 1}] === k${i}`, " ")}) return e;`)}
+      const masksAt = cluster * ${n};
+      ${each((i) => `const key${i} = state[${words[i]}] & masks[masksAt + ${i}];`, " ")}
+      let hash = cluster; ${each((i) => mix(`key${i}`), " ")}
+      let slot = hash & table.mask;
+      ${probe(`if (table.keys[keyAt] === cluster ${sameWords}) return entry;`)}
     }`;
   }
+  const keyWord = "(state[wordIndexes[i]] & masks[masksAt + i])";
   return `(cluster, spare) => {
-    const m = cluster * ${n};
-    let h = cluster;
-    for (let i = 0; i < ${n}; i++) { ${mix("(W[N[i]] & M[m + i])")} }
-    let slot = h & t.mask;
-    ${probe(`if (t.keys[o] === cluster) {
+    const masksAt = cluster * ${n};
+    let hash = cluster;
+    for (let i = 0; i < ${n}; i++) { ${mix(keyWord)} }
+    let slot = hash & table.mask;
+    ${probe(`if (table.keys[keyAt] === cluster) {
       let i = 0;
-      while (i < ${n} && t.keys[o + i + 1] === (W[N[i]] & M[m + i])) i++;
-      if (i === ${n}) return e;
+      while (i < ${n} && table.keys[keyAt + i + 1] === ${keyWord}) i++;
+      if (i === ${n}) return entry;
     }`)}
   }`;
 };
 
 /**
- * Entries of several clusters, by cluster and the bits that it reads. An entry says of each recipe, by a bit, whether it may take
- * a step, and the number of its leaf. A leaf that was reached over bits of the key alone is the
- * same in every state that has them; any other is looked for each time.
+ * A hash table for several clusters, keyed by the cluster and the values of the bits that it reads.
+ * An entry has, for each member, a bit that says whether it may be enabled, and its leaf number. A
+ * leaf whose path reads only bits of the key is the same in every state with that key. Any other
+ * leaf is found by walking the tree each time.
  */
 export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstance> {
   readonly #clusters: readonly InstanceCluster<R>[];
@@ -109,12 +118,13 @@ export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstanc
   readonly #masks: Int32Array;
   readonly #numbers: LeafNumbers<R>;
   readonly #onFull: (cluster: InstanceCluster<R>) => void;
-  readonly #most: number;
+  readonly #maxEntries: number;
   readonly #state: Int32Array;
-  /** How many leaves an entry has. */
+  /** The number of elements that each entry has in `leaves`. */
   readonly stride: number;
-  /** The entry of a cluster for the state at hand; the spare one of that number if it cannot be kept. */
+  /** Returns a cluster's entry for the current state. If it cannot be cached, `spare` is used. */
   readonly find: (cluster: number, spare: number) => number;
+  /** The open-addressing index: an entry number in each slot, or 0. Generated code reads it. */
   index = new Int32Array(1 << 8);
   mask = this.index.length - 1;
   keys: Int32Array;
@@ -122,18 +132,21 @@ export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstanc
   leaves: Int16Array;
   #count: number;
 
-  /** Entries 1 to `spares` are never kept; 0 is none. The words that are looked at are those of the state at hand, or others. */
+  /**
+   * Entry 0 means "none", and entries 1 to `spares` hold results that are not cached. `onFull` is
+   * called when a cluster needs an entry and the table has none left.
+   */
   constructor(
     clusters: readonly InstanceCluster<R>[],
     spares: number,
     numbers: LeafNumbers<R>,
     onFull: (cluster: InstanceCluster<R>) => void,
     {
-      most = MAX_ENTRIES,
+      maxEntries = MAX_ENTRIES,
       state = CURRENT,
-    }: { readonly most?: number; readonly state?: Int32Array } = {},
+    }: { readonly maxEntries?: number; readonly state?: Int32Array } = {},
   ) {
-    this.#most = most;
+    this.#maxEntries = maxEntries;
     this.#state = state;
     this.#clusters = clusters;
     this.#numbers = numbers;
@@ -144,29 +157,28 @@ export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstanc
     this.#masks = Int32Array.from(
       clusters.flatMap(({ reads }) => this.#words.map((word) => reads.get(word) ?? 0)),
     );
-    this.stride =
-      clusters.reduce((most, { members: roots }) => Math.max(most, ...roots.values()), 0) + 1;
+    this.stride = clusters.reduce((max, { members }) => Math.max(max, ...members.values()), 0) + 1;
     this.#count = 1 + spares;
     const capacity = 1 << Math.ceil(Math.log2(this.#count + 64));
     this.keys = new Int32Array(capacity * (this.#words.length + 1));
     this.bits = new Int32Array(capacity);
     this.leaves = new Int16Array(capacity * this.stride);
     this.find = new Function(
-      "t",
-      "W",
-      "M",
-      "N",
+      "table",
+      "state",
+      "masks",
+      "wordIndexes",
       `"use strict"; return ${findSource(this.#words)};`,
     )(this, state, this.#masks, Int32Array.from(this.#words));
   }
 
-  /** Asks the recipes one by one, and keeps what they say in the free slot if it can be kept. */
+  /** Handles a miss: walks each member's tree, and caches the entry in `slot` if possible. */
   addEntry(cluster: number, slot: number, spare: number): number {
     const entry = this.#count;
     if (entry === this.bits.length) this.#grow();
-    const isKept = this.#fill(entry, cluster);
-    if (!isKept || entry > this.#most) {
-      if (isKept) this.#onFull(this.#clusters[cluster]);
+    const isCacheable = this.#fill(entry, cluster);
+    if (!isCacheable || entry > this.#maxEntries) {
+      if (isCacheable) this.#onFull(this.#clusters[cluster]);
       this.bits[spare] = this.bits[entry];
       this.leaves.copyWithin(spare * this.stride, entry * this.stride, (entry + 1) * this.stride);
       return spare;
@@ -178,26 +190,28 @@ export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstanc
     });
     this.index[slot] = entry;
     this.#count++;
-    if (this.#count > this.mask / 2) this.#spread();
+    if (this.#count > this.mask / 2) this.#rehash();
     return entry;
   }
 
+  /** Computes an entry. Returns whether it may be cached. */
   #fill(entry: number, cluster: number): boolean {
-    const { members: roots, reads } = this.#clusters[cluster];
-    let isKept = true;
+    const { members, reads } = this.#clusters[cluster];
+    let isCacheable = true;
     let bits = 0;
-    for (const [root, bit] of roots) {
-      const found = root.tree.findWithin(this.#state, reads);
-      // What is not known yet will be, as soon as the step is taken; what depends on other bits is walked for all of them.
-      if (found === undefined) isKept = false;
+    for (const [instance, bit] of members) {
+      const found = instance.tree.findWithin(this.#state, reads);
+      // An untraced path will be known once the step is taken, so the entry is not cached yet. A
+      // path that reads bits outside the key is cached, as one that must be walked.
+      if (found === undefined) isCacheable = false;
       const leaf = found === "beyond" ? undefined : found;
       if (leaf?.isEnabled === false) continue;
       bits |= 1 << bit;
       this.leaves[entry * this.stride + bit] =
-        (leaf && this.#numbers.get(root)?.get(leaf)) ?? WALK_TREE;
+        (leaf && this.#numbers.get(instance)?.get(leaf)) ?? WALK_TREE;
     }
     this.bits[entry] = bits;
-    return isKept;
+    return isCacheable;
   }
 
   #grow(): void {
@@ -210,20 +224,20 @@ export class ClusterTable<R extends Pick<ActionInstance, "tree"> = ActionInstanc
     this.leaves.set(leaves);
   }
 
-  /** More slots, with the entries that are in the index put in anew. */
-  #spread(): void {
-    const kept = this.index.filter((entry) => entry !== 0);
+  /** Quadruples the index, and reinserts its entries. */
+  #rehash(): void {
+    const entries = this.index.filter((entry) => entry !== 0);
     this.index = new Int32Array((this.mask + 1) * 4);
     this.mask = this.index.length - 1;
     const n = this.#words.length;
-    for (const entry of kept) {
-      const o = entry * (n + 1);
-      let h = this.keys[o];
+    for (const entry of entries) {
+      const keyAt = entry * (n + 1);
+      let hash = this.keys[keyAt];
       for (let i = 1; i <= n; i++) {
-        h = Math.imul(h ^ this.keys[o + i], 0x85ebca6b);
-        h ^= h >>> 15;
+        hash = Math.imul(hash ^ this.keys[keyAt + i], 0x85ebca6b);
+        hash ^= hash >>> 15;
       }
-      let slot = h & this.mask;
+      let slot = hash & this.mask;
       while (this.index[slot] !== 0) slot = (slot + 1) & this.mask;
       this.index[slot] = entry;
     }

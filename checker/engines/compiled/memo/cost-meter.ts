@@ -1,20 +1,24 @@
-/** What is run as it is is timed once in so many times. */
+// Measures the time spent in each action and property, for `--profile`.
+
+/** Direct runs are too frequent to time them all, so only one in this many is timed. */
 const TIME_ONE_IN = 64;
 
-/** How long the recipe of an action took, or a property: to be learnt, and to be run where it is not remembered. */
+/** The time that one action or property took in traced runs and in direct (unmemoized) runs. */
 export class CostMeter {
+  /** The name of the action or property. */
   readonly of: string;
   milliseconds = 0;
-  /** In how many ways it was learnt to behave. */
+  /** The number of traced runs. Each adds a path to a decision tree. */
   learnt = 0;
-  #runs = 0;
+  #directRuns = 0;
 
   constructor(of: string) {
     this.of = of;
   }
 
+  /** Whether it never had to be run directly. */
   get isRemembered(): boolean {
-    return this.#runs === 0;
+    return this.#directRuns === 0;
   }
 
   timeTracedRun<T>(run: () => T): T {
@@ -23,15 +27,15 @@ export class CostMeter {
   }
 
   timeDirectRun<T>(run: () => T): T {
-    return ++this.#runs % TIME_ONE_IN === 0 ? this.#timed(run, TIME_ONE_IN) : run();
+    return ++this.#directRuns % TIME_ONE_IN === 0 ? this.#timed(run, TIME_ONE_IN) : run();
   }
 
-  #timed<T>(run: () => T, times: number): T {
-    const began = performance.now();
+  #timed<T>(run: () => T, weight: number): T {
+    const startMs = performance.now();
     try {
       return run();
     } finally {
-      this.milliseconds += times * (performance.now() - began);
+      this.milliseconds += weight * (performance.now() - startMs);
     }
   }
 }

@@ -1,4 +1,5 @@
-// Runs an effect again from the same state with something changed, to find out whether it depends on that.
+// Reruns an effect from the same state with one input changed, to find out whether the effect
+// depends on that input. checked-actions.ts uses it.
 import type { Arguments, ModelAction } from "../../../model/definition/model.ts";
 import { discardArrays, writeBackArrays } from "../state/accessors/array-accessors.ts";
 import { rejectEffectResult, UNCATCHABLE } from "../state/encoding/errors.ts";
@@ -12,7 +13,7 @@ import {
   Untraceable,
 } from "../state/tracer.ts";
 
-/** What one run of an effect did. Only a traced run has `writes` and `operations`. */
+/** The changes made by one run of an effect. Only a traced run has `writes` and `operations`. */
 export interface EffectOutcome {
   readonly words: Int32Array;
   readonly writes: ReadonlyMap<number, number>;
@@ -33,18 +34,21 @@ export class EffectRunner {
     this.#after = new Int32Array(words);
   }
 
-  /** The run that counts. */
+  /** Runs the effect for real, and saves the state before it. */
   run(effect: ModelAction["effect"], draft: unknown, args: Arguments): void {
     for (let i = 0; i < this.before.length; i++) this.before[i] = CURRENT[i];
     runToEnd(effect, draft, args);
   }
 
-  /** What that run did. */
+  /** Returns what the last run did. */
   outcome(): EffectOutcome {
     return { words: CURRENT, ...(this.#isTraced ? getTracedChanges() : UNTRACED) };
   }
 
-  /** Runs it again after `prepare`, and undoes that. What it reads is added to the trace. Returns undefined if it throws. */
+  /**
+   * Runs the effect again from the saved state, after calling `prepare`, and then undoes both. Its
+   * reads are added to the trace. Returns undefined if it throws.
+   */
   rerun(
     effect: ModelAction["effect"],
     draft: unknown,
@@ -75,12 +79,15 @@ export class EffectRunner {
     }
   }
 
-  /** Whether two outcomes agree outside the ignored bits. If traced, that holds for every state with the bits that were read. */
+  /**
+   * Whether two outcomes agree outside the ignored bits. In a traced run, the answer is valid for
+   * every state that has the same values in the bits that were read.
+   */
   agree(a: EffectOutcome, b: EffectOutcome, ignored?: Int32Array): boolean {
     for (let word = 0; word < this.before.length; word++) {
       const compared = ~(ignored?.[word] ?? 0);
       if (((a.words[word] ^ b.words[word]) & compared) !== 0) return false;
-      // Where only one run wrote, they agree only because of what was there before.
+      // Bits that only one run wrote agree because of their old value, so that counts as read.
       if (this.#isTraced)
         recordRead(
           word,
@@ -88,8 +95,8 @@ export class EffectRunner {
           this.before,
         );
     }
-    const isCompared = ({ part: place }: SlotsOperation) => {
-      const [{ word, shift }] = place.slots[0];
+    const isCompared = ({ part }: SlotsOperation) => {
+      const [{ word, shift }] = part.slots[0];
       return (((ignored?.[word] ?? 0) >>> shift) & 1) === 0;
     };
     return areSameOperations(a.operations.filter(isCompared), b.operations.filter(isCompared));
@@ -104,9 +111,9 @@ const runToEnd = (effect: ModelAction["effect"], draft: unknown, args: Arguments
 
 /** Operations on different members may come in any order. */
 const areSameOperations = (a: readonly SlotsOperation[], b: readonly SlotsOperation[]): boolean => {
-  const verbsOf = (all: readonly SlotsOperation[], { part: place, value }: SlotsOperation) =>
+  const verbsOf = (all: readonly SlotsOperation[], { part, value }: SlotsOperation) =>
     all
-      .flatMap((other) => (other.part === place && other.value === value ? [other.verb] : []))
+      .flatMap((other) => (other.part === part && other.value === value ? [other.verb] : []))
       .join();
   return (
     a.length === b.length && a.every((operation) => verbsOf(a, operation) === verbsOf(b, operation))

@@ -1,59 +1,62 @@
+// The interface through which symmetry reduction (../symmetry/) checks each traced run.
+
 import type { AccessTrace, BitAccess } from "../state/tracer.ts";
 import type { ActionInstance } from "./action-instances.ts";
 import type { DecisionLeaf } from "./decision-tree.ts";
 
-/** An answer about the states at hand, and the bits that it depends on. */
+/** The result of a traced run, and the bits that it depends on. */
 export type TracedResult<T = boolean> = Pick<AccessTrace<T>, "result" | "reads">;
 
-/** A step as properties see it. */
+/** An action's name and arguments, as step properties see them. */
 export type StepLabel = { readonly name: string; readonly args: object };
 
-/** An answer about a step, and whether it was asked which step that is. */
+/** The result of a step predicate, and whether it read the step's name or arguments. */
 export type TracedStepResult = TracedResult & { readonly readsStep: boolean };
 
-/** What a recipe did to the state at hand, and the bits that this depends on. */
+/** The outcome of an action instance in the current state, and the bits that it depends on. */
 export interface TracedAction {
   readonly leaf: DecisionLeaf;
   readonly reads: readonly BitAccess[];
 }
 
-/** Runs recipes. */
+/** Runs action instances on the current state. */
 export interface ActionRunner {
-  /** The state at hand is afterwards as it was. */
-  trace(root: ActionInstance): TracedAction;
-  /** Does to the state at hand what was found. */
+  /** Traces an instance, and leaves the current state unchanged. */
+  trace(instance: ActionInstance): TracedAction;
+  /** Applies the changes of a leaf to the current state. */
   applyLeaf(leaf: DecisionLeaf, action: number): void;
 }
 
 /**
- * Whether a spec treats its symmetric ids alike. Each answer is held against those for the same states with the ids in every other
- * order, and comes back with all bits that these depend on: an answer that is remembered by them is right for every order.
+ * Checks that a spec is equivariant: that it treats all symmetric ids the same. Each method wraps a
+ * traced run. It compares the result with those for every permutation of the ids, and returns the
+ * reads of all these runs. A result memoized by those reads is thus valid for every permutation.
  */
 export interface Equivariance {
-  ofState(name: string, ask: () => TracedResult): () => TracedResult;
+  ofState(name: string, run: () => TracedResult): () => TracedResult;
   ofStep(
     name: string,
-    ask: (step: StepLabel) => TracedStepResult,
+    run: (step: StepLabel) => TracedStepResult,
   ): (step: StepLabel) => TracedStepResult;
   /**
-   * Of a mapping to a refined spec, by its name: the number of the state there; the words of the state here begin at `at`. What
-   * comes of the other orders is told as well, each while its state is at hand.
+   * Wraps a refinement mapping, which returns the index of an abstract state. The concrete state
+   * starts at word `at`. `onResult` gets each permutation's result while that state is loaded.
    */
   ofMapping(
     name: string,
     at: number,
-    ask: () => TracedResult<number>,
-    tell: (asked: TracedResult<number>) => void,
+    run: () => TracedResult<number>,
+    onResult: (result: TracedResult<number>) => void,
   ): () => TracedResult<number>;
-  ofAction(root: ActionInstance, recipes: ActionRunner): TracedAction;
+  ofAction(instance: ActionInstance, runner: ActionRunner): TracedAction;
 }
 
-/** Stands for a step that is not taken: whoever asks which it is gets no answer. */
+/** The label of a step that changes nothing. It has no name or arguments to read. */
 export const STUTTER_STEP: StepLabel = {
   get name(): string {
-    throw new TypeError("no step is taken");
+    throw new TypeError("a stuttering step has no name");
   },
   get args(): object {
-    throw new TypeError("no step is taken");
+    throw new TypeError("a stuttering step has no arguments");
   },
 };

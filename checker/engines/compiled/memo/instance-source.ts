@@ -1,4 +1,8 @@
-// The text of what one recipe does, as far as it is known: tests and assignments of words, without a call.
+// Compiles the decision tree of an action instance into inline tests and assignments of words.
+// A path that is not known yet falls back on `step`, which walks the tree.
+//
+// steps-source.ts binds the names that this code uses. In it, `word3` is word 3 of the state being
+// expanded, and `next3` is that word in the successor.
 
 import type { ReceivableMessages } from "../state/accessors/queue-accessors.ts";
 import type { Slots } from "../state/accessors/slots.ts";
@@ -6,155 +10,175 @@ import type { ActionInstance, ReceivingInstances } from "./action-instances.ts";
 import type { DecisionBranch, DecisionLeaf, LeafOperation } from "./decision-tree.ts";
 import type { PropertyDependencies } from "./property-dependencies.ts";
 
-/** A tree of more nodes is walked instead: code of its size would not be optimised. */
+/** A larger tree is walked instead, because V8 would not optimize that much code. */
 const MAX_INLINED_NODES = 300;
-/** Likewise a step that is taken in more ways than this. */
+/** The same limit for the cases of a switch over leaves. */
 const MAX_INLINED_LEAVES = 100;
 
+/** Generates the code of instances, and collects the objects that the code refers to by index. */
 export class InstanceSource {
-  readonly #plainWords: number | undefined;
-  readonly #frames: PropertyDependencies | undefined;
-  /** The bits of the properties of steps. */
-  readonly #ofSteps: number;
+  readonly #fastPathWords: number | undefined;
+  readonly #dependencies: PropertyDependencies | undefined;
+  /** The bits of the step properties. */
+  readonly #stepPropertyBits: number;
 
-  constructor(plainWords: number | undefined, frames: PropertyDependencies | undefined) {
-    const ofSteps = frames === undefined ? 0 : frames.stepPropertyBits;
-    this.#plainWords = ofSteps === undefined ? undefined : plainWords;
-    this.#frames = frames;
-    this.#ofSteps = ofSteps ?? 0;
+  constructor(fastPathWords: number | undefined, dependencies: PropertyDependencies | undefined) {
+    const stepPropertyBits = dependencies === undefined ? 0 : dependencies.stepPropertyBits;
+    this.#fastPathWords = stepPropertyBits === undefined ? undefined : fastPathWords;
+    this.#dependencies = dependencies;
+    this.#stepPropertyBits = stepPropertyBits ?? 0;
   }
 
   readonly instances: ActionInstance[] = [];
   readonly leaves: DecisionLeaf[] = [];
   readonly slots: (Slots | ReceivableMessages)[] = [];
   readonly receivers: ReceivingInstances[] = [];
+  /** The words that the function being generated reads. */
   readonly words = new Set<number>();
 
   #word(word: number): string {
     this.words.add(word);
-    return `w${word}`;
+    return `word${word}`;
   }
 
-  /** The name of slots, or of queues' heads, in the code. */
+  /** Returns the name under which the code refers to slots or to the heads of queues. */
   nameSlots(slots: Slots | ReceivableMessages): string {
     if (!this.slots.includes(slots)) this.slots.push(slots);
-    return `S${this.slots.indexOf(slots)}`;
+    return `slots${this.slots.indexOf(slots)}`;
   }
 
-  treeSource(root: ActionInstance): string {
-    const { root: top, size } = root.tree;
-    const at = this.instances.push(root) - 1;
-    const met =
-      top === undefined || size > MAX_INLINED_NODES ? `step(R[${at}]);` : this.#node(top, at, root);
-    return root.present.reduceRight(
+  /** Generates statements that take an instance's step if it is enabled. */
+  treeSource(instance: ActionInstance): string {
+    const { root: rootNode, size } = instance.tree;
+    const index = this.instances.push(instance) - 1;
+    const body =
+      rootNode === undefined || size > MAX_INLINED_NODES
+        ? `step(INSTANCES[${index}]);`
+        : this.#node(rootNode, index, instance);
+    return instance.present.reduceRight(
       (text, { word, bit }) => `if ((${this.#word(word)} & ${bit}) !== 0) { ${text} }`,
-      met,
+      body,
     );
   }
 
-  /** What the root does at each of its leaves that takes a step, by a number for each; at others the tree is walked. */
-  leafSwitchSource(root: ActionInstance): {
+  /** Numbers an instance's enabled leaves, and generates a switch over the variable `leaf`. */
+  leafSwitchSource(instance: ActionInstance): {
     readonly text: string;
     readonly numbers: ReadonlyMap<DecisionLeaf, number>;
   } {
-    const at = this.instances.push(root) - 1;
+    const index = this.instances.push(instance) - 1;
     const numbers = new Map(
-      [...root.tree.leaves()].filter(({ isEnabled }) => isEnabled).map((leaf, i) => [leaf, i]),
+      [...instance.tree.leaves()].filter(({ isEnabled }) => isEnabled).map((leaf, i) => [leaf, i]),
     );
     for (const [leaf, number] of numbers) if (number >= MAX_INLINED_LEAVES) numbers.delete(leaf);
     const cases = [...numbers].map(
-      ([leaf, number]) => `case ${number}: ${this.#leaf(leaf, at, root)} break;`,
+      ([leaf, number]) => `case ${number}: ${this.#leaf(leaf, index, instance)} break;`,
     );
-    return { text: `switch (leaf) { ${cases.join("\n")} default: step(R[${at}]); }`, numbers };
+    return {
+      text: `switch (leaf) { ${cases.join("\n")} default: step(INSTANCES[${index}]); }`,
+      numbers,
+    };
   }
 
-  #node(node: DecisionBranch | DecisionLeaf, at: number, root: ActionInstance): string {
-    if (node.kind === "leaf") return node.isEnabled ? this.#leaf(node, at, root) : "";
+  #node(node: DecisionBranch | DecisionLeaf, index: number, instance: ActionInstance): string {
+    if (node.kind === "leaf") return node.isEnabled ? this.#leaf(node, index, instance) : "";
     const bits = `${this.#word(node.word)} & ${node.mask}`;
     const tested = node.isTest ? `(${bits}) === 0 ? 0 : ${1 << node.shift}` : bits;
-    const known = [...node.children()];
-    const isTotal = known.length === node.valueCount;
-    if (isTotal && known.length === 2) {
-      const [[, zero], [, one]] = known;
-      const [no, yes] = [this.#node(zero, at, root), this.#node(one, at, root)];
+    const children = [...node.children()];
+    const isComplete = children.length === node.valueCount;
+    if (isComplete && children.length === 2) {
+      const [[, zero], [, one]] = children;
+      const [no, yes] = [this.#node(zero, index, instance), this.#node(one, index, instance)];
       if (no === "") return yes === "" ? "" : `if ((${tested}) !== 0) { ${yes} }`;
       return `if ((${tested}) === 0) { ${no} } ${yes === "" ? "" : `else { ${yes} }`}`;
     }
-    const cases = known.map(([value, to]) => `case ${value}: ${this.#node(to, at, root)} break;`);
-    return `switch (${tested}) { ${cases.join("\n")} ${isTotal ? "" : `default: step(R[${at}]);`} }`;
+    const cases = children.map(
+      ([value, child]) => `case ${value}: ${this.#node(child, index, instance)} break;`,
+    );
+    return `switch (${tested}) { ${cases.join("\n")} ${isComplete ? "" : `default: step(INSTANCES[${index}]);`} }`;
   }
 
-  #leaf(leaf: DecisionLeaf, at: number, root: ActionInstance): string {
+  #leaf(leaf: DecisionLeaf, index: number, instance: ActionInstance): string {
     const mayLose =
       leaf.losses !== undefined ||
       leaf.operations.some(({ verb, losesNewest }) => losesNewest && verb === "put");
     if (mayLose || leaf.operations.some(({ rank }) => rank === undefined))
-      return `apply(L[${this.leaves.push(leaf) - 1}], R[${at}]);`;
-    if (this.#plainWords !== undefined && leaf.operations.length === 0)
-      return this.#plainLeaf(leaf, root, at, this.#plainWords);
+      return `apply(LEAVES[${this.leaves.push(leaf) - 1}], INSTANCES[${index}]);`;
+    if (this.#fastPathWords !== undefined && leaf.operations.length === 0)
+      return this.#fastLeaf(leaf, instance, index, this.#fastPathWords);
     const writes = leaf.writes.map(
       ({ word, mask, value }) =>
-        `W[${word}] = ${mask === -1 ? value : `${this.#word(word)} & ${~mask} | ${value}`};`,
+        `CURRENT[${word}] = ${mask === -1 ? value : `${this.#word(word)} & ${~mask} | ${value}`};`,
     );
-    return `${writes.join(" ")} ${leaf.operations.map((operation) => this.#operation(operation)).join(" ")} done${root.action}(R[${at}].step, ${this.#asked(leaf)});`;
+    const operations = leaf.operations.map((operation) => this.#operation(operation));
+    return `${writes.join(" ")} ${operations.join(" ")}
+      finishStep${instance.action}(INSTANCES[${index}].step, ${this.#dirtyProperties(leaf)});`;
   }
 
   /**
-   * The successor's words are handed on without being written: only those that are changed can differ. Properties of steps hold of
-   * a step that changes nothing, or nothing that they read; of any other they are asked, with its words written.
+   * The fast path: passes the successor's words to `stage` without writing them to `CURRENT`. That
+   * is allowed if the step properties are known to hold, because the step changes nothing that they
+   * read. Otherwise the words are written and `finishStep` evaluates the properties.
    */
-  #plainLeaf(leaf: DecisionLeaf, root: ActionInstance, at: number, words: number): string {
+  #fastLeaf(leaf: DecisionLeaf, instance: ActionInstance, index: number, words: number): string {
     const changed = new Map(
       leaf.writes.map(({ word, mask, value }) => [
         word,
         mask === -1 ? String(value) : `${this.#word(word)} & ${~mask} | ${value}`,
       ]),
     );
-    const each = (text: (word: number) => string, between: string) =>
-      [...changed.keys()].map(text).join(between);
+    const each = (text: (word: number) => string, separator: string) =>
+      [...changed.keys()].map(text).join(separator);
     const isChanged =
-      changed.size === 0 ? "false" : each((word) => `x${word} !== ${this.#word(word)}`, " || ");
+      changed.size === 0 ? "false" : each((word) => `next${word} !== ${this.#word(word)}`, " || ");
     const staged = Array.from({ length: words }, (_, word) =>
-      changed.has(word) ? `x${word}` : this.#word(word),
+      changed.has(word) ? `next${word}` : this.#word(word),
     );
-    const asked = this.#asked(leaf);
-    const isAsked = (asked & this.#ofSteps) !== 0;
-    const plain = isAsked
-      ? "n++;"
-      : `n++; if (${isChanged}) stage(${[...staged, asked].join(", ")});`;
-    const done = `${each((word) => `W[${word}] = x${word};`, " ")} done${root.action}(R[${at}].step, ${asked});`;
-    const isPlain = isAsked ? `areSure && !(${isChanged})` : "areSure";
-    const taken = this.#ofSteps === 0 ? plain : `if (${isPlain}) { ${plain} } else { ${done} }`;
-    return `{ ${each((word) => `const x${word} = ${changed.get(word)};`, " ")} ${taken} }`;
+    const dirty = this.#dirtyProperties(leaf);
+    const dirtiesStepProperty = (dirty & this.#stepPropertyBits) !== 0;
+    const fast = dirtiesStepProperty
+      ? "fastSteps++;"
+      : `fastSteps++; if (${isChanged}) stage(${[...staged, dirty].join(", ")});`;
+    const slow = `${each((word) => `CURRENT[${word}] = next${word};`, " ")}
+      finishStep${instance.action}(INSTANCES[${index}].step, ${dirty});`;
+    const isFast = dirtiesStepProperty
+      ? `canSkipProperties && !(${isChanged})`
+      : "canSkipProperties";
+    const take =
+      this.#stepPropertyBits === 0 ? fast : `if (${isFast}) { ${fast} } else { ${slow} }`;
+    return `{ ${each((word) => `const next${word} = ${changed.get(word)};`, " ")} ${take} }`;
   }
 
-  /** The properties that are asked after the step, a bit each. */
-  #asked({ writes, operations }: DecisionLeaf): number {
-    if (this.#frames === undefined) return -1;
+  /** Returns the bit mask of the properties that a leaf's changes can affect. */
+  #dirtyProperties({ writes, operations }: DecisionLeaf): number {
+    if (this.#dependencies === undefined) return -1;
     const bits = new Map<number, number>();
     for (const { word, mask } of [
       ...writes,
       ...operations.flatMap((operation) => operation.writes),
     ])
       bits.set(word, (bits.get(word) ?? 0) | mask);
-    return this.#frames.dirtiedBy(bits);
+    return this.#dependencies.dirtiedBy(bits);
   }
 
   #operation({ slots, verb, rank }: LeafOperation): string {
     const call = `${this.nameSlots(slots)}.${verb}Rank(${rank})`;
-    return verb === "take" ? `${call};` : `if (!${call}) full();`;
+    return verb === "take" ? `${call};` : `if (!${call}) throwFull();`;
   }
 
-  /** A function of these steps. Each step is undone before the next, so that the words are read once. */
+  /** Wraps steps into a function body. Each step is undone, so each word is read only once. */
   functionBody(steps: string, action: number, isEnvironment: boolean): string {
-    const words = [...this.words].map((word) => `w${word} = W[${word}]`);
+    const words = [...this.words].map((word) => `word${word} = CURRENT[${word}]`);
     this.words.clear();
     const declared = words.length > 0 ? `const ${words.join(", ")};` : "";
-    if (!steps.includes("n++;")) return `${declared} ${steps}`;
-    const sure =
-      this.#ofSteps === 0
+    if (!steps.includes("fastSteps++;")) return `${declared} ${steps}`;
+    const skipTest =
+      this.#stepPropertyBits === 0
         ? ""
-        : `const areSure = ((UNSURE[0] | UNSURE[1]) & ${this.#ofSteps}) === 0;`;
-    return `${declared} ${sure} let n = 0; ${steps} if (n !== 0) tookSteps(${action}, n, ${!isEnvironment});`;
+        : `const canSkipProperties = ((ALWAYS_DIRTY[0] | ALWAYS_DIRTY[1]) & ${this.#stepPropertyBits}) === 0;`;
+    return `${declared} ${skipTest}
+      let fastSteps = 0;
+      ${steps}
+      if (fastSteps !== 0) countSteps(${action}, fastSteps, ${!isEnvironment});`;
   }
 }

@@ -1,4 +1,14 @@
-// Actions taken from what is known of their recipes. A recipe runs when it meets bits that it has not met before, and only then.
+// Takes the steps of actions from memos, instead of running their guards and effects every time.
+//
+// This is the main file of memo/. A guard or effect depends only on the bits that it reads, so it
+// is run once, under the tracer, for each combination of their values.
+// - action-instances.ts splits actions by their arguments. Each instance has a decision-tree.ts.
+// - This file walks those trees, and adds a path when it reaches a gap.
+// - steps-source.ts compiles the trees to JavaScript, with instance-source.ts for single instances
+//   and clusters.ts and cluster-source.ts for groups that one hash lookup can decide.
+// - memoized-predicates.ts does the same for properties, and property-dependencies.ts skips the
+//   properties that a step cannot have affected.
+// - checked-actions.ts and structural-sharing.ts reject specs that break the language's rules.
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../../specs/language/synchronous.ts";
@@ -34,29 +44,34 @@ import type { DecisionLeaf, LeafOperation } from "./decision-tree.ts";
 import type { ActionRunner, Equivariance, TracedAction } from "./equivariance.ts";
 import type { PropertyDependencies } from "./property-dependencies.ts";
 
-/** To learn one way takes as long as to run the recipe some hundred times. */
+/** Adding a path costs about as much as a hundred direct runs, so memos are reviewed this often. */
 const PATHS_PER_REVIEW = 4_096;
 const MIN_LOOKUPS_PER_PATH = 8;
 
-/** Whether it has not paid to remember an action: hardly any state was like another to it. Asked whenever one more way is learnt. */
-export const isMemoWasted = (learnt: number, lookUps: number): boolean =>
-  learnt > 0 && learnt % PATHS_PER_REVIEW === 0 && lookUps < learnt * MIN_LOOKUPS_PER_PATH;
+/** Whether an action's paths are reused too rarely to pay. Called each time a path is added. */
+export const isMemoWasted = (pathCount: number, lookUps: number): boolean =>
+  pathCount > 0 && pathCount % PATHS_PER_REVIEW === 0 && lookUps < pathCount * MIN_LOOKUPS_PER_PATH;
 
-/** Beyond this many nodes, an action's recipe is cheaper run than remembered. */
+/** With more tree nodes than this, running an action is cheaper than memoizing it. */
 const MAX_NODES = 50_000;
 
-/** Of an action that behaves in ever new ways so many are verified, and then one in so many: to verify one takes longer than to learn it. */
+/**
+ * Verifying a path costs more than tracing it. So only an action's first paths are all verified,
+ * and after that one in `VERIFY_ONE_IN`.
+ */
 const ALWAYS_VERIFIED_PATHS = 1_000;
 const VERIFY_ONE_IN = 16;
 
+/** An action with lazy instances, and the messages that it can receive in the current state. */
 export interface ReceivingAction {
   readonly receiving: ReceivingInstances;
   readonly messages: ReceivableMessages;
 }
+/** The instances of one action. Undefined if the action is not memoized. */
 type ActionInstances = { readonly listed: readonly ActionInstance[] } | ReceivingAction | undefined;
-/** The faces over one store, and the actions to run on them. */
+/** The accessors over one store, and the checked actions to run on them. */
 type RunContext = ReturnType<typeof getAccessors> & { readonly actions: readonly ModelAction[] };
-/** Is told of a step whose recipe ran for the first time on the like of a state: its words before and, if it is enabled, after. */
+/** Checks a newly traced step, given the words before it and, if it is enabled, after it. */
 export type StepVerifier = (
   action: ModelAction,
   args: Arguments,
@@ -100,39 +115,40 @@ export class MemoizedActions implements ActionRunner {
   readonly #model: Model;
   readonly #verify: StepVerifier;
   readonly #equivariance: Equivariance | undefined;
-  /** What was verified. */
+  /** The leaves that were already considered for verification. */
   readonly #verified = new WeakSet<DecisionLeaf>();
-  /** Of each action, how many ways to behave were learnt. */
-  readonly #learnt: number[];
-  readonly #kernel: StepSink;
-  readonly #words: Int32Array;
+  /** For each action, the number of paths traced so far. */
+  readonly #pathCounts: number[];
+  readonly #sink: StepSink;
+  /** A copy of the current state, to restore after a traced run. */
+  readonly #savedWords: Int32Array;
   readonly #tracing: RunContext;
   readonly #current: RunContext;
   readonly #slots = new Map<SlotsLayout, Slots>();
   readonly #heads = new Map<QueuesLayout, QueueHeads>();
-  /** By action; undefined of one that is run as it is. */
+  /** By action. An entry becomes undefined when memoizing that action is given up. */
   readonly instances: ActionInstances[];
-  readonly #nodes: number[];
+  readonly #nodeCounts: number[];
   readonly meters: readonly CostMeter[];
-  /** How often a recipe was run. */
+  /** The total number of traced runs. */
   runs = 0;
-  /** Recipes that are not looked up in clusters: what those read takes too many values. */
+  /** Instances that are kept out of clusters, because their cluster had too many keys. */
   readonly unclustered = new Set<ActionInstance>();
-  /** Whether an action was given up since code was last made: its code would go on trying. */
+  /** Whether the compiled code still uses a memo or a cluster that was given up since. */
   isStale = false;
 
   constructor(
     model: Model,
     layout: Layout,
-    kernel: StepSink,
+    sink: StepSink,
     verify: StepVerifier = () => {},
     equivariance?: Equivariance,
   ) {
     this.#equivariance = equivariance;
     this.#verify = verify;
     this.#model = model;
-    this.#kernel = kernel;
-    this.#words = new Int32Array(layout.words);
+    this.#sink = sink;
+    this.#savedWords = new Int32Array(layout.words);
     this.#tracing = {
       ...getAccessors(layout.root, tracingStore),
       actions: createCheckedActions(model, layout, tracingStore),
@@ -141,51 +157,54 @@ export class MemoizedActions implements ActionRunner {
       ...getAccessors(layout.root, currentStore),
       actions: createCheckedActions(model, layout, currentStore),
     };
-    this.#nodes = model.actions.map(() => 0);
+    this.#nodeCounts = model.actions.map(() => 0);
     this.meters = model.actions.map(({ name }) => new CostMeter(name));
-    this.#learnt = model.actions.map(() => 0);
-    this.instances = model.actions.map((action) => this.#waysOf(action, layout));
+    this.#pathCounts = model.actions.map(() => 0);
+    this.instances = model.actions.map((action) => this.#createInstances(action, layout));
   }
 
-  #waysOf(action: ModelAction, layout: Layout): ActionInstances {
+  #createInstances(action: ModelAction, layout: Layout): ActionInstances {
     const listed = listInstances(action, layout);
     if (listed) return { listed };
-    const drawn = createReceivingInstances(action, layout);
-    return drawn && { receiving: drawn, messages: this.#receivable(drawn.part) };
+    const receiving = createReceivingInstances(action, layout);
+    return receiving && { receiving, messages: this.#receivable(receiving.part) };
   }
 
-  /** One for each network. */
-  #receivable(place: ReceivingInstances["part"]): ReceivableMessages {
-    if (place.kind === "slots") return this.#slotsOf(place) as ReceivableMessages;
-    const heads = this.#heads.get(place) ?? new QueueHeads(place);
-    this.#heads.set(place, heads);
+  /** Returns the receivable messages of a network. All actions share one object for it. */
+  #receivable(part: ReceivingInstances["part"]): ReceivableMessages {
+    if (part.kind === "slots") return this.#slotsOf(part) as ReceivableMessages;
+    const heads = this.#heads.get(part) ?? new QueueHeads(part);
+    this.#heads.set(part, heads);
     return heads;
   }
 
-  #slotsOf(place: SlotsLayout): Slots {
-    if (!this.#slots.has(place)) this.#slots.set(place, createSlots(place, currentStore).slots);
-    return this.#slots.get(place)!;
+  #slotsOf(part: SlotsLayout): Slots {
+    if (!this.#slots.has(part)) this.#slots.set(part, createSlots(part, currentStore).slots);
+    return this.#slots.get(part)!;
   }
 
   get sink(): StepSink {
-    return this.#kernel;
+    return this.#sink;
   }
 
-  /** The words of a state, if a step of which nothing is asked needs no more than to be counted and staged. */
+  /**
+   * The number of words in a state, if compiled code may pass successors straight to `stage`.
+   * Undefined if the model has bounds to check, or if its states are too wide.
+   */
   get fastPathWords(): number | undefined {
     const { allow, within } = this.#model;
     const isBounded = allow.length + within.length > 0;
-    return isBounded || this.#kernel.stage.length === 0 ? undefined : this.#kernel.stage.length;
+    return isBounded || this.#sink.stage.length === 0 ? undefined : this.#sink.stage.length;
   }
 
-  /** Whether every recipe is remembered, so that each way in which one behaves was verified when it was learnt. */
+  /** Whether every action is memoized, so that its paths were verified when they were added. */
   get areAllMemoized(): boolean {
     return !this.instances.includes(undefined);
   }
 
-  /** Gives up a cluster of recipes: each is looked up by itself from now on. */
-  uncluster(roots: Iterable<ActionInstance>): void {
-    for (const root of roots) this.unclustered.add(root);
+  /** Dissolves a cluster. Its instances are looked up one by one from now on. */
+  uncluster(members: Iterable<ActionInstance>): void {
+    for (const instance of members) this.unclustered.add(instance);
     this.isStale = true;
   }
 
@@ -193,47 +212,51 @@ export class MemoizedActions implements ActionRunner {
     return this.#model.actions[action].environment;
   }
 
-  /** Takes every step from the state at hand. */
+  /** Takes every enabled step from the current state. */
   steps(): void {
     for (let action = 0; action < this.instances.length; action++) this.take(action);
   }
 
+  /** Takes the enabled steps of one action, in declared order. */
   take(action: number): void {
-    const ways = this.instances[action];
-    if (ways === undefined) this.meters[action].timeDirectRun(this.#kernel.runUnmemoized[action]);
-    else if ("listed" in ways)
-      for (let i = 0; i < ways.listed.length; i++) this.step(ways.listed[i]);
+    const instances = this.instances[action];
+    if (instances === undefined)
+      this.meters[action].timeDirectRun(this.#sink.runUnmemoized[action]);
+    else if ("listed" in instances)
+      for (let i = 0; i < instances.listed.length; i++) this.step(instances.listed[i]);
     else {
-      const { receiving: drawn, messages: from } = ways;
-      for (let before = 0; before < drawn.before; before++) {
-        for (let i = 0, rank = from.rankAt(0); rank >= 0; rank = from.rankAt(++i)) {
-          if (rank >= drawn.first && rank < drawn.end) this.takeReceiving(drawn, before, rank);
+      const { receiving, messages } = instances;
+      for (let before = 0; before < receiving.before; before++) {
+        for (let i = 0, rank = messages.rankAt(0); rank >= 0; rank = messages.rankAt(++i)) {
+          if (rank >= receiving.first && rank < receiving.end)
+            this.takeReceiving(receiving, before, rank);
         }
       }
     }
   }
 
-  /** The steps for one choice of the parameters before a message, and the message. */
-  takeReceiving({ after, forMessage: of }: ReceivingInstances, before: number, rank: number): void {
-    const roots = of(rank);
-    for (let a = 0; a < after; a++) this.step(roots[before * after + a]);
+  /** Takes the steps for one message and one choice of the parameters declared before it. */
+  takeReceiving({ after, forMessage }: ReceivingInstances, before: number, rank: number): void {
+    const members = forMessage(rank);
+    for (let a = 0; a < after; a++) this.step(members[before * after + a]);
   }
 
-  /** Takes one step, if its message is there and its guard holds. */
-  step(root: ActionInstance): void {
-    for (let i = 0; i < root.present.length; i++)
-      if ((CURRENT[root.present[i].word] & root.present[i].bit) === 0) return;
+  /** Takes the step of one instance, if its messages are present and its guard holds. */
+  step(instance: ActionInstance): void {
+    for (let i = 0; i < instance.present.length; i++)
+      if ((CURRENT[instance.present[i].word] & instance.present[i].bit) === 0) return;
     const leaf =
-      root.tree.find(CURRENT) ?? this.meters[root.action].timeTracedRun(() => this.#learn(root));
-    if (leaf === undefined) this.#stepUntraced(root);
-    else if (leaf.isEnabled) this.apply(leaf, root);
+      instance.tree.find(CURRENT) ??
+      this.meters[instance.action].timeTracedRun(() => this.#addPath(instance));
+    if (leaf === undefined) this.#stepUntraced(instance);
+    else if (leaf.isEnabled) this.apply(leaf, instance);
   }
 
-  /** Does what a leaf says to the state at hand, which is then counted, staged and restored. */
-  apply(leaf: DecisionLeaf, root: ActionInstance): void {
-    this.applyLeaf(leaf, root.action);
-    this.#kernel.countLosses();
-    this.#kernel.finishStep[root.action](root.step);
+  /** Applies a leaf to the current state. The sink then stages the result and undoes it. */
+  apply(leaf: DecisionLeaf, instance: ActionInstance): void {
+    this.applyLeaf(leaf, instance.action);
+    this.#sink.countLosses();
+    this.#sink.finishStep[instance.action](instance.step);
   }
 
   applyLeaf({ writes, operations, losses }: DecisionLeaf, action: number): void {
@@ -243,70 +266,70 @@ export class MemoizedActions implements ActionRunner {
       const { word, mask, value } = writes[i];
       CURRENT[word] = (CURRENT[word] & ~mask) | value;
     }
-    for (const operation of operations) this.#operate(operation, action);
+    for (const operation of operations) this.#applyOperation(operation, action);
   }
 
-  #operate(
-    { part: place, slots, verb, value, rank, losesNewest }: LeafOperation,
+  #applyOperation(
+    { part, slots, verb, value, rank, losesNewest }: LeafOperation,
     action: number,
   ): void {
     if (verb === "take") {
       if (rank === undefined) slots.take(value);
       else slots.takeRank!(rank);
     } else if (!(rank === undefined ? slots.put(value) : slots.putRank!(rank))) {
-      this.#kernel.currentAction = action;
-      if (!losesNewest) throw new SpecRuleError("full");
-      LOSSES.add(place.schema);
+      this.#sink.currentAction = action;
+      if (!losesNewest) throw new SpecRuleError("the set or network is full");
+      LOSSES.add(part.schema);
     }
   }
 
-  /** Runs the recipe once, and remembers what it did; undefined when that cannot be. */
-  #learn(root: ActionInstance): DecisionLeaf | undefined {
+  /** Traces an instance and adds the path to its tree. Undefined if it cannot be traced. */
+  #addPath(instance: ActionInstance): DecisionLeaf | undefined {
     let found: TracedAction;
     try {
       found =
         this.#equivariance === undefined
-          ? this.trace(root)
-          : this.#equivariance.ofAction(root, this);
+          ? this.trace(instance)
+          : this.#equivariance.ofAction(instance, this);
     } catch (error) {
       if (!(error instanceof Untraceable)) throw error;
-      this.#giveUp(root.action);
+      this.#giveUp(instance.action);
       return undefined;
     }
     this.runs++;
     const { leaf, reads } = found;
-    const before = root.tree.size;
-    if (!root.tree.addPath(reads, leaf)) {
+    const before = instance.tree.size;
+    if (!instance.tree.addPath(reads, leaf)) {
       throw new SpecError(
-        `${formatStep(this.#model, this.#model.actions[root.action], root.step.args)}: run again on the same values, it reads others. A recipe may depend on its arguments and on the state alone.`,
+        `${formatStep(this.#model, this.#model.actions[instance.action], instance.step.args)} is not deterministic: a second run on the same values read different parts of the state. A guard or effect may depend only on its arguments and the state.`,
       );
     }
-    this.#nodes[root.action] += root.tree.size - before;
-    if (this.#nodes[root.action] > MAX_NODES || this.#isWasted(root.action))
-      this.#giveUp(root.action);
-    this.#hold(leaf, root);
+    this.#nodeCounts[instance.action] += instance.tree.size - before;
+    if (this.#nodeCounts[instance.action] > MAX_NODES || this.#isWasted(instance.action))
+      this.#giveUp(instance.action);
+    this.#verifyLeaf(leaf, instance);
     return leaf;
   }
 
-  /** Up to symmetry, what is remembered is also what is certain of an action. */
+  /** With symmetry reduction a memo is never wasted: it also shows that the action is symmetric. */
   #isWasted(action: number): boolean {
-    const { head: expanded } = this.#kernel;
-    const ways = this.instances[action];
-    if (expanded === undefined || ways === undefined || this.#equivariance !== undefined)
+    const { head: expanded } = this.#sink;
+    const instances = this.instances[action];
+    if (expanded === undefined || instances === undefined || this.#equivariance !== undefined)
       return false;
-    const each =
-      "listed" in ways
-        ? ways.listed.length
-        : ways.receiving.before * ways.receiving.after * ways.receiving.maxMessages;
-    return isMemoWasted(this.#learnt[action], expanded * each);
+    const lookUpsPerState =
+      "listed" in instances
+        ? instances.listed.length
+        : instances.receiving.before * instances.receiving.after * instances.receiving.maxMessages;
+    return isMemoWasted(this.#pathCounts[action], expanded * lookUpsPerState);
   }
 
-  trace(root: ActionInstance): TracedAction {
-    this.#kernel.currentAction = root.action;
-    this.#words.set(CURRENT.subarray(0, this.#words.length));
+  trace(instance: ActionInstance): TracedAction {
+    this.#sink.currentAction = instance.action;
+    this.#savedWords.set(CURRENT.subarray(0, this.#savedWords.length));
     try {
-      const trace = runTraced(root.received, () => this.#run(root, this.#tracing));
-      const operations = trace.operations.map((operation) => this.#operation(operation));
+      const trace = runTraced(instance.received, () => this.#run(instance, this.#tracing));
+      const operations = trace.operations.map((operation) => this.#toLeafOperation(operation));
       const leaf: DecisionLeaf = {
         kind: "leaf",
         isEnabled: trace.result,
@@ -321,21 +344,21 @@ export class MemoizedActions implements ActionRunner {
       discardArrays();
       throw error;
     } finally {
-      CURRENT.set(this.#words);
+      CURRENT.set(this.#savedWords);
     }
   }
 
-  /** Holds what was learnt against whoever verifies it, before it is relied on. */
-  #hold(leaf: DecisionLeaf, root: ActionInstance): void {
+  /** Passes a new leaf's result to the verifier, before the search relies on it. */
+  #verifyLeaf(leaf: DecisionLeaf, instance: ActionInstance): void {
     if (this.#verified.has(leaf)) return;
     this.#verified.add(leaf);
-    const learnt = this.#learnt[root.action]++;
-    if (learnt >= ALWAYS_VERIFIED_PATHS && learnt % VERIFY_ONE_IN !== 0) return;
-    this.#words.set(CURRENT.subarray(0, this.#words.length));
-    if (leaf.isEnabled) this.applyLeaf(leaf, root.action);
-    const after = leaf.isEnabled ? CURRENT.slice(0, this.#words.length) : undefined;
-    CURRENT.set(this.#words);
-    this.#verify(this.#model.actions[root.action], root.step.args, this.#words, after);
+    const pathCount = this.#pathCounts[instance.action]++;
+    if (pathCount >= ALWAYS_VERIFIED_PATHS && pathCount % VERIFY_ONE_IN !== 0) return;
+    this.#savedWords.set(CURRENT.subarray(0, this.#savedWords.length));
+    if (leaf.isEnabled) this.applyLeaf(leaf, instance.action);
+    const after = leaf.isEnabled ? CURRENT.slice(0, this.#savedWords.length) : undefined;
+    CURRENT.set(this.#savedWords);
+    this.#verify(this.#model.actions[instance.action], instance.step.args, this.#savedWords, after);
   }
 
   #giveUp(action: number): void {
@@ -343,45 +366,45 @@ export class MemoizedActions implements ActionRunner {
     this.isStale = true;
   }
 
-  #operation({ part: place, verb, value }: SlotsOperation): LeafOperation {
-    const { schema, codec } = place;
-    const slots = this.#slotsOf(place);
+  #toLeafOperation({ part, verb, value }: SlotsOperation): LeafOperation {
+    const { schema, codec } = part;
+    const slots = this.#slotsOf(part);
     const rank = slots.putRank === undefined ? undefined : codec.rank(value);
     const losesNewest = schema.kind === "network" && schema.whenFull === "loseNewest";
-    const writes = place.slots.flat().map(({ word, shift, width }) => ({
+    const writes = part.slots.flat().map(({ word, shift, width }) => ({
       word,
       mask: width === 32 ? -1 : (2 ** width - 1) << shift,
     }));
-    return { part: place, slots, verb, value, rank, losesNewest, writes };
+    return { part, slots, verb, value, rank, losesNewest, writes };
   }
 
-  /** Guard and effect over the given faces; false when the guard does not hold. */
+  /** Runs the guard and then the effect. Returns false if the instance is disabled. */
   #run(
     { action: index, step: { args } }: ActionInstance,
-    { guardView: seen, draft, actions }: RunContext,
+    { guardView, draft, actions }: RunContext,
   ): boolean {
     const action = actions[index];
     clearLosses();
-    const face = (whole: Readonly<Record<string, unknown>>) =>
+    const scope = (whole: Readonly<Record<string, unknown>>) =>
       action.upon === undefined ? whole : whole[action.upon];
-    if (!this.#areOffered(action, args, seen)) return false;
-    const first = this.#kernel.firstCondition[action.index];
+    if (!this.#areOffered(action, args, guardView)) return false;
+    const first = this.#sink.firstCondition[action.index];
     for (let c = 0; c < action.conditions.length; c++) {
-      const holds: unknown = action.conditions[c].holds(face(seen), args);
+      const holds: unknown = action.conditions[c].holds(scope(guardView), args);
       if (holds !== true && holds !== false)
         throw new SpecRuleError(
-          `the guard gave ${String(requireSync(holds, "the guard"))} instead of true or false`,
+          `the guard returned ${String(requireSync(holds, "the guard"))} instead of true or false`,
         );
-      (holds ? this.#kernel.evaluated : this.#kernel.falsified)[first + c] = 1;
+      (holds ? this.#sink.evaluated : this.#sink.falsified)[first + c] = 1;
       if (!holds) return false;
     }
-    const returned = action.effect(face(draft), args);
+    const returned = action.effect(scope(draft), args);
     if (returned !== undefined) rejectEffectResult(returned);
     if (LOADED_ARRAYS.length !== 0) writeBackArrays();
     return true;
   }
 
-  /** What the state offers for a parameter may depend on the earlier ones, and on no later one. */
+  /** Whether each `from` parameter offers its argument. It may depend only on earlier ones. */
   #areOffered(
     { parameters }: ModelAction,
     args: ActionInstance["step"]["args"],
@@ -395,7 +418,9 @@ export class MemoizedActions implements ActionRunner {
           (value) => indexInDomain(source.of, value),
         );
         if (offered.includes(-1))
-          throw new SpecRuleError(`parameter ${name} was offered a value outside its domain`);
+          throw new SpecRuleError(
+            `the from function of parameter ${name} returned a value outside its domain`,
+          );
         if (!offered.includes(indexInDomain(source.of, args[name]))) return false;
       }
       earlier[name] = args[name];
@@ -403,13 +428,13 @@ export class MemoizedActions implements ActionRunner {
     return true;
   }
 
-  /** The rest of this state's steps, once an action has turned out untraceable in the middle of them. */
-  #stepUntraced(root: ActionInstance): void {
-    if (runAndRethrowCaught(() => this.#run(root, this.#current))) {
-      this.#kernel.countLosses();
-      this.#kernel.finishStep[root.action](root.step);
+  /** Runs an instance directly, after its action turned out untraceable during this expansion. */
+  #stepUntraced(instance: ActionInstance): void {
+    if (runAndRethrowCaught(() => this.#run(instance, this.#current))) {
+      this.#sink.countLosses();
+      this.#sink.finishStep[instance.action](instance.step);
     } else {
-      CURRENT.set(this.#words);
+      CURRENT.set(this.#savedWords);
     }
   }
 }

@@ -1,4 +1,5 @@
-// Predicates of states and of steps, evaluated once for each of the values that they read.
+// Memoizes invariants, witnesses, bounds and step properties. A predicate runs once for each
+// combination of values of the bits that it reads.
 
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../../specs/language/synchronous.ts";
@@ -18,261 +19,273 @@ import {
 import { FAILS, HOLDS, PredicateMemo } from "./predicate-memo.ts";
 import { dependsOnSharing } from "./structural-sharing.ts";
 
-/** Among what a predicate reads, these words stand for the action's name, and for the action with its arguments. */
+/** Pseudo-words in a list of reads: the action's name, and the action with its arguments. */
 export const NAME_WORD = 2 * MAX_WORDS;
 export const STEP_WORD = NAME_WORD + 1;
 
-/** A predicate of the state or the step at hand that keeps track of what it reads, even if it is too broad for a decision tree. */
+/**
+ * A predicate of the current state or step that keeps track of what it reads, even after it has
+ * outgrown its decision tree. The WebAssembly memos are filled from these.
+ */
 export interface PredicateQuery {
   holds(step: InternedStep | undefined): boolean;
-  /** All bits that any answer so far depended on: masks by word. Words from MOST_WORDS on are of the state before the step. */
+  /** All bits that any result depended on, by word. Those of `BEFORE` start at `MAX_WORDS`. */
   readonly reads: ReadonlyMap<number, number>;
-  /** What the last answer depended on, in order; undefined if there is no tree. */
+  /** Returns the reads that led to the last result, in order. Undefined if there is no tree. */
   path?(step: InternedStep | undefined): readonly Omit<BitAccess, "value">[] | undefined;
-  /** Whether each answer takes a run of the predicate. */
+  /** Whether the predicate has outgrown its tree, so that each result takes a run. */
   isBroad?(): boolean;
-  /** Of a predicate of steps: the same answer, faster if it is broad, and without keeping track. */
+  /** For a step predicate: `holds` without tracking reads, which is faster if it is broad. */
   holdsUntraced?(step: InternedStep): boolean;
 }
 
 type Predicate = (state: unknown) => boolean;
 type StepPredicate = (before: unknown, after: unknown, step: StepLabel) => boolean;
 
-/** A predicate that leads to more nodes than this depends on too much to be remembered. */
+/** A predicate whose trees have more nodes than this is no longer memoized. */
 const MAX_NODES = 50_000;
-/** Likewise one that asks for the action, when that was taken with more arguments than this. */
+/** Nor is a step predicate that needs separate memos for more steps than this. */
 const MAX_STEP_MEMOS = 4_096;
 
-/** What a predicate said; one must mean what it says. */
-export const requireBooleanResult = (answer: unknown): boolean => {
-  if (answer === true || answer === false) return answer;
+/** Returns a predicate's result, or throws if it is not a boolean. */
+export const requireBooleanResult = (result: unknown): boolean => {
+  if (result === true || result === false) return result;
   throw new TypeError(
-    `the predicate returned ${String(requireSync(answer, "the predicate"))} instead of true or false`,
+    `the predicate returned ${String(requireSync(result, "the predicate"))} instead of true or false`,
   );
 };
 
 const addPath = (name: string, tree: DecisionTree, { result, reads }: TracedResult): boolean => {
   if (!tree.addPath(reads, result ? HOLDS : FAILS)) {
     throw new SpecError(
-      `${name}: evaluated again on the same values, it reads others. A predicate may depend on what it is given alone.`,
+      `${name} is not deterministic: a second run on the same values read different parts of the state. A property may depend only on its arguments.`,
     );
   }
   return result;
 };
 
-/** Adds what was read to all that was read before. */
-const accumulateReads = <A extends TracedResult>(all: Map<number, number>, asked: A): A => {
-  for (const { word, mask } of asked.reads) all.set(word, (all.get(word) ?? 0) | mask);
-  return asked;
+/** Adds the reads of one run to the masks of all runs. */
+const accumulateReads = <A extends TracedResult>(all: Map<number, number>, traced: A): A => {
+  for (const { word, mask } of traced.reads) all.set(word, (all.get(word) ?? 0) | mask);
+  return traced;
 };
 
-/** A predicate that may be asked, and told to make code of what it knows by now. */
+/** A predicate with a memo. */
 export interface MemoizedPredicate<P> {
   readonly holds: P;
-  /** Of a predicate of steps: whether it is known to hold of a step that leaves the state at hand as it is. */
+  /** For a step predicate: whether it is known to hold of a step that changes nothing. */
   holdsOnStutter?(): boolean;
-  /** The bits of the state at hand that it was ever seen to read, masks by word; undefined when it may read any. */
+  /** The bits that it was ever seen to read, by word. Undefined if it may read any. */
   readonly reads: ReadonlyMap<number, number> | undefined;
   readonly query: PredicateQuery;
+  /** Compiles the paths that are known so far. */
   compile(): void;
   readonly meter?: CostMeter;
 }
 
-/** The predicate of the state at hand. */
+/** Memoizes a predicate of the current state. `onNewPath` is called when its tree grows. */
 export const memoizeStatePredicate = (
   name: string,
   holds: Predicate,
   tracingView: unknown,
-  learnt: () => void = () => {},
+  onNewPath: () => void = () => {},
   equivariance?: Equivariance,
 ): MemoizedPredicate<Predicate> => {
-  let memory: PredicateMemo | undefined = new PredicateMemo();
+  let memo: PredicateMemo | undefined = new PredicateMemo();
   const meter = new CostMeter(name);
-  const alone = () => runTraced(undefined, () => requireBooleanResult(holds(tracingView)));
-  const alike = equivariance?.ofState(name, alone);
+  const trace = () => runTraced(undefined, () => requireBooleanResult(holds(tracingView)));
+  const traceSymmetric = equivariance?.ofState(name, trace);
   const reads = new Map<number, number>();
-  const ask = () => accumulateReads(reads, (alike ?? alone)());
-  const remembered: MemoizedPredicate<Predicate> = {
+  const run = () => accumulateReads(reads, (traceSymmetric ?? trace)());
+  const memoized: MemoizedPredicate<Predicate> = {
     query: {
       reads,
       holds: () =>
-        memory === undefined ? meter.timeTracedRun(ask).result : remembered.holds(undefined),
-      path: () => memory?.tree.path(BOTH_STATES),
-      isBroad: () => memory === undefined,
+        memo === undefined ? meter.timeTracedRun(run).result : memoized.holds(undefined),
+      path: () => memo?.tree.path(BOTH_STATES),
+      isBroad: () => memo === undefined,
     },
     holds: (view) => {
-      if (memory === undefined)
-        return alike
-          ? alike().result
+      if (memo === undefined)
+        return traceSymmetric
+          ? traceSymmetric().result
           : meter.timeDirectRun(() => requireBooleanResult(runAndRethrowCaught(() => holds(view))));
-      const { tree } = memory;
-      const known = memory.lookUp();
+      const { tree } = memo;
+      const known = memo.lookUp();
       if (known >= 0) return known === 1;
-      const result = meter.timeTracedRun(() => addPath(name, tree, ask()));
-      if (memory.tree.size > MAX_NODES) memory = undefined;
-      learnt();
+      const result = meter.timeTracedRun(() => addPath(name, tree, run()));
+      if (memo.tree.size > MAX_NODES) memo = undefined;
+      onNewPath();
       return result;
     },
     get reads() {
-      return memory?.tree.reads;
+      return memo?.tree.reads;
     },
-    compile: () => memory?.compile(),
+    compile: () => memo?.compile(),
     meter,
   };
-  return remembered;
+  return memoized;
 };
 
-/** A property of steps, which may have a way of its own to remember what it says. */
+/** A step property. A refinement brings its own way of memoizing. */
 export interface MemoizableStepProperty {
   readonly name: string;
   readonly holds: (before: never, after: never, step: never) => boolean;
   memoize?(
     before: unknown,
     after: unknown,
-    learnt?: () => void,
+    onNewPath?: () => void,
     equivariance?: Equivariance,
   ): MemoizedPredicate<StepPredicate>;
 }
 
-/** What a spec's property says of the step at hand, once for each of the values that it reads over these views. */
+/** Memoizes a step property. `before` and `after` must be views over the tracing stores. */
 export const memoizeStepProperty = (
   spec: string,
   step: MemoizableStepProperty,
   before: unknown,
   after: unknown,
-  learnt?: () => void,
+  onNewPath?: () => void,
   equivariance?: Equivariance,
 ): MemoizedPredicate<StepPredicate> =>
-  step.memoize?.(before, after, learnt, equivariance) ??
+  step.memoize?.(before, after, onNewPath, equivariance) ??
   memoizeStepPredicate(
     `${spec}: ${step.name}`,
     step.holds as StepPredicate,
     before,
     after,
-    learnt,
+    onNewPath,
     equivariance,
   );
 
 /**
- * The predicate of the step at hand. It has one tree for all actions until it asks which was taken, then one for each action, and one
- * for each choice of arguments once it asks for these.
+ * Memoizes a predicate of the current step. It starts with one tree for all actions. Once it reads
+ * the step's name it has a tree for each action, and once it reads the arguments, one for each
+ * instance.
  */
 const memoizeStepPredicate = (
   name: string,
   holds: StepPredicate,
   before: unknown,
   after: unknown,
-  learnt: () => void = () => {},
+  onNewPath: () => void = () => {},
   equivariance?: Equivariance,
 ): MemoizedPredicate<StepPredicate> => {
-  let common: PredicateMemo | undefined = new PredicateMemo();
-  let bySteps: Map<InternedStep | string, PredicateMemo> | undefined = new Map();
+  let sharedMemo: PredicateMemo | undefined = new PredicateMemo();
+  let memosByStep: Map<InternedStep | string, PredicateMemo> | undefined = new Map();
   let nodes = 0;
-  let areArgumentsAsked = false;
-  let isUnsteady = false;
+  let readsArguments = false;
+  let throwsOnStutter = false;
   const meter = new CostMeter(name);
 
-  const memoryOf = (step: InternedStep): PredicateMemo => {
-    const key = areArgumentsAsked ? step : step.name;
-    let memory = bySteps!.get(key);
-    if (memory === undefined) {
-      memory = new PredicateMemo();
-      bySteps!.set(key, memory);
+  const memoFor = (step: InternedStep): PredicateMemo => {
+    const key = readsArguments ? step : step.name;
+    let memo = memosByStep!.get(key);
+    if (memo === undefined) {
+      memo = new PredicateMemo();
+      memosByStep!.set(key, memo);
     }
-    return memory;
+    return memo;
   };
 
-  const alone = (step: StepLabel): TracedStepResult => {
-    let isStepAsked = false;
+  const trace = (step: StepLabel): TracedStepResult => {
+    let readsStep = false;
     const watched: StepLabel = {
       get name() {
-        isStepAsked = true;
+        readsStep = true;
         return step.name;
       },
       get args() {
-        isStepAsked = true;
-        areArgumentsAsked = true;
+        readsStep = true;
+        readsArguments = true;
         return step.args;
       },
     };
     const { result, reads } = runTraced(undefined, () =>
       requireBooleanResult(holds(before, after, watched)),
     );
-    return { result, reads, readsStep: isStepAsked };
+    return { result, reads, readsStep };
   };
-  const alike = equivariance?.ofStep(name, alone);
+  const traceSymmetric = equivariance?.ofStep(name, trace);
   const reads = new Map<number, number>();
-  const wordOfStep = () => (areArgumentsAsked ? STEP_WORD : NAME_WORD);
-  const ask = (step: StepLabel): TracedStepResult => {
-    const asked = accumulateReads(reads, (alike ?? alone)(step));
-    if (asked.readsStep) reads.set(wordOfStep(), -1);
-    return asked;
+  const wordOfStep = () => (readsArguments ? STEP_WORD : NAME_WORD);
+  const run = (step: StepLabel): TracedStepResult => {
+    const traced = accumulateReads(reads, (traceSymmetric ?? trace)(step));
+    if (traced.readsStep) reads.set(wordOfStep(), -1);
+    return traced;
   };
 
-  const askNewPath = (step: StepLabel): TracedStepResult => {
-    const asked = ask(step);
-    if (dependsOnSharing((old, now) => holds(old, now, step), before, after, asked)) {
+  const runNewPath = (step: StepLabel): TracedStepResult => {
+    const traced = run(step);
+    if (
+      dependsOnSharing(
+        (stateBefore, stateAfter) => holds(stateBefore, stateAfter, step),
+        before,
+        after,
+        traced,
+      )
+    ) {
       throw new SpecError(
         `${name} compares a list, a set or a record before and after a step by identity. Compare them with equal(a, b), not with === or !==.`,
       );
     }
-    return asked;
+    return traced;
   };
 
-  const remembered: MemoizedPredicate<StepPredicate> = {
+  const memoized: MemoizedPredicate<StepPredicate> = {
     query: {
       reads,
       holds: (step) =>
-        bySteps === undefined
-          ? meter.timeTracedRun(() => ask(step!)).result
-          : remembered.holds(undefined, undefined, step!),
+        memosByStep === undefined
+          ? meter.timeTracedRun(() => run(step!)).result
+          : memoized.holds(undefined, undefined, step!),
       path: (step) => {
-        const path = bySteps && (common ?? memoryOf(step!)).tree.path(BOTH_STATES);
-        return path && (common ? path : [{ word: wordOfStep(), mask: -1 }, ...path]);
+        const path = memosByStep && (sharedMemo ?? memoFor(step!)).tree.path(BOTH_STATES);
+        return path && (sharedMemo ? path : [{ word: wordOfStep(), mask: -1 }, ...path]);
       },
-      isBroad: () => bySteps === undefined,
+      isBroad: () => memosByStep === undefined,
     },
     holds: (viewBefore, view, step) => {
-      if (bySteps === undefined || !(step instanceof InternedStep))
-        return alike
-          ? alike(step).result
+      if (memosByStep === undefined || !(step instanceof InternedStep))
+        return traceSymmetric
+          ? traceSymmetric(step).result
           : meter.timeDirectRun(() =>
               requireBooleanResult(runAndRethrowCaught(() => holds(viewBefore, view, step))),
             );
-      const memory = common ?? memoryOf(step);
-      const known = memory.lookUp();
+      const memo = sharedMemo ?? memoFor(step);
+      const known = memo.lookUp();
       if (known >= 0) return known === 1;
-      const size = memory.tree.size;
-      const asked = meter.timeTracedRun(() => askNewPath(step));
-      const result = addPath(name, memory.tree, asked);
-      nodes += memory.tree.size - size;
-      if (asked.readsStep) common = undefined;
-      if (nodes > MAX_NODES || bySteps.size > MAX_STEP_MEMOS) bySteps = undefined;
-      learnt();
+      const size = memo.tree.size;
+      const traced = meter.timeTracedRun(() => runNewPath(step));
+      const result = addPath(name, memo.tree, traced);
+      nodes += memo.tree.size - size;
+      if (traced.readsStep) sharedMemo = undefined;
+      if (nodes > MAX_NODES || memosByStep.size > MAX_STEP_MEMOS) memosByStep = undefined;
+      onNewPath();
       return result;
     },
     holdsOnStutter: () => {
-      if (bySteps === undefined || common === undefined || isUnsteady) return false;
-      const known = common.lookUp();
+      if (memosByStep === undefined || sharedMemo === undefined || throwsOnStutter) return false;
+      const known = sharedMemo.lookUp();
       if (known >= 0) return known === 1;
       try {
-        const result = addPath(name, common.tree, askNewPath(STUTTER_STEP));
-        learnt();
+        const result = addPath(name, sharedMemo.tree, runNewPath(STUTTER_STEP));
+        onNewPath();
         return result;
       } catch {
-        // It asks which step that is, or expects that one changes something.
-        isUnsteady = true;
+        // It reads the step's name or arguments, or it assumes that something changed.
+        throwsOnStutter = true;
         return false;
       }
     },
     get reads() {
-      return bySteps === undefined ? undefined : common?.tree.reads;
+      return memosByStep === undefined ? undefined : sharedMemo?.tree.reads;
     },
     compile: () => {
-      common?.compile();
-      for (const memory of bySteps?.values() ?? []) memory.compile();
+      sharedMemo?.compile();
+      for (const memo of memosByStep?.values() ?? []) memo.compile();
     },
     meter,
   };
-  return remembered;
+  return memoized;
 };

@@ -1,34 +1,37 @@
-// What a step leaves as it is, properties of that need not be asked again.
+// Skips properties that a step cannot have affected, because it wrote no bits that they read.
 import { MAX_WORDS } from "../state/encoding/words.ts";
 import type { MemoizedPredicate } from "./memoized-predicates.ts";
 
 type Reads = ReadonlyMap<number, number>;
 
-/** So many properties have a bit; any beyond are always asked. */
+/** This many properties get a bit in a dirty mask. Any others are always evaluated. */
 export const MAX_TRACKED_PROPERTIES = 31;
 
 /**
- * Of each property, by its bit, whether a step that writes certain bits of a state can change what it says. It cannot when the
- * property was never seen to read one of them, anywhere: a run of it that reads only what the step left alone goes the same way
- * as on the state before, where it is known to hold. Of what it read after code was made, that code knows nothing: such a
- * property is unsure, and asked after every step.
+ * Tells which properties a step makes "dirty", so that they must be evaluated after it.
+ *
+ * A property stays clean if it was never seen to read a bit that the step writes. It would then
+ * follow the same path as in the state before, where it is known to hold. Compiled steps contain
+ * their dirty masks as constants, so a property that reads new bits afterwards is always dirty
+ * until the steps are compiled again.
  */
 export class PropertyDependencies {
   readonly #properties: (() => MemoizedPredicate<unknown>)[] = [];
+  /** The bits that each property was known to read when the steps were last compiled. */
   #frozen: (Reads | undefined)[] = [];
-  /** The bits of the properties that are asked after every step; and of those that are after the steps from the state at hand. */
+  /** Two masks: properties dirty after every step, and after every step from the current state. */
   readonly alwaysDirty = Int32Array.of(-1, -1);
-  /** The bits of the properties of steps; undefined as soon as one has none, which must be asked after every step. */
+  /** The bits of the step properties. Undefined if one has no bit, and so is always dirty. */
   stepPropertyBits: number | undefined = 0;
 
-  /** The bit of one more property; 0 when there is none left. */
+  /** Registers a property and returns its bit, or 0 if no bit is left. */
   add(property: () => MemoizedPredicate<unknown>): number {
     return this.#properties.length < MAX_TRACKED_PROPERTIES
       ? 1 << (this.#properties.push(property) - 1)
       : 0;
   }
 
-  /** From now on code is made. */
+  /** Takes a snapshot of what each property reads. Call this before compiling steps. */
   freeze(): void {
     this.#frozen = this.#properties.map((property) => {
       const { reads } = property();
@@ -37,28 +40,28 @@ export class PropertyDependencies {
     this.alwaysDirty[0] = 0;
   }
 
-  /** The properties to ask after a step that writes these bits: masks by word. */
+  /** Returns the mask of the properties that read any of these bits. */
   dirtiedBy(writes: Reads): number {
-    return this.#frozen.reduce((asked, reads, i) => {
+    return this.#frozen.reduce((dirty, reads, i) => {
       const isTouched =
         reads === undefined ||
         [...writes].some(([word, mask]) => ((reads.get(word) ?? 0) & mask) !== 0);
-      return isTouched ? asked | (1 << i) : asked;
+      return isTouched ? dirty | (1 << i) : dirty;
     }, 0);
   }
 
-  /** The property of this bit has read something for the first time. */
+  /** Call this when a property's tree grows. It may now read bits outside the snapshot. */
   onNewPath(bit: number): void {
     if (bit === 0 || (this.alwaysDirty[0] & bit) !== 0) return;
-    const at = 31 - Math.clz32(bit);
-    const reads = this.#properties[at]?.().reads;
-    const frozen = this.#frozen[at];
-    const isSure =
+    const index = 31 - Math.clz32(bit);
+    const reads = this.#properties[index]?.().reads;
+    const frozen = this.#frozen[index];
+    const isCovered =
       reads &&
       frozen &&
       [...reads].every(
         ([word, mask]) => word >= MAX_WORDS || (mask & ~(frozen.get(word) ?? 0)) === 0,
       );
-    if (!isSure) this.alwaysDirty[0] |= bit;
+    if (!isCovered) this.alwaysDirty[0] |= bit;
   }
 }

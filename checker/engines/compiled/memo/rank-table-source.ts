@@ -1,28 +1,29 @@
-// The text of a table by the ranks of messages, of which there may be few that are far apart.
+// Generates a lookup table keyed by message rank. It is an array if the ranks are small, and a Map
+// otherwise, because a few messages may have ranks that are far apart.
 
-/** Ranks below this one are places in an array. */
+/** The table is an array if all ranks are below this. */
 const MAX_DENSE_RANK = 2 ** 14;
 
 export interface RankTableSource {
-  /** The statement that declares it. */
+  /** The statement that declares the table. */
   readonly declared: string;
-  /** What stands there for a rank, an expression. */
+  /** Returns the expression that looks up a rank. */
   at(rank: string): string;
 }
 
-/** What is no entry is `none`; both are texts. */
+/** The values of `entries` are source text. So is `none`, the value for a missing rank. */
 export const rankTableSource = (
   name: string,
   entries: readonly (readonly [rank: number, value: string])[],
   none: string,
 ): RankTableSource => {
-  const most = entries.reduce((most, [rank]) => Math.max(most, rank), -1);
-  if (most >= MAX_DENSE_RANK)
+  const maxRank = entries.reduce((maxRank, [rank]) => Math.max(maxRank, rank), -1);
+  if (maxRank >= MAX_DENSE_RANK)
     return {
       declared: `const ${name} = new Map([${entries.map((entry) => `[${entry}]`).join(", ")}]);`,
       at: (rank) => `(${name}.get(${rank}) ?? ${none})`,
     };
-  const values = new Array<string>(most + 1).fill(none);
+  const values = new Array<string>(maxRank + 1).fill(none);
   for (const [rank, value] of entries) values[rank] = value;
   return {
     declared: `const ${name} = [${values.join(", ")}];`,

@@ -1,4 +1,5 @@
-// All steps from a state as code, as far as they are known by now.
+// Compiles the decision trees of all actions into one JavaScript function that takes every step
+// from the current state. Paths that are traced later fall back on `MemoizedActions`.
 
 import { SpecRuleError } from "../state/encoding/errors.ts";
 import { CURRENT } from "../state/encoding/words.ts";
@@ -9,160 +10,166 @@ import { InstanceSource } from "./instance-source.ts";
 import type { MemoizedActions, ReceivingAction } from "./memoized-actions.ts";
 import { rankTableSource } from "./rank-table-source.ts";
 
-/** Roots go into one function up to this many nodes. */
+/** Instances share a generated function up to this many tree nodes. */
 const NODES_PER_FUNCTION = 400;
 
-/** Messages that an action may have met to have a function each: to optimise one takes as long as to walk it some 100,000 times. */
+/**
+ * An action that has seen more messages than this is not compiled. Optimizing the function of one
+ * message takes as long as walking its tree about 100,000 times.
+ */
 const MAX_MESSAGE_FUNCTIONS = 64;
 
 const throwFull = (): never => {
-  throw new SpecRuleError("full");
+  throw new SpecRuleError("the set or network is full");
 };
 
-/** Functions over as many roots as fit each, and the calls of them. */
+/** Packs listed instances into as few functions as fit, and generates the calls to them. */
 const listedSource = (
-  roots: readonly ActionInstance[],
-  text: InstanceSource,
+  members: readonly ActionInstance[],
+  generator: InstanceSource,
   name: string,
   { action, isEnvironment }: { readonly action: number; readonly isEnvironment: boolean },
 ): { functions: string; calls: string } => {
   const functions: string[] = [];
   const calls: string[] = [];
-  for (let i = 0; i < roots.length; ) {
+  for (let i = 0; i < members.length; ) {
     const bodies: string[] = [];
     for (
       let nodes = 0;
-      i < roots.length && (bodies.length === 0 || nodes + roots[i].tree.size <= NODES_PER_FUNCTION);
+      i < members.length &&
+      (bodies.length === 0 || nodes + members[i].tree.size <= NODES_PER_FUNCTION);
       i++
     ) {
-      nodes += roots[i].tree.size;
-      bodies.push(text.treeSource(roots[i]));
+      nodes += members[i].tree.size;
+      bodies.push(generator.treeSource(members[i]));
     }
     const part = `${name}_${functions.length}`;
     functions.push(
-      `function ${part}() { ${text.functionBody(bodies.join("\n"), action, isEnvironment)} }`,
+      `function ${part}() { ${generator.functionBody(bodies.join("\n"), action, isEnvironment)} }`,
     );
     calls.push(`${part}();`);
   }
   return { functions: functions.join("\n"), calls: calls.join(" ") };
 };
 
-/** A loop over the messages, with a function for each message that was ever met; the others are walked. */
+/** Generates a loop over the receivable messages, with a function for each known message. */
 const receivingSource = (
-  { receiving: drawn, messages: from }: ReceivingAction,
-  text: InstanceSource,
+  { receiving, messages }: ReceivingAction,
+  generator: InstanceSource,
   action: number,
   isEnvironment: boolean,
 ): { functions: string; calls: string } => {
-  const held = text.nameSlots(from);
-  const at = text.receivers.push(drawn) - 1;
-  const known = [...drawn.known];
-  const functions = known.flatMap(([rank, roots]) =>
-    Array.from({ length: drawn.before }, (_, b) => {
-      const bodies = roots
-        .slice(b * drawn.after, (b + 1) * drawn.after)
-        .map((root) => text.treeSource(root));
-      return `function d${action}_${b}_${rank}() { ${text.functionBody(bodies.join("\n"), action, isEnvironment)} }`;
+  const messagesName = generator.nameSlots(messages);
+  const at = generator.receivers.push(receiving) - 1;
+  const known = [...receiving.known];
+  const functions = known.flatMap(([rank, members]) =>
+    Array.from({ length: receiving.before }, (_, choice) => {
+      const bodies = members
+        .slice(choice * receiving.after, (choice + 1) * receiving.after)
+        .map((instance) => generator.treeSource(instance));
+      return `function receive${action}_${choice}_${rank}() { ${generator.functionBody(bodies.join("\n"), action, isEnvironment)} }`;
     }),
   );
-  const tables = Array.from({ length: drawn.before }, (_, b) =>
+  const tables = Array.from({ length: receiving.before }, (_, choice) =>
     rankTableSource(
-      `T${action}_${b}`,
-      known.map(([rank]) => [rank - drawn.first, `d${action}_${b}_${rank}`]),
+      `receiveByRank${action}_${choice}`,
+      known.map(([rank]) => [rank - receiving.first, `receive${action}_${choice}_${rank}`]),
       "undefined",
     ),
   );
   const loops = Array.from(
-    { length: drawn.before },
-    (_, b) => `
-    for (let i = 0, rank = ${held}.rankAt(0); rank >= 0; rank = ${held}.rankAt(++i)) {
-      if (rank < ${drawn.first} || rank >= ${drawn.end}) continue;
-      const known = rank - ${drawn.first}, f = ${tables[b].at("known")};
-      if (f !== undefined) f(); else takeDrawn(D[${at}], ${b}, rank);
+    { length: receiving.before },
+    (_, choice) => `
+    for (let i = 0, rank = ${messagesName}.rankAt(0); rank >= 0; rank = ${messagesName}.rankAt(++i)) {
+      if (rank < ${receiving.first} || rank >= ${receiving.end}) continue;
+      const offset = rank - ${receiving.first}, receive = ${tables[choice].at("offset")};
+      if (receive !== undefined) receive(); else takeReceiving(RECEIVERS[${at}], ${choice}, rank);
     }`,
   );
-  const name = `s${action}`;
+  const name = `action${action}`;
   return {
     functions: `${functions.join("\n")} ${tables.map(({ declared }) => declared).join("\n")} function ${name}() { ${loops.join("\n")} }`,
     calls: `${name}();`,
   };
 };
 
-/** Runs of an action's roots, in declared order: those that are looked up in clusters, and those that are not. */
+/** Splits instances into consecutive runs that are either all clustered or all unclustered. */
 const splitIntoRuns = (
-  roots: readonly ActionInstance[],
+  members: readonly ActionInstance[],
   clusters: ListedClusters,
 ): readonly ActionInstance[][] => {
   const runs: ActionInstance[][] = [];
-  for (const root of roots) {
+  for (const instance of members) {
     const last = runs.at(-1);
-    if (last && clusters.has(last[0]) === clusters.has(root)) last.push(root);
-    else runs.push([root]);
+    if (last && clusters.has(last[0]) === clusters.has(instance)) last.push(instance);
+    else runs.push([instance]);
   }
   return runs;
 };
 
-/** A function of all steps from the state at hand, as far as they are known by now. */
-export const compileSteps = (traced: MemoizedActions): (() => void) => {
-  traced.isStale = false;
-  const { dependencies: frames } = traced.sink;
-  frames?.freeze();
-  const text = new InstanceSource(traced.fastPathWords, frames);
-  const listed = new ListedClusters(traced);
-  const networks = MessageClusters.of(traced);
+/** Compiles a function that takes all steps from the current state, in declared order. */
+export const compileSteps = (actions: MemoizedActions): (() => void) => {
+  actions.isStale = false;
+  const { dependencies } = actions.sink;
+  dependencies?.freeze();
+  const generator = new InstanceSource(actions.fastPathWords, dependencies);
+  const listed = new ListedClusters(actions);
+  const networks = MessageClusters.forNetworks(actions);
   const functions: string[] = [];
-  const calls = traced.instances.flatMap((ways, action) => {
-    if (ways === undefined) return `take(${action});`;
-    const isEnvironment = traced.isEnvironment(action);
-    if ("receiving" in ways) {
-      const network = networks.find((one) => one.has(action));
-      if (network === undefined && ways.receiving.known.size > MAX_MESSAGE_FUNCTIONS)
+  const calls = actions.instances.flatMap((instances, action) => {
+    if (instances === undefined) return `take(${action});`;
+    const isEnvironment = actions.isEnvironment(action);
+    if ("receiving" in instances) {
+      const network = networks.find((clusters) => clusters.has(action));
+      if (network === undefined && instances.receiving.known.size > MAX_MESSAGE_FUNCTIONS)
         return `take(${action});`;
       const source = network
-        ? network.steps(ways, action, text, isEnvironment)
-        : receivingSource(ways, text, action, isEnvironment);
+        ? network.steps(instances, action, generator, isEnvironment)
+        : receivingSource(instances, generator, action, isEnvironment);
       functions.push(source.functions);
       return source.calls;
     }
-    return splitIntoRuns(ways.listed, listed).map((roots, run) => {
-      const name = `s${action}_${run}`;
-      const source = listed.has(roots[0])
-        ? listed.steps(name, roots, text, isEnvironment)
-        : listedSource(roots, text, name, { action, isEnvironment });
+    return splitIntoRuns(instances.listed, listed).map((members, run) => {
+      const name = `action${action}_${run}`;
+      const source = listed.has(members[0])
+        ? listed.steps(name, members, generator, isEnvironment)
+        : listedSource(members, generator, name, { action, isEnvironment });
       functions.push(source.functions);
       return source.calls;
     });
   });
   const tables = {
-    LT: listed.table(traced),
-    ...Object.fromEntries(networks.map((one) => [`${one.name}T`, one.table(traced)])),
+    listedTable: listed.table(actions),
+    ...Object.fromEntries(
+      networks.map((clusters) => [`${clusters.name}Table`, clusters.table(actions)]),
+    ),
   };
-  const declared = [listed, ...networks].map((clusters) => clusters.declared);
+  const declared = [listed, ...networks].map((clusters) => clusters.declarations);
   const lookUps = [
     listed.lookUps,
-    ...networks.map((network) => network.lookUps(text.nameSlots(network.messages))),
+    ...networks.map((network) => network.lookUps(generator.nameSlots(network.messages))),
   ];
-  const slots = Object.fromEntries(text.slots.map((each, i) => [`S${i}`, each]));
-  const done = Object.fromEntries(
-    traced.sink.finishStep.map((each, action) => [`done${action}`, each]),
+  const slots = Object.fromEntries(generator.slots.map((value, i) => [`slots${i}`, value]));
+  const finishers = Object.fromEntries(
+    actions.sink.finishStep.map((finish, action) => [`finishStep${action}`, finish]),
   );
   const bindings = {
-    W: CURRENT,
-    R: text.instances,
-    L: text.leaves,
-    D: text.receivers,
-    full: throwFull,
-    step: (root: ActionInstance) => traced.step(root),
-    apply: (leaf: DecisionLeaf, root: ActionInstance) => traced.apply(leaf, root),
-    take: (action: number) => traced.take(action),
-    takeDrawn: (drawn: ReceivingInstances, before: number, rank: number) =>
-      traced.takeReceiving(drawn, before, rank),
-    UNSURE: frames?.alwaysDirty,
-    stage: traced.sink.stage,
-    tookSteps: traced.sink.countSteps,
+    CURRENT,
+    INSTANCES: generator.instances,
+    LEAVES: generator.leaves,
+    RECEIVERS: generator.receivers,
+    throwFull,
+    step: (instance: ActionInstance) => actions.step(instance),
+    apply: (leaf: DecisionLeaf, instance: ActionInstance) => actions.apply(leaf, instance),
+    take: (action: number) => actions.take(action),
+    takeReceiving: (receiving: ReceivingInstances, before: number, rank: number) =>
+      actions.takeReceiving(receiving, before, rank),
+    ALWAYS_DIRTY: dependencies?.alwaysDirty,
+    stage: actions.sink.stage,
+    countSteps: actions.sink.countSteps,
     ...tables,
     ...slots,
-    ...done,
+    ...finishers,
   };
   const source = `"use strict"; ${declared.join(" ")} ${functions.join("\n")} return () => { ${[...lookUps, ...calls].join(" ")} };`;
   return new Function(...Object.keys(bindings), source)(...Object.values(bindings));

@@ -1,5 +1,8 @@
-// In the reference engine a part that a step leaves alone is the same object before and after. Here it never is, and no read shows
-// that a property asked. So each new path of a property of steps is also tried with every part shared that can be on that path.
+// Detects step properties that compare parts of the two states by identity (`===`).
+//
+// In the reference engine, a part that a step leaves unchanged is the same object before and after.
+// Here it never is, and a trace cannot show the comparison. So each new path of a step property is
+// run again, sharing every part that could be unchanged on that path.
 
 import { tryPredicate } from "../../../model/call-spec.ts";
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
@@ -13,7 +16,7 @@ import type { TracedResult } from "./equivariance.ts";
 
 const getMasks = memoizeByObject(computeMasks);
 
-/** Whether the property, which has just given this answer over these tracing views, gives another one when they share parts. */
+/** Whether a property that just gave this result gives the opposite one with shared parts. */
 export const dependsOnSharing = (
   holds: (before: unknown, after: unknown) => unknown,
   before: unknown,
@@ -26,7 +29,8 @@ export const dependsOnSharing = (
     const masks = word < MAX_WORDS ? readAfter : readBefore;
     masks.set(word % MAX_WORDS, (masks.get(word % MAX_WORDS) ?? 0) | mask);
   }
-  // The current words are changed to answer for both states, except in the bits that were read in both and differ.
+  // Edit the current words so that they can stand for both states. That is impossible only for
+  // "conflicts": bits that were read in both states and differ.
   const conflicts = new Map<number, number>();
   const saved = new Map<number, number>();
   for (const [word, mask] of readBefore) {
@@ -36,16 +40,22 @@ export const dependsOnSharing = (
     saved.set(word, CURRENT[word]);
     CURRENT[word] ^= differing & ~conflict;
   }
-  const canShare = (place: PartLayout) =>
-    getMasks(place).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
-  const share = (place: PartLayout, old: Untyped, now: Untyped): unknown => {
-    if (canShare(place)) return now;
-    if (place.kind !== "record" && place.kind !== "map") return old;
-    const names = place.kind === "record" ? place.names : place.keys.values.map(String);
-    const parts = place.kind === "record" ? place.fields : place.items;
-    const mixed = Object.setPrototypeOf(Array.isArray(old) ? [] : {}, Object.getPrototypeOf(old));
+  const canShare = (part: PartLayout) =>
+    getMasks(part).every(({ word, mask }) => ((conflicts.get(word) ?? 0) & mask) === 0);
+  const share = (part: PartLayout, partBefore: Untyped, partAfter: Untyped): unknown => {
+    if (canShare(part)) return partAfter;
+    if (part.kind !== "record" && part.kind !== "map") return partBefore;
+    const names = part.kind === "record" ? part.names : part.keys.values.map(String);
+    const parts = part.kind === "record" ? part.fields : part.items;
+    const mixed = Object.setPrototypeOf(
+      Array.isArray(partBefore) ? [] : {},
+      Object.getPrototypeOf(partBefore),
+    );
     names.forEach((name, i) => {
-      mixed[name] = parts[i].kind === "value" ? old[name] : share(parts[i], old[name], now[name]);
+      mixed[name] =
+        parts[i].kind === "value"
+          ? partBefore[name]
+          : share(parts[i], partBefore[name], partAfter[name]);
     });
     return mixed;
   };

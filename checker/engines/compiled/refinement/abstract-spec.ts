@@ -1,4 +1,7 @@
-// A spec that is refined, as the search of the other sees it: what states stand for there, and how that can step.
+// The abstract spec of a refinement, explored on demand by a kernel of its own.
+//
+// An "image" is the abstract state that a concrete state maps to. It is identified by its index in
+// that kernel's state table.
 import { requireSync } from "../../../../specs/language/synchronous.ts";
 import { buildModel } from "../../../model/definition/build-model.ts";
 import type { Model, Refinement } from "../../../model/definition/model.ts";
@@ -8,7 +11,7 @@ import { encode } from "../state/encoding/encode.ts";
 import { buildLayout, type Layout } from "../state/encoding/layout.ts";
 import { BEFORE, CURRENT } from "../state/encoding/words.ts";
 
-/** The other spec without bounds or properties: only what it starts from and how it steps. */
+/** The abstract spec without bounds or properties: only its initial states and its actions. */
 const buildBareModel = (refinement: Refinement): Model => ({
   ...buildModel(refinement.of, []),
   invariants: [],
@@ -21,21 +24,21 @@ const buildBareModel = (refinement: Refinement): Model => ({
   terminal: undefined,
 });
 
-/** Steps that were looked up last, as many as these bits tell apart. */
+/** The size of the cache of abstract steps that were recently found to be allowed. */
 const RECENT_STEPS = 2 ** 14;
 
 export class AbstractSpec {
   readonly refinement: Refinement;
   readonly layout: Layout;
   readonly #kernel: Kernel;
-  /** The images that the other spec starts from. An image goes by its place in the table of the other spec's states. */
+  /** The images that are initial states of the abstract spec. */
   readonly initial: Set<number> = new Set();
-  /** By image, where that can step. */
+  /** The successors of each image that has been expanded. */
   readonly #steps = new Map<number, Set<number>>();
   readonly #recent = new Int32Array(2 * RECENT_STEPS).fill(-1);
   readonly #target: Int32Array;
-  /** The shared words that the other spec's states use, and what was in them. */
-  readonly #used: readonly { readonly words: Int32Array; readonly kept: Int32Array }[];
+  /** The parts of `CURRENT` and `BEFORE` that the abstract kernel overwrites, with backups. */
+  readonly #sharedWords: readonly { readonly words: Int32Array; readonly backup: Int32Array }[];
 
   constructor(refinement: Refinement) {
     const model = buildBareModel(refinement);
@@ -44,30 +47,30 @@ export class AbstractSpec {
     this.#kernel = createKernel(model, this.layout, NO_OP_LISTENER, { isIndexed: true });
     const { words } = this.layout;
     this.#target = new Int32Array(words);
-    this.#used = [CURRENT, BEFORE].map((all) => ({
+    this.#sharedWords = [CURRENT, BEFORE].map((all) => ({
       words: all.subarray(0, words),
-      kept: new Int32Array(words),
+      backup: new Int32Array(words),
     }));
-    for (const initial of model.initials) this.initial.add(this.#number(initial));
+    for (const initial of model.initials) this.initial.add(this.#intern(initial));
   }
 
   get bytes(): number {
     return this.#kernel.bytes();
   }
-  /** With what the next growth would bring. */
+  /** The memory that would be in use after the tables next grow. */
   get bytesAfterGrowth(): number {
     return this.#kernel.bytesAfterGrowth();
   }
 
-  #number(state: unknown): number {
-    // Not at once among the shared words: the state may still be read from there.
+  #intern(state: unknown): number {
+    // Encode into a separate buffer, because `state` may still read from the shared words.
     encode(this.layout.root, state, this.#target, this.layout.words, "init");
     return this.numberOf(this.#target);
   }
 
-  /** The image of these words. */
+  /** Returns the image that has these words, and adds it if it is new. */
   numberOf(words: Int32Array): number {
-    return this.#aside(() => {
+    return this.#preservingWords(() => {
       CURRENT.set(words);
       return this.#kernel.addInitial().index;
     });
@@ -76,39 +79,39 @@ export class AbstractSpec {
     return this.#kernel.arena(image, image + 1);
   }
 
-  /** Runs what uses the shared words, and puts them back. */
-  #aside<T>(run: () => T): T {
-    for (const { words, kept } of this.#used) kept.set(words);
+  /** Runs a function that uses the shared words, and then restores them. */
+  #preservingWords<T>(run: () => T): T {
+    for (const { words, backup } of this.#sharedWords) backup.set(words);
     try {
       return run();
     } finally {
-      for (const { words, kept } of this.#used) words.set(kept);
+      for (const { words, backup } of this.#sharedWords) words.set(backup);
     }
   }
 
-  /** What a state stands for. */
+  /** Applies the refinement mapping to a concrete state. */
   imageOf(state: unknown): number {
-    return this.#number(requireSync(this.refinement.mapping(state), "the mapping"));
+    return this.#intern(requireSync(this.refinement.mapping(state), "the mapping"));
   }
 
-  /** Whether one image is the other, or can step to it. */
+  /** Whether going from one image to the other is a stuttering step or an abstract step. */
   allows(before: number, after: number): boolean {
     if (before === after) return true;
     const at = 2 * ((Math.imul(before, 0x9e3779b1) ^ after) & (RECENT_STEPS - 1));
     if (this.#recent[at] === before && this.#recent[at + 1] === after) return true;
-    const can = this.stepsOf(before).has(after);
-    if (can) {
+    const isAllowed = this.stepsOf(before).has(after);
+    if (isAllowed) {
       this.#recent[at] = before;
       this.#recent[at + 1] = after;
     }
-    return can;
+    return isAllowed;
   }
 
-  /** Where an image can step. */
+  /** Returns the successors of an image. */
   stepsOf(before: number): ReadonlySet<number> {
     const known = this.#steps.get(before);
     if (known) return known;
-    const steps = this.#aside(() => new Set(this.#kernel.successors(before)));
+    const steps = this.#preservingWords(() => new Set(this.#kernel.successors(before)));
     this.#steps.set(before, steps);
     return steps;
   }

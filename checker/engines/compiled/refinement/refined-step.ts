@@ -1,3 +1,9 @@
+// Checks refinement as a step property: each concrete step must map to a step of the abstract spec,
+// or leave the abstract state unchanged.
+//
+// This is the main file of refinement/. abstract-spec.ts explores the abstract spec, and
+// image-cache.ts memoizes the mapping.
+
 import type { Model, Refinement, StepProperty } from "../../../model/definition/model.ts";
 import { RefinementCheck } from "../../../model/semantics/refinement-check.ts";
 import { buildState } from "../../../model/state/build-state.ts";
@@ -9,9 +15,10 @@ import { runTraced } from "../state/tracer.ts";
 import { AbstractSpec } from "./abstract-spec.ts";
 import { ImageCache } from "./image-cache.ts";
 
-// Refinements as properties of steps: a step must lead from what one state stands for to what the next does, or change nothing there.
-
-/** The model as it is searched. One that does not start as it should is searched without symmetry, and not beyond its initial states. */
+/**
+ * Returns the model with its refinements turned into step properties. If an initial state violates
+ * a refinement, symmetry is turned off, and the search will not get past the initial states.
+ */
 export const convertRefinementsToSteps = (model: Model): Model => {
   const { refinements, symmetric, steps } = model;
   if (refinements.length === 0) return model;
@@ -35,7 +42,7 @@ export class RefinedStep implements StepProperty {
   readonly name: string;
   readonly refines: Refinement;
   readonly abstraction: AbstractSpec;
-  readonly #known = new ImageCache();
+  readonly #images = new ImageCache();
 
   constructor(refinement: Refinement) {
     this.name = refinement.name;
@@ -43,20 +50,20 @@ export class RefinedStep implements StepProperty {
     this.abstraction = new AbstractSpec(refinement);
   }
 
-  /** Of the refinements among properties of steps. */
+  /** Picks the refinements out of a list of step properties. */
   static among(steps: readonly StepProperty[]): readonly RefinedStep[] {
     return steps.filter((step) => step instanceof RefinedStep);
   }
 
   get bytes(): number {
-    return this.abstraction.bytes + this.#known.bytes;
+    return this.abstraction.bytes + this.#images.bytes;
   }
-  /** With what the next growth would bring. */
+  /** The memory that would be in use after the tables next grow. */
   get bytesAfterGrowth(): number {
-    return this.abstraction.bytesAfterGrowth + this.#known.bytesAfterGrowth;
+    return this.abstraction.bytesAfterGrowth + this.#images.bytesAfterGrowth;
   }
 
-  /** Whether the state at hand, which is seen through the view, stands for one that the other spec starts from. */
+  /** Whether the concrete state behind `view` maps to an initial state of the abstract spec. */
   starts(view: unknown): boolean {
     return this.abstraction.initial.has(this.abstraction.imageOf(view));
   }
@@ -64,48 +71,52 @@ export class RefinedStep implements StepProperty {
   readonly holds: StepProperty["holds"] = (before, after) =>
     this.abstraction.allows(this.abstraction.imageOf(before), this.abstraction.imageOf(after));
 
-  /** The same of the words at hand, whose mapping is run once for each value of the bits that it reads, over views that trace it. */
+  /**
+   * Returns `holds` for the current step, with the mapping memoized by the bits that it reads.
+   * `before` and `after` must be views over the tracing stores.
+   */
   memoize(
     before: unknown,
     after: unknown,
-    learnt: () => void = () => {},
+    onNewPath: () => void = () => {},
     equivariance?: Equivariance,
   ): MemoizedPredicate<StepProperty["holds"]> {
-    const ofBoth = new Map<number, number>();
-    const readMore = () => {
-      for (const [word, mask] of this.#known.reads)
-        ofBoth.set(word, mask).set(word + MAX_WORDS, mask);
-      learnt();
+    const readsOfBothStates = new Map<number, number>();
+    const onNewReads = () => {
+      for (const [word, mask] of this.#images.reads)
+        readsOfBothStates.set(word, mask).set(word + MAX_WORDS, mask);
+      onNewPath();
     };
-    const askerAt = (at: number, view: unknown) => {
-      const ask = () => runTraced(undefined, () => this.abstraction.imageOf(view));
-      const keep = ({ result, reads }: TracedResult<number>) => {
-        if (this.#known.find(at) < 0 && this.#known.add(at, reads, result)) readMore();
+    const createMapper = (at: number, view: unknown) => {
+      const traceMapping = () => runTraced(undefined, () => this.abstraction.imageOf(view));
+      const cacheResult = ({ result, reads }: TracedResult<number>) => {
+        if (this.#images.find(at) < 0 && this.#images.add(at, reads, result)) onNewReads();
       };
-      return equivariance?.ofMapping(this.name, at, ask, keep) ?? ask;
+      return equivariance?.ofMapping(this.name, at, traceMapping, cacheResult) ?? traceMapping;
     };
-    const askers = new Map([
-      [MAX_WORDS, askerAt(MAX_WORDS, before)],
-      [0, askerAt(0, after)],
+    const mappers = new Map([
+      [MAX_WORDS, createMapper(MAX_WORDS, before)],
+      [0, createMapper(0, after)],
     ]);
     const imageAt = (at: number): number => {
-      const known = this.#known.find(at);
-      if (known >= 0) return known;
-      const { result, reads } = askers.get(at)!();
-      if (this.#known.add(at, reads, result)) readMore();
+      const cached = this.#images.find(at);
+      if (cached >= 0) return cached;
+      const { result, reads } = mappers.get(at)!();
+      if (this.#images.add(at, reads, result)) onNewReads();
       return result;
     };
-    const { reads } = this.#known;
+    const { reads } = this.#images;
     const holds = () => {
-      if (this.#known.isAllowed()) return true;
+      if (this.#images.isAllowed()) return true;
       const isAllowed = this.abstraction.allows(imageAt(MAX_WORDS), imageAt(0));
-      if (isAllowed) this.#known.allow();
+      if (isAllowed) this.#images.allow();
       return isAllowed;
     };
     return {
       holds,
-      query: { holds, reads: ofBoth },
-      // A step is known to change nothing that the mapping reads only where it is known what that is: of this state, too.
+      query: { holds, reads: readsOfBothStates },
+      // Stuttering is always allowed. But a step can be skipped as stuttering only if the bits that
+      // the mapping reads in this state are known, so look the image up.
       holdsOnStutter: () => imageAt(0) >= 0,
       reads,
       compile: () => {},
@@ -113,7 +124,7 @@ export class RefinedStep implements StepProperty {
   }
 }
 
-/** The refinements that map all stored states to one. Most often the first few states tell. */
+/** Names the refinements that map every stored state to one image. Most exit early. */
 export const findConstantMappings = (
   refined: readonly RefinedStep[],
   kernel: Kernel,

@@ -1,3 +1,5 @@
+// Summarizes a model, to check that two threads, or a search and a checkpoint, have the same one.
+
 import type { AnySpec, Mutant } from "../../../../specs/language/index.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { encode } from "./encoding/encode.ts";
@@ -5,7 +7,10 @@ import type { Layout } from "./encoding/layout.ts";
 
 const namesOf = (all: readonly { readonly name: string }[]) => all.map(({ name }) => name);
 
-/** What two models must have in common if threads that built them are to search together; what recipes do is not seen in it. */
+/**
+ * Returns the model's names, constants, layout and initial states as JSON. It does not cover what
+ * guards and effects do. Checkpoints hash these fields by name, so they must not change.
+ */
 export const computeFingerprint = (model: Model, { root, words, bits }: Layout): string => {
   const { target, instance, variables, actions, initials, symmetric } = model;
   const { invariants, steps, witnesses, refinements, liveness, within, allow } = model;

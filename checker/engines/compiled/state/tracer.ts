@@ -1,36 +1,44 @@
-// What a recipe reads and writes, bit by bit: a recipe depends on the bits it reads, so that it need run once for each of their values.
+// Records which bits of the state a guard, effect or property reads and writes.
+//
+// The result of such a function depends only on the bits that it read, so it needs to run only once
+// for each combination of their values. memo/ builds its decision trees from these traces. Only one
+// trace is in progress at a time, and it is kept in this module's variables.
 
 import { runAndRethrowCaught, throwUncatchable } from "./encoding/errors.ts";
 import type { SlotsLayout } from "./encoding/layout.ts";
 import { BEFORE, CURRENT, MAX_WORDS, type WordStore } from "./encoding/words.ts";
 
-/** Bits of one word that a recipe read before it wrote them, and what they were. */
+/** Some bits of one word, and their value. A read counts only if they were not written first. */
 export interface BitAccess {
   readonly word: number;
   readonly mask: number;
   readonly value: number;
-  /** Only whether any bit is set was asked: the value is zero, or the lowest of the bits. */
+  /** True if the read only tested for zero. `value` is then 0 or the lowest bit of `mask`. */
   readonly isTest?: boolean;
 }
 
-/** A member put into slots, or taken out: said as such, since the words it changes depend on all the slots. */
+/**
+ * An insertion into sorted slots, or a removal. It is not recorded as a write, because the bits
+ * that it changes depend on the contents of all the slots.
+ */
 export interface SlotsOperation {
   readonly part: SlotsLayout;
   readonly verb: "put" | "take";
   readonly value: unknown;
 }
 
-/** The message that was drawn for a recipe, and so is known to be there. */
+/** The message that the traced action receives, which is known to be in the network. */
 export interface ReceivedMessage {
   readonly part: SlotsLayout;
   readonly message: unknown;
 }
 
-/** Thrown when a recipe does what cannot be remembered; the action is then run as it is, every time. */
+/** Thrown when an action cannot be memoized. From then on, it is run directly every time. */
 export class Untraceable extends Error {
   override name = "Untraceable";
 }
 
+/** For each word of both states, the bits whose values the trace has already recorded. */
 const knownBits = new Int32Array(2 * MAX_WORDS);
 const writtenBits = new Int32Array(MAX_WORDS);
 let reads: BitAccess[] = [];
@@ -38,18 +46,24 @@ let writtenWords = new Set<number>();
 let operations: SlotsOperation[] = [];
 let received: ReceivedMessage | undefined;
 
-/** Notes a test of bits, unless what is known or written by now decides it. */
-const recordZeroTest = (at: number, bits: number, found: number, own: number): boolean => {
-  const isZero = found === 0;
-  const isDecided = (bits & ~(knownBits[at] | own)) === 0 || (found & (knownBits[at] | own)) !== 0;
+/** Records a test for zero, unless the bits that are already known or written decide it. */
+const recordZeroTest = (at: number, bits: number, value: number, written: number): boolean => {
+  const isZero = value === 0;
+  const isDecided =
+    (bits & ~(knownBits[at] | written)) === 0 || (value & (knownBits[at] | written)) !== 0;
   if (isDecided) return isZero;
-  const asked = bits & ~(knownBits[at] | own);
-  reads.push({ word: at, mask: asked, value: isZero ? 0 : asked & -asked, isTest: true });
-  if (isZero) knownBits[at] |= asked;
+  const unknownBits = bits & ~(knownBits[at] | written);
+  reads.push({
+    word: at,
+    mask: unknownBits,
+    value: isZero ? 0 : unknownBits & -unknownBits,
+    isTest: true,
+  });
+  if (isZero) knownBits[at] |= unknownBits;
   return isZero;
 };
 
-/** The store of a recipe that is being traced. Effects change the words at hand, as ever. */
+/** The current state, with tracing. Writes are recorded, and also applied to `CURRENT`. */
 export const tracingStore: WordStore = {
   read: (word, shift, mask) => {
     const bits = (mask << shift) & ~knownBits[word] & ~writtenBits[word];
@@ -68,7 +82,7 @@ export const tracingStore: WordStore = {
   },
 };
 
-/** The store of the state before the step, for properties of steps; its words count on from those of the state at hand. */
+/** The state before the step, with tracing. Its word indexes are offset by `MAX_WORDS`. */
 export const tracingBeforeStore: WordStore = {
   read: (word, shift, mask) => {
     const at = word + MAX_WORDS;
@@ -82,11 +96,11 @@ export const tracingBeforeStore: WordStore = {
   areZero: (word, shift, mask) =>
     recordZeroTest(word + MAX_WORDS, mask << shift, BEFORE[word] & (mask << shift), 0),
   write: () => {
-    throw new TypeError("the state before a step cannot be written");
+    throw new TypeError("the state before a step is read-only");
   },
 };
 
-/** What one run of a recipe read, wrote and did to slots. */
+/** The result of one traced run, with its reads in order, its writes and its slot operations. */
 export interface AccessTrace<T> {
   readonly result: T;
   readonly reads: readonly BitAccess[];
@@ -94,7 +108,7 @@ export interface AccessTrace<T> {
   readonly operations: readonly SlotsOperation[];
 }
 
-/** Runs a recipe over faces of the tracing store. */
+/** Runs and traces a function that uses accessors over the tracing stores. */
 export const runTraced = <T>(
   message: ReceivedMessage | undefined,
   run: () => T,
@@ -106,17 +120,17 @@ export const runTraced = <T>(
   operations = [];
   received = message;
   const result = runAndRethrowCaught(run);
-  const final = [...writtenWords]
+  const writes = [...writtenWords]
     .sort((a, b) => a - b)
     .map((word) => ({ word, mask: writtenBits[word], value: CURRENT[word] & writtenBits[word] }));
-  return { result, reads, writes: final, operations };
+  return { result, reads, writes, operations };
 };
 
-/** Whether the current trace has read any of these bits, which are given by word. */
+/** Whether the current trace has read any of these bits. `masks` is indexed by word. */
 export const hasRead = (masks: Int32Array): boolean =>
   reads.some(({ word, mask }) => (masks[word] & mask) !== 0);
 
-/** Makes the current trace depend on some bits of the state that it began in. */
+/** Makes the current trace depend on some bits of `state`, the state in which it began. */
 export const recordRead = (word: number, mask: number, state: Int32Array): void => {
   const bits = mask & ~knownBits[word];
   if (bits === 0) return;
@@ -124,7 +138,7 @@ export const recordRead = (word: number, mask: number, state: Int32Array): void 
   knownBits[word] |= bits;
 };
 
-/** The bits that the current trace has written, by word, and its operations on slots. */
+/** Returns the bits that the current trace has written, by word, and its slot operations. */
 export const getTracedChanges = (): {
   readonly writes: Map<number, number>;
   readonly operations: readonly SlotsOperation[];
@@ -133,7 +147,10 @@ export const getTracedChanges = (): {
   operations,
 });
 
-/** Runs an alternative from the state that the trace began in. What it reads is added to the trace, what it changes is not. */
+/**
+ * Runs an alternative from the state in which the trace began. Its reads are added to the trace,
+ * but its changes are not.
+ */
 export const traceAlternative = <T>(run: () => T): T => {
   const outer = { writes: getTracedChanges().writes, operations };
   for (const word of writtenWords) writtenBits[word] = 0;
@@ -149,18 +166,18 @@ export const traceAlternative = <T>(run: () => T): T => {
   }
 };
 
-/** Whether the value is the message that was drawn, not taken yet. */
-export const isReceivedMessage = (place: SlotsLayout, value: unknown): boolean =>
-  received?.part === place &&
+/** Whether the value is the received message, and nothing was removed from its network yet. */
+export const isReceivedMessage = (part: SlotsLayout, value: unknown): boolean =>
+  received?.part === part &&
   received.message === value &&
-  !operations.some((operation) => operation.part === place && operation.verb === "take");
+  !operations.some((operation) => operation.part === part && operation.verb === "take");
 
 export const recordOperation = (operation: SlotsOperation): void => {
   operations.push(operation);
 };
 
-/** Slots that were changed cannot be read again in the same recipe: what is in them is not known until it is done. */
-export const requireUnchanged = (place: SlotsLayout): void => {
-  if (operations.some((operation) => operation.part === place))
-    throwUncatchable(new Untraceable("slots are read after they were changed"));
+/** Rejects reading slots after changing them, since the changes are only applied afterwards. */
+export const requireUnchanged = (part: SlotsLayout): void => {
+  if (operations.some((operation) => operation.part === part))
+    throwUncatchable(new Untraceable("a set or network was read after it was changed"));
 };

@@ -1,13 +1,18 @@
-// Expands batches of states in WebAssembly. It handles only states at which nothing happens: at a violation, a witness, an error or
-// a recipe that is not known yet it stops, and the kernel expands that state in JavaScript.
+// Expands batches of states in WebAssembly. The module handles only uneventful states. It stops at
+// a violation, a witness, an error or an untraced path, and the kernel expands that state itself.
+//
+// This is the main file of wasm/. The module runs none of the spec's code: it only looks up memos.
+// - switch.ts decides when to use it, and instance.ts compiles it and manages its memory.
+// - module-source.ts generates it, with lookup-source.ts, slots-source.ts and wat.ts.
+// - memory-layout.ts describes the data that it shares with JavaScript.
+// - memo-groups.ts, memo.ts, miss-resolvers.ts and step-records.ts fill the memos on a miss.
 import type { Model } from "../../../../model/definition/model.ts";
 import type { InternedStep } from "../../memo/action-instances.ts";
 import type { MemoizedActions } from "../../memo/memoized-actions.ts";
 import { discardArrays } from "../../state/accessors/array-accessors.ts";
 import type { Layout } from "../../state/encoding/layout.ts";
 import type { BatchExpander } from "../batch-source.ts";
-import type { Kernel } from "../kernel.ts";
-import { getCounters } from "../kernel.ts";
+import { getCounters, type Kernel } from "../kernel.ts";
 import type { Tuning } from "../tuning.ts";
 import { HeapFull, instantiate, WasmHeap, type WasmInstance } from "./instance.ts";
 import { WasmMemos } from "./memo-groups.ts";
@@ -21,15 +26,15 @@ import {
 } from "./memory-layout.ts";
 import { moduleSource } from "./module-source.ts";
 
-/** The module's code grows with the words of a state, and the work for each state with the positions. */
+/** The module's code grows with the state's size, and its work per state with the positions. */
 const MAX_STATE_WORDS = 64;
 const MAX_POSITIONS = 2 ** 14;
-/** A step has one bit for each. */
+/** A step record has one bit for each lossy network. */
 const MAX_LOSSY_NETWORKS = 32;
 const MAX_MEMORY_BYTES = 2 ** 27;
 const MIN_HEAP_BYTES = 2 ** 17;
 
-/** The search that states are expanded for. */
+/** The parts of the search that the expander works for. */
 export interface WasmHost {
   readonly model: Model;
   readonly layout: Layout;
@@ -40,13 +45,13 @@ export interface WasmHost {
 
 export class WasmExpander implements BatchExpander {
   readonly #host: WasmHost;
-  readonly #plan: MemoryLayout;
+  readonly #memory: MemoryLayout;
   readonly #instance: WasmInstance;
   readonly #heap: WasmHeap;
   readonly #counts: readonly Float64Array[];
   #memos: WasmMemos | undefined;
-  /** The witnesses and premises that were still looked for when the memos were made. */
-  #sought: string | undefined;
+  /** Which witnesses and premises had been reached when the state checks were last set up. */
+  #reached: string | undefined;
   #thrown: { readonly error: unknown } | undefined;
   #isRunning = false;
   readonly successors: Int32Array;
@@ -54,39 +59,39 @@ export class WasmExpander implements BatchExpander {
   readonly tags: Int32Array;
   steps: readonly InternedStep[] = [];
   returned = 0;
-  /** How many states it has expanded, how many it has left to JavaScript, and how often it asked about a recipe or a property. */
-  readonly tally = { expanded: 0, left: 0, asked: 0 };
+  /** The states expanded, the states left to JavaScript, and the cost of all misses. */
+  readonly tally = { expanded: 0, left: 0, missCost: 0 };
 
-  /** Undefined if the model is too wide, or so many bytes are too few. */
+  /** Returns undefined if the model is too large for the module, or `bytes` is too small. */
   static create(host: WasmHost, bytes: number): WasmExpander | undefined {
-    const { model, layout, actions: traced } = host;
-    const plan = buildMemoryLayout(model, layout, traced.instances);
+    const { model, layout, actions } = host;
+    const memory = buildMemoryLayout(model, layout, actions.instances);
     if (
-      plan.words > MAX_STATE_WORDS ||
-      plan.positions > MAX_POSITIONS ||
-      bytes < plan.at.heap + MIN_HEAP_BYTES
+      memory.words > MAX_STATE_WORDS ||
+      memory.positions > MAX_POSITIONS ||
+      bytes < memory.at.heap + MIN_HEAP_BYTES
     )
       return undefined;
-    if (plan.lossy.length > MAX_LOSSY_NETWORKS) return undefined;
+    if (memory.lossy.length > MAX_LOSSY_NETWORKS) return undefined;
     const miss = (memo: number, entry: number): number => expander!.#miss(memo, entry);
     const instance = instantiate(
-      moduleSource(plan, model),
+      moduleSource(memory, model),
       Math.min(bytes, MAX_MEMORY_BYTES),
       miss,
     );
-    const expander = instance && new WasmExpander(host, plan, instance);
+    const expander = instance && new WasmExpander(host, memory, instance);
     return expander;
   }
 
-  private constructor(host: WasmHost, plan: MemoryLayout, instance: WasmInstance) {
+  private constructor(host: WasmHost, memory: MemoryLayout, instance: WasmInstance) {
     this.#host = host;
-    this.#plan = plan;
+    this.#memory = memory;
     this.#instance = instance;
-    this.#heap = new WasmHeap(instance, plan.at.heap);
+    this.#heap = new WasmHeap(instance, memory.at.heap);
     this.#counts = getCounters(host.kernel);
-    this.successors = instance.ints.subarray(plan.at.successors >> 2);
-    this.parents = instance.ints.subarray(plan.at.parents >> 2);
-    this.tags = instance.ints.subarray(plan.at.tags >> 2);
+    this.successors = instance.ints.subarray(memory.at.successors >> 2);
+    this.parents = instance.ints.subarray(memory.at.parents >> 2);
+    this.tags = instance.ints.subarray(memory.at.tags >> 2);
     this.forgetRecent();
   }
 
@@ -98,14 +103,14 @@ export class WasmExpander implements BatchExpander {
     return this.#isRunning ? this.#heap.ints[EXPANDED >> 2] : 0;
   }
 
-  /** Drops all memos. The new ones are grouped by what is known of the recipes by then. */
+  /** Drops all memos. The new ones will be grouped by what the actions are known to read then. */
   regroup(): void {
     this.#memos = undefined;
   }
 
-  /** The filter has no empty entries: it begins full of the first state, which is stored. */
+  /** The filter has no empty entries, so it is filled with the first state, which is stored. */
   forgetRecent(): void {
-    const { at, lanes, filterBits } = this.#plan;
+    const { at, lanes, filterBits } = this.#memory;
     const { ints } = this.#heap;
     const start = at.filter >> 2;
     ints.set(this.#host.kernel.arena(0, 1), start);
@@ -135,13 +140,13 @@ export class WasmExpander implements BatchExpander {
     if (!this.#host.actions.areAllMemoized) return 0;
     try {
       const memos = this.#currentMemos();
-      ints.set(this.#host.kernel.arena(from, from + states), this.#plan.at.states >> 2);
+      ints.set(this.#host.kernel.arena(from, from + states), this.#memory.at.states >> 2);
       this.#isRunning = true;
       expanded = run(states, memos);
       this.#isRunning = false;
       this.returned = ints[RETURNED >> 2];
       this.#moveCounts();
-      this.tally.asked += memos.missCost;
+      this.tally.missCost += memos.missCost;
       memos.missCost = 0;
       memos.review(expanded);
     } catch (error) {
@@ -158,26 +163,27 @@ export class WasmExpander implements BatchExpander {
   }
 
   #currentMemos(): WasmMemos {
-    const { queries: questions, premisesHeld } = this.#host.kernel;
+    const { queries, premisesHeld } = this.#host.kernel;
     if (this.#memos === undefined) {
       this.#memos = new WasmMemos(
         this.#heap,
-        this.#plan,
+        this.#memory,
         this.#host.model,
         this.#host.actions.instances,
         this.#host.tuning,
       );
-      this.#memos.addPredicates(questions);
-      this.#sought = undefined;
+      this.#memos.addPredicates(queries);
+      this.#reached = undefined;
     }
     const witnessed = this.#host.kernel.witnessed();
-    const sought = `${witnessed} ${premisesHeld}`;
-    if (sought !== this.#sought)
-      this.#memos.setInsideQueries(questions.inside(witnessed, premisesHeld));
-    this.#sought = sought;
+    const reached = `${witnessed} ${premisesHeld}`;
+    if (reached !== this.#reached)
+      this.#memos.setInsideQueries(queries.inside(witnessed, premisesHeld));
+    this.#reached = reached;
     return this.#memos;
   }
 
+  /** Called by the module. An error is saved for `rethrow`, and makes the module stop. */
   #miss(memo: number, entry: number): number {
     try {
       return this.#memos!.miss(memo, entry);
@@ -189,9 +195,10 @@ export class WasmExpander implements BatchExpander {
     }
   }
 
+  /** Adds the module's counters to the kernel's, and resets them. */
   #moveCounts(): void {
     const { ints } = this.#heap;
-    let at = this.#plan.at.counters >> 2;
+    let at = this.#memory.at.counters >> 2;
     for (const counts of this.#counts) {
       for (let i = 0; i < counts.length; i++, at++) {
         counts[i] += ints[at];

@@ -1,6 +1,8 @@
+// Compiles and instantiates the WebAssembly module, and allocates from its memory.
+
 import compile from "watr/compile";
 
-/** What is used of it. TypeScript declares it only together with the DOM. */
+/** The part of the WebAssembly API that is used. TypeScript declares it only with the DOM. */
 declare const WebAssembly:
   | {
       Module: new (bytes: Uint8Array) => object;
@@ -13,21 +15,23 @@ declare const WebAssembly:
   | undefined;
 
 export interface WasmInstance {
+  /** The module's memory. */
   readonly ints: Int32Array;
   /** Returns how many of the states it has expanded. */
   expand(states: number, room: number, isFiltered: number): number;
-  /** Moves entries of so many bytes each into the table of a memo. */
+  /** Moves the entries between two addresses, of `bytes` bytes each, into a memo's table. */
   rehash(memo: number, from: number, end: number, bytes: number): void;
 }
 
 const PAGE_BYTES = 2 ** 16;
 
-/** Mutants of one spec are checked one after another, and have the same module. */
+/** The mutants of a spec are checked one after another, and all have the same module. */
 let lastCompiled: { readonly source: string; readonly module: object } | undefined;
 
 /**
- * Undefined where there is no WebAssembly, or no address space for its memory. The memory never grows: that would detach its buffer,
- * after which V8 checks every access to every typed array. Pages that are not touched cost nothing.
+ * Returns undefined if WebAssembly is unavailable or there is no address space for the memory. The
+ * memory never grows: that would detach its buffer, after which V8 checks every access to every
+ * typed array. Pages that are never touched cost nothing.
  */
 export const instantiate = (
   source: string,
@@ -50,18 +54,18 @@ export const instantiate = (
   }
 };
 
-/** Thrown when the module's memory is used up. All that it remembers is then dropped. */
+/** Thrown when the module's memory is used up. All memos are then dropped. */
 export class HeapFull extends Error {
   override name = "HeapFull";
 }
 
-/** Memory of the module that is handed out piece by piece, zeroed, and freed all at once. */
+/** A bump allocator over the module's memory. Allocations are zeroed, and freed all at once. */
 export class WasmHeap {
   readonly ints: Int32Array;
   readonly rehash: WasmInstance["rehash"];
   readonly #start: number;
   #top: number;
-  /** The most bytes of the memory that were ever in use. */
+  /** The most bytes that were ever in use. */
   peak: number;
 
   constructor({ ints, rehash }: WasmInstance, start: number) {
@@ -70,7 +74,7 @@ export class WasmHeap {
     this.#start = this.#top = this.peak = start;
   }
 
-  /** Whether a table may grow by so much. A quarter is kept for what cannot do without. */
+  /** Whether an optional allocation fits. A quarter of the memory is kept for required ones. */
   canSpare(bytes: number): boolean {
     return this.#top + bytes <= 0.75 * this.ints.byteLength;
   }

@@ -1,5 +1,5 @@
-// The text of a shortcut past a large memo of steps. Its table has an entry for each pair of states, so each step misses the cache.
-// But steps change states in few ways. So a row for each state has a bit for each change that is known to be allowed there.
+// Generates the WebAssembly code that looks up a memo, in a hash table or in a tree, and the code
+// that rehashes a table. memo.ts describes both structures.
 import { MEMO, type MemoryLayout, NODE, ROWS, rowBytes, STEP } from "./memory-layout.ts";
 import {
   add,
@@ -17,8 +17,7 @@ import {
   whileTrue,
 } from "./wat.ts";
 
-// The text of a look-up in a memo.
-
+/** Generates the load of the current memo's mask for one lane of the key. */
 export const loadMask = (lane: number): string => load64("@memo", MEMO.masks + 8 * lane);
 
 const WRAP_AROUND = when(
@@ -27,10 +26,10 @@ const WRAP_AROUND = when(
 );
 
 const probeTable = (lanes: readonly string[]): string => {
-  const key = lanes.map((_, i) => `@k${i}`);
+  const key = lanes.map((_, i) => `@key${i}`);
   const bytes = 8 * (lanes.length + 1);
   return `
-  ${lanes.map((lane, i) => set(`k${i}`, `(i64.and ${lane} ${loadMask(i)})`)).join(" ")}
+  ${lanes.map((lane, i) => set(`key${i}`, `(i64.and ${lane} ${loadMask(i)})`)).join(" ")}
   ${set("entry", `(i32.add @answer (i32.mul (i32.shr_u ${hash(key)} @shift) #${bytes}))`)}
   ${whileTrue(
     `(local.tee $answer ${load("@entry")})`,
@@ -50,7 +49,7 @@ const WALK_TREE = whileTrue(
   ${set("answer", load("(i32.add @entry (i32.shl @answer #2))", NODE.links))}`,
 );
 
-/** Sets `$answer` to what `$memo` says of these lanes. JavaScript is asked if it does not know. */
+/** Sets `$answer` from `$memo` for these lanes. On a miss it calls JavaScript. */
 export const lookUp = ({ at }: MemoryLayout, lanes: readonly string[]): string => `
   (block $found
     ${set("answer", load("@memo", MEMO.table))}
@@ -62,7 +61,7 @@ export const lookUp = ({ at }: MemoryLayout, lanes: readonly string[]): string =
 
 const FACTOR = `(i64.const ${BigInt.asIntN(64, GOLDEN)})`;
 
-/** Moves the entries of a former table into the memo's new one. It computes `hash` by Horner's rule, for keys of any length. */
+/** Moves entries into a memo's new table. It uses Horner's rule to hash keys of any length. */
 export const REHASH = `
   (func (export "rehash") (param $memo i32) (param $from i32) (param $end i32) (param $bytes i32)
     ${locals("i32", ["entry", "lane"])} (local $hash i64)
@@ -85,16 +84,22 @@ export const REHASH = `
 
 const SERIAL = "(global.get $serial)";
 
-/** Skips `ask` if it is known that the memo holds of the step at hand. `ask` must leave the block of the state if it does not. */
-export const skipIfInRow = ({ lanes }: MemoryLayout, ask: string): string => {
+/**
+ * Generates a shortcut past the lookup in a large step memo. Its table has an entry for each pair
+ * of states, so every step misses the CPU cache. But steps change states in few distinct ways, so
+ * each state gets a row with a bit for each change that is known to be allowed there.
+ *
+ * `lookUpSource` runs if the bit is not set. It must leave the state's block if the property fails.
+ */
+export const skipIfInRow = ({ lanes }: MemoryLayout, lookUpSource: string): string => {
   const read = (i: number) => `(i64.or ${loadMask(i)} ${loadMask(lanes + i)})`;
-  const state = times(lanes, (i) => `@k${i}`);
-  const change = times(lanes + 1, (i) => `@k${i}`);
+  const state = times(lanes, (i) => `@key${i}`);
+  const change = times(lanes + 1, (i) => `@key${i}`);
   const changeBytes = 8 * (lanes + 1);
   const hasRow = `(i32.eq ${load("@memo", MEMO.rowFor)} ${SERIAL})`;
-  // A row is taken over by the state that needs it.
+  // A state takes over its row from any other state with the same hash.
   const takeRow = `
-    ${times(lanes, (i) => set(`k${i}`, `(i64.and @p${i} ${read(i)})`)).join(" ")}
+    ${times(lanes, (i) => set(`key${i}`, `(i64.and @parent${i} ${read(i)})`)).join(" ")}
     ${set("entry", `(i32.mul (i32.shr_u ${hash(state)} #${32 - ROWS.bits}) #${rowBytes(lanes)})`)}
     ${set("entry", `(i32.add (i32.add @rows #${changeBytes << ROWS.changeBits}) @entry)`)}
     ${unless(
@@ -103,10 +108,11 @@ export const skipIfInRow = ({ lanes }: MemoryLayout, ask: string): string => {
     )}
     (i32.store offset=${MEMO.row} @memo @entry)
     (i32.store offset=${MEMO.rowFor} @memo ${SERIAL})`;
-  // A change keeps its number for good, since rows refer to it. Others with the same hash have none. A free place is all zeros.
+  // A change keeps its number forever, since rows refer to it. Another change with the same hash
+  // gets none. A free entry is all zeros.
   const numberChange = `
-    ${times(lanes, (i) => set(`k${i}`, `(i64.and (i64.xor @s${i} @p${i}) ${read(i)})`)).join(" ")}
-    ${set(`k${lanes}`, `(i64.or (i64.and ${load64("@step", STEP.action)} ${loadMask(2 * lanes)}) (i64.const 0x8000000000000000))`)}
+    ${times(lanes, (i) => set(`key${i}`, `(i64.and (i64.xor @successor${i} @parent${i}) ${read(i)})`)).join(" ")}
+    ${set(`key${lanes}`, `(i64.or (i64.and ${load64("@step", STEP.action)} ${loadMask(2 * lanes)}) (i64.const 0x8000000000000000))`)}
     ${set("change", `(i32.shr_u ${hash(change)} #${32 - ROWS.changeBits})`)}
     ${set("entry", `(i32.add @rows (i32.mul @change #${changeBytes}))`)}
     ${when(`(i64.eqz ${load64("@entry", 8 * lanes)})`, storeLanes("@entry", 0, change))}`;
@@ -123,6 +129,6 @@ export const skipIfInRow = ({ lanes }: MemoryLayout, ask: string): string => {
         (br_if $inRow (i32.and ${load("@bitsAt")} ${bit}))`,
       )}`,
     )}
-    ${ask}
+    ${lookUpSource}
     ${when("@bitsAt", when(hasRow, `(i32.store @bitsAt (i32.or ${load("@bitsAt")} ${bit}))`))})`;
 };

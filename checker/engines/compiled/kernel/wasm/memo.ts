@@ -1,32 +1,34 @@
-// A hash table that the module reads and JavaScript fills. An answer that was found by reading only bits under the masks is the
-// answer for every key that agrees on those bits. Masks only grow, so entries never become wrong.
+// One memo in the module's memory, which WebAssembly reads and JavaScript fills.
+//
+// It is usually a hash table whose key is the state under some masks. An answer that was found by
+// reading only masked bits is valid for every state that agrees on them. Masks only grow, so an
+// entry never becomes wrong. A memo can also be a decision tree. There, a link is 0 if nothing is
+// known, positive for an answer, or the negated address of a node.
 
 import { popCount } from "../../memo/bit-masks.ts";
 import type { BitAccess } from "../../state/tracer.ts";
 import type { WasmHeap } from "./instance.ts";
 import { keyWord, MEMO, type MemoryLayout, NODE, ROWS, rowBytes } from "./memory-layout.ts";
 
-// Decision trees in the module's memory. A link is 0 while nothing is known, an answer, or the negated address of a node.
-
-/** A wider field is read by several nodes: a node has a link for each value. */
+/** A node has a link for each value, so it reads at most four bits. Wider reads take several. */
 const NODE_MASK = 0b1111;
 
-/** What is read on one way through a tree, in order. */
+/** The reads on one path through a tree, in order. */
 export type ReadPath = readonly Omit<BitAccess, "value">[];
 
-/** Makes the path that the key at hand takes from this link lead to the answer. A node that reads something else is replaced. */
+/** Adds the current key's path below the link `top`. A node that reads other bits is replaced. */
 export const addTreePath = (
   heap: WasmHeap,
-  plan: MemoryLayout,
+  memory: MemoryLayout,
   top: number,
   path: ReadPath,
   answer: number,
 ): void => {
   const { ints } = heap;
   let link = top;
-  for (const { word, mask: all, isTest } of path) {
-    const address = plan.at.key + 4 * keyWord(plan, word);
-    for (let rest = all; rest !== 0; ) {
+  for (const { word, mask: allBits, isTest } of path) {
+    const address = memory.at.key + 4 * keyWord(memory, word);
+    for (let rest = allBits; rest !== 0; ) {
       const shift = 31 - Math.clz32(rest & -rest);
       const mask = isTest ? rest : rest & (NODE_MASK << shift);
       const last = isTest ? 1 : mask >>> shift;
@@ -44,63 +46,64 @@ export const addTreePath = (
   heap.write(link, answer);
 };
 
-/** Masks by word. Words from MOST_WORDS on are those of the state before the step. */
+/** Masks by word. The words of the state before the step start at `MAX_WORDS`. */
 export type ReadMasks = ReadonlyMap<number, number>;
 
-/** What a key consists of: a state; a state, the one before it and the step's tag; or a message. */
+/** A key is a state, a step (two states and the step's tag), or a message. */
 export type KeyKind = "state" | "step" | "message";
 
 const INITIAL_TABLE_BITS = 6;
-/** A table of this size is emptied when it is full: what is asked next is mostly like what was asked last. */
+/** A full table of this size is emptied. The next lookups mostly resemble the recent ones. */
 const MAX_TABLE_BYTES = { state: 2 ** 25, step: 2 ** 25, message: 2 ** 22 } as const;
 const MAX_LOAD = 0.4;
 
 export class WasmMemo {
   readonly address: number;
   readonly #heap: WasmHeap;
-  readonly #plan: MemoryLayout;
+  readonly #memory: MemoryLayout;
   readonly #keyWords: number;
-  readonly #mostBytes: number;
+  readonly #maxBytes: number;
   #table = 0;
+  /** The base-2 logarithm of the table's size, or 0 for a tree. */
   #bits = 0;
   #entries = 0;
-  /** Whether the masks have grown since the module chose the free entry. */
-  #isWider = false;
+  /** Whether the masks have grown since the module chose a free entry, which is then wrong. */
+  #hasWiderKey = false;
 
-  constructor(heap: WasmHeap, plan: MemoryLayout, kind: KeyKind, number: number) {
+  constructor(heap: WasmHeap, memory: MemoryLayout, kind: KeyKind, number: number) {
     this.#heap = heap;
-    this.#plan = plan;
-    this.#mostBytes = MAX_TABLE_BYTES[kind];
-    this.#keyWords = 2 * { state: plan.lanes, step: 2 * plan.lanes + 1, message: 1 }[kind];
+    this.#memory = memory;
+    this.#maxBytes = MAX_TABLE_BYTES[kind];
+    this.#keyWords = 2 * { state: memory.lanes, step: 2 * memory.lanes + 1, message: 1 }[kind];
     this.address = heap.allocate(MEMO.masks + 4 * this.#keyWords);
     heap.write(this.address + MEMO.number, number);
     this.becomeTable();
   }
 
-  /** The answer at hand depends on these bits of a word. */
+  /** Adds bits to the key, because the answer being computed depends on them. */
   readonly dependsOn = (mask: number, word: number): void => {
     const { ints } = this.#heap;
-    const at = ((this.address + MEMO.masks) >> 2) + keyWord(this.#plan, word);
+    const at = ((this.address + MEMO.masks) >> 2) + keyWord(this.#memory, word);
     if ((mask & ~ints[at]) === 0) return;
     ints[at] |= mask;
-    this.#heap.write(this.address + MEMO.stillFor, 0);
+    this.#heap.write(this.address + MEMO.stutterFor, 0);
     this.#heap.write(this.address + MEMO.rowFor, 0);
-    this.#isWider = true;
+    this.#hasWiderKey = true;
   };
 
-  /** Stores the answer for the key at hand, in the free entry that the module came to. */
+  /** Stores the answer for the current key, in the free entry at which the module's probe ended. */
   keep(entry: number, answer: number): void {
-    if (this.#isWider) {
-      this.#isWider = false;
+    if (this.#hasWiderKey) {
+      this.#hasWiderKey = false;
       return;
     }
     const { ints } = this.#heap;
-    const key = this.#plan.at.key >> 2;
+    const key = this.#memory.at.key >> 2;
     const masks = (this.address + MEMO.masks) >> 2;
     ints[entry >> 2] = answer;
     for (let i = 0; i < this.#keyWords; i++)
       ints[(entry >> 2) + 2 + i] = ints[key + i] & ints[masks + i];
-    if (++this.#entries > MAX_LOAD * (1 << this.#bits)) this.#makeRoom();
+    if (++this.#entries > MAX_LOAD * (1 << this.#bits)) this.#growOrClear();
   }
 
   get isTree(): boolean {
@@ -114,7 +117,7 @@ export class WasmMemo {
       .reduce((bits, mask) => bits + popCount(mask), 0);
   }
 
-  /** A tree is better than a table for what reads many bits in all, but few for each answer. */
+  /** Switches to an empty tree, which suits a memo that reads many bits but few on each path. */
   becomeTree(): void {
     this.#bits = 0;
     this.#heap.write(this.address + MEMO.table, 0);
@@ -127,28 +130,30 @@ export class WasmMemo {
     this.#newTable(INITIAL_TABLE_BITS);
   }
 
-  /** Puts rows before a table of steps, once it has so many bytes. */
-  addRows(from: number): void {
+  /** Puts a cache of rows in front of a step property's table, once that has `minBytes` bytes. */
+  addRows(minBytes: number): void {
     const at = this.address + MEMO.rows;
-    if (this.isTree || this.#bytesOf(this.#bits) < from || this.#heap.ints[at >> 2] !== 0) return;
-    const { lanes } = this.#plan;
+    if (this.isTree || this.#bytesOf(this.#bits) < minBytes || this.#heap.ints[at >> 2] !== 0)
+      return;
+    const { lanes } = this.#memory;
     const bytes = ((8 * (lanes + 1)) << ROWS.changeBits) + (rowBytes(lanes) << ROWS.bits);
     if (this.#heap.canSpare(bytes)) this.#heap.write(at, this.#heap.allocate(bytes));
   }
 
   keepInTree(path: ReadPath | undefined, answer: number): void {
     if (path !== undefined)
-      addTreePath(this.#heap, this.#plan, this.address + MEMO.table, path, answer);
+      addTreePath(this.#heap, this.#memory, this.address + MEMO.table, path, answer);
   }
 
   #bytesOf(bits: number): number {
     return (4 * (2 + this.#keyWords)) << bits;
   }
 
-  #makeRoom(): void {
+  /** Quadruples the table, or empties it if it may not grow. */
+  #growOrClear(): void {
     const larger = this.#bytesOf(this.#bits + 2);
     const [from, end] = [this.#table, this.#table + this.#bytesOf(this.#bits)];
-    if (larger <= this.#mostBytes && this.#heap.canSpare(larger)) {
+    if (larger <= this.#maxBytes && this.#heap.canSpare(larger)) {
       this.#newTable(this.#bits + 2);
       this.#heap.rehash(this.address, from, end, this.#bytesOf(0));
     } else {

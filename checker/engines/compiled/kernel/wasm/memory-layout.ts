@@ -1,4 +1,8 @@
-// What lies where in the memory that the WebAssembly module and JavaScript share. Addresses and offsets are in bytes.
+// The layout of the memory that the WebAssembly module shares with JavaScript. Addresses and field
+// offsets are in bytes.
+//
+// A "lane" is 64 bits of a state. A "position" numbers the possible steps from a state in declared
+// order. A "tag" identifies an action instance.
 
 import type { Model } from "../../../../model/definition/model.ts";
 import { hasLiveness } from "../../../../model/definition/model.ts";
@@ -14,31 +18,38 @@ import { MAX_WORDS } from "../../state/encoding/words.ts";
 export const MAX_BATCH_STATES = 1_024;
 export const MAX_BATCH_SUCCESSORS = 8_192;
 
-/** The size of the filter of recent states. */
+/** The size of the filter, a cache of recently seen states. */
 const FILTER_BYTES = 2 ** 19;
 
-/** A memo: a hash table from the bits that its masks select to an answer. An entry is an answer in 8 bytes, then its key. */
+/** The header of a memo (see memo.ts). A table entry is an 8-byte answer followed by its key. */
 export const MEMO = {
   table: 0,
+  /** 32 minus the base-2 logarithm of the table's size, or 0 for a tree. */
   shift: 4,
   end: 8,
+  /** The memo's number, which is passed to JavaScript on a miss. */
   number: 12,
   next: 16,
-  stillFor: 20,
+  /** The serial number of the last state from which a stuttering step was looked up. */
+  stutterFor: 20,
   rows: 24,
   row: 28,
   rowFor: 32,
   masks: 40,
 } as const;
 /**
- * What `rows` of a memo of steps leads to: 2^`changeBits` changes, each with a tag, and then 2^`bits` rows. A row has a bit for each
- * change, and then its key. `row` is that of the state whose serial number is `rowFor`.
+ * The cache that `MEMO.rows` points to: 2^`changeBits` changes, each with a tag, and then 2^`bits`
+ * rows. A row has a bit for each change, and then its key. `MEMO.row` points to the row of the
+ * state whose serial number is `MEMO.rowFor`.
  */
 export const ROWS = { changeBits: 8, bits: 15, key: 32 } as const;
 export const rowBytes = (lanes: number): number => ROWS.key + 8 * lanes;
-/** In a memo whose `shift` is 0, `table` links to a decision tree instead. A node reads a word of the key; values above `last` count as it. */
+/** A tree node. It reads masked bits of the key at `address`, and caps the value at `last`. */
 export const NODE = { address: 0, mask: 4, shift: 8, last: 12, links: 16 } as const;
-/** What an action does with given arguments. For each lane, `lanes` has the bits that it keeps and the bits that it sets. `losses` has a bit for each lossy network whose queue is known to be full. */
+/**
+ * The effect of one step. For each lane, `lanes` holds the bits to keep and the bits to set.
+ * `losses` has a bit for each lossy network whose queue is known to be full.
+ */
 export const STEP = {
   counter: 0,
   isLive: 4,
@@ -48,26 +59,26 @@ export const STEP = {
   losses: 20,
   lanes: 24,
 } as const;
-/** A cell in a list of steps. If the step draws the message at place i, it is at `position + i * stride` in declared order. */
+/** A cell in a list of steps. With the message in slot i, its position adds `i * stride`. */
 export const CELL = { step: 0, next: 4, position: 8, stride: 12, bytes: 16 } as const;
 /**
- * The steps that a memo finds enabled among those that draw no message: a bit for each position that takes its usual step, and a list
- * of the others. The end of a list is a branch that the processor cannot predict.
+ * The enabled steps among listed instances: a bit for each position that takes its usual step, and
+ * a list of the others. Bits are faster, because the CPU cannot predict where a list ends.
  */
 export const ENABLED = { usual: 0, others: 8, bytes: 16 } as const;
-/** So many positions can have a usual step. */
+/** Only the first positions can have a usual step. */
 export const MAX_USUAL_POSITIONS = 64;
 /** A cell in a list of operations on slots. */
-export const OPERATION = { place: 0, verb: 4, member: 8, next: 12, bytes: 16 } as const;
+export const OPERATION = { part: 0, verb: 4, member: 8, next: 12, bytes: 16 } as const;
 export const VERB = { take: 0, put: 1, putOrLose: 2 } as const;
 
-/** Answers of memos. Other answers are addresses. `unknown` is never stored: the state is left to JavaScript. */
+/** Other answers are addresses. `unknown` is never stored, and leaves the state to JavaScript. */
 export const ANSWER = { unknown: 0, holds: 1, fails: 2, noSteps: 3 } as const;
 
-/** Where the linked lists of memos begin. */
+/** The addresses of the heads of the linked lists of memos. */
 export const LIST = {
   listed: 8,
-  drawn: 12,
+  receiving: 12,
   allow: 16,
   steps: 20,
   within: 24,
@@ -75,30 +86,31 @@ export const LIST = {
   outside: 32,
   terminal: 36,
 } as const;
-/** How many states the call at hand has expanded, and how many successors it has returned. */
+/** The addresses of the running call's counts of expanded states and returned successors. */
 export const EXPANDED = 40;
 export const RETURNED = 44;
 
 type Region =
-  /** What a memo did not know: the state, the state before the step, and a tag that names the step or the message. */
+  /** The key of a miss: the state, the state before the step, and the step's or message's tag. */
   | "key"
-  /** Steps taken by action, then steps cut by each `within`, each lossy network and each `allow`. */
+  /** Steps taken by each action, then counts for each `within`, lossy network and `allow`. */
   | "counters"
-  /** The counters that the state at hand has raised, to be lowered if it is left to JavaScript. */
+  /** The counters incremented for the current state, to undo if it is left to JavaScript. */
   | "raised"
-  /** By position: a bit that says whether a step is enabled, and the step. */
+  /** By position: a bit for whether its step is enabled, and the address of that step. */
   | "enabled"
   | "steps"
-  /** By position: the first step that was met there. Between states, `steps` holds the same. */
+  /** By position: the first step seen there. Between states, `steps` is reset to these. */
   | "usual"
-  /** The slots that are being edited, or the messages that can be drawn, a word each. */
+  /** The slots being edited, or the receivable messages, one word each. */
   | "slots"
+  /** The batch of states to expand. */
   | "states"
-  /** The successors of the state at hand that the filter does not know. */
+  /** The successors of the current state that are not in the filter. */
   | "fresh"
   | "successors"
   | "parents"
-  /** The tags of the steps that lead to `fresh` and to `successors`. Written only for a model with liveness. */
+  /** The tags of the steps to `fresh` and to `successors`. Written only with liveness. */
   | "freshTags"
   | "tags"
   | "filter"
@@ -106,54 +118,59 @@ type Region =
 
 export interface MemoryLayout {
   readonly words: number;
-  /** A state is held in so many 64-bit integers. */
+  /** The number of 64-bit integers that hold a state. */
   readonly lanes: number;
-  /** The first position of each action among all steps, and how many positions there are. */
+  /** The first position of each action. `positions` is the total. */
   readonly firstPosition: readonly number[];
   readonly positions: number;
-  /** The networks that messages are drawn from. */
+  /** The networks from which actions receive messages. */
   readonly networks: readonly ReceivingInstances["part"][];
   readonly slots: readonly SlotsLayout[];
   /** The networks that drop a message when they are full. */
   readonly lossy: readonly Schema[];
   readonly counters: number;
   readonly filterBits: number;
+  /** The address of each region. */
   readonly at: Readonly<Record<Region, number>>;
 }
 
-/** Where in a key a word that was read lies. */
+/** Converts a word index from a trace to the index of that word in a key. */
 export const keyWord = ({ lanes }: MemoryLayout, word: number): number =>
   2 * lanes * Math.floor(word / MAX_WORDS) + (word % MAX_WORDS);
 
-const findNarrowSlots = (place: PartLayout): readonly SlotsLayout[] => {
-  if (place.kind === "record") return place.fields.flatMap(findNarrowSlots);
-  if (place.kind === "map") return place.items.flatMap(findNarrowSlots);
-  return place.kind === "slots" && hasNarrowSlots(place) ? [place] : [];
+const findNarrowSlots = (part: PartLayout): readonly SlotsLayout[] => {
+  if (part.kind === "record") return part.fields.flatMap(findNarrowSlots);
+  if (part.kind === "map") return part.items.flatMap(findNarrowSlots);
+  return part.kind === "slots" && hasNarrowSlots(part) ? [part] : [];
 };
 
-const maxMessages = (place: ReceivingInstances["part"]): number =>
-  place.kind === "slots" ? place.atMost : place.queues.length;
+const maxMessages = (part: ReceivingInstances["part"]): number =>
+  part.kind === "slots" ? part.atMost : part.queues.length;
 
-/** Regions begin at lines of the cache. */
+/** Regions are aligned to cache lines. */
 const CACHE_LINE_BYTES = 64;
 
 export const buildMemoryLayout = (
   model: Model,
   { root, words }: Layout,
-  ways: MemoizedActions["instances"],
+  instancesByAction: MemoizedActions["instances"],
 ): MemoryLayout => {
   const lanes = Math.ceil(words / 2);
   let positions = 0;
-  const firstPosition = ways.map((way = { listed: [] }) => {
+  const firstPosition = instancesByAction.map((instances = { listed: [] }) => {
     const first = positions;
     positions +=
-      "listed" in way
-        ? way.listed.length
-        : way.receiving.before * way.receiving.maxMessages * way.receiving.after;
+      "listed" in instances
+        ? instances.listed.length
+        : instances.receiving.before * instances.receiving.maxMessages * instances.receiving.after;
     return first;
   });
   const networks = [
-    ...new Set(ways.flatMap((way) => (way && "receiving" in way ? [way.receiving.part] : []))),
+    ...new Set(
+      instancesByAction.flatMap((instances) =>
+        instances && "receiving" in instances ? [instances.receiving.part] : [],
+      ),
+    ),
   ];
   const slots = findNarrowSlots(root);
   const lossy = listLossyNetworks(model.variables).map(({ schema }) => schema);
@@ -162,7 +179,7 @@ export const buildMemoryLayout = (
   let next = CACHE_LINE_BYTES;
   const region = (bytes: number): number => {
     const start = next;
-    // With room to spare: the last lane of a state may reach one word beyond it.
+    // Leave some slack, because the last lane of a state may extend one word past it.
     next += (Math.floor(bytes / CACHE_LINE_BYTES) + 1) * CACHE_LINE_BYTES;
     return start;
   };
@@ -173,9 +190,7 @@ export const buildMemoryLayout = (
     enabled: region(positions / 8),
     steps: region(4 * positions),
     usual: region(4 * positions),
-    slots: region(
-      4 * Math.max(0, ...[...slots, ...networks].map((place) => maxMessages(place) + 1)),
-    ),
+    slots: region(4 * Math.max(0, ...[...slots, ...networks].map((part) => maxMessages(part) + 1))),
     states: region(4 * words * MAX_BATCH_STATES),
     fresh: region(8 * lanes * positions),
     successors: region(4 * words * MAX_BATCH_SUCCESSORS),

@@ -1,4 +1,4 @@
-// How JavaScript answers for the members of a memo, from their decision trees.
+// Computes the answer to a miss in a WebAssembly memo, from the decision trees of its members.
 
 import type { ActionInstance, InternedStep } from "../../memo/action-instances.ts";
 import { type PredicateQuery, STEP_WORD } from "../../memo/memoized-predicates.ts";
@@ -7,29 +7,31 @@ import type { KeyKind, ReadMasks, ReadPath, WasmMemo } from "./memo.ts";
 import { ANSWER } from "./memory-layout.ts";
 import type { PositionedInstance, StepRecords } from "./step-records.ts";
 
+/** Answers misses for memos whose members are of type `T`. */
 export interface MissResolver<T> {
   readonly key: KeyKind;
   readsOf(member: T): ReadMasks;
-  /** Answers for the words at hand, and tells the memo what the answer depends on. */
+  /** Answers for the current words, and tells the memo which bits the answer depends on. */
   answer(members: readonly T[], memo: WasmMemo): number;
+  /** Whether a memo of this one member may be a tree instead of a table. */
   canLeaveTable?(member: T): boolean;
-  /** The way to the last answer. */
+  /** Returns the reads that led to the last answer. */
   pathOf?(member: T): ReadPath | undefined;
-  /** What an answer costs beyond a search without WebAssembly, in questions. */
+  /** Returns the extra cost of a miss, in lookups, over a search without WebAssembly. */
   costOf(members: readonly T[], memo: WasmMemo): number;
 }
 
-/** A call from the module, and a traced run of a predicate, cost about so many questions. */
+/** The approximate costs, in lookups, of a call from the module and of a traced predicate run. */
 const CALL_COST = 3;
 const TRACED_RUN_COST = 40;
 
 const isAbsent = ({ word, bit }: ActionInstance["present"][number]): boolean =>
   (CURRENT[word] & bit) === 0;
 
-/** No recipe runs here: what its tree does not know is learnt, and verified, when JavaScript expands the state. */
+/** Never runs an action. A new path is traced and verified when JavaScript expands the state. */
 export const createInstanceResolver = (
   records: StepRecords,
-  way: "listed" | "drawn",
+  kind: "listed" | "receiving",
 ): MissResolver<PositionedInstance> => ({
   key: "state",
   readsOf: ({ instance: { tree, present } }) =>
@@ -39,17 +41,17 @@ export const createInstanceResolver = (
     ),
   answer: (members, memo) => {
     let steps: number = ANSWER.noSteps;
-    for (const placed of members) {
-      const { tree, present } = placed.instance;
+    for (const member of members) {
+      const { tree, present } = member.instance;
       for (const { word, bit } of present) memo.dependsOn(bit, word);
       if (present.some(isAbsent)) continue;
       let node = tree.root;
       for (; node?.kind === "branch"; node = node.next(node.valueIn(CURRENT)))
         memo.dependsOn(node.mask, node.word);
-      if (node?.isEnabled) steps = records.prepend(placed, node, steps);
+      if (node?.isEnabled) steps = records.prepend(member, node, steps);
       if (node === undefined || steps === ANSWER.unknown) return ANSWER.unknown;
     }
-    return way === "listed" ? records.enabled(steps) : steps;
+    return kind === "listed" ? records.enabled(steps) : steps;
   },
   costOf: (members) => CALL_COST + members.length,
   canLeaveTable: () => true,
@@ -59,40 +61,37 @@ export const createInstanceResolver = (
   ],
 });
 
-/** A predicate of steps that fits neither a table nor a tree is run at every step, as it would be without WebAssembly. */
-const isUntraced = ([question]: readonly PredicateQuery[], memo: WasmMemo): boolean =>
-  memo.isTree && question.holdsUntraced !== undefined && question.isBroad!();
+/** A step predicate that fits neither a table nor a tree is run directly at every step. */
+const isUntraced = ([query]: readonly PredicateQuery[], memo: WasmMemo): boolean =>
+  memo.isTree && query.holdsUntraced !== undefined && query.isBroad!();
 
-/** The members hold together, or the answer is `ifFalse`. */
+/** Answers `ANSWER.holds` if all members hold, and otherwise `ifFalse`. */
 export const createPredicateResolver = (
   key: KeyKind,
   ifFalse: number,
-  stepAtHand: () => InternedStep | undefined,
+  getCurrentStep: () => InternedStep | undefined,
 ): MissResolver<PredicateQuery> => ({
   key,
   readsOf: ({ reads }) => reads,
   answer: (members, memo) => {
-    const step = stepAtHand();
+    const step = getCurrentStep();
     if (isUntraced(members, memo)) {
-      // So no step is skipped as being like another.
+      // Depend on the step, so that the module skips no step as equivalent to another.
       memo.dependsOn(-1, STEP_WORD);
       return members[0].holdsUntraced!(step!) ? ANSWER.holds : ifFalse;
     }
-    for (const question of members) {
-      const holds = question.holds(step);
-      question.reads.forEach(memo.dependsOn);
+    for (const query of members) {
+      const holds = query.holds(step);
+      query.reads.forEach(memo.dependsOn);
       if (!holds) return ifFalse;
     }
     return ANSWER.holds;
   },
-  canLeaveTable: ({ isBroad, holdsUntraced: untraced }) =>
-    isBroad !== undefined && (untraced !== undefined || !isBroad()),
-  pathOf: (question) => question.path?.(stepAtHand()),
+  canLeaveTable: ({ isBroad, holdsUntraced }) =>
+    isBroad !== undefined && (holdsUntraced !== undefined || !isBroad()),
+  pathOf: (query) => query.path?.(getCurrentStep()),
   costOf: (members, memo) =>
     isUntraced(members, memo)
       ? 0
-      : members.reduce(
-          (sum, question) => sum + (question.isBroad?.() ? TRACED_RUN_COST : 1),
-          CALL_COST,
-        ),
+      : members.reduce((sum, query) => sum + (query.isBroad?.() ? TRACED_RUN_COST : 1), CALL_COST),
 });

@@ -1,4 +1,4 @@
-// Sorted slots in WebAssembly: the same `putRank` and `takeRank` as in faces/slots.ts.
+// Generates `putRank` and `takeRank` of state/accessors/slots.ts in WebAssembly.
 import type { BitField } from "../../state/encoding/bit-fields.ts";
 import type { SlotsLayout } from "../../state/encoding/layout.ts";
 import { type MemoryLayout, OPERATION, VERB } from "./memory-layout.ts";
@@ -7,34 +7,36 @@ import { add, load, locals, readField, set, unless, when, whileTrue, writeField 
 const LOST = 2;
 
 /**
- * `$operate` edits the unpacked slots, which end with a zero. A member is its rank plus one; `copy` is what one more copy adds to
- * a slot, 0 in a set. It returns 0 if the slots are full and that is an error, and `LOST` if they are full and the message is dropped.
+ * Generates `$operate`, which applies one operation to unpacked, zero-terminated slots. A member
+ * is its rank plus one. `$copy` is what one more copy adds to a slot, and is 0 for a set. If the
+ * slots are full, it returns `LOST` if the message is dropped and 0 if that is an error. Otherwise
+ * it returns 1.
  */
 export const operateSource = ({ at }: MemoryLayout): string => `
   (func $operate (param $operation i32) (param $rankBits i32) (param $copy i32) (param $room i32) (result i32)
-    ${locals("i32", ["member", "verb", "mask", "slot", "each", "held", "isThere"])}
+    ${locals("i32", ["member", "verb", "mask", "slot", "cursor", "stored", "isThere"])}
     ${set("member", load("@operation", OPERATION.member))}
     ${set("verb", load("@operation", OPERATION.verb))}
     ${set("mask", "(i32.shr_u #-1 (i32.sub #32 @rankBits))")}
-    ${set("slot", `(local.tee $each #${at.slots})`)}
+    ${set("slot", `(local.tee $cursor #${at.slots})`)}
     ${whileTrue(
-      `(local.tee $held ${load("@each")})`,
-      `${add("each", 4)}
-      ${set("slot", "(select @each @slot (i32.lt_u (i32.and @held @mask) @member))")}
-      ${set("room", "(i32.sub @room (i32.add #1 (select (i32.shr_u @held @rankBits) #0 @copy)))")}`,
+      `(local.tee $stored ${load("@cursor")})`,
+      `${add("cursor", 4)}
+      ${set("slot", "(select @cursor @slot (i32.lt_u (i32.and @stored @mask) @member))")}
+      ${set("room", "(i32.sub @room (i32.add #1 (select (i32.shr_u @stored @rankBits) #0 @copy)))")}`,
     )}
-    ${set("isThere", `(i32.eq (i32.and (local.tee $held ${load("@slot")}) @mask) @member)`)}
+    ${set("isThere", `(i32.eq (i32.and (local.tee $stored ${load("@slot")}) @mask) @member)`)}
     ${when(
       `(i32.eq @verb #${VERB.take})`,
       `${unless("@isThere", "(return #1)")}
-      ${when("(i32.ne @held @member)", "(i32.store @slot (i32.sub @held @copy)) (return #1)")}
+      ${when("(i32.ne @stored @member)", "(i32.store @slot (i32.sub @stored @copy)) (return #1)")}
       ${whileTrue(load("@slot"), `(i32.store @slot ${load("@slot", 4)}) ${add("slot", 4)}`)}
       (return #1)`,
     )}
     ${when("(i32.and @isThere (i32.eqz @copy))", "(return #1)")}
     ${when("(i32.le_s @room #0)", `(return (select #${LOST} #0 (i32.eq @verb #${VERB.putOrLose})))`)}
-    ${when("@isThere", "(i32.store @slot (i32.add @held @copy)) (return #1)")}
-    ${whileTrue("@member", `${set("held", load("@slot"))} (i32.store @slot @member) ${set("member", "@held")} ${add("slot", 4)}`)}
+    ${when("@isThere", "(i32.store @slot (i32.add @stored @copy)) (return #1)")}
+    ${whileTrue("@member", `${set("stored", load("@slot"))} (i32.store @slot @member) ${set("member", "@stored")} ${add("slot", 4)}`)}
     #1)`;
 
 const wholeSlot = (fields: readonly BitField[]): BitField => ({
@@ -42,15 +44,15 @@ const wholeSlot = (fields: readonly BitField[]): BitField => ({
   width: fields.reduce((sum, { width }) => sum + width, 0),
 });
 
-/** Applies the operations from `$operation` on to the successor, as long as they are on this place. */
+/** Unpacks one part of the successor, applies the leading operations on it, and packs it again. */
 const slotsPartSource = (
   { at, lossy }: MemoryLayout,
-  { schema, slots, isBag: counted, atMost }: SlotsLayout,
-  place: number,
+  { schema, slots, isBag, atMost }: SlotsLayout,
+  partIndex: number,
 ): string => {
   const fields = slots.map(wholeSlot);
   const rankBits = slots[0]?.[0].width ?? 1;
-  const isHere = `(i32.and (i32.ne @operation #0) (i32.eq ${load("@operation", OPERATION.place)} #${place}))`;
+  const isHere = `(i32.and (i32.ne @operation #0) (i32.eq ${load("@operation", OPERATION.part)} #${partIndex}))`;
   const network = lossy.indexOf(schema);
   const noteLoss = when(
     `(i32.eq @operated #${LOST})`,
@@ -58,21 +60,21 @@ const slotsPartSource = (
   );
   return when(
     isHere,
-    `${fields.map((field, i) => `(i32.store #${at.slots + 4 * i} ${readField("s", field)})`).join(" ")}
+    `${fields.map((field, i) => `(i32.store #${at.slots + 4 * i} ${readField("successor", field)})`).join(" ")}
     (i32.store #${at.slots + 4 * atMost} #0)
     ${whileTrue(
       isHere,
-      `(br_if $leave (i32.eqz (local.tee $operated (call $operate @operation #${rankBits} #${counted ? 1 << rankBits : 0} #${atMost}))))
+      `(br_if $leave (i32.eqz (local.tee $operated (call $operate @operation #${rankBits} #${isBag ? 1 << rankBits : 0} #${atMost}))))
       ${network < 0 ? "" : noteLoss}
       ${set("operation", load("@operation", OPERATION.next))}`,
     )}
-    ${fields.map((field, i) => writeField("s", field, load(`#${at.slots + 4 * i}`))).join(" ")}`,
+    ${fields.map((field, i) => writeField("successor", field, load(`#${at.slots + 4 * i}`))).join(" ")}`,
   );
 };
 
 /** Applies the list of operations in `$operation` to the successor. */
-export const operationsSource = (plan: MemoryLayout): string =>
+export const operationsSource = (memory: MemoryLayout): string =>
   whileTrue(
     "@operation",
-    plan.slots.map((slots, place) => slotsPartSource(plan, slots, place)).join("\n"),
+    memory.slots.map((slots, partIndex) => slotsPartSource(memory, slots, partIndex)).join("\n"),
   );

@@ -1,30 +1,34 @@
-// When a search uses WebAssembly: from some thousand states on, and for as long as the memos mostly have the answer.
+// Decides when a search uses WebAssembly: after a few thousand states, and for as long as the
+// module's memos mostly have the answer.
 import type { BatchExpander } from "../batch-source.ts";
 import { MIN_RECOMPILE_GROWTH, RECOMPILE_FACTOR } from "../tuning.ts";
 import { WasmExpander, type WasmHost } from "./expander.ts";
 
-/** It is judged by so many states at a time, or half of those expanded so far: a long search can afford to learn more. */
+/** A review covers this many states, or half of those expanded: long searches can learn more. */
 const MIN_REVIEW_STATES = 2 ** 16;
-/** JavaScript alone is faster if it is asked more often than this for each state; a state left to it counts as so many questions. */
+/** JavaScript alone is faster if misses cost more lookups than this for each state. */
 const MAX_COST_PER_STATE = 20;
+/** A state that is left to JavaScript costs about this many lookups. */
 const COST_PER_STATE_LEFT = 40;
-/** The share of a limit on memory that the module may take. */
+/** The share of the memory limit that the module may use. */
 const MEMORY_SHARE = 1 / 16;
 
 export class WasmSwitch {
   readonly #host: WasmHost;
   readonly #from: number;
   #expander: WasmExpander | undefined;
-  /** When it is next started or regrouped, in states expanded, and how many runs of recipes were known the last time. */
-  #next: number;
+  /** The number of expanded states at which the expander is next started or regrouped. */
+  #nextUpdate: number;
+  /** The number of traced runs at the last regrouping. */
   #runs = 0;
-  #trial = { expanded: 0, left: 0, asked: 0 };
+  /** The expander's tally at the start of the current review period. */
+  #periodStart = { expanded: 0, left: 0, missCost: 0 };
   isOn = false;
 
   constructor(host: WasmHost, from: number) {
     this.#host = host;
     this.#from = from;
-    this.#next = from;
+    this.#nextUpdate = from;
   }
 
   get bytes(): number {
@@ -40,18 +44,18 @@ export class WasmSwitch {
     return this.#expander?.tally.expanded ?? 0;
   }
 
-  /** Before the next state is expanded, after so many, in a search that may take so many bytes. */
+  /** Call this before expanding, with the states expanded so far and the search's memory limit. */
   update(expanded: number, bytes: number): void {
     if (
       this.isOn &&
       !(
         this.#host.actions.areAllMemoized &&
-        this.#pays(this.#expander!, Math.max(MIN_REVIEW_STATES, expanded / 2))
+        this.#isWorthwhile(this.#expander!, Math.max(MIN_REVIEW_STATES, expanded / 2))
       )
     )
       this.#use(undefined);
-    if (expanded < this.#next && !this.#isSureToBegin(expanded)) return;
-    this.#next = Math.max(1, expanded) * RECOMPILE_FACTOR;
+    if (expanded < this.#nextUpdate && !this.#shouldStartEarly(expanded)) return;
+    this.#nextUpdate = Math.max(1, expanded) * RECOMPILE_FACTOR;
     if (!this.#host.actions.areAllMemoized) return;
     this.#expander ??= WasmExpander.create(this.#host, bytes * MEMORY_SHARE);
     if (this.#host.actions.runs >= this.#runs * MIN_RECOMPILE_GROWTH) {
@@ -61,10 +65,10 @@ export class WasmSwitch {
     if (!this.isOn) this.#use(this.#expander);
   }
 
-  /** Stored states will all be expanded. Once there are enough, waiting would only have JavaScript optimised for nothing. */
-  #isSureToBegin(expanded: number): boolean {
+  /** Starts early if enough states are queued. Waiting would only optimize JavaScript in vain. */
+  #shouldStartEarly(expanded: number): boolean {
     return (
-      this.#next === this.#from &&
+      this.#nextUpdate === this.#from &&
       this.#host.kernel.count >= this.#from &&
       expanded * RECOMPILE_FACTOR >= this.#from
     );
@@ -76,12 +80,12 @@ export class WasmSwitch {
     this.#host.kernel.setBatchExpander(expander);
   }
 
-  #pays({ tally }: WasmExpander, onTrial: number): boolean {
-    const left = tally.left - this.#trial.left;
-    const states = tally.expanded - this.#trial.expanded + left;
-    const asked = tally.asked - this.#trial.asked + left * COST_PER_STATE_LEFT;
-    const pays = asked <= onTrial * MAX_COST_PER_STATE;
-    if (!pays || states >= onTrial) this.#trial = { ...tally };
-    return pays;
+  #isWorthwhile({ tally }: WasmExpander, periodStates: number): boolean {
+    const left = tally.left - this.#periodStart.left;
+    const states = tally.expanded - this.#periodStart.expanded + left;
+    const cost = tally.missCost - this.#periodStart.missCost + left * COST_PER_STATE_LEFT;
+    const isWorthwhile = cost <= periodStates * MAX_COST_PER_STATE;
+    if (!isWorthwhile || states >= periodStates) this.#periodStart = { ...tally };
+    return isWorthwhile;
   }
 }

@@ -1,6 +1,8 @@
-// Shorthands for the text format of WebAssembly: `@x` is the value of the local `$x`, and `#7` is the 32-bit constant 7.
+// Helpers for generating the WebAssembly text format (WAT). There are two shorthands: `@x` is the
+// value of the local `$x`, and `#7` is the 32-bit constant 7. A "lane" is 64 bits of a state.
 import type { BitField } from "../../state/encoding/bit-fields.ts";
 
+/** Replaces the shorthands by plain WAT. */
 export const expandShorthands = (text: string): string =>
   text.replace(/@(\w+)/g, "(local.get $$$1)").replace(/#(-?\d+)/g, "(i32.const $1)");
 
@@ -10,6 +12,7 @@ export const times = (count: number, text: (i: number) => string): string[] =>
 export const locals = (type: "i32" | "i64", names: readonly string[]): string =>
   names.map((name) => `(local $${name} ${type})`).join(" ");
 
+/** Combines terms from left to right with a binary instruction. */
 export const fold = (operator: string, terms: readonly string[]): string =>
   terms.reduce((left, right) => `(${operator} ${left} ${right})`);
 
@@ -28,16 +31,16 @@ export const whileTrue = (condition: string, body: string): string =>
 export const storeLanes = (base: string, offset: number, lanes: readonly string[]): string =>
   lanes.map((lane, i) => `(i64.store offset=${offset + 8 * i} ${base} ${lane})`).join(" ");
 
-/** Whether two rows of lanes are equal. */
-export const same = (one: readonly string[], other: (lane: number) => string): string => {
-  const differences = one.map((lane, i) => `(i64.xor ${lane} ${other(i)})`);
+/** Generates a test for whether two sequences of lanes are equal. */
+export const same = (lanes: readonly string[], otherLane: (lane: number) => string): string => {
+  const differences = lanes.map((lane, i) => `(i64.xor ${lane} ${otherLane(i)})`);
   return `(i64.eqz ${fold("i64.or", differences)})`;
 };
 
 /** 2^64 divided by the golden ratio (Knuth, TAOCP 3, section 6.4). */
 export const GOLDEN = 0x9e3779b97f4a7c15n;
 
-/** A hash of 32 bits, of which the highest are the best. */
+/** Generates a 32-bit multiplicative hash. Its highest bits are the best mixed. */
 export const hash = (lanes: readonly string[]): string => {
   const products = lanes.map(
     (lane, i) => `(i64.mul ${lane} (i64.const ${BigInt.asIntN(64, GOLDEN ** BigInt(i + 1))}))`,
@@ -47,7 +50,7 @@ export const hash = (lanes: readonly string[]): string => {
 
 const shiftInLane = ({ word, shift }: BitField): number => 32 * (word & 1) + shift;
 
-/** A field of the state whose lanes are the locals `state0`, `state1`, ... */
+/** Reads a bit field of the state whose lanes are the locals named `state` plus 0, 1, ... */
 export const readField = (state: string, field: BitField): string =>
   field.width === 0
     ? "#0"

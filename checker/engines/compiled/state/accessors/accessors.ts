@@ -1,4 +1,9 @@
-// The state as recipes see it: a tree of faces over one store.
+// Accessors are the objects that a spec's functions receive as "the state". They hold no data: they
+// read and write packed words through a `WordStore`.
+//
+// Each part of the state has a read-only "view", for guards and properties, and a writable "draft",
+// for effects. This file builds the tree of accessors from the layout, using one sibling file for
+// each kind of part. It also gives ghosts (history variables) stores that detect who reads them.
 
 import { isDense } from "../../../../model/schema/schema.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
@@ -12,16 +17,14 @@ import { createRecordAccessor, type RecordMember } from "./record-accessors.ts";
 import { createSlotsAccessors } from "./slots-accessors.ts";
 import { createStrictRecord, makeStrictMap } from "./strict-objects.ts";
 
-// The stores behind the faces of ghosts. They refuse a guard, and notice an effect, that reads the history.
-
 const rejectGhostAccess = (): never =>
   throwUncatchable(
     new SpecRuleError(
-      "whether it is enabled, or what it can be given, depends on a ghost. Guards and parameters cannot read ghosts: keep what the protocol needs to know in an ordinary variable.",
+      "whether it is enabled, or which arguments it can take, depends on a ghost. Guards and parameters cannot read ghosts. Keep what the protocol needs to know in an ordinary variable.",
     ),
   );
 
-/** Ghosts as guards see them. */
+/** The store behind ghosts in the view that guards get. Any access is an error. */
 export const hiddenGhostStore: WordStore = {
   read: rejectGhostAccess,
   areZero: rejectGhostAccess,
@@ -31,7 +34,7 @@ export const hiddenGhostStore: WordStore = {
 /** Set when a ghost is read from the current state without tracing. */
 export const GHOST_ACCESS = { wasRead: false };
 
-/** Ghosts of the current state. */
+/** The store behind the ghosts of the current state. It sets `GHOST_ACCESS.wasRead`. */
 export const currentGhostStore: WordStore = {
   read: (word, shift, mask) => {
     GHOST_ACCESS.wasRead = true;
@@ -49,16 +52,16 @@ interface Accessors<T> {
   readonly draft: T;
 }
 
-/** `ghosts` is the store of the ghosts in it. */
+/** Ghosts, whether this record or nested in it, use the store `ghosts` instead of `outer`. */
 const createRecordAccessors = (
-  place: RecordLayout,
+  part: RecordLayout,
   outer: WordStore,
   ghosts: WordStore,
   createTarget = createStrictRecord,
 ): Accessors<object> => {
-  const store = place.ghost ? ghosts : outer;
-  const members = place.fields.map((field, i) =>
-    createMemberAccessors(place.names[i], field, store, ghosts),
+  const store = part.ghost ? ghosts : outer;
+  const members = part.fields.map((field, i) =>
+    createMemberAccessors(part.names[i], field, store, ghosts),
   );
   return {
     view: createRecordAccessor(
@@ -78,40 +81,39 @@ const createRecordAccessors = (
 
 const createMemberAccessors = (
   name: string,
-  place: PartLayout,
+  part: PartLayout,
   store: WordStore,
   ghosts: WordStore,
 ): Accessors<RecordMember> => {
-  if (place.kind === "value")
-    return { view: { name, value: place }, draft: { name, value: place } };
-  if (place.kind === "array") {
-    const { view, draft } = createArrayAccessors(place, store);
+  if (part.kind === "value") return { view: { name, value: part }, draft: { name, value: part } };
+  if (part.kind === "array") {
+    const { view, draft } = createArrayAccessors(part, store);
     return { view: { name, array: view }, draft: { name, array: draft } };
   }
-  const { view, draft } = createPartAccessors(place, store, ghosts);
-  const isOfLists =
-    place.kind === "map" &&
-    place.items.every((item) => item.kind === "array" && item.schema.kind === "list");
-  const assigned = isOfLists
-    ? { assign: (value: unknown) => assignLists(place, draft as Lists, value) }
+  const { view, draft } = createPartAccessors(part, store, ghosts);
+  const isMapOfLists =
+    part.kind === "map" &&
+    part.items.every((item) => item.kind === "array" && item.schema.kind === "list");
+  const assigned = isMapOfLists
+    ? { assign: (value: unknown) => assignLists(part, draft as Lists, value) }
     : {};
   return { view: { name, part: view }, draft: { name, part: draft, ...assigned } };
 };
 
 type Lists = Record<string, unknown>;
 
-/** A map of lists may be assigned as a map of other values may, though each list lies by itself. */
+/** Lets an effect assign a whole map of lists, although each list is stored separately. */
 const assignLists = ({ keys }: MapLayout, draft: Lists, value: unknown): void => {
   if (value === draft) return;
   const names = keys.values.map(String);
-  const isAlike =
+  const hasSameShape =
     typeof value === "object" && value !== null && Array.isArray(value) === isDense(keys);
-  if (!isAlike || Object.keys(value).length !== names.length)
-    throw new SpecRuleError("a map by other keys");
+  if (!hasSameShape || Object.keys(value).length !== names.length)
+    throw new SpecRuleError("the assigned map does not have the declared keys");
   for (const name of names) draft[name] = (value as Lists)[name];
 };
 
-/** A map whose values are lists or maps of values has no parts to hold: its keys become the fields of a record. */
+/** Arrays are reached through getters, so a map of arrays is built as a record of its keys. */
 const createKeyedAccessors = (
   names: readonly string[],
   { keys, items }: MapLayout,
@@ -123,38 +125,38 @@ const createKeyedAccessors = (
   );
 
 const createPartAccessors = (
-  place: Exclude<PartLayout, { kind: "value" | "array" }>,
+  part: Exclude<PartLayout, { kind: "value" | "array" }>,
   store: WordStore,
   ghosts: WordStore,
 ): Accessors<object> => {
-  switch (place.kind) {
+  switch (part.kind) {
     case "record":
-      return createRecordAccessors(place, store, ghosts);
+      return createRecordAccessors(part, store, ghosts);
     case "bits":
-      return createBitsetAccessors(place, store);
+      return createBitsetAccessors(part, store);
     case "slots":
-      return createSlotsAccessors(place, store);
+      return createSlotsAccessors(part, store);
     case "queues":
-      return createQueuesAccessors(place, store);
+      return createQueuesAccessors(part, store);
     case "map": {
-      const names = place.keys.values.map(String);
-      if (place.items.some((item) => item.kind === "array"))
-        return createKeyedAccessors(names, place, store, ghosts);
-      const items = (place.items as (typeof place)[]).map((item) =>
+      const names = part.keys.values.map(String);
+      if (part.items.some((item) => item.kind === "array"))
+        return createKeyedAccessors(names, part, store, ghosts);
+      const items = (part.items as (typeof part)[]).map((item) =>
         createPartAccessors(item, store, ghosts),
       );
-      const holder = (faces: readonly object[]) =>
+      const buildMap = (accessors: readonly object[]) =>
         Object.freeze(
           makeStrictMap(
-            place.keys,
-            isDense(place.keys)
-              ? [...faces]
-              : Object.fromEntries(faces.map((face, i) => [names[i], face])),
+            part.keys,
+            isDense(part.keys)
+              ? [...accessors]
+              : Object.fromEntries(accessors.map((accessor, i) => [names[i], accessor])),
           ),
         );
       return {
-        view: holder(items.map(({ view }) => view)),
-        draft: holder(items.map(({ draft }) => draft)),
+        view: buildMap(items.map(({ view }) => view)),
+        draft: buildMap(items.map(({ draft }) => draft)),
       };
     }
   }
@@ -177,24 +179,24 @@ const createStateAccessors = (root: RecordLayout, store: WordStore): StateAccess
     store === currentStore ? currentGhostStore : store,
   ) as Accessors<State>;
   layoutsByView.set(view, root);
-  let seen = findGhosts(root).length === 0 ? view : undefined;
+  let guardView = findGhosts(root).length === 0 ? view : undefined;
   return {
     view,
     draft,
     get guardView() {
-      return (seen ??= createRecordAccessors(root, store, hiddenGhostStore).view as State);
+      return (guardView ??= createRecordAccessors(root, store, hiddenGhostStore).view as State);
     },
   };
 };
 
-/** The faces of a whole state: one of each for a layout and a store. */
+/** Returns the accessors of a whole state. They are cached by layout and store. */
 export const getAccessors = (root: RecordLayout, store: WordStore): StateAccessors => {
   const byStore = accessorsByLayout.get(root) ?? new Map<WordStore, StateAccessors>();
   accessorsByLayout.set(root, byStore);
-  const faces = byStore.get(store) ?? createStateAccessors(root, store);
-  byStore.set(store, faces);
-  return faces;
+  const accessors = byStore.get(store) ?? createStateAccessors(root, store);
+  byStore.set(store, accessors);
+  return accessors;
 };
 
-/** The layout of the state that a view from `facesOf` shows. */
+/** Returns the layout behind a view from `getAccessors`. */
 export const getViewLayout = (view: unknown): RecordLayout => layoutsByView.get(view as object)!;

@@ -1,4 +1,5 @@
-// Lists, and maps of values: frozen arrays when read, real arrays to be changed at will in an effect.
+// The view and draft of a list, or of a map of immutable values. A view is a frozen array. A draft
+// is a real array, loaded when an effect first uses it and written back when the effect ends.
 import { isInterned } from "../../../../../specs/language/intern.ts";
 import {
   hasObjectValues,
@@ -8,45 +9,48 @@ import {
 import { isNarrow } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { ArrayLayout } from "../encoding/layout.ts";
-import { type WordStore } from "../encoding/words.ts";
+import type { WordStore } from "../encoding/words.ts";
 import { tracingBeforeStore, tracingStore } from "../tracer.ts";
 import { ArrayCodec, type ArrayValue, TracedArrayCodec, TracedArrayView } from "./array-codec.ts";
 import { compileRank } from "./rank-source.ts";
 import { getId, specialize } from "./specialize.ts";
 
-/** An array loaded by an effect; it is written back, or forgotten, when the effect ends. */
+/** A draft array that the running effect has loaded. */
 export interface LoadedArray {
   writeBack(): void;
-  forget(): void;
+  discard(): void;
 }
 
-/** What the effect at hand has loaded. */
+/** The arrays that the running effect has loaded. */
 export const LOADED_ARRAYS: LoadedArray[] = [];
 
+/** Encodes the loaded arrays into the state. Call this after an effect returns. */
 export const writeBackArrays = (): void => {
   for (let i = 0; i < LOADED_ARRAYS.length; i++) LOADED_ARRAYS[i].writeBack();
   LOADED_ARRAYS.length = 0;
 };
 
+/** Drops the changes to the loaded arrays. Call this after an effect throws. */
 export const discardArrays = (): void => {
-  for (const loaded of LOADED_ARRAYS) loaded.forget();
+  for (const array of LOADED_ARRAYS) array.discard();
   LOADED_ARRAYS.length = 0;
 };
 
-/** Every array that effects edit, and those that the effect at hand assigned, to tell one that the state holds from a fresh one. */
+/** The arrays that belong to a draft. Assigning one of them elsewhere would create an alias. */
 const OWNED_ARRAYS = new WeakSet<object>();
 
-/** Lists whose bits are this few are kept in a table by their bits. */
+/** Views of arrays with at most this many bits are cached in a flat table, others in a map. */
 const MAX_TABLE_BITS = 12;
 const MAX_CACHED_ARRAYS = 65_536;
 
+/** Called through `specialize`, so it may refer only to its arguments. */
 const defineArrayClasses = (
   store: WordStore,
-  tabledBits: number,
-  mostKept: number,
+  maxTableBits: number,
+  maxCached: number,
   loaded: LoadedArray[],
-  held: WeakSet<object>,
-  Refused: typeof SpecRuleError,
+  owned: WeakSet<object>,
+  RuleError: typeof SpecRuleError,
   isShareable: typeof isInterned,
 ) => {
   class ArrayView {
@@ -55,7 +59,7 @@ const defineArrayClasses = (
     #shift: number;
     #mask: number;
     #table: (ArrayValue | undefined)[] | undefined;
-    #kept = new Map<number, ArrayValue>();
+    #cache = new Map<number, ArrayValue>();
     constructor(codec: ArrayCodec) {
       const { whole } = codec.part;
       this.#codec = codec;
@@ -63,23 +67,23 @@ const defineArrayClasses = (
       this.#shift = whole?.shift ?? 0;
       this.#mask = whole && whole.width < 32 ? (1 << whole.width) - 1 : -1;
       this.#table =
-        whole && whole.width <= tabledBits
+        whole && whole.width <= maxTableBits
           ? new Array(1 << whole.width).fill(undefined)
           : undefined;
     }
     read(): ArrayValue {
-      if (this.#word < 0) return this.#make();
+      if (this.#word < 0) return this.#decode();
       const bits = store.read(this.#word, this.#shift, this.#mask);
-      if (this.#table !== undefined) return (this.#table[bits] ??= this.#make());
-      let value = this.#kept.get(bits);
+      if (this.#table !== undefined) return (this.#table[bits] ??= this.#decode());
+      let value = this.#cache.get(bits);
       if (value === undefined) {
-        value = this.#make();
-        if (this.#kept.size >= mostKept) this.#kept.clear();
-        this.#kept.set(bits, value);
+        value = this.#decode();
+        if (this.#cache.size >= maxCached) this.#cache.clear();
+        this.#cache.set(bits, value);
       }
       return value;
     }
-    #make(): ArrayValue {
+    #decode(): ArrayValue {
       const value = this.#codec.empty();
       this.#codec.load(value);
       return Object.freeze(value);
@@ -88,14 +92,14 @@ const defineArrayClasses = (
   class ArrayDraft {
     #codec: ArrayCodec;
     #own: ArrayValue;
-    /** The array of its own, or the one that the effect assigned: what is done to either afterwards must tell as it would in a plain object. */
+    /** `#own`, or the array that the effect assigned, so that later changes to that one count. */
     #array: ArrayValue;
     #isLoaded = false;
     constructor(codec: ArrayCodec) {
       this.#codec = codec;
       this.#own = codec.empty();
       this.#array = this.#own;
-      held.add(this.#own);
+      owned.add(this.#own);
     }
     read(): ArrayValue {
       if (!this.#isLoaded) {
@@ -107,15 +111,17 @@ const defineArrayClasses = (
     }
     assign(value: ArrayValue): void {
       if (value === this.#array && this.#isLoaded) return;
-      if (typeof value !== "object" || value === null) throw new Refused("not an array");
+      if (typeof value !== "object" || value === null)
+        throw new RuleError("the assigned value is not a list or a map");
       if (Array.isArray(value) === (this.#codec.keys !== undefined))
-        throw new Refused("not an array, or not a map by these keys");
-      if (held.has(value)) throw new Refused("an array that the state holds elsewhere: copy it");
+        throw new RuleError("the assigned value does not have the keys of the list or map");
+      if (owned.has(value))
+        throw new RuleError("the assigned array is already part of the state. Assign a copy.");
       if (!this.#isLoaded) loaded.push(this);
       this.#isLoaded = true;
       this.#release();
       this.#array = value;
-      if (!isShareable(value)) held.add(value);
+      if (!isShareable(value)) owned.add(value);
     }
     writeBack(): void {
       this.#isLoaded = false;
@@ -125,12 +131,12 @@ const defineArrayClasses = (
         this.#release();
       }
     }
-    forget(): void {
+    discard(): void {
       this.#isLoaded = false;
       this.#release();
     }
     #release(): void {
-      if (this.#array !== this.#own) held.delete(this.#array);
+      if (this.#array !== this.#own) owned.delete(this.#array);
       this.#array = this.#own;
     }
   }
@@ -144,11 +150,11 @@ export interface ArrayAccessor {
 
 /** The view and the draft of a list or of a map of values, over a store. */
 export const createArrayAccessors = (
-  place: ArrayLayout,
+  part: ArrayLayout,
   store: WordStore,
 ): { readonly view: ArrayAccessor; readonly draft: ArrayAccessor } => {
-  const codec = new ArrayCodec(place, store);
-  const { schema } = place;
+  const codec = new ArrayCodec(part, store);
+  const { schema } = part;
   const element = schema.kind === "list" ? schema.of : schema.values;
   const shape = compileRank(element).text;
   const { ArrayView, ArrayDraft } = specialize(
@@ -162,10 +168,9 @@ export const createArrayAccessors = (
     SpecRuleError,
     isInterned,
   );
-  const isTraced =
-    (store === tracingStore || store === tracingBeforeStore) && isNarrow(place.codec);
+  const isTraced = (store === tracingStore || store === tracingBeforeStore) && isNarrow(part.codec);
   const view = isTraced ? new TracedArrayView(codec) : new ArrayView(codec);
-  const draft = new ArrayDraft(isTraced ? new TracedArrayCodec(place, store) : codec);
+  const draft = new ArrayDraft(isTraced ? new TracedArrayCodec(part, store) : codec);
   if (!hasObjectValues(element)) return { view, draft: draft as ArrayAccessor };
   return {
     view,

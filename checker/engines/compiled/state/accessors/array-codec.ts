@@ -1,4 +1,7 @@
-// The elements of a list, or of a map of values, as an array or as an object by key.
+// Converts a packed list, or map of immutable values, to and from a JavaScript array or object.
+//
+// The traced variants read an element only when the spec uses it, and write it only if it changed.
+// That keeps a memo independent of the other elements.
 import { isDense, isScalar } from "../../../../model/schema/schema.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
@@ -9,27 +12,27 @@ import { makeStrictMap } from "./strict-objects.ts";
 
 export type ArrayValue = unknown[] & Record<PropertyKey, unknown>;
 
-/** Beyond so many different elements none is kept. */
+/** Decoded elements are cached only if their type has at most this many values. */
 const MAX_CACHED_ELEMENTS = 4_096;
 
 export class ArrayCodec {
   readonly part: ArrayLayout;
-  /** Of a map by other keys than 0, 1, 2, ... */
+  /** The keys of a map. Undefined for a list, or for a map with the keys 0, 1, 2, ... */
   readonly keys: readonly PropertyKey[] | undefined;
   readonly #store: WordStore;
   readonly #codec: Codec;
   readonly #ranks: number[] = [];
-  /** Composite elements by place and rank, where they are few: to make them anew for each state costs more than most recipes. */
-  readonly #made: unknown[][] | undefined;
+  /** Decoded composite elements, by index and rank. Decoding costs more than most guards. */
+  readonly #decoded: unknown[][] | undefined;
 
-  constructor(place: ArrayLayout, store: WordStore) {
-    this.part = place;
+  constructor(part: ArrayLayout, store: WordStore) {
+    this.part = part;
     this.#store = store;
-    this.#codec = place.codec;
-    const { schema, codec } = place;
+    this.#codec = part.codec;
+    const { schema, codec } = part;
     const isComposite = !isScalar(schema.kind === "list" ? schema.of : schema.values);
     if (isComposite && isNarrow(codec) && codec.sizes[0] <= MAX_CACHED_ELEMENTS)
-      this.#made = place.items.map(() => []);
+      this.#decoded = part.items.map(() => []);
     this.keys =
       schema.kind === "map" && !isDense(schema.keys)
         ? (schema.keys.values as PropertyKey[])
@@ -45,18 +48,18 @@ export class ArrayCodec {
     const { length, items } = this.part;
     return length ? readFrom(this.#store, length) : items.length;
   }
-  /** Of an element of one part. */
+  /** Returns the rank of element `i`. Narrow element types only. */
   rankAt(i: number): number {
     return readFrom(this.#store, this.part.items[i][0]);
   }
   element(i: number): unknown {
     const fields = this.part.items[i];
-    if (this.#made !== undefined) {
+    if (this.#decoded !== undefined) {
       const rank = readFrom(this.#store, fields[0]);
-      return (this.#made[i][rank] ??= this.#codec.unrank(rank));
+      return (this.#decoded[i][rank] ??= this.#codec.unrank(rank));
     }
-    for (let part = 0; part < fields.length; part++)
-      this.#ranks[part] = readFrom(this.#store, fields[part]);
+    for (let component = 0; component < fields.length; component++)
+      this.#ranks[component] = readFrom(this.#store, fields[component]);
     return this.#codec.join(this.#ranks, 0);
   }
   load(target: ArrayValue): void {
@@ -64,7 +67,7 @@ export class ArrayCodec {
     if (!this.keys && target.length !== count) target.length = count;
     for (let i = 0; i < count; i++) target[this.keys ? this.keys[i] : i] = this.element(i);
   }
-  /** Those elements alone that may be others than in the state, where it is known which. */
+  /** Encodes `source` into the state. `mayDiffer` lets the caller skip unchanged elements. */
   store(
     source: ArrayValue,
     mayDiffer: (i: number, isThere: boolean) => boolean = () => true,
@@ -72,24 +75,23 @@ export class ArrayCodec {
     const { length, items } = this.part;
     const count = this.keys ? Object.keys(source).length : source.length;
     if (length ? count > items.length : count !== items.length)
-      throw new SpecRuleError(length ? "full" : "a map with other keys");
+      throw new SpecRuleError(
+        length ? "the list is full" : "the map does not have its declared keys",
+      );
     if (length) writeTo(this.#store, length, count);
     for (let i = 0; i < items.length; i++) {
       const fields = items[i];
       if (!mayDiffer(i, i < count)) continue;
       if (i >= count) this.#ranks.fill(0);
       else if (!this.#codec.split(source[this.keys ? this.keys[i] : i], this.#ranks, 0))
-        throw new SpecRuleError("an element outside its domain");
-      for (let part = 0; part < fields.length; part++)
-        writeTo(this.#store, fields[part], this.#ranks[part]);
+        throw new SpecRuleError("an element is outside its domain");
+      for (let component = 0; component < fields.length; component++)
+        writeTo(this.#store, fields[component], this.#ranks[component]);
     }
   }
 }
 
-// Lists and maps of scalars as a traced recipe sees them: each element is read when it is asked for, and written when it was
-// changed, so that what is remembered of the recipe hangs on no other element.
-
-/** What guards and properties read. */
+/** The view of an array during tracing: each element is a getter. */
 export class TracedArrayView {
   readonly #codec: ArrayCodec;
   readonly #byLength: ArrayValue[] = [];
@@ -99,19 +101,19 @@ export class TracedArrayView {
   }
   read(): ArrayValue {
     const { length } = this.#codec;
-    this.#byLength[length] ??= this.#of(length);
+    this.#byLength[length] ??= this.#createView(length);
     return this.#byLength[length];
   }
-  #of(length: number): ArrayValue {
+  #createView(length: number): ArrayValue {
     const codec = this.#codec;
     const array = codec.empty();
     for (let i = 0; i < length; i++) {
       // Decoding an element again would cost more than this look-up.
-      const known = new Map<number, unknown>();
+      const decoded = new Map<number, unknown>();
       const get = () => {
         const rank = codec.rankAt(i);
-        if (!known.has(rank)) known.set(rank, codec.element(i));
-        return known.get(rank);
+        if (!decoded.has(rank)) decoded.set(rank, codec.element(i));
+        return decoded.get(rank);
       };
       Object.defineProperty(array, codec.keys?.[i] ?? i, { enumerable: true, get });
     }
@@ -119,71 +121,72 @@ export class TracedArrayView {
   }
 }
 
-/** What effects edit: a real array, or a real object by keys, behind a proxy that has elements come when they are needed. */
+/** The codec of a draft during tracing: a real array or object behind a lazy-loading proxy. */
 export class TracedArrayCodec extends ArrayCodec {
-  readonly #places = new Map<PropertyKey, number>(
+  readonly #indexByKey = new Map<PropertyKey, number>(
     this.part.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
   );
-  readonly #plain = super.empty();
-  readonly #proxy = new Proxy(this.#plain, this.#traps());
-  /** How many elements the state has; which of them stand in the plain array, and which may have been changed there. */
+  readonly #target = super.empty();
+  readonly #proxy = new Proxy(this.#target, this.#traps());
+  /** The length in the packed state, when the array was loaded. */
   #length = 0;
-  readonly #isRead: boolean[] = [];
+  /** By index: whether `#target` has the element's value, and whether the effect changed it. */
+  readonly #isLoaded: boolean[] = [];
   readonly #isChanged: boolean[] = [];
 
   override empty(): ArrayValue {
     return this.#proxy;
   }
 
-  /** Only what the state is asked for: how many there are. */
+  /** Reads only the length. The elements are placeholders until they are used. */
   override load(): void {
     this.#length = this.length;
-    this.#isRead.fill(false);
+    this.#isLoaded.fill(false);
     this.#isChanged.fill(false);
-    for (const name of Object.keys(this.#plain)) delete this.#plain[name];
-    if (!this.keys) this.#plain.length = 0;
-    for (let i = 0; i < this.#length; i++) this.#plain[this.keys?.[i] ?? i] = undefined;
+    for (const name of Object.keys(this.#target)) delete this.#target[name];
+    if (!this.keys) this.#target.length = 0;
+    for (let i = 0; i < this.#length; i++) this.#target[this.keys?.[i] ?? i] = undefined;
   }
 
   override store(source: ArrayValue): void {
     if (source !== this.#proxy) return super.store(source);
-    super.store(this.#plain, (i, isThere) => this.#isChanged[i] || isThere !== i < this.#length);
+    super.store(this.#target, (i, isThere) => this.#isChanged[i] || isThere !== i < this.#length);
   }
 
   #traps(): ProxyHandler<ArrayValue> {
     return {
-      get: (plain, name) => {
-        this.#need(name);
-        return plain[name];
+      get: (target, name) => {
+        this.#loadElement(name);
+        return target[name];
       },
-      getOwnPropertyDescriptor: (plain, name) => {
-        this.#need(name);
-        return Reflect.getOwnPropertyDescriptor(plain, name);
+      getOwnPropertyDescriptor: (target, name) => {
+        this.#loadElement(name);
+        return Reflect.getOwnPropertyDescriptor(target, name);
       },
-      set: (plain, name, value) => {
-        this.#change(name, value);
-        return Reflect.set(plain, name, value);
+      set: (target, name, value) => {
+        this.#markChanged(name, value);
+        return Reflect.set(target, name, value);
       },
-      deleteProperty: (plain, name) => {
-        this.#change(name, undefined);
-        return Reflect.deleteProperty(plain, name);
+      deleteProperty: (target, name) => {
+        this.#markChanged(name, undefined);
+        return Reflect.deleteProperty(target, name);
       },
     };
   }
 
-  #need(name: PropertyKey): void {
-    const i = this.#places.get(name);
-    if (i === undefined || i >= this.#length || this.#isRead[i]) return;
-    this.#plain[name] = this.element(i);
-    this.#isRead[i] = true;
+  #loadElement(name: PropertyKey): void {
+    const i = this.#indexByKey.get(name);
+    if (i === undefined || i >= this.#length || this.#isLoaded[i]) return;
+    this.#target[name] = this.element(i);
+    this.#isLoaded[i] = true;
   }
 
-  /** What a shorter list has lost is gone, though it may become longer again. */
-  #change(name: PropertyKey, value: unknown): void {
-    const i = this.#places.get(name) ?? this.#length;
+  /** Marks elements as changed. Truncated ones stay lost, even if the list grows again. */
+  #markChanged(name: PropertyKey, value: unknown): void {
+    const i = this.#indexByKey.get(name) ?? this.#length;
     const [from, to] = name === "length" ? [Number(value), this.#length] : [i, i + 1];
     for (let changed = from; changed < to; changed++) {
-      this.#isRead[changed] = true;
+      this.#isLoaded[changed] = true;
       this.#isChanged[changed] = true;
     }
   }

@@ -1,4 +1,7 @@
-// Sets and sent messages as one bit for each possible member: what guards read and effects write.
+// The view and draft of a set, or of a network of sent messages, that is stored as a bitset.
+//
+// A network also answers `where` queries. Each distinct query gets a plan that lists the bits of
+// the matching messages, and caches the last result.
 import type { Schema } from "../../../../model/schema/schema.ts";
 import { findMissingField } from "../../../../model/schema/type-check.ts";
 import { type Codec, createCodec } from "../encoding/codec.ts";
@@ -9,32 +12,34 @@ import { compileRank, type RankFunction, RankSource } from "./rank-source.ts";
 import { getId, specialize } from "./specialize.ts";
 import { wrapCollection } from "./strict-objects.ts";
 
-// Queries by fields over messages kept as bits: one plan for each query that was ever made, which remembers its last answer.
-
 type Shapes = Readonly<Record<string, Readonly<Record<string, Schema>>>>;
 
-/** The words that hold the messages asked for, each with the bits that count, and what was found in them the last time. */
+/** The bits of the messages that match a query, their last values, and the last result. */
 export interface QueryPlan {
   readonly words: Int32Array;
   readonly masks: Int32Array;
   readonly last: Int32Array;
   found: readonly unknown[];
 }
-/** What a query by a type or a field that there is not gives in place of a number. */
+/** The key of a query that names an unknown message type or field. */
 export const UNKNOWN_FIELD = -2;
-/** A number for the type and the fields that a query gives, -1 when nothing can match, or UNKNOWN_FIELD. */
-type QueryKeyFunction = (query: unknown, p: readonly number[], c: readonly Codec[]) => number;
+/** Returns a query's unique key, -1 if no message can match it, or `UNKNOWN_FIELD`. */
+type QueryKeyFunction = (
+  query: unknown,
+  sizes: readonly number[],
+  codecs: readonly Codec[],
+) => number;
 
 export interface QueryPlanner {
   readonly plans: Map<number, QueryPlan>;
   readonly sizes: readonly number[];
   readonly codecs: readonly Codec[];
   readonly keyOf: QueryKeyFunction;
-  /** The plan of a query that was not made before, given its number. */
-  plan(query: Readonly<Record<string, unknown>>, number: number): QueryPlan;
+  /** Builds the plan of a new query, and adds it to `plans`. */
+  plan(query: Readonly<Record<string, unknown>>, key: number): QueryPlan;
 }
 
-/** Mixed radix over the fields: zero when a field is left out, else one more than the rank of its value. */
+/** The key has a mixed-radix digit for each field: 0 if it is omitted, or its rank plus one. */
 const queryKeySource = (shapes: Shapes, source: RankSource): string => {
   let base = 0;
   const cases = Object.entries(shapes).map(([tag, fields]) => {
@@ -45,17 +50,17 @@ const queryKeySource = (shapes: Shapes, source: RankSource): string => {
       const rank = source.variable();
       const choices = createCodec(schema)!.sizes[0] + 1;
       combinations *= choices;
-      const given = `if (${value} !== undefined) { ${source.statements(schema, value, rank, "return -1;")} number += ${rank} + 1; }`;
-      return `number *= ${source.size(choices)}; ${given}`;
+      const addDigit = `if (${value} !== undefined) { ${source.statements(schema, value, rank, "return -1;")} key += ${rank} + 1; }`;
+      return `key *= ${source.size(choices)}; ${addDigit}`;
     });
     base += combinations;
     const known = ["type", ...Object.keys(fields)]
       .map((name) => `case ${JSON.stringify(name)}:`)
       .join(" ");
-    const refused = `for (const name in query) switch (name) { ${known} continue; default: if (query[name] !== undefined) return ${UNKNOWN_FIELD}; }`;
-    return `case ${JSON.stringify(tag)}: ${refused} ${steps.join("\n")} return ${start} + number;`;
+    const checkFields = `for (const name in query) switch (name) { ${known} continue; default: if (query[name] !== undefined) return ${UNKNOWN_FIELD}; }`;
+    return `case ${JSON.stringify(tag)}: ${checkFields} ${steps.join("\n")} return ${start} + key;`;
   });
-  return `let number = 0; switch (query.type) { ${cases.join("\n")} default: return ${UNKNOWN_FIELD}; }`;
+  return `let key = 0; switch (query.type) { ${cases.join("\n")} default: return ${UNKNOWN_FIELD}; }`;
 };
 
 const compiled = new Map<string, QueryKeyFunction>();
@@ -67,10 +72,10 @@ export const createQueryPlanner = (
 ): QueryPlanner => {
   const source = new RankSource();
   const text = queryKeySource(shapes, source);
-  let select = compiled.get(text);
-  if (!select) {
-    select = new Function("query", "p", "c", `"use strict"; ${text}`) as QueryKeyFunction;
-    compiled.set(text, select);
+  let keyOf = compiled.get(text);
+  if (!keyOf) {
+    keyOf = new Function("query", "sizes", "codecs", `"use strict"; ${text}`) as QueryKeyFunction;
+    compiled.set(text, keyOf);
   }
   const plans = new Map<number, QueryPlan>();
 
@@ -80,29 +85,31 @@ export const createQueryPlanner = (
   ) =>
     message.type === query.type &&
     Object.entries(shapes[query.type as string]).every(([name, schema]) => {
-      const of = createCodec(schema)!;
-      return query[name] === undefined || of.rank(message[name]) === of.rank(query[name]);
+      const fieldCodec = createCodec(schema)!;
+      return (
+        query[name] === undefined || fieldCodec.rank(message[name]) === fieldCodec.rank(query[name])
+      );
     });
-  const plan: QueryPlanner["plan"] = (query, number) => {
+  const plan: QueryPlanner["plan"] = (query, key) => {
     const masks = new Map<number, number>();
     for (let rank = 0; rank < codec.sizes[0]; rank++) {
       if (!matches(codec.unrank(rank) as Readonly<Record<string, unknown>>, query)) continue;
       const bit = firstBit + rank;
       masks.set(bit >>> 5, (masks.get(bit >>> 5) ?? 0) | (1 << (bit & 31)));
     }
-    const made = {
+    const created = {
       words: Int32Array.from(masks.keys()),
       masks: Int32Array.from(masks.values()),
       last: new Int32Array(masks.size),
       found: Object.freeze([]),
     };
-    plans.set(number, made);
-    return made;
+    plans.set(key, created);
+    return created;
   };
-  return { plans, sizes: source.sizes, codecs: source.codecs, keyOf: select, plan };
+  return { plans, sizes: source.sizes, codecs: source.codecs, keyOf, plan };
 };
 
-/** What a face of bits is made from; shared by the view and the draft. */
+/** The configuration that the view and the draft of one bitset share. */
 interface BitsetConfig {
   readonly firstBit: number;
   readonly size: number;
@@ -110,33 +117,34 @@ interface BitsetConfig {
   readonly codecs: readonly Codec[];
   readonly unrank: (rank: number) => unknown;
   readonly queries: QueryPlanner | undefined;
-  /** Of a network: whether the value has a known type and all its fields. */
+  /** For a network: whether the value has a known message type and all of its fields. */
   readonly isMessage: ((value: unknown) => boolean) | undefined;
+  /** The bound on the number of members, or -1 if it cannot be exceeded. */
   readonly atMost: number;
 }
 
 type MemberPredicate = (value: unknown) => boolean;
 
-/** The classes over one store; every free name is an argument, as `fresh` asks. */
+/** Called through `specialize`, so it may refer only to its arguments. */
 const defineBitsetClasses = (
   store: WordStore,
   rank: RankFunction,
-  Refused: typeof SpecRuleError,
-  select: QueryPlanner["keyOf"] | undefined,
-  unknown: typeof UNKNOWN_FIELD,
+  RuleError: typeof SpecRuleError,
+  keyOf: QueryPlanner["keyOf"] | undefined,
+  unknownField: typeof UNKNOWN_FIELD,
 ) => {
-  /** As in the reference engine, whose words are told. */
-  const isTrue = (answer: unknown): boolean => {
+  /** Rejects other results than booleans, as the reference engine does. */
+  const requireBoolean = (answer: unknown): boolean => {
     if (answer === true || answer === false) return answer;
-    throw new Refused("a predicate that says neither true nor false");
+    throw new RuleError("a predicate returned something other than true or false");
   };
   class BitsView {
-    #first: number;
+    #firstBit: number;
     #size: number;
-    #p: readonly number[];
-    #c: readonly Codec[];
+    #sizes: readonly number[];
+    #codecs: readonly Codec[];
     #unrank: (rank: number) => unknown;
-    #known: unknown[];
+    #decoded: unknown[];
     #queries: QueryPlanner | undefined;
     #isMessage: BitsetConfig["isMessage"];
     protected atMost: number;
@@ -150,60 +158,62 @@ const defineBitsetClasses = (
       isMessage,
       atMost,
     }: BitsetConfig) {
-      this.#first = firstBit;
+      this.#firstBit = firstBit;
       this.#size = size;
-      this.#p = sizes;
-      this.#c = codecs;
+      this.#sizes = sizes;
+      this.#codecs = codecs;
       this.#unrank = unrank;
-      this.#known = new Array(size).fill(undefined);
+      this.#decoded = new Array(size).fill(undefined);
       this.#queries = queries;
       this.#isMessage = isMessage;
       this.atMost = atMost;
     }
     protected bit(value: unknown): number {
-      const at = rank(value, this.#p, this.#c);
-      return at < 0 ? -1 : this.#first + at;
+      const at = rank(value, this.#sizes, this.#codecs);
+      return at < 0 ? -1 : this.#firstBit + at;
     }
     has(value: unknown): boolean {
-      const at = rank(value, this.#p, this.#c) + this.#first;
-      if (at >= this.#first) return store.read(at >>> 5, at & 31, 1) === 1;
+      const at = rank(value, this.#sizes, this.#codecs) + this.#firstBit;
+      if (at >= this.#firstBit) return store.read(at >>> 5, at & 31, 1) === 1;
       if (this.#isMessage !== undefined && !this.#isMessage(value))
-        throw new Refused("a question for what is no message");
+        throw new RuleError("the argument of has() is not a whole message");
       return false;
     }
     get size(): number {
       let count = 0;
-      for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
+      for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) count++;
       }
       return count;
     }
-    /** The bits of one word that are this set's. */
+    /** Reads the bits of one word that belong to this set. */
     #word(word: number): number {
       let mask = -1;
-      const low = this.#first - (word << 5);
+      const low = this.#firstBit - (word << 5);
       if (low > 0) mask &= -1 << low;
-      const high = this.#first + this.#size - (word << 5);
+      const high = this.#firstBit + this.#size - (word << 5);
       if (high < 32) mask &= (1 << high) - 1;
       return store.read(word, 0, mask);
     }
     #member(index: number): unknown {
-      return (this.#known[index] ??= this.#unrank(index));
+      return (this.#decoded[index] ??= this.#unrank(index));
     }
     members(): unknown[] {
       const members: unknown[] = [];
-      for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
+      for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
-          members.push(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first));
+          members.push(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#firstBit));
         }
       }
       return members;
     }
     some(holds: MemberPredicate): boolean {
-      for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
+      for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
           if (
-            isTrue(holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first)))
+            requireBoolean(
+              holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#firstBit)),
+            )
           )
             return true;
         }
@@ -211,10 +221,12 @@ const defineBitsetClasses = (
       return false;
     }
     every(holds: MemberPredicate): boolean {
-      for (let word = this.#first >>> 5; word << 5 < this.#first + this.#size; word++) {
+      for (let word = this.#firstBit >>> 5; word << 5 < this.#firstBit + this.#size; word++) {
         for (let bits = this.#word(word); bits !== 0; bits &= bits - 1) {
           if (
-            !isTrue(holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#first)))
+            !requireBoolean(
+              holds(this.#member((word << 5) + 31 - Math.clz32(bits & -bits) - this.#firstBit)),
+            )
           )
             return false;
         }
@@ -222,29 +234,32 @@ const defineBitsetClasses = (
       return true;
     }
     filter(keep: MemberPredicate): unknown[] {
-      return this.members().filter((value) => isTrue(keep(value)));
+      return this.members().filter((value) => requireBoolean(keep(value)));
     }
     count(keep: MemberPredicate): number {
-      return this.members().filter((value) => isTrue(keep(value))).length;
+      return this.members().filter((value) => requireBoolean(keep(value))).length;
     }
     where(query: Record<string, unknown>): readonly unknown[] {
       const queries = this.#queries!;
-      const number = select!(query, queries.sizes, queries.codecs);
-      if (number === unknown) throw new Refused("a query by what no such message has");
-      if (number < 0) return [];
-      const plan = queries.plans.get(number) ?? queries.plan(query, number);
+      const key = keyOf!(query, queries.sizes, queries.codecs);
+      if (key === unknownField)
+        throw new RuleError("the query names an unknown message type or field");
+      if (key < 0) return [];
+      const plan = queries.plans.get(key) ?? queries.plan(query, key);
       const { words, masks, last } = plan;
       for (let i = 0; i < words.length; i++)
-        if (store.read(words[i], 0, masks[i]) !== last[i]) return this.#answer(plan);
+        if (store.read(words[i], 0, masks[i]) !== last[i]) return this.#runQuery(plan);
       return plan.found;
     }
-    #answer(plan: QueryPlan): readonly unknown[] {
+    #runQuery(plan: QueryPlan): readonly unknown[] {
       const { words, masks, last } = plan;
       const found: unknown[] = [];
       for (let i = 0; i < words.length; i++) {
         last[i] = store.read(words[i], 0, masks[i]);
         for (let bits = last[i]; bits !== 0; bits &= bits - 1)
-          found.push(this.#member((words[i] << 5) + 31 - Math.clz32(bits & -bits) - this.#first));
+          found.push(
+            this.#member((words[i] << 5) + 31 - Math.clz32(bits & -bits) - this.#firstBit),
+          );
       }
       plan.found = Object.freeze(found);
       return found;
@@ -256,9 +271,9 @@ const defineBitsetClasses = (
   class BitsDraft extends BitsView {
     add(value: unknown): void {
       const at = this.bit(value);
-      if (at < 0) throw new Refused("a value outside the domain of the set");
+      if (at < 0) throw new RuleError("the added member is outside its domain");
       if (this.atMost >= 0 && store.read(at >>> 5, at & 31, 1) === 0 && this.size >= this.atMost)
-        throw new Refused("full");
+        throw new RuleError("the set or network is full");
       store.write(at >>> 5, at & 31, 1, 1);
     }
     remove(value: unknown): void {
@@ -279,10 +294,10 @@ const defineBitsetClasses = (
 
 /** The view and the draft of a set, or of sent messages, over a store. */
 export const createBitsetAccessors = (
-  place: BitsetLayout,
+  part: BitsetLayout,
   store: WordStore,
 ): { readonly view: object; readonly draft: object } => {
-  const { schema, codec, firstBit, size } = place;
+  const { schema, codec, firstBit, size } = part;
   const members: Schema =
     schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes };
   const rank = compileRank(members);
@@ -293,12 +308,12 @@ export const createBitsetAccessors = (
     key,
     defineBitsetClasses,
     store,
-    rank.of,
+    rank.rankOf,
     SpecRuleError,
     queries?.keyOf,
     UNKNOWN_FIELD,
   );
-  const parts: BitsetConfig = {
+  const config: BitsetConfig = {
     firstBit,
     size,
     sizes: rank.source.sizes,
@@ -312,7 +327,7 @@ export const createBitsetAccessors = (
     atMost: schema.atMost === undefined || schema.atMost >= size ? -1 : schema.atMost,
   };
   return {
-    view: wrapCollection(new BitsView(parts), schema),
-    draft: wrapCollection(new BitsDraft(parts), schema),
+    view: wrapCollection(new BitsView(config), schema),
+    draft: wrapCollection(new BitsDraft(config), schema),
   };
 };

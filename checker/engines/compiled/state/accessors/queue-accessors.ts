@@ -1,3 +1,5 @@
+// The view and draft of an ordered network, which has a FIFO queue for each pair of processes.
+
 import { findMissingField } from "../../../../model/schema/type-check.ts";
 import { readField, readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
@@ -8,38 +10,37 @@ import type { Slots } from "./slots.ts";
 import { createQueryCompiler, type QueryCompiler } from "./slots-accessors.ts";
 import { wrapCollection } from "./strict-objects.ts";
 
-// Ordered networks: a queue from each process to each other, what guards read and effects write.
-
 type Message = Readonly<Record<string, unknown>>;
 type MemberPredicate = (value: unknown) => boolean;
+/** The ranks of a message's components. */
 type Row = readonly number[];
 
-/** As in the reference engine, whose words are told. */
+/** Rejects other results than booleans, as the reference engine does. */
 const requireBoolean = (answer: unknown): boolean => {
   if (answer === true || answer === false) return answer;
-  throw new SpecRuleError("a predicate that says neither true nor false");
+  throw new SpecRuleError("a predicate returned something other than true or false");
 };
 
-const areRowsEqual = (one: Row, other: Row): boolean => one.every((rank, i) => rank === other[i]);
+const areRowsEqual = (a: Row, other: Row): boolean => a.every((rank, i) => rank === other[i]);
 
 class QueuesView {
-  readonly #place: QueuesLayout;
+  readonly #part: QueuesLayout;
   readonly #store: WordStore;
-  readonly #matcherOf: QueryCompiler;
-  constructor(place: QueuesLayout, store: WordStore) {
-    this.#place = place;
+  readonly #compileQuery: QueryCompiler;
+  constructor(part: QueuesLayout, store: WordStore) {
+    this.#part = part;
     this.#store = store;
-    this.#matcherOf = createQueryCompiler(place.schema);
+    this.#compileQuery = createQueryCompiler(part.schema);
   }
   protected queueOf(message: Message): number {
-    const { values } = this.#place.schema.between!;
+    const { values } = this.#part.schema.between!;
     const from = values.indexOf(message.from);
     const to = values.indexOf(message.to);
     return from < 0 || to < 0 ? -1 : from * values.length + to;
   }
-  /** The queues between these processes, or between any where one is not given. */
+  /** Lists the queues from `from` to `to`. An omitted process matches all processes. */
   #queuesBetween({ from, to }: Message): number[] {
-    const { values } = this.#place.schema.between!;
+    const { values } = this.#part.schema.between!;
     const senders = from === undefined ? values.map((_, i) => i) : [values.indexOf(from)];
     const receivers = to === undefined ? values.map((_, i) => i) : [values.indexOf(to)];
     return senders
@@ -51,27 +52,27 @@ class QueuesView {
       .filter((queue) => queue >= 0);
   }
   protected lengthOf(queue: number): number {
-    return readFrom(this.#store, this.#place.queues[queue].length);
+    return readFrom(this.#store, this.#part.queues[queue].length);
   }
   protected rowAt(queue: number, i: number): number[] {
-    const { queues, encoding: queued } = this.#place;
+    const { queues, encoding } = this.#part;
     return queues[queue].items[i].map((field) =>
-      queued.toRank(queue, readFrom(this.#store, field)),
+      encoding.toRank(queue, readFrom(this.#store, field)),
     );
   }
   protected rows(queue: number): number[][] {
     return Array.from({ length: this.lengthOf(queue) }, (_, i) => this.rowAt(queue, i));
   }
   protected messageOf(row: Row): Message {
-    return this.#place.codec.join(row, 0) as Message;
+    return this.#part.codec.join(row, 0) as Message;
   }
-  /** Puts a message behind the others; nothing else of the queue matters to that. */
+  /** Appends a message. It reads only the queue's length, so a memo depends on nothing else. */
   protected push(queue: number, row: Row): void {
-    const { length, items } = this.#place.queues[queue];
+    const { length, items } = this.#part.queues[queue];
     const size = this.lengthOf(queue);
     if (size === items.length) {
-      if (this.#place.schema.whenFull !== "loseNewest") throw new SpecRuleError("full");
-      LOSSES.add(this.#place.schema);
+      if (this.#part.schema.whenFull !== "loseNewest") throw new SpecRuleError("the queue is full");
+      LOSSES.add(this.#part.schema);
       return;
     }
     this.#write(queue, size, row);
@@ -80,43 +81,47 @@ class QueuesView {
   protected shift(queue: number): void {
     const rows = this.rows(queue);
     for (let i = 0; i < rows.length; i++) this.#write(queue, i, rows[i + 1]);
-    writeTo(this.#store, this.#place.queues[queue].length, rows.length - 1);
+    writeTo(this.#store, this.#part.queues[queue].length, rows.length - 1);
   }
-  /** Behind the last message stand zeros. */
+  /** Writes position `i` of a queue. Without a row it writes zeros, as unused positions need. */
   #write(queue: number, i: number, row: Row | undefined): void {
-    this.#place.queues[queue].items[i].forEach((field, part) => {
-      writeTo(this.#store, field, row === undefined ? 0 : this.#place.encoding.toStored(row[part]));
+    this.#part.queues[queue].items[i].forEach((field, component) => {
+      writeTo(
+        this.#store,
+        field,
+        row === undefined ? 0 : this.#part.encoding.toStored(row[component]),
+      );
     });
   }
   protected rowOf(message: unknown): number[] | undefined {
     const row: number[] = [];
-    return this.#place.codec.split(message, row, 0) ? row : undefined;
+    return this.#part.codec.split(message, row, 0) ? row : undefined;
   }
   /** All messages, queue after queue. */
   members(): Message[] {
-    return this.#place.queues.flatMap((_, queue) =>
+    return this.#part.queues.flatMap((_, queue) =>
       this.rows(queue).map((row) => this.messageOf(row)),
     );
   }
   /** The messages that can be received. */
   heads(): Message[] {
-    return this.#place.queues.flatMap((_, queue) =>
+    return this.#part.queues.flatMap((_, queue) =>
       this.lengthOf(queue) > 0 ? [this.messageOf(this.rowAt(queue, 0))] : [],
     );
   }
   get size(): number {
-    return this.#place.queues.reduce((sum, _, queue) => sum + this.lengthOf(queue), 0);
+    return this.#part.queues.reduce((sum, _, queue) => sum + this.lengthOf(queue), 0);
   }
   copies(message: Message): number {
     const queue = this.queueOf(message);
-    const wanted = this.rowOf(message);
-    if (queue < 0 || !wanted) return 0;
-    return this.rows(queue).filter((row) => areRowsEqual(row, wanted)).length;
+    const target = this.rowOf(message);
+    if (queue < 0 || !target) return 0;
+    return this.rows(queue).filter((row) => areRowsEqual(row, target)).length;
   }
   has(message: Message): boolean {
     if (this.copies(message) > 0) return true;
-    if (findMissingField(this.#place.schema.shapes, message) !== undefined)
-      throw new SpecRuleError("a question for what is no message");
+    if (findMissingField(this.#part.schema.shapes, message) !== undefined)
+      throw new SpecRuleError("the argument of has() is not a whole message");
     return false;
   }
   some(holds: MemberPredicate): boolean {
@@ -131,9 +136,9 @@ class QueuesView {
   count(keep: MemberPredicate): number {
     return this.filter(keep).length;
   }
-  /** Each message once, however often it is in its queue. */
+  /** Lists the matching messages. One that is in its queue several times is listed once. */
   where(query: Message): Message[] {
-    const matches = this.#matcherOf(query);
+    const matches = this.#compileQuery(query);
     const isFirst = (row: Row, i: number, rows: readonly Row[]) =>
       rows.findIndex((other) => areRowsEqual(other, row)) === i;
     return this.#queuesBetween(query)
@@ -149,19 +154,19 @@ class QueuesView {
 class QueuesDraft extends QueuesView {
   send(message: Message): void {
     const row = this.rowOf(message);
-    if (!row) throw new SpecRuleError("a message outside its domain");
+    if (!row) throw new SpecRuleError("the sent message is outside its domain");
     this.push(this.queueOf(message), row);
   }
   consume(message: Message): void {
     const queue = this.queueOf(message);
-    const wanted = this.rowOf(message);
+    const target = this.rowOf(message);
     if (
       queue < 0 ||
-      !wanted ||
+      !target ||
       this.lengthOf(queue) === 0 ||
-      !areRowsEqual(this.rowAt(queue, 0), wanted)
+      !areRowsEqual(this.rowAt(queue, 0), target)
     )
-      throw new SpecRuleError("a message that is not the first of its queue");
+      throw new SpecRuleError("the consumed message is not the first of its queue");
     this.shift(queue);
   }
   reply(request: Message, response: Message): void {
@@ -172,39 +177,42 @@ class QueuesDraft extends QueuesView {
 
 /** The view and the draft of an ordered network, over a store. */
 export const createQueuesAccessors = (
-  place: QueuesLayout,
+  part: QueuesLayout,
   store: WordStore,
 ): { readonly view: object; readonly draft: object } => ({
-  view: wrapCollection(new QueuesView(place, store), place.schema),
-  draft: wrapCollection(new QueuesDraft(place, store), place.schema),
+  view: wrapCollection(new QueuesView(part, store), part.schema),
+  draft: wrapCollection(new QueuesDraft(part, store), part.schema),
 });
 
-/** Messages that can be received in the state at hand, by rank; -1 behind the last. The first is to be asked for first. */
+/**
+ * The ranks of the messages that can be received in the current state. `rankAt` returns -1 after
+ * the last. An iteration must start at index 0, which is when `QueueHeads` reads the state.
+ */
 export type ReceivableMessages = Required<Pick<Slots, "rankAt">>;
 
-/** The first messages of an ordered network's queues, in the order of these. */
+/** The first message of each non-empty queue, in the order of the queues. */
 export class QueueHeads implements ReceivableMessages {
-  readonly #place: QueuesLayout;
+  readonly #part: QueuesLayout;
   readonly #ranks: Int32Array;
   #count = 0;
 
-  constructor(place: QueuesLayout) {
-    this.#place = place;
-    this.#ranks = new Int32Array(place.queues.length);
+  constructor(part: QueuesLayout) {
+    this.#part = part;
+    this.#ranks = new Int32Array(part.queues.length);
   }
 
-  rankAt(place: number): number {
-    if (place === 0) this.#read();
-    return place < this.#count ? this.#ranks[place] : -1;
+  rankAt(index: number): number {
+    if (index === 0) this.#read();
+    return index < this.#count ? this.#ranks[index] : -1;
   }
 
   #read(): void {
     this.#count = 0;
-    const { queues, encoding: queued } = this.#place;
+    const { queues, encoding } = this.#part;
     for (let queue = 0; queue < queues.length; queue++) {
       const { length, items } = queues[queue];
       if (readField(CURRENT, length) > 0)
-        this.#ranks[this.#count++] = queued.toRank(queue, readField(CURRENT, items[0][0]));
+        this.#ranks[this.#count++] = encoding.toRank(queue, readField(CURRENT, items[0][0]));
     }
   }
 }

@@ -1,65 +1,69 @@
-// Ranks of values as generated code: the text depends on the shape of a type alone, its sizes are arguments.
+// Generates code that computes the rank of a value. The code depends only on the shape of the type.
+// Sizes are passed as arguments, so types of the same shape share one compiled function.
 import {
   isDense,
   isScalar,
   type ScalarSchema,
   type Schema,
 } from "../../../../model/schema/schema.ts";
-import type { Codec } from "../encoding/codec.ts";
-import { createCodec } from "../encoding/codec.ts";
+import { type Codec, createCodec } from "../encoding/codec.ts";
 
-/** A function's text, the sizes it reads as `p`, and the codecs it falls back on as `c`. */
+/** A type with more values is ranked by its codec instead of by a chain of comparisons. */
+const MAX_COMPARED_VALUES = 12;
+
+/** Builds the code, and collects the `sizes` and `codecs` arrays that it must be called with. */
 export class RankSource {
   readonly sizes: number[] = [];
   readonly codecs: Codec[] = [];
   #variables = 0;
 
+  /** Returns a new variable name. */
   variable(): string {
-    return `r${this.#variables++}`;
+    return `temp${this.#variables++}`;
   }
 
-  /** A size of the type, read from `p`. */
+  /** Adds a number to `sizes`, and returns the expression that reads it. */
   size(size: number): string {
-    return `p[${this.sizes.push(size) - 1}]`;
+    return `sizes[${this.sizes.push(size) - 1}]`;
   }
 
-  /** Statements that declare `result` as the rank of `value`, or run `outside`. */
-  statements(schema: Schema, value: string, result: string, outside: string): string {
-    if (isScalar(schema)) return this.#scalar(schema, value, result, outside);
-    const codec = `c[${this.codecs.push(createCodec(schema)!) - 1}]`;
-    return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${outside}`;
+  /** Returns statements that declare `result` as the rank of `value`, or run `ifOutside`. */
+  statements(schema: Schema, value: string, result: string, ifOutside: string): string {
+    if (isScalar(schema)) return this.#scalar(schema, value, result, ifOutside);
+    const codec = `codecs[${this.codecs.push(createCodec(schema)!) - 1}]`;
+    return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${ifOutside}`;
   }
 
-  #scalar(schema: ScalarSchema, value: string, result: string, outside: string): string {
+  #scalar(schema: ScalarSchema, value: string, result: string, ifOutside: string): string {
     if (isDense(schema)) {
-      return `const ${result} = ${value}; if (${result} >>> 0 !== ${result} || ${result} >= ${this.size(schema.values.length)}) ${outside}`;
+      return `const ${result} = ${value}; if (${result} >>> 0 !== ${result} || ${result} >= ${this.size(schema.values.length)}) ${ifOutside}`;
     }
     if (schema.kind === "range") {
-      // Subtraction makes numbers of what is none: null, "1", true.
-      const least = this.size(schema.values[0] as number);
-      const held = this.variable();
-      const isOutside = `typeof ${held} !== "number" || ${result} >>> 0 !== ${result} || ${result} >= ${this.size(schema.values.length)}`;
-      return `const ${held} = ${value}, ${result} = ${held} - ${least}; if (${isOutside}) ${outside}`;
+      // The type is tested, because subtraction would convert null, "1" and true to numbers.
+      const min = this.size(schema.values[0] as number);
+      const input = this.variable();
+      const isOutside = `typeof ${input} !== "number" || ${result} >>> 0 !== ${result} || ${result} >= ${this.size(schema.values.length)}`;
+      return `const ${input} = ${value}, ${result} = ${input} - ${min}; if (${isOutside}) ${ifOutside}`;
     }
     if (schema.kind === "optional" && isDense({ ...schema, values: schema.values.slice(1) })) {
       const size = this.size(schema.values.length);
-      return `let ${result} = ${value}; if (${result} === null) ${result} = 0; else if (${result} >>> 0 !== ${result} || ++${result} >= ${size}) ${outside}`;
+      return `let ${result} = ${value}; if (${result} === null) ${result} = 0; else if (${result} >>> 0 !== ${result} || ++${result} >= ${size}) ${ifOutside}`;
     }
     if (
-      schema.values.length > 12 ||
+      schema.values.length > MAX_COMPARED_VALUES ||
       schema.values.some((value) => typeof value === "object" && value !== null)
     ) {
-      const codec = `c[${this.codecs.push(createCodec(schema)!) - 1}]`;
-      return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${outside}`;
+      const codec = `codecs[${this.codecs.push(createCodec(schema)!) - 1}]`;
+      return `const ${result} = ${codec}.rank(${value}); if (${result} < 0) ${ifOutside}`;
     }
-    const held = this.variable();
+    const input = this.variable();
     const chain = schema.values
-      .map((v, i) => `${held} === ${JSON.stringify(v)} ? ${i} : `)
+      .map((v, i) => `${input} === ${JSON.stringify(v)} ? ${i} : `)
       .join("");
-    return `const ${held} = ${value}, ${result} = ${chain}-1; if (${result} < 0) ${outside}`;
+    return `const ${input} = ${value}, ${result} = ${chain}-1; if (${result} < 0) ${ifOutside}`;
   }
 
-  /** Statements that return the rank of a message, by type and then by fields; -1 when it is outside. */
+  /** Returns statements that return the rank of a message, or -1 if it is outside the domain. */
   message(
     shapes: Readonly<Record<string, Readonly<Record<string, Schema>>>>,
     message: string,
@@ -89,24 +93,28 @@ export class RankSource {
   }
 }
 
-/** The rank of a value, given the sizes and codecs of its type. */
-export type RankFunction = (value: unknown, p: readonly number[], c: readonly Codec[]) => number;
+/** Returns the rank of a value, or -1, given the arrays that its `RankSource` collected. */
+export type RankFunction = (
+  value: unknown,
+  sizes: readonly number[],
+  codecs: readonly Codec[],
+) => number;
 
 const compiled = new Map<string, RankFunction>();
 
-/** A rank function, the same one for every type of the same shape. */
+/** Compiles the rank function of a type. `text` identifies the shape of the type. */
 export const compileRank = (
   schema: Schema,
-): { readonly text: string; readonly of: RankFunction; readonly source: RankSource } => {
+): { readonly text: string; readonly rankOf: RankFunction; readonly source: RankSource } => {
   const source = new RankSource();
   const body =
     schema.kind === "variants"
       ? source.message(schema.shapes, "value")
       : `${source.statements(schema, "value", "rank", "return -1;")} return rank;`;
-  let of = compiled.get(body);
-  if (!of) {
-    of = new Function("value", "p", "c", `"use strict"; ${body}`) as RankFunction;
-    compiled.set(body, of);
+  let rankOf = compiled.get(body);
+  if (!rankOf) {
+    rankOf = new Function("value", "sizes", "codecs", `"use strict"; ${body}`) as RankFunction;
+    compiled.set(body, rankOf);
   }
-  return { text: body, of, source };
+  return { text: body, rankOf, source };
 };

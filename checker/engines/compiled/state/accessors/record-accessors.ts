@@ -1,101 +1,111 @@
-// Records: classes whose getters and setters read and write the words, made once for each shape of record.
+// The view and draft of a record. Its getters and setters are generated, once for each shape of
+// record, and read and write the packed words directly.
 import { isDense, isScalar, type Schema } from "../../../../model/schema/schema.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import type { Codec } from "../encoding/codec.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
 import type { ValueLayout } from "../encoding/layout.ts";
-import { type WordStore } from "../encoding/words.ts";
+import type { WordStore } from "../encoding/words.ts";
 import { RankSource } from "./rank-source.ts";
 import { getId } from "./specialize.ts";
 
-/** A member of a record: a value in the words, an array read through its face, or a part with a face of its own, which may be assigned. */
+/** A field of a record: an immutable value, an array, or a part that has its own accessor. */
 export type RecordMember =
   | { readonly name: string; readonly value: ValueLayout }
   | { readonly name: string; readonly array: { read(): unknown; assign?(value: unknown): void } }
   | { readonly name: string; readonly part: object; readonly assign?: (value: unknown) => void };
 
-/** How the rank `n` of a narrow value becomes the value. */
-const decodeSource = (schema: Schema, f: string): string => {
-  if (!isScalar(schema)) return `this.#values${f}(n)`;
-  if (isDense(schema)) return "n";
-  if (schema.kind === "range") return `n + this.#least${f}`;
-  if (schema.kind === "boolean") return "n === 1";
+/** Returns an expression for the value of member `i`, given its rank in the variable `rank`. */
+const decodeSource = (schema: Schema, i: number): string => {
+  if (!isScalar(schema)) return `this.#unrank${i}(rank)`;
+  if (isDense(schema)) return "rank";
+  if (schema.kind === "range") return `rank + this.#min${i}`;
+  if (schema.kind === "boolean") return "rank === 1";
   if (schema.kind === "optional" && isDense({ ...schema, values: schema.values.slice(1) }))
-    return "n === 0 ? null : n - 1";
-  return `this.#table${f}[n]`;
+    return "rank === 0 ? null : rank - 1";
+  return `this.#values${i}[rank]`;
 };
 
-const isWide = (place: ValueLayout) => place.fields.length > 1;
+const isWide = (part: ValueLayout) => part.fields.length > 1;
 
-/** The text of one member: its private fields, what sets them up from `m`, and its accessors. */
+/** Generates member `i`: its private fields, its constructor code, and its getter and setter. */
 const memberSource = (
   member: RecordMember,
   i: number,
   isDraft: boolean,
 ): { fields: string; setUp: string; accessors: string } => {
-  const f = String(i);
   const name = JSON.stringify(member.name);
   if ("part" in member && member.assign) {
-    const accessors = `get ${name}() { return this.#part${f}; } set ${name}(v) { this.#assign${f}(v); }`;
     return {
-      fields: `#part${f}; #assign${f};`,
-      setUp: `this.#part${f} = m[${i}].part; this.#assign${f} = m[${i}].assign;`,
-      accessors,
+      fields: `#part${i}; #assign${i};`,
+      setUp: `this.#part${i} = members[${i}].part; this.#assign${i} = members[${i}].assign;`,
+      accessors: `get ${name}() { return this.#part${i}; }
+        set ${name}(value) { this.#assign${i}(value); }`,
     };
   }
   if ("part" in member) return { fields: "", setUp: "", accessors: "" };
   if ("array" in member) {
-    const set = isDraft ? `set ${name}(v) { this.#array${f}.assign(v); }` : "";
+    const setter = isDraft ? `set ${name}(value) { this.#array${i}.assign(value); }` : "";
     return {
-      fields: `#array${f};`,
-      setUp: `this.#array${f} = m[${i}].array;`,
-      accessors: `get ${name}() { return this.#array${f}.read(); } ${set}`,
+      fields: `#array${i};`,
+      setUp: `this.#array${i} = members[${i}].array;`,
+      accessors: `get ${name}() { return this.#array${i}.read(); } ${setter}`,
     };
   }
   const { schema } = member.value;
   if (isWide(member.value)) {
-    const set = isDraft ? `set ${name}(v) { this.#wide${f}.write(v); }` : "";
+    const setter = isDraft ? `set ${name}(value) { this.#wide${i}.write(value); }` : "";
     return {
-      fields: `#wide${f};`,
-      setUp: `this.#wide${f} = wide(m[${i}].value);`,
-      accessors: `get ${name}() { return this.#wide${f}.read(); } ${set}`,
+      fields: `#wide${i};`,
+      setUp: `this.#wide${i} = createWide(members[${i}].value);`,
+      accessors: `get ${name}() { return this.#wide${i}.read(); } ${setter}`,
     };
   }
-  const source = new RankSource();
-  const rank = isDraft ? source.statements(schema, "v", "rank", `refuse(${name}, v);`) : "";
-  const number = `read(this.#word${f}, this.#shift${f}, this.#mask${f})`;
-  const decoded = decodeSource(schema, f);
-  const put = `write(this.#word${f}, this.#shift${f}, this.#mask${f}, rank);`;
+  const field = `this.#word${i}, this.#shift${i}, this.#mask${i}`;
+  const setter = isDraft
+    ? `set ${name}(value) {
+        const sizes = this.#sizes${i}, codecs = this.#codecs${i};
+        ${new RankSource().statements(schema, "value", "rank", `rejectValue(${name}, value);`)}
+        write(${field}, rank);
+      }`
+    : "";
   return {
-    fields: `#word${f}; #shift${f}; #mask${f}; #least${f}; #table${f}; #values${f}; #p${f}; #c${f};`,
-    setUp: `{ const { fields: [at], schema, codec } = m[${i}].value;
-      this.#word${f} = at.word; this.#shift${f} = at.shift; this.#mask${f} = 2 ** at.width - 1;
-      this.#least${f} = schema.values ? schema.values[0] : 0; this.#table${f} = schema.values; this.#values${f} = remembered(codec);
-      ${isDraft ? `[this.#p${f}, this.#c${f}] = ranking(schema);` : ""} }`,
-    accessors: `get ${name}() { const n = ${number}; return ${decoded}; }
-      ${isDraft ? `set ${name}(v) { const p = this.#p${f}, c = this.#c${f}; ${rank} ${put} }` : ""}`,
+    fields: `#word${i}; #shift${i}; #mask${i}; #min${i}; #values${i}; #unrank${i};
+      #sizes${i}; #codecs${i};`,
+    setUp: `{
+      const { fields: [field], schema, codec } = members[${i}].value;
+      this.#word${i} = field.word;
+      this.#shift${i} = field.shift;
+      this.#mask${i} = 2 ** field.width - 1;
+      this.#min${i} = schema.values ? schema.values[0] : 0;
+      this.#values${i} = schema.values;
+      this.#unrank${i} = memoizeUnrank(codec);
+      ${isDraft ? `[this.#sizes${i}, this.#codecs${i}] = getRankTables(schema);` : ""}
+    }`,
+    accessors: `get ${name}() { const rank = read(${field}); return ${decodeSource(schema, i)}; }
+      ${setter}`,
   };
 };
 
-const createWideAccessor = (store: WordStore) => (place: ValueLayout) => {
+const createWideAccessor = (store: WordStore) => (part: ValueLayout) => {
   const ranks: number[] = [];
   return {
     read: () =>
-      place.codec.join(
-        place.fields.map((field) => readFrom(store, field)),
+      part.codec.join(
+        part.fields.map((field) => readFrom(store, field)),
         0,
       ),
     write: (value: unknown) => {
-      if (!place.codec.split(value, ranks, 0))
-        throwUncatchable(new SpecRuleError("a value outside its domain"));
-      place.fields.forEach((field, i) => {
+      if (!part.codec.split(value, ranks, 0))
+        throwUncatchable(new SpecRuleError("the assigned value is outside its domain"));
+      part.fields.forEach((field, i) => {
         writeTo(store, field, ranks[i]);
       });
     },
   };
 };
 
-/** Composite values made once each; scalars are read from their table instead. */
+/** Decodes each composite value only once. Scalars are read from their schema's values. */
 const memoizeUnrank = (codec: Codec) => {
   const values = new Map<number, unknown>();
   return (rank: number) => {
@@ -104,9 +114,10 @@ const memoizeUnrank = (codec: Codec) => {
   };
 };
 
+/** Returns the `sizes` and `codecs` that the generated setter for this type refers to. */
 const getRankTables = (schema: Schema) => {
   const source = new RankSource();
-  source.statements(schema, "v", "rank", "");
+  source.statements(schema, "value", "rank", "");
   return [source.sizes, source.codecs];
 };
 
@@ -128,7 +139,7 @@ const classSource = (members: readonly RecordMember[], isDraft: boolean): string
   const sources = members.map((member, i) => memberSource(member, i, isDraft));
   return `return class extends Adopter {
     ${sources.map(({ fields }) => fields).join(" ")}
-    constructor(target, m) {
+    constructor(target, members) {
       super(target);
       ${sources.map(({ setUp }) => setUp).join("\n")}
     }
@@ -139,8 +150,9 @@ const classSource = (members: readonly RecordMember[], isDraft: boolean): string
 const classes = new Map<string, new (target: object, members: readonly RecordMember[]) => object>();
 
 /**
- * Turns an empty object into the face of a record over a store. The members become own, enumerable properties, as in the reference
- * engine, so that Object.keys, spread, for...in, JSON.stringify and isDeepStrictEqual read them through the store.
+ * Turns an empty object into the view or draft of a record. The members become own, enumerable
+ * properties, as in the reference engine, so that Object.keys, spread, for...in, JSON.stringify and
+ * isDeepStrictEqual read them through the store.
  */
 export const createRecordAccessor = (
   target: object,
@@ -150,29 +162,29 @@ export const createRecordAccessor = (
 ): object => {
   const source = classSource(members, isDraft);
   const key = `${getId(store)} ${source}`;
-  let Face = classes.get(key);
-  if (!Face) {
-    const needed = {
+  let AccessorClass = classes.get(key);
+  if (!AccessorClass) {
+    const bindings = {
       read: store.read,
       write: store.write,
       Adopter,
-      refuse: rejectValue,
-      wide: createWideAccessor(store),
-      remembered: memoizeUnrank,
-      ranking: getRankTables,
+      rejectValue,
+      createWide: createWideAccessor(store),
+      memoizeUnrank,
+      getRankTables,
     };
-    Face = new Function(...Object.keys(needed), `"use strict"; ${source}`)(
-      ...Object.values(needed),
-    ) as typeof Face & object;
-    classes.set(key, Face);
+    AccessorClass = new Function(...Object.keys(bindings), `"use strict"; ${source}`)(
+      ...Object.values(bindings),
+    ) as typeof AccessorClass & object;
+    classes.set(key, AccessorClass);
   }
-  const face = new Face(target, members);
+  const accessor = new AccessorClass(target, members);
   for (const member of members) {
     const isFixed = "part" in member && !member.assign;
     const descriptor = isFixed
       ? { value: member.part }
-      : Object.getOwnPropertyDescriptor(Face.prototype, member.name);
-    Object.defineProperty(face, member.name, { ...descriptor, enumerable: true });
+      : Object.getOwnPropertyDescriptor(AccessorClass.prototype, member.name);
+    Object.defineProperty(accessor, member.name, { ...descriptor, enumerable: true });
   }
-  return Object.freeze(face);
+  return Object.freeze(accessor);
 };

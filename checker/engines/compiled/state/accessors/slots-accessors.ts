@@ -1,11 +1,11 @@
-// Sets, sent messages and bags over sorted slots: what guards read and effects write.
+// The view and draft of a set or an unordered network that is stored in sorted slots.
 import type { NetworkSchema } from "../../../../model/schema/schema.ts";
 import { findMissingField, findUnknownField } from "../../../../model/schema/type-check.ts";
 import { createCodec } from "../encoding/codec.ts";
 import { SpecRuleError } from "../encoding/errors.ts";
 import type { SlotsLayout } from "../encoding/layout.ts";
 import { LOSSES } from "../encoding/losses.ts";
-import { type WordStore } from "../encoding/words.ts";
+import type { WordStore } from "../encoding/words.ts";
 import { tracingStore } from "../tracer.ts";
 import { createSlots, type Slots, TracedSlots } from "./slots.ts";
 import { specialize } from "./specialize.ts";
@@ -13,28 +13,29 @@ import { wrapCollection } from "./strict-objects.ts";
 
 type Message = Readonly<Record<string, unknown>>;
 type MemberPredicate = (value: unknown) => boolean;
-/** What says of a message whether it has the values that a query gives; refuses a query by what no such message has. */
+/** Turns a `where` query into a message filter. Throws if it names an unknown type or field. */
 export type QueryCompiler = (query: Message) => (message: Message) => boolean;
 
-const defineSlotsClasses = (Refused: typeof SpecRuleError) => {
-  /** As in the reference engine, whose words are told. */
-  const isTrue = (answer: unknown): boolean => {
+/** Called through `specialize`, so it may refer only to its arguments. */
+const defineSlotsClasses = (RuleError: typeof SpecRuleError) => {
+  /** Rejects other results than booleans, as the reference engine does. */
+  const requireBoolean = (answer: unknown): boolean => {
     if (answer === true || answer === false) return answer;
-    throw new Refused("a predicate that says neither true nor false");
+    throw new RuleError("a predicate returned something other than true or false");
   };
   class SlotsView {
     #slots: Slots;
-    #matcherOf: QueryCompiler;
+    #compileQuery: QueryCompiler;
     #isMessage: (value: unknown) => boolean;
     #overflow: () => void;
     constructor(
       slots: Slots,
-      matcherOf: QueryCompiler,
+      compileQuery: QueryCompiler,
       isMessage: (value: unknown) => boolean,
       overflow: () => void,
     ) {
       this.#slots = slots;
-      this.#matcherOf = matcherOf;
+      this.#compileQuery = compileQuery;
       this.#isMessage = isMessage;
       this.#overflow = overflow;
     }
@@ -43,12 +44,13 @@ const defineSlotsClasses = (Refused: typeof SpecRuleError) => {
     }
     has(value: unknown): boolean {
       if (this.#slots.find(value) >= 0) return true;
-      if (!this.#isMessage(value)) throw new Refused("a question for what is no message");
+      if (!this.#isMessage(value))
+        throw new RuleError("the argument of has() is not a whole message");
       return false;
     }
     copies(value: unknown): number {
-      const place = this.#slots.find(value);
-      return place < 0 ? 0 : this.#slots.copiesAt(place);
+      const slot = this.#slots.find(value);
+      return slot < 0 ? 0 : this.#slots.copiesAt(slot);
     }
     members(): unknown[] {
       const members: unknown[] = [];
@@ -57,22 +59,22 @@ const defineSlotsClasses = (Refused: typeof SpecRuleError) => {
     }
     some(holds: MemberPredicate): boolean {
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
-        if (isTrue(holds(this.#slots.valueAt(i)))) return true;
+        if (requireBoolean(holds(this.#slots.valueAt(i)))) return true;
       return false;
     }
     every(holds: MemberPredicate): boolean {
       for (let i = 0, n = this.#slots.distinct; i < n; i++)
-        if (!isTrue(holds(this.#slots.valueAt(i)))) return false;
+        if (!requireBoolean(holds(this.#slots.valueAt(i)))) return false;
       return true;
     }
     filter(keep: MemberPredicate): unknown[] {
-      return this.members().filter((value) => isTrue(keep(value)));
+      return this.members().filter((value) => requireBoolean(keep(value)));
     }
     count(keep: MemberPredicate): number {
-      return this.members().filter((value) => isTrue(keep(value))).length;
+      return this.members().filter((value) => requireBoolean(keep(value))).length;
     }
     where(query: Message): unknown[] {
-      const matches = this.#matcherOf(query);
+      const matches = this.#compileQuery(query);
       const found: unknown[] = [];
       for (let i = 0, n = this.#slots.distinct; i < n; i++) {
         const message = this.#slots.valueAt(i) as Message;
@@ -112,7 +114,7 @@ const defineSlotsClasses = (Refused: typeof SpecRuleError) => {
       this.put(message);
     }
     consume(message: unknown): void {
-      if (!this.take(message)) throw new Refused("a message that is not in flight");
+      if (!this.take(message)) throw new RuleError("the consumed message is not in flight");
     }
     reply(request: Message, response: Message): void {
       this.consume(request);
@@ -122,7 +124,7 @@ const defineSlotsClasses = (Refused: typeof SpecRuleError) => {
   return { SlotsView, SlotsDraft };
 };
 
-/** Fields are compared by rank, since a query may give a literal. */
+/** Fields that are objects are compared by rank, since a query may write them as literals. */
 export const createQueryCompiler = (schema: NetworkSchema): QueryCompiler => {
   const codecs = Object.fromEntries(
     Object.entries(schema.shapes).map(([tag, fields]) => [
@@ -132,21 +134,20 @@ export const createQueryCompiler = (schema: NetworkSchema): QueryCompiler => {
       ),
     ]),
   );
-  const same = (tag: string, name: string, one: unknown, other: unknown) => {
-    if (typeof one !== "object" || typeof other !== "object" || one === null || other === null)
-      return false;
+  const haveSameRanks = (tag: string, name: string, a: unknown, b: unknown) => {
+    if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
     const left: number[] = [];
     const right: number[] = [];
     const codec = codecs[tag][name];
     return (
-      codec.split(one, left, 0) &&
-      codec.split(other, right, 0) &&
+      codec.split(a, left, 0) &&
+      codec.split(b, right, 0) &&
       left.every((rank, i) => rank === right[i])
     );
   };
   return (query) => {
     if (findUnknownField(schema.shapes, query) !== undefined)
-      throw new SpecRuleError("a query by what no such message has");
+      throw new SpecRuleError("the query names an unknown message type or field");
     const type = query.type as string;
     return (message) => {
       if (message.type !== type) return false;
@@ -155,7 +156,7 @@ export const createQueryCompiler = (schema: NetworkSchema): QueryCompiler => {
         if (
           value !== undefined &&
           message[name] !== value &&
-          !same(type, name, message[name], value)
+          !haveSameRanks(type, name, message[name], value)
         )
           return false;
       }
@@ -166,19 +167,24 @@ export const createQueryCompiler = (schema: NetworkSchema): QueryCompiler => {
 
 /** The view and the draft of a set or a network kept in slots, over a store. */
 export const createSlotsAccessors = (
-  place: SlotsLayout,
+  part: SlotsLayout,
   store: WordStore,
 ): { readonly view: object; readonly draft: object } => {
-  const { schema } = place;
-  const { slots: plain, shape } = createSlots(place, store);
-  const slots = store === tracingStore ? new TracedSlots(place, plain) : plain;
-  const { SlotsView, SlotsDraft } = specialize(`${shape} faces`, defineSlotsClasses, SpecRuleError);
+  const { schema } = part;
+  const { slots: untraced, shape } = createSlots(part, store);
+  const slots = store === tracingStore ? new TracedSlots(part, untraced) : untraced;
+  const { SlotsView, SlotsDraft } = specialize(
+    `${shape} accessors`,
+    defineSlotsClasses,
+    SpecRuleError,
+  );
   const isNetwork = schema.kind === "network";
   const matches: QueryCompiler = isNetwork ? createQueryCompiler(schema) : () => () => true;
   const isMessage = (value: unknown) =>
     !isNetwork || findMissingField(schema.shapes, value) === undefined;
   const overflow = () => {
-    if (!isNetwork || schema.whenFull !== "loseNewest") throw new SpecRuleError("full");
+    if (!isNetwork || schema.whenFull !== "loseNewest")
+      throw new SpecRuleError("the set or network is full");
     LOSSES.add(schema);
   };
   return {

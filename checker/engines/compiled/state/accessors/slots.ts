@@ -1,4 +1,5 @@
-// Sorted slots: how sets, bags and sent messages with many possible members lie in a state.
+// Sorted slots: the storage of a bag, or of a set with too many possible members for a bitset.
+// Members are kept in order of rank, so that equal collections have equal bits.
 
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { isNarrow } from "../encoding/codec.ts";
@@ -14,22 +15,22 @@ import {
 import { compileRank, type RankFunction } from "./rank-source.ts";
 import { getId, specialize } from "./specialize.ts";
 
-/** Members in declared order; a bag's with their copies. Places count from 0. */
+/** A sorted set or bag. Slots are numbered from 0. */
 export interface Slots {
+  /** The number of distinct members. */
   readonly distinct: number;
-  /** Copies included. */
+  /** The number of members, counting copies. */
   readonly total: number;
-  /** The place of a member, or -1. */
+  /** Returns the slot of a member, or -1. */
   find(value: unknown): number;
-  valueAt(place: number): unknown;
-  copiesAt(place: number): number;
-  /** Adds a copy; false when the slots are full. */
+  valueAt(slot: number): unknown;
+  copiesAt(slot: number): number;
+  /** Adds a copy. Returns false if the slots are full. */
   put(value: unknown): boolean;
-  /** Takes a copy away; false when there is none. */
+  /** Removes a copy. Returns false if there is none. */
   take(value: unknown): boolean;
-  // Only of members that have a rank.
-  /** The rank of the member at a place, or -1 beyond the last. */
-  rankAt?(place: number): number;
+  /** Returns the rank in a slot, or -1 if it is unused. Only narrow slots have the rank methods. */
+  rankAt?(slot: number): number;
   putRank?(rank: number): boolean;
   takeRank?(rank: number): boolean;
   /** Throws unless the value is in the members' domain. */
@@ -49,12 +50,15 @@ interface NarrowSlotsConfig {
   readonly unrank: (rank: number) => unknown;
 }
 
-/** Slots of one field each, the rank plus one in its low bits and the further copies above. */
+/**
+ * Slots of one bit field each: the rank plus one in the low bits, and the copies minus one above.
+ * Called through `specialize`, so it may refer only to its arguments.
+ */
 const defineNarrowSlots = (
   store: WordStore,
   rank: RankFunction,
-  Refused: typeof SpecRuleError,
-  counted: boolean,
+  RuleError: typeof SpecRuleError,
+  isBag: boolean,
 ) =>
   class NarrowSlots {
     #words: Int32Array;
@@ -64,17 +68,17 @@ const defineNarrowSlots = (
     #rankMask: number;
     #copiesMask: number;
     #atMost: number;
-    #parts: NarrowSlotsConfig;
-    #known = new Map<number, unknown>();
-    constructor(parts: NarrowSlotsConfig) {
-      this.#words = parts.words;
-      this.#shifts = parts.shifts;
-      this.#mask = parts.bits === 32 ? -1 : (1 << parts.bits) - 1;
-      this.#rankBits = parts.rankBits;
-      this.#rankMask = (1 << parts.rankBits) - 1;
-      this.#copiesMask = parts.bits > parts.rankBits ? this.#mask >>> parts.rankBits : 0;
-      this.#atMost = parts.atMost;
-      this.#parts = parts;
+    #config: NarrowSlotsConfig;
+    #decoded = new Map<number, unknown>();
+    constructor(config: NarrowSlotsConfig) {
+      this.#words = config.words;
+      this.#shifts = config.shifts;
+      this.#mask = config.bits === 32 ? -1 : (1 << config.bits) - 1;
+      this.#rankBits = config.rankBits;
+      this.#rankMask = (1 << config.rankBits) - 1;
+      this.#copiesMask = config.bits > config.rankBits ? this.#mask >>> config.rankBits : 0;
+      this.#atMost = config.atMost;
+      this.#config = config;
     }
     #get(i: number): number {
       return store.read(this.#words[i], this.#shifts[i], this.#mask);
@@ -91,7 +95,7 @@ const defineNarrowSlots = (
       return i;
     }
     get total(): number {
-      if (!counted) return this.distinct;
+      if (!isBag) return this.distinct;
       let total = 0;
       for (let i = 0; i < this.#atMost && !this.#isFree(i); i++) total += this.copiesAt(i);
       return total;
@@ -100,56 +104,57 @@ const defineNarrowSlots = (
       return i < this.#atMost ? (this.#get(i) & this.#rankMask) - 1 : -1;
     }
     #rank(value: unknown): number {
-      return rank(value, this.#parts.sizes, this.#parts.codecs);
+      return rank(value, this.#config.sizes, this.#config.codecs);
     }
     find(value: unknown): number {
-      const wanted = this.#rank(value);
-      return wanted < 0 ? -1 : this.#findRank(wanted);
+      const target = this.#rank(value);
+      return target < 0 ? -1 : this.#findRank(target);
     }
-    #findRank(wanted: number): number {
+    #findRank(target: number): number {
       for (let i = 0; i < this.#atMost; i++) {
-        const held = (this.#get(i) & this.#rankMask) - 1;
-        if (held === wanted) return i;
-        if (held < 0 || held > wanted) return -1;
+        const stored = (this.#get(i) & this.#rankMask) - 1;
+        if (stored === target) return i;
+        if (stored < 0 || stored > target) return -1;
       }
       return -1;
     }
     valueAt(i: number): unknown {
       const at = (this.#get(i) & this.#rankMask) - 1;
-      let value = this.#known.get(at);
+      let value = this.#decoded.get(at);
       if (value === undefined) {
-        value = this.#parts.unrank(at);
-        this.#known.set(at, value);
+        value = this.#config.unrank(at);
+        this.#decoded.set(at, value);
       }
       return value;
     }
     copiesAt(i: number): number {
-      if (!counted || this.#copiesMask === 0) return 1;
+      if (!isBag || this.#copiesMask === 0) return 1;
       return 1 + store.read(this.#words[i], this.#shifts[i] + this.#rankBits, this.#copiesMask);
     }
     check(value: unknown): number {
-      const wanted = this.#rank(value);
-      if (wanted < 0) throw new Refused("a member outside its domain");
-      return wanted;
+      const target = this.#rank(value);
+      if (target < 0) throw new RuleError("the added member is outside its domain");
+      return target;
     }
     put(value: unknown): boolean {
       return this.putRank(this.check(value));
     }
-    putRank(wanted: number): boolean {
+    putRank(target: number): boolean {
       let i = 0;
-      let held = -1;
+      let stored = -1;
       for (; i < this.#atMost; i++) {
-        held = (this.#get(i) & this.#rankMask) - 1;
-        if (held < 0 || held >= wanted) break;
+        stored = (this.#get(i) & this.#rankMask) - 1;
+        if (stored < 0 || stored >= target) break;
       }
-      if (held === wanted && i < this.#atMost) {
-        if (!counted) return true;
+      if (stored === target && i < this.#atMost) {
+        if (!isBag) return true;
         if (this.total >= this.#atMost) return false;
         this.#set(i, this.#get(i) + (1 << this.#rankBits));
         return true;
       }
       if (this.total >= this.#atMost) return false;
-      let carried = wanted + 1;
+      // Insert at slot i, and move the later members up by one slot.
+      let carried = target + 1;
       for (; carried !== 0; i++) {
         const moved = this.#get(i);
         this.#set(i, carried);
@@ -158,14 +163,14 @@ const defineNarrowSlots = (
       return true;
     }
     take(value: unknown): boolean {
-      const wanted = this.#rank(value);
-      return wanted >= 0 && this.takeRank(wanted);
+      const target = this.#rank(value);
+      return target >= 0 && this.takeRank(target);
     }
-    takeRank(wanted: number): boolean {
-      let i = this.#findRank(wanted);
+    takeRank(target: number): boolean {
+      let i = this.#findRank(target);
       if (i < 0) return false;
       const entry = this.#get(i);
-      if (counted && entry >>> this.#rankBits > 0) {
+      if (isBag && entry >>> this.#rankBits > 0) {
         this.#set(i, entry - (1 << this.#rankBits));
         return true;
       }
@@ -178,25 +183,25 @@ const defineNarrowSlots = (
     }
   };
 
-/** Slots of several fields each, for members wider than a word: rows of ranks, compared one after the other. */
+/** Slots for members wider than a word. Each holds a row of ranks, sorted lexicographically. */
 class WideSlots implements Slots {
-  readonly #place: SlotsLayout;
+  readonly #part: SlotsLayout;
   readonly #store: WordStore;
-  constructor(place: SlotsLayout, store: WordStore) {
-    this.#place = place;
+  constructor(part: SlotsLayout, store: WordStore) {
+    this.#part = part;
     this.#store = store;
   }
   #row(i: number): number[] {
-    return this.#place.slots[i].map((field) => readFrom(this.#store, field));
+    return this.#part.slots[i].map((field) => readFrom(this.#store, field));
   }
-  #put(i: number, row: readonly number[]): void {
-    this.#place.slots[i].forEach((field, part) => {
-      writeTo(this.#store, field, row[part]);
+  #writeRow(i: number, row: readonly number[]): void {
+    this.#part.slots[i].forEach((field, component) => {
+      writeTo(this.#store, field, row[component]);
     });
   }
   get #rows(): number[][] {
     const rows: number[][] = [];
-    for (let i = 0; i < this.#place.atMost; i++) {
+    for (let i = 0; i < this.#part.atMost; i++) {
       const row = this.#row(i);
       if (row[0] === 0) break;
       rows.push(row);
@@ -204,8 +209,8 @@ class WideSlots implements Slots {
     return rows;
   }
   #replace(rows: readonly number[][]): void {
-    for (let i = 0; i < this.#place.atMost; i++)
-      this.#put(i, rows[i] ?? new Array(this.#place.slots[i].length).fill(0));
+    for (let i = 0; i < this.#part.atMost; i++)
+      this.#writeRow(i, rows[i] ?? new Array(this.#part.slots[i].length).fill(0));
   }
   get distinct(): number {
     return this.#rows.length;
@@ -214,45 +219,45 @@ class WideSlots implements Slots {
     return this.#rows.reduce((sum, row) => sum + this.#copies(row), 0);
   }
   #copies(row: readonly number[]): number {
-    return this.#place.isBag ? 1 + row[row.length - 1] : 1;
+    return this.#part.isBag ? 1 + row[row.length - 1] : 1;
   }
-  #wanted(value: unknown): number[] | undefined {
+  /** Returns the row that stores one copy of a value, or undefined if outside the domain. */
+  #toRow(value: unknown): number[] | undefined {
     const row: number[] = [];
-    if (!this.#place.codec.split(value, row, 0)) return undefined;
+    if (!this.#part.codec.split(value, row, 0)) return undefined;
     row[0] += 1;
-    return this.#place.isBag ? [...row, 0] : row;
+    return this.#part.isBag ? [...row, 0] : row;
   }
-  #compare(one: readonly number[], other: readonly number[]): number {
-    for (let i = 0; i < this.#place.codec.sizes.length; i++)
-      if (one[i] !== other[i]) return one[i] - other[i];
+  #compare(a: readonly number[], b: readonly number[]): number {
+    for (let i = 0; i < this.#part.codec.sizes.length; i++) if (a[i] !== b[i]) return a[i] - b[i];
     return 0;
   }
   find(value: unknown): number {
-    const wanted = this.#wanted(value);
-    return wanted ? this.#rows.findIndex((row) => this.#compare(row, wanted) === 0) : -1;
+    const target = this.#toRow(value);
+    return target ? this.#rows.findIndex((row) => this.#compare(row, target) === 0) : -1;
   }
   valueAt(i: number): unknown {
     const row = this.#row(i);
     row[0] -= 1;
-    return this.#place.codec.join(row, 0);
+    return this.#part.codec.join(row, 0);
   }
   copiesAt(i: number): number {
     return this.#copies(this.#row(i));
   }
   check(value: unknown): number[] {
-    const wanted = this.#wanted(value);
-    if (!wanted) throw new SpecRuleError("a member outside its domain");
-    return wanted;
+    const target = this.#toRow(value);
+    if (!target) throw new SpecRuleError("the added member is outside its domain");
+    return target;
   }
   put(value: unknown): boolean {
-    const wanted = this.check(value);
+    const target = this.check(value);
     const at = this.find(value);
     const rows = this.#rows;
-    if (at >= 0 && !this.#place.isBag) return true;
-    if (this.total >= this.#place.atMost) return false;
-    if (at >= 0) rows[at][wanted.length - 1] += 1;
-    else rows.push(wanted);
-    this.#replace(rows.sort((one, other) => this.#compare(one, other)));
+    if (at >= 0 && !this.#part.isBag) return true;
+    if (this.total >= this.#part.atMost) return false;
+    if (at >= 0) rows[at][target.length - 1] += 1;
+    else rows.push(target);
+    this.#replace(rows.sort((a, b) => this.#compare(a, b)));
     return true;
   }
   take(value: unknown): boolean {
@@ -272,24 +277,31 @@ class WideSlots implements Slots {
 const bitsPerSlot = ({ slots }: SlotsLayout): number =>
   slots[0]?.reduce((sum, { width }) => sum + width, 0) ?? 0;
 
-/** Whether a member and its copies fit a word, so that members are told apart by one number. */
-export const hasNarrowSlots = (place: SlotsLayout): boolean =>
-  isNarrow(place.codec) && bitsPerSlot(place) <= 32;
+/** Whether a member and its count fit in a word, so that one rank identifies the member. */
+export const hasNarrowSlots = (part: SlotsLayout): boolean =>
+  isNarrow(part.codec) && bitsPerSlot(part) <= 32;
 
-/** The slots at a place, over a store. */
+/** Creates slots over a store. `shape` is a key for code that is specialized to them. */
 export const createSlots = (
-  place: SlotsLayout,
+  part: SlotsLayout,
   store: WordStore,
 ): { readonly slots: Slots; readonly shape: string } => {
-  const { schema, codec, slots, atMost, isBag: counted } = place;
-  const bits = bitsPerSlot(place);
-  if (!hasNarrowSlots(place)) return { slots: new WideSlots(place, store), shape: "wide" };
+  const { schema, codec, slots, atMost, isBag } = part;
+  const bits = bitsPerSlot(part);
+  if (!hasNarrowSlots(part)) return { slots: new WideSlots(part, store), shape: "wide" };
   const rank = compileRank(
     schema.kind === "set" ? schema.of : { kind: "variants", shapes: schema.shapes },
   );
-  const shape = `slots ${getId(store)} ${counted} ${rank.text}`;
-  const NarrowSlots = specialize(shape, defineNarrowSlots, store, rank.of, SpecRuleError, counted);
-  const parts: NarrowSlotsConfig = {
+  const shape = `slots ${getId(store)} ${isBag} ${rank.text}`;
+  const NarrowSlots = specialize(
+    shape,
+    defineNarrowSlots,
+    store,
+    rank.rankOf,
+    SpecRuleError,
+    isBag,
+  );
+  const config: NarrowSlotsConfig = {
     words: Int32Array.from(slots, (fields) => fields[0].word),
     shifts: Int32Array.from(slots, (fields) => fields[0].shift),
     rankBits: slots[0]?.[0].width ?? 0,
@@ -299,53 +311,53 @@ export const createSlots = (
     codecs: rank.source.codecs,
     unrank: codec.unrank,
   };
-  return { slots: new NarrowSlots(parts), shape };
+  return { slots: new NarrowSlots(config), shape };
 };
 
-/** Slots as a traced recipe sees them: reads are reads of their bits, changes are noted and made later. */
+/** Slots during tracing. Reads are traced as usual. Changes are recorded, and applied later. */
 export class TracedSlots implements Slots {
-  readonly #place: SlotsLayout;
+  readonly #part: SlotsLayout;
   readonly #slots: Slots;
 
-  constructor(place: SlotsLayout, slots: Slots) {
-    this.#place = place;
+  constructor(part: SlotsLayout, slots: Slots) {
+    this.#part = part;
     this.#slots = slots;
   }
-  #unchanged(): Slots {
-    requireUnchanged(this.#place);
+  #readable(): Slots {
+    requireUnchanged(this.#part);
     return this.#slots;
   }
   get distinct(): number {
-    return this.#unchanged().distinct;
+    return this.#readable().distinct;
   }
   get total(): number {
-    return this.#unchanged().total;
+    return this.#readable().total;
   }
   find(value: unknown): number {
-    return this.#unchanged().find(value);
+    return this.#readable().find(value);
   }
-  valueAt(place: number): unknown {
-    return this.#unchanged().valueAt(place);
+  valueAt(slot: number): unknown {
+    return this.#readable().valueAt(slot);
   }
-  copiesAt(place: number): number {
-    return this.#unchanged().copiesAt(place);
+  copiesAt(slot: number): number {
+    return this.#readable().copiesAt(slot);
   }
   put(value: unknown): boolean {
     this.#slots.check(value);
-    this.#note("put", value);
+    this.#record("put", value);
     return true;
   }
   take(value: unknown): boolean {
-    if (!isReceivedMessage(this.#place, value) && this.find(value) < 0) return false;
-    this.#note("take", value);
+    if (!isReceivedMessage(this.#part, value) && this.find(value) < 0) return false;
+    this.#record("take", value);
     return true;
   }
-  /** As it is now: the value may be, or hold, what the effect goes on changing. */
-  #note(verb: SlotsOperation["verb"], value: unknown): void {
-    const { codec } = this.#place;
+  /** Records an interned copy of the value, because the effect may still mutate the original. */
+  #record(verb: SlotsOperation["verb"], value: unknown): void {
+    const { codec } = this.#part;
     const ranks: number[] = [];
     codec.split(value, ranks, 0);
-    recordOperation({ part: this.#place, verb, value: codec.join(ranks, 0) });
+    recordOperation({ part: this.#part, verb, value: codec.join(ranks, 0) });
   }
   check(value: unknown): void {
     this.#slots.check(value);

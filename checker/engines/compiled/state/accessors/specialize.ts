@@ -1,32 +1,34 @@
-// biome-ignore lint/suspicious/noExplicitAny: a factory of whatever kind.
-type Factory = (...needed: any[]) => any;
+// Makes private copies of hot code, so that V8 optimizes each copy for one shape of data.
+
+// biome-ignore lint/suspicious/noExplicitAny: any factory is accepted.
+type Factory = (...args: any[]) => any;
 
 const products = new Map<string, unknown>();
 
 /**
- * What a factory makes, with type feedback of its own for each key: V8 keeps the feedback of a function's text for all who
- * use it, and code that serves many specs at once is slow for each. The text is evaluated anew, so a factory may use nothing
- * but its arguments.
+ * Calls a fresh copy of `factory` once for each key, and caches the result. V8 keeps type feedback
+ * per function, so code shared by many specs would be slow for all of them. The copy is evaluated
+ * from source text, so the factory must not refer to anything but its arguments and globals.
  */
 export const specialize = <F extends Factory>(
   key: string,
   factory: F,
-  ...needed: Parameters<F>
+  ...args: Parameters<F>
 ): ReturnType<F> => {
   let product = products.get(key);
   if (product === undefined) {
     // Development loaders wrap named functions in a call of `__name`.
-    const again = new Function("__name", `"use strict"; return (${factory.toString()});`)(
+    const copy = new Function("__name", `"use strict"; return (${factory.toString()});`)(
       (named: unknown) => named,
     );
-    product = again(...needed);
+    product = copy(...args);
     products.set(key, product);
   }
   return product as ReturnType<F>;
 };
 
 const ids = new Map<unknown, number>();
-/** A number for an argument of a factory, to be part of its key. */
+/** Returns a stable number for an object, for use in a key of `specialize`. */
 export const getId = (argument: unknown): number => {
   if (!ids.has(argument)) ids.set(argument, ids.size);
   return ids.get(argument)!;

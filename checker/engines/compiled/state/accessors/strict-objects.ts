@@ -1,4 +1,5 @@
-// A set or a network has no properties that hold its members, so reflection would find nothing and compare all as equal.
+// Makes accessors fail loudly when a spec misuses them: by reading a key that does not exist, or by
+// using reflection on a set or a network.
 
 import { COLLECTION_KIND } from "../../../../../specs/language/equal.ts";
 import { createStrictPrototype } from "../../../../../specs/language/strict.ts";
@@ -12,25 +13,24 @@ import {
 import { SIZE_HINT } from "../../../../model/state/read-errors.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
 
-// The prototypes of what recipes read. The reference engine words the error.
-
 const rejectUnknownKey = (name: string): never => {
-  throw new SpecRuleError(`the state was asked for ${name}, which it does not have`);
+  throw new SpecRuleError(`the spec read ${name}, which does not exist in that part of the state`);
 };
 
 export const STRICT_OBJECT = createStrictPrototype(Object.prototype, rejectUnknownKey);
-// Node's isDeepStrictEqual asks every array for its size. A spec that caught that error would take all maps for the same.
+// Node's isDeepStrictEqual reads `size` of every array. A spec that caught the resulting error
+// would treat all maps as equal, so that error is uncatchable.
 const STRICT_ARRAY = createStrictPrototype(Array.prototype, (name) =>
   name === "size"
-    ? throwUncatchable(new SpecRuleError(`a map has no key size. ${SIZE_HINT}`))
+    ? throwUncatchable(new SpecRuleError(`the map has no key "size". ${SIZE_HINT}`))
     : rejectUnknownKey(name),
 );
 const STRICT_RECORD = createStrictPrototype(Object.prototype, rejectUnknownKey);
 
-/** An empty record that refuses to be asked for what it does not have. */
+/** Creates an empty record that throws when a missing key is read. */
 export const createStrictRecord = (): object => Object.create(STRICT_RECORD);
 
-/** A map by these keys, likewise: an array, or an object by key. */
+/** Makes a map throw when a missing key is read. It is an array if its keys are 0, 1, 2, ... */
 export const makeStrictMap = <T extends object>(keys: MapSchema["keys"], map: T): T =>
   Object.setPrototypeOf(map, isDense(keys) ? STRICT_ARRAY : STRICT_OBJECT);
 
@@ -43,7 +43,10 @@ const rejectReflection = (): never =>
 
 const NO_REFLECTION: ProxyHandler<object> = { ownKeys: rejectReflection };
 
-/** What a spec is given for a set or a network: the methods of `collection`, behind a proxy that refuses reflection. */
+/**
+ * Wraps a set or network for use by a spec: its methods, behind a proxy that rejects reflection.
+ * No property holds its members, so reflection would find nothing and all sets would look equal.
+ */
 export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkSchema): object => {
   const kind = schema.kind === "set" ? "set" : schema.discipline;
   const toJSON = (): unknown[] =>
@@ -65,6 +68,6 @@ export const wrapCollection = (collection: Untyped, schema: SetSchema | NetworkS
         members[name] = get ? { get: get.bind(collection) } : { value: value.bind(collection) };
     }
   }
-  // All faces share one prototype. Otherwise isDeepStrictEqual would answer false without asking for the keys.
+  // With different prototypes, isDeepStrictEqual would return false without listing the keys.
   return new Proxy(Object.freeze(Object.create(STRICT_OBJECT, members)), NO_REFLECTION);
 };

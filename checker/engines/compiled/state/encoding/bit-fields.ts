@@ -1,17 +1,19 @@
+// Allocates, reads and writes bit fields in the 32-bit words of a packed state.
+
 import type { WordStore } from "./words.ts";
 
-/** Some bits of one word. */
+/** A run of adjacent bits within one word. */
 export interface BitField {
   readonly word: number;
   readonly shift: number;
   readonly width: number;
 }
 
-/** Bits that tell so many values apart. */
+/** Returns the number of bits needed to distinguish this many values. */
 export const bitsNeeded = (values: number): number =>
   values <= 1 ? 0 : 32 - Math.clz32(values - 1);
 
-/** Hands out bits, word after word; no field lies across two words. */
+/** Allocates bits in order. It skips to the next word rather than split a field. */
 export class BitAllocator {
   #next: number;
   readonly #end: number;
@@ -21,7 +23,7 @@ export class BitAllocator {
     this.#end = end;
   }
 
-  /** The bits of a field that was reserved, to be handed out in their turn. */
+  /** Returns an allocator that subdivides a field returned by `reserve`. */
   static within(whole: BitField): BitAllocator {
     const first = whole.word * 32 + whole.shift;
     return new BitAllocator(first, first + whole.width);
@@ -38,17 +40,17 @@ export class BitAllocator {
   field(width: number): BitField {
     const start = (this.#next & 31) + width > 32 ? (this.#next | 31) + 1 : this.#next;
     if (start + width > this.#end)
-      throw new RangeError("a field beyond the bits that were reserved");
+      throw new RangeError("the bit field does not fit in the reserved bits");
     this.#next = start + width;
     return { word: start >>> 5, shift: start & 31, width };
   }
 
-  /** Adjacent bits in one word, to be divided later. */
+  /** Allocates a field to be subdivided later with `within`. */
   reserve(width: number): BitField {
     return this.field(width);
   }
 
-  /** Adjacent bits, across words where need be. */
+  /** Allocates adjacent bits that may span words, and returns the index of the first. */
   bits(count: number): number {
     const first = this.#next;
     this.#next += count;
@@ -56,22 +58,22 @@ export class BitAllocator {
   }
 }
 
-/** So many ones, as an integer of 32 bits: a power would be a fraction's, and slow. */
+/** Returns a mask of `width` ones. `2 ** width` would use floating point, which is slow. */
 const lowBits = (width: number): number => (width === 32 ? -1 : (1 << width) - 1);
 
-/** The number in some bits of a state's words. */
-export const readField = (W: ArrayLike<number>, { word, shift, width }: BitField): number =>
-  width === 0 ? 0 : (W[word] >>> shift) & lowBits(width);
+/** Reads a field directly from packed words. */
+export const readField = (words: ArrayLike<number>, { word, shift, width }: BitField): number =>
+  width === 0 ? 0 : (words[word] >>> shift) & lowBits(width);
 
 export const writeField = (
-  W: Int32Array,
+  words: Int32Array,
   { word, shift, width }: BitField,
   value: number,
 ): void => {
-  if (width > 0) W[word] = (W[word] & ~(lowBits(width) << shift)) | (value << shift);
+  if (width > 0) words[word] = (words[word] & ~(lowBits(width) << shift)) | (value << shift);
 };
 
-/** The same through a store. */
+/** Reads a field through a store, which may trace the access. */
 export const readFrom = (store: WordStore, { word, shift, width }: BitField): number =>
   width === 0 ? 0 : store.read(word, shift, lowBits(width));
 

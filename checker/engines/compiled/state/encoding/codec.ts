@@ -1,4 +1,8 @@
-// Values as numbers. A value's rank is its place in the declared order; a value with too many possible ones is a row of ranks.
+// Codecs convert between immutable values and integers.
+//
+// The rank of a value is its index in the declared order of its type. A type is "narrow" if one
+// integer can hold its rank. A value of a "wide" type is split into several ranks, one for each of
+// its components.
 
 import {
   createRecordInterner,
@@ -9,21 +13,23 @@ import { indexInDomain } from "../../../../model/schema/domain-index.ts";
 import { inScopeOf } from "../../../../model/schema/intern-scope.ts";
 import { isScalar, type ScalarSchema, type Schema } from "../../../../model/schema/schema.ts";
 
-/** Beyond this many values a rank no longer fits a word beside a mark. */
+/** The most values in a narrow type. A larger rank would not fit in a word beside a flag. */
 export const MAX_RANKS = 2 ** 30;
 
 export interface Codec {
-  /** How many ranks each part of a value has; a value of one part is narrow. */
+  /** The number of ranks of each component. A narrow type has one component. */
   readonly sizes: readonly number[];
-  /** Of a narrow value: its rank, or -1 when it is outside the domain. */
+  /** Returns the rank of a value, or -1 if it is outside the domain. Narrow types only. */
   rank(value: unknown): number;
+  /** The inverse of `rank`. */
   unrank(rank: number): unknown;
-  /** Writes the ranks of the value's parts; false when it is outside the domain. */
+  /** Writes the rank of each component from index `at` on. False if outside the domain. */
   split(value: unknown, ranks: number[], at: number): boolean;
+  /** The inverse of `split`. */
   join(ranks: ArrayLike<number>, at: number): unknown;
 }
 
-/** A codec of one part. */
+/** Creates the codec of a narrow type that has `size` values. */
 export const createNarrowCodec = (
   size: number,
   rank: (value: unknown) => number,
@@ -40,6 +46,10 @@ export const createNarrowCodec = (
 });
 
 export const isNarrow = (codec: Codec): boolean => codec.sizes.length === 1;
+
+const throwTooWide = (): never => {
+  throw new RangeError("a wide value has several ranks; use split and join");
+};
 
 // Interning a value costs more than decoding it, so codecs keep the values that they decoded last.
 
@@ -58,7 +68,7 @@ export const cacheUnrank = (unrank: Codec["unrank"]): Codec["unrank"] => {
   return (rank) => cache.get(rank) ?? addToCache(cache, rank, unrank(rank));
 };
 
-/** Caches values that have this many parts by a hash of their ranks. */
+/** Caches wide values by a hash of their ranks. `parts` is the number of components. */
 export const cacheJoin = (parts: number, join: Codec["join"]): Codec["join"] => {
   const cache = new Map<number, { readonly ranks: readonly number[]; readonly value: unknown }>();
   return (ranks, at) => {
@@ -74,7 +84,10 @@ export const cacheJoin = (parts: number, join: Codec["join"]): Codec["join"] => 
   };
 };
 
-/** Records and tuples: the first field weighs most. `intern` makes the value from those of its fields. */
+/**
+ * Creates the codec of a record or tuple. The first field is the most significant. `intern` builds
+ * the canonical value from the values of the fields.
+ */
 export const createProductCodec = (
   codecs: readonly Codec[],
   names: readonly string[],
@@ -103,10 +116,8 @@ export const createProductCodec = (
   const join = (ranks: ArrayLike<number>, at: number): unknown =>
     intern(codecs.map((codec, i) => codec.join(ranks, at + starts[i])));
   if (size > MAX_RANKS) {
-    const tooWide = () => {
-      throw new RangeError("a value of several parts has no single rank");
-    };
-    return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
+    const cached = cacheJoin(sizes.length, join);
+    return { sizes, rank: throwTooWide, unrank: throwTooWide, split, join: cached };
   }
 
   const parts: number[] = [];
@@ -129,32 +140,32 @@ export const createProductCodec = (
   );
 };
 
-/** Bounded lists as values: ordered by length, then by their elements. */
+/** Creates the codec of a bounded list. Lists are ordered by length, then by their elements. */
 export const createListCodec = (
   of: Codec,
   atMost: number,
   intern: (items: unknown[]) => unknown,
 ): Codec => {
-  const per = of.sizes.length;
+  const ranksPerElement = of.sizes.length;
   const sizes = [atMost + 1, ...Array.from({ length: atMost }, () => of.sizes).flat()];
   const split = (value: unknown, ranks: number[], at: number): boolean => {
     if (!Array.isArray(value) || value.length > atMost) return false;
     ranks[at] = value.length;
     for (let i = 1; i < sizes.length; i++) ranks[at + i] = 0;
-    return value.every((element, i) => of.split(element, ranks, at + 1 + i * per));
+    return value.every((element, i) => of.split(element, ranks, at + 1 + i * ranksPerElement));
   };
   const join = (ranks: ArrayLike<number>, at: number): unknown =>
-    intern(Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * per)));
+    intern(
+      Array.from({ length: ranks[at] }, (_, i) => of.join(ranks, at + 1 + i * ranksPerElement)),
+    );
 
   const elements = of.sizes.reduce((product, n) => product * n, 1);
-  /** How many lists are shorter than each length. */
+  /** `bases[n]` is the number of lists shorter than `n`: the first rank of length `n`. */
   const bases = [0];
   for (let length = 0; length <= atMost; length++) bases.push(bases[length] + elements ** length);
   if (bases[atMost + 1] > MAX_RANKS) {
-    const tooWide = () => {
-      throw new RangeError("a value of several parts has no single rank");
-    };
-    return { sizes, rank: tooWide, unrank: tooWide, split, join: cacheJoin(sizes.length, join) };
+    const cached = cacheJoin(sizes.length, join);
+    return { sizes, rank: throwTooWide, unrank: throwTooWide, split, join: cached };
   }
   return createNarrowCodec(
     bases[atMost + 1],
@@ -184,17 +195,17 @@ export const createListCodec = (
 
 type VariantShapes = Readonly<Record<string, Readonly<Record<string, Schema>>>>;
 
-/** The codec of the fields of each variant, in declared order. */
+/** Creates one codec for each variant of a tagged union, in declared order. */
 export const createVariantCodecs = (
   shapes: VariantShapes,
-  codecOf: (schema: Schema) => Codec | undefined,
+  createFieldCodec: (schema: Schema) => Codec | undefined,
 ) =>
   Object.entries(shapes).map(([tag, fields]) => {
     const codecs = Object.entries(fields).map(([name, schema]) => {
-      const codec = codecOf(schema);
+      const codec = createFieldCodec(schema);
       if (!codec)
         throw new TypeError(
-          `${tag}.${name}: a ${schema.kind} is no value, so no message can hold it`,
+          `${tag}.${name}: a message field cannot be a ${schema.kind}, because that is mutable. Use a record of values, a tuple or a list.`,
         );
       return codec;
     });
@@ -209,12 +220,12 @@ export const createVariantCodecs = (
     };
   });
 
-/** Tagged unions: ranks are tag-major, so that the variants of one type are a contiguous range. */
+/** Creates the codec of a tagged union. The values with one tag have consecutive ranks. */
 export const createUnionCodec = (
   shapes: VariantShapes,
-  codecOf: (schema: Schema) => Codec | undefined,
+  createFieldCodec: (schema: Schema) => Codec | undefined,
 ): Codec => {
-  const variants = createVariantCodecs(shapes, codecOf);
+  const variants = createVariantCodecs(shapes, createFieldCodec);
   const tags = new Map(variants.map(({ tag }, i) => [tag, i]));
   const tagOf = (value: unknown) =>
     tags.get((value as { type: string } | null)?.type as string) ?? -1;
@@ -248,7 +259,7 @@ export const createUnionCodec = (
   );
 };
 
-/** The tag is a part of its own; a variant with fewer parts than the widest leaves the rest zero. */
+/** The tag is the first component. A variant that needs fewer components pads with zeros. */
 const createWideUnionCodec = (
   codecs: readonly Codec[],
   tagOf: (value: unknown) => number,
@@ -257,13 +268,10 @@ const createWideUnionCodec = (
   const widest = Array.from({ length: parts }, (_, i) =>
     Math.max(...codecs.map(({ sizes }) => sizes[i] ?? 1)),
   );
-  const tooWide = () => {
-    throw new RangeError("a value of several parts has no single rank");
-  };
   return {
     sizes: [codecs.length, ...widest],
-    rank: tooWide,
-    unrank: tooWide,
+    rank: throwTooWide,
+    unrank: throwTooWide,
     split: (value, ranks, at) => {
       ranks[at] = tagOf(value);
       for (let i = 1; i <= parts; i++) ranks[at + i] = 0;
@@ -281,13 +289,13 @@ const createScalarRanker = (schema: ScalarSchema): ((value: unknown) => number) 
   const { values } = schema;
   if (values.every((value, i) => value === i))
     return (value) => (isIndex(value, values.length) ? (value as number) : -1);
-  // A subset or an optional record may be given as a literal.
+  // A spec may write a subset or an optional record as a literal, so compare by content.
   if (values.some(isObject)) return (value) => indexInDomain(schema, value);
   const ranks = new Map(values.map((value, i) => [value, i]));
   return (value) => ranks.get(value) ?? -1;
 };
 
-/** The codec of a type of values; undefined of what changes in place. */
+/** Creates the codec of an immutable type. Returns undefined for a mutable one, like a set. */
 export const createCodec = (schema: Schema): Codec | undefined => {
   if (isScalar(schema))
     return createNarrowCodec(

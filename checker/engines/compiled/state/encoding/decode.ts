@@ -1,4 +1,4 @@
-// A state's words as the plain values of the reference engine.
+// Decodes packed words into the plain, frozen values that the reference engine works with.
 import type { NetworkSchema, SetSchema } from "../../../../model/schema/schema.ts";
 import { createPlainSet } from "../../../../model/state/collections.ts";
 import {
@@ -25,12 +25,12 @@ import { computeMasks, type WordMasks } from "./masks.ts";
 
 type StateWords = ArrayLike<number>;
 
-const decodeArray = (place: ArrayLayout, W: StateWords): unknown => {
-  const { schema, codec, length, items } = place;
-  const count = length ? readField(W, length) : items.length;
+const decodeArray = (part: ArrayLayout, packed: StateWords): unknown => {
+  const { schema, codec, length, items } = part;
+  const count = length ? readField(packed, length) : items.length;
   const values = items.slice(0, count).map((fields) =>
     codec.join(
-      fields.map((field) => readField(W, field)),
+      fields.map((field) => readField(packed, field)),
       0,
     ),
   );
@@ -38,34 +38,31 @@ const decodeArray = (place: ArrayLayout, W: StateWords): unknown => {
   return createPlainMap(schema.keys, values);
 };
 
-const decodeBitset = ({ firstBit, size, codec }: BitsetLayout, W: StateWords): unknown[] => {
+const decodeBitset = ({ firstBit, size, codec }: BitsetLayout, packed: StateWords): unknown[] => {
   const members: unknown[] = [];
   for (let bit = firstBit; bit < firstBit + size; bit++)
-    if ((W[bit >>> 5] >>> (bit & 31)) & 1) members.push(codec.unrank(bit - firstBit));
+    if ((packed[bit >>> 5] >>> (bit & 31)) & 1) members.push(codec.unrank(bit - firstBit));
   return members;
 };
 
 const decodeSlots = (
-  { slots, codec, isBag: counted }: SlotsLayout,
-  W: StateWords,
+  { slots, codec, isBag }: SlotsLayout,
+  packed: StateWords,
 ): [unknown, number][] => {
   const rows = slots
-    .map((fields) => fields.map((field) => readField(W, field)))
+    .map((fields) => fields.map((field) => readField(packed, field)))
     .filter(([first]) => first > 0);
   return rows.map((row) => {
-    const copies = counted ? 1 + row[row.length - 1] : 1;
+    const copies = isBag ? 1 + row[row.length - 1] : 1;
     return [codec.join([row[0] - 1, ...row.slice(1)], 0), copies];
   });
 };
 
-const decodeQueues = (
-  { queues, codec, encoding: { toRank: rankOf } }: QueuesLayout,
-  W: StateWords,
-): unknown[] =>
+const decodeQueues = ({ queues, codec, encoding }: QueuesLayout, packed: StateWords): unknown[] =>
   queues.flatMap(({ length, items }, queue) =>
-    items.slice(0, readField(W, length)).map((fields) =>
+    items.slice(0, readField(packed, length)).map((fields) =>
       codec.join(
-        fields.map((field) => rankOf(queue, readField(W, field))),
+        fields.map((field) => encoding.toRank(queue, readField(packed, field))),
         0,
       ),
     ),
@@ -78,35 +75,36 @@ const toPlainSet = (
 ): unknown =>
   schema.kind === "set" ? createPlainSet(schema, members) : createPlainSent(schema, members, name);
 
-export type PartDecoder = (place: PartLayout, W: StateWords, name: string) => unknown;
+/** Decodes one part of a state. `name` is the name of the field that holds it. */
+export type PartDecoder = (part: PartLayout, packed: StateWords, name: string) => unknown;
 
-/** What the place holds is decoded by `inner`. */
+/** Decodes one part of a state, and calls `decodeChild` for the parts nested in it. */
 export const decodePart = (
-  place: PartLayout,
-  W: StateWords,
+  part: PartLayout,
+  packed: StateWords,
   name: string,
-  inner: PartDecoder,
+  decodeChild: PartDecoder,
 ): unknown => {
-  switch (place.kind) {
+  switch (part.kind) {
     case "value":
-      return place.codec.join(
-        place.fields.map((field) => readField(W, field)),
+      return part.codec.join(
+        part.fields.map((field) => readField(packed, field)),
         0,
       );
     case "record":
-      return decodeRecord(place, W, inner);
+      return decodeRecord(part, packed, decodeChild);
     case "map":
       return createPlainMap(
-        place.keys,
-        place.items.map((item) => inner(item, W, name)),
+        part.keys,
+        part.items.map((item) => decodeChild(item, packed, name)),
       );
     case "array":
-      return decodeArray(place, W);
+      return decodeArray(part, packed);
     case "bits":
-      return toPlainSet(place.schema, decodeBitset(place, W), name);
+      return toPlainSet(part.schema, decodeBitset(part, packed), name);
     case "slots": {
-      const entries = decodeSlots(place, W);
-      const { schema } = place;
+      const entries = decodeSlots(part, packed);
+      const { schema } = part;
       if (schema.kind === "network" && schema.discipline === "unordered")
         return createPlainBag(schema, entries, name);
       return toPlainSet(
@@ -116,61 +114,71 @@ export const decodePart = (
       );
     }
     case "queues":
-      return createPlainChannels(place.schema, decodeQueues(place, W), name);
+      return createPlainChannels(part.schema, decodeQueues(part, packed), name);
   }
 };
 
 const decodeRecord = (
   { names, fields }: RecordLayout,
-  W: StateWords,
-  inner: PartDecoder,
+  packed: StateWords,
+  decodeChild: PartDecoder,
 ): PlainState =>
-  createPlainRecord(Object.fromEntries(names.map((name, i) => [name, inner(fields[i], W, name)])));
+  createPlainRecord(
+    Object.fromEntries(names.map((name, i) => [name, decodeChild(fields[i], packed, name)])),
+  );
 
-const decodeUncached: PartDecoder = (place, W, name) => decodePart(place, W, name, decodeUncached);
+const decodeUncached: PartDecoder = (part, packed, name) =>
+  decodePart(part, packed, name, decodeUncached);
 
+/** Decodes a whole state. */
 export const decode = (
   root: RecordLayout,
-  W: StateWords,
-  inner: PartDecoder = decodeUncached,
-): PlainState => decodeRecord(root, W, inner);
+  packed: StateWords,
+  decodeChild: PartDecoder = decodeUncached,
+): PlainState => decodeRecord(root, packed, decodeChild);
 
-/** Parts that are remembered, over all places. */
+/** The cache of decoded parts is emptied each time that this many were added to it. */
 const MAX_CACHED_PARTS = 4_096;
 
-/** Plain values are frozen, so states can share their equal parts. Two places never share one. */
+/**
+ * Creates a decoder that returns the same object for equal contents of a part. That is safe
+ * because plain values are frozen. Two different parts never share an object.
+ */
 const createCachingPartDecoder = (): PartDecoder => {
-  const places = new Map<
+  const caches = new Map<
     PartLayout,
     { readonly masks: WordMasks; readonly parts: Map<string | number, unknown> }
   >();
-  let remembered = 0;
-  const shared: PartDecoder = (place, W, name) => {
-    if (!places.has(place)) places.set(place, { masks: computeMasks(place), parts: new Map() });
-    const { masks, parts } = places.get(place)!;
+  let addedCount = 0;
+  const decodeCached: PartDecoder = (part, packed, name) => {
+    if (!caches.has(part)) caches.set(part, { masks: computeMasks(part), parts: new Map() });
+    const { masks, parts: values } = caches.get(part)!;
     const key =
       masks.length === 1
-        ? W[masks[0].word] & masks[0].mask
-        : masks.map(({ word, mask }) => W[word] & mask).join();
-    if (parts.has(key)) return parts.get(key);
-    if (++remembered % MAX_CACHED_PARTS === 0)
-      for (const known of places.values()) known.parts.clear();
-    const part = decodePart(place, W, name, shared);
-    parts.set(key, part);
-    return part;
+        ? packed[masks[0].word] & masks[0].mask
+        : masks.map(({ word, mask }) => packed[word] & mask).join();
+    if (values.has(key)) return values.get(key);
+    if (++addedCount % MAX_CACHED_PARTS === 0)
+      for (const cache of caches.values()) cache.parts.clear();
+    const decoded = decodePart(part, packed, name, decodeCached);
+    values.set(key, decoded);
+    return decoded;
   };
-  return shared;
+  return decodeCached;
 };
 
-/** States as plain values. Whoever asks again for the state that was asked for last gets the same one. */
-export const createStateDecoder = ({ root, words }: Layout): ((of: Int32Array) => PlainState) => {
+/** Creates a caching decoder. Decoding one state twice in a row returns the same object. */
+export const createStateDecoder = ({
+  root,
+  words,
+}: Layout): ((packed: Int32Array) => PlainState) => {
   const last = new Int32Array(words);
-  const part = createCachingPartDecoder();
+  const decodeChild = createCachingPartDecoder();
   let state: PlainState | undefined;
-  return (of) => {
-    if (state === undefined || last.some((word, i) => word !== of[i])) {
-      last.set(of.subarray(0, words));
-      state = decode(root, last, part);
+  return (packed) => {
+    if (state === undefined || last.some((word, i) => word !== packed[i])) {
+      last.set(packed.subarray(0, words));
+      state = decode(root, last, decodeChild);
     }
     return state;
   };

@@ -1,4 +1,4 @@
-// Plain states, and states in the form of `init`, as words.
+// Encodes states into packed words, either whole or as the changes that one step made.
 
 import type { Untyped } from "../../../../model/schema/schema.ts";
 import { createCopyCounter } from "../../../../model/state/networks.ts";
@@ -14,19 +14,22 @@ import type {
   SlotsLayout,
 } from "./layout.ts";
 
-/** `init` gives a map by one value for all keys or a function of the key, a plain state key by key. */
+/**
+ * How a state writes its maps. A plain state has an entry for each key. The result of `init` has
+ * either one value for all keys or a function of the key.
+ */
 type StateForm = "plain" | "init";
 
 const splitValue = (codec: Codec, value: unknown, path: string): number[] => {
   const ranks: number[] = [];
   if (!codec.split(value, ranks, 0))
-    throw new SpecRuleError(`${path} is ${JSON.stringify(value)}, outside its domain`);
+    throw new SpecRuleError(`${path} is ${JSON.stringify(value)}, which is outside its domain`);
   return ranks;
 };
 
-const writeFields = (fields: readonly BitField[], ranks: readonly number[], W: Int32Array) => {
+const writeFields = (fields: readonly BitField[], ranks: readonly number[], packed: Int32Array) => {
   fields.forEach((field, i) => {
-    writeField(W, field, ranks[i]);
+    writeField(packed, field, ranks[i]);
   });
 };
 
@@ -38,7 +41,7 @@ const valueAtKey = (value: Untyped, key: unknown, form: StateForm): Untyped => {
 const encodeArray = (
   { schema, codec, length, items }: ArrayLayout,
   value: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   form: StateForm,
   path: string,
 ) => {
@@ -48,44 +51,44 @@ const encodeArray = (
       : schema.keys.values.map((key) => valueAtKey(value, key, form));
   if (elements.length > items.length)
     throw new SpecRuleError(
-      `${path} holds ${elements.length} elements, more than its ${items.length}; raise atMost`,
+      `${path} has ${elements.length} elements, but its bound is ${items.length}. Raise atMost.`,
     );
-  if (length) writeField(W, length, elements.length);
+  if (length) writeField(packed, length, elements.length);
   elements.forEach((element, i) => {
-    writeFields(items[i], splitValue(codec, element, path), W);
+    writeFields(items[i], splitValue(codec, element, path), packed);
   });
 };
 
-const compareRows = (one: readonly number[], other: readonly number[]) => {
-  for (let i = 0; i < one.length; i++) if (one[i] !== other[i]) return one[i] - other[i];
+const compareRows = (a: readonly number[], b: readonly number[]) => {
+  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return a[i] - b[i];
   return 0;
 };
 
 const encodeSlots = (
-  { codec, slots, isBag: counted }: SlotsLayout,
+  { codec, slots, isBag }: SlotsLayout,
   value: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   path: string,
 ) => {
   const entries = countMembers(value, createCopyCounter(value), codec, path);
   const rows = entries.map(([member, copies]) => [
     ...splitValue(codec, member, path),
-    ...(counted ? [copies - 1] : []),
+    ...(isBag ? [copies - 1] : []),
   ]);
-  const size = counted ? entries.reduce((sum, [, copies]) => sum + copies, 0) : rows.length;
+  const size = isBag ? entries.reduce((sum, [, copies]) => sum + copies, 0) : rows.length;
   if (size > slots.length)
     throw new SpecRuleError(
-      `${path} holds ${size} members, more than its ${slots.length}; raise atMost`,
+      `${path} has ${size} members, but its bound is ${slots.length}. Raise atMost.`,
     );
   rows.sort(compareRows).forEach((row, i) => {
-    writeFields(slots[i], [row[0] + 1, ...row.slice(1)], W);
+    writeFields(slots[i], [row[0] + 1, ...row.slice(1)], packed);
   });
 };
 
 const encodeBitset = (
   { schema, codec, firstBit }: BitsetLayout,
   value: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   path: string,
 ) => {
   const ranks = new Set<number>();
@@ -93,12 +96,12 @@ const encodeBitset = (
   const { atMost = ranks.size } = schema;
   if (ranks.size > atMost)
     throw new SpecRuleError(
-      `${path} holds ${ranks.size} members, more than its ${atMost}; raise atMost`,
+      `${path} has ${ranks.size} members, but its bound is ${atMost}. Raise atMost.`,
     );
-  for (const rank of ranks) W[(firstBit + rank) >>> 5] |= 1 << ((firstBit + rank) & 31);
+  for (const rank of ranks) packed[(firstBit + rank) >>> 5] |= 1 << ((firstBit + rank) & 31);
 };
 
-/** Each member with its copies. Several may be one here: those that differ only in fields that are not of this type. */
+/** Counts the copies of each member. Members that differ only in undeclared fields are equal. */
 const countMembers = (
   members: Iterable<unknown>,
   copies: (member: unknown) => number,
@@ -116,9 +119,9 @@ const countMembers = (
 };
 
 const encodeQueues = (
-  { schema, codec, encoding: queued, queues }: QueuesLayout,
+  { schema, codec, encoding, queues }: QueuesLayout,
   value: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   path: string,
 ) => {
   const between = schema.between!.values;
@@ -128,122 +131,133 @@ const encodeQueues = (
     const { length, items } = queues[queue];
     if (filled[queue] === items.length)
       throw new SpecRuleError(
-        `${path}: a queue holds more than its ${items.length} messages; raise atMost`,
+        `${path}: a queue exceeds its bound of ${items.length} messages. Raise atMost.`,
       );
-    writeFields(items[filled[queue]], splitValue(codec, message, path).map(queued.toStored), W);
-    writeField(W, length, ++filled[queue]);
+    writeFields(
+      items[filled[queue]],
+      splitValue(codec, message, path).map(encoding.toStored),
+      packed,
+    );
+    writeField(packed, length, ++filled[queue]);
   }
 };
 
-/** Not a face of a state, of which a mapping may hand on a record. */
+/** False for a record accessor, which a refinement mapping may return as part of its result. */
 const isLiteral = (value: object) => Object.getPrototypeOf(value) === Object.prototype;
 
+/** Encodes one part of a state. The bits of that part must be zero. */
 export const encodePart = (
-  place: PartLayout,
+  part: PartLayout,
   value: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   form: StateForm,
   path: string,
 ): void => {
-  switch (place.kind) {
+  switch (part.kind) {
     case "value":
-      writeFields(place.fields, splitValue(place.codec, value, path), W);
+      writeFields(part.fields, splitValue(part.codec, value, path), packed);
       return;
     case "record":
-      if (isLiteral(value) && Object.keys(value).length > place.names.length)
-        throw new SpecRuleError(`${path || "the state"} has other fields`);
-      place.names.forEach((name, i) => {
-        encodePart(place.fields[i], value[name], W, form, path === "" ? name : `${path}.${name}`);
+      if (isLiteral(value) && Object.keys(value).length > part.names.length)
+        throw new SpecRuleError(`${path || "the state"} has fields that its type does not declare`);
+      part.names.forEach((name, i) => {
+        encodePart(
+          part.fields[i],
+          value[name],
+          packed,
+          form,
+          path === "" ? name : `${path}.${name}`,
+        );
       });
       return;
     case "map":
-      place.keys.values.forEach((key, i) => {
-        encodePart(place.items[i], valueAtKey(value, key, form), W, form, path);
+      part.keys.values.forEach((key, i) => {
+        encodePart(part.items[i], valueAtKey(value, key, form), packed, form, path);
       });
       return;
     case "array":
-      encodeArray(place, value, W, form, path);
+      encodeArray(part, value, packed, form, path);
       return;
     case "bits":
-      encodeBitset(place, value, W, path);
+      encodeBitset(part, value, packed, path);
       return;
     case "slots":
-      encodeSlots(place, value, W, path);
+      encodeSlots(part, value, packed, path);
       return;
     case "queues":
-      encodeQueues(place, value, W, path);
+      encodeQueues(part, value, packed, path);
   }
 };
 
-/** Writes a state over the words, all of which are first set to zero. */
+/** Encodes a whole state, overwriting the first `words` words of `packed`. */
 export const encode = (
   root: RecordLayout,
   state: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   words: number,
   form: StateForm,
 ): void => {
-  W.fill(0, 0, words);
-  encodePart(root, state, W, form, "");
+  packed.fill(0, 0, words);
+  encodePart(root, state, packed, form, "");
 };
 
-const zeroFields = (fields: readonly BitField[], W: Int32Array) => {
-  for (const field of fields) writeField(W, field, 0);
+const zeroFields = (fields: readonly BitField[], packed: Int32Array) => {
+  for (const field of fields) writeField(packed, field, 0);
 };
 
-const zeroBits = ({ firstBit, size }: BitsetLayout, W: Int32Array) => {
-  for (let bit = firstBit; bit < firstBit + size; bit++) W[bit >>> 5] &= ~(1 << (bit & 31));
+const zeroBits = ({ firstBit, size }: BitsetLayout, packed: Int32Array) => {
+  for (let bit = firstBit; bit < firstBit + size; bit++) packed[bit >>> 5] &= ~(1 << (bit & 31));
 };
 
-const clearPart = (place: PartLayout, W: Int32Array): void => {
-  switch (place.kind) {
+const clearPart = (part: PartLayout, packed: Int32Array): void => {
+  switch (part.kind) {
     case "array":
-      if (place.length) zeroFields([place.length], W);
-      for (const item of place.items) zeroFields(item, W);
+      if (part.length) zeroFields([part.length], packed);
+      for (const item of part.items) zeroFields(item, packed);
       return;
     case "bits":
-      zeroBits(place, W);
+      zeroBits(part, packed);
       return;
     case "slots":
-      for (const slot of place.slots) zeroFields(slot, W);
+      for (const slot of part.slots) zeroFields(slot, packed);
       return;
     case "queues":
-      for (const { length, items } of place.queues) {
-        zeroFields([length], W);
-        for (const item of items) zeroFields(item, W);
+      for (const { length, items } of part.queues) {
+        zeroFields([length], packed);
+        for (const item of items) zeroFields(item, packed);
       }
   }
 };
 
 /**
- * Turns the words of one plain state into those of its successor. Parts that a step leaves alone are the same objects in both,
- * so that only what it changed is encoded.
+ * Updates the words of a plain state to those of its successor. A step reuses the objects of the
+ * parts that it leaves unchanged, so those are skipped.
  */
 export const encodeChanges = (
-  place: PartLayout,
+  part: PartLayout,
   before: Untyped,
   after: Untyped,
-  W: Int32Array,
+  packed: Int32Array,
   path = "",
 ): void => {
   if (before === after) return;
-  if (place.kind === "record") {
-    for (let i = 0; i < place.names.length; i++) {
-      const name = place.names[i];
+  if (part.kind === "record") {
+    for (let i = 0; i < part.names.length; i++) {
+      const name = part.names[i];
       encodeChanges(
-        place.fields[i],
+        part.fields[i],
         before[name],
         after[name],
-        W,
+        packed,
         path === "" ? name : `${path}.${name}`,
       );
     }
-  } else if (place.kind === "map") {
-    const keys = place.keys.values as readonly PropertyKey[];
+  } else if (part.kind === "map") {
+    const keys = part.keys.values as readonly PropertyKey[];
     for (let i = 0; i < keys.length; i++)
-      encodeChanges(place.items[i], before[keys[i]], after[keys[i]], W, path);
+      encodeChanges(part.items[i], before[keys[i]], after[keys[i]], packed, path);
   } else {
-    clearPart(place, W);
-    encodePart(place, after, W, "plain", path);
+    clearPart(part, packed);
+    encodePart(part, after, packed, "plain", path);
   }
 };

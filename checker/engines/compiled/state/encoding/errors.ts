@@ -1,6 +1,9 @@
-// Some errors are thrown by the fast engine alone. A spec that caught one would go on differently from the reference engine.
+// Errors that the compiled engine throws while it runs a guard, an effect or a property.
+//
+// The reference engine does not throw some of them at the same point. If a spec caught one, the two
+// engines would diverge, so such errors are "uncatchable": they are thrown again afterwards.
 
-/** The last such error, until the guard, effect or property that caused it has returned. */
+/** Holds the last uncatchable error until the spec function that caused it has returned. */
 export const UNCATCHABLE: { error: Error | undefined } = { error: undefined };
 
 /** Throws an error that is thrown again if the spec catches it. */
@@ -9,7 +12,7 @@ export const throwUncatchable = (error: Error): never => {
   throw error;
 };
 
-/** Runs a part of the spec, and throws any such error that it has caught. */
+/** Runs a function of the spec, and rethrows any uncatchable error that it swallowed. */
 export const runAndRethrowCaught = <T>(run: () => T): T => {
   UNCATCHABLE.error = undefined;
   const result = run();
@@ -17,16 +20,20 @@ export const runAndRethrowCaught = <T>(run: () => T): T => {
   return result;
 };
 
-/** Thrown inside a recipe that breaks a rule; the reference engine is then asked for the same, and words the message. */
+/**
+ * Thrown when a guard, effect or property breaks a rule of the language, for example by overfilling
+ * a list. The engine then repeats the call in the reference engine, which gives the user a more
+ * detailed message.
+ */
 export class SpecRuleError extends Error {
   override name = "Refusal";
 }
 
-/** An effect has returned something. What it promised may still fail, and nobody waits for it. */
+/** Rejects an effect's return value. If that is a promise, its rejection is silenced. */
 export const rejectEffectResult = (returned: unknown): never => {
   const { then } = Object(returned) as { then?: unknown };
   if (typeof then === "function") (returned as Promise<unknown>).then(undefined, () => {});
   throw new SpecRuleError(
-    "the effect returned a value; an effect edits the draft and returns nothing",
+    "the effect returned a value. An effect must change the state it is given and return nothing.",
   );
 };

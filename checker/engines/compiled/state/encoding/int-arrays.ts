@@ -1,19 +1,22 @@
-// Integers of which there may be many, and more to come.
+// Allocates and grows the large integer arrays that hold states.
 
-/** Reserved for each, though not taken: as much as one of them can have. */
+/** Address space reserved, but not committed, for a growable array: the most it can ever need. */
 const MAX_RESERVED_BYTES = 2 ** 32;
 
-/** More integers than this are worth reserving room for, even for one thread: to copy them would hold them twice. */
+/** Longer arrays grow in place even with one thread, because a copy would double the memory. */
 const MIN_GROWABLE_LENGTH = 2 ** 16;
 
-/** Of one thread. */
+/** Allocates an array that only this thread can use. */
 export const allocateInts = (length: number): Int32Array => new Int32Array(length);
 
-/** Of several. */
+/** Allocates an array that can be shared with other threads. */
 export const allocateSharedInts = (length: number): Int32Array =>
   new Int32Array(new SharedArrayBuffer(length * 4));
 
-/** To be lengthened in place. The buffer is a shared one, since V8 is slow to read any other that can grow. */
+/**
+ * Allocates an array that `growInts` can extend in place. Its buffer is a SharedArrayBuffer,
+ * because V8 is slow to read any other kind of resizable buffer.
+ */
 export const allocateGrowableInts = (length: number): Int32Array =>
   new Int32Array(allocateGrowableBuffer(length * 4), 0, length);
 
@@ -21,14 +24,14 @@ const allocateGrowableBuffer = (bytes: number): SharedArrayBuffer => {
   try {
     return new SharedArrayBuffer(bytes, { maxByteLength: MAX_RESERVED_BYTES });
   } catch {
-    // So much cannot be reserved everywhere; it is copied then to become longer.
+    // Some platforms cannot reserve that much address space. The array then grows by copying.
     return new SharedArrayBuffer(bytes);
   }
 };
 
-/** The same integers and room for more: in place where that can be, or else copied. */
-export const growInts = (some: Int32Array, length: number): Int32Array => {
-  const { buffer } = some;
+/** Returns a longer array with the same contents: in place if possible, otherwise a copy. */
+export const growInts = (array: Int32Array, length: number): Int32Array => {
+  const { buffer } = array;
   const isShared = buffer instanceof SharedArrayBuffer;
   if (isShared && buffer.growable && length * 4 <= buffer.maxByteLength) {
     if (length * 4 > buffer.byteLength) buffer.grow(length * 4);
@@ -41,6 +44,6 @@ export const growInts = (some: Int32Array, length: number): Int32Array => {
         ? allocateGrowableInts
         : allocateInts
   )(length);
-  longer.set(some);
+  longer.set(array);
   return longer;
 };

@@ -1,3 +1,5 @@
+// Tracks the messages that lossy networks drop, so that a result can report how often it happened.
+
 import type { Model } from "../../../../model/definition/model.ts";
 import type { Schema } from "../../../../model/schema/schema.ts";
 import { listLossyNetworks } from "../../../../model/state/leaves.ts";
@@ -5,12 +7,15 @@ import { listLossyNetworks } from "../../../../model/state/leaves.ts";
 /** The networks that dropped a message in the current step because they were full. */
 export const LOSSES = new Set<Schema>();
 
-/** To be called before a step. Clearing a set allocates, even if it is empty. */
+/** Call this before each step. It tests the size first, because `clear` always allocates. */
 export const clearLosses = (): void => {
   if (LOSSES.size !== 0) LOSSES.clear();
 };
 
-/** Returns a function to be called after a step, which counts it for each lossy network, in `counts` from `offset` on. */
+/**
+ * Returns a function to call after each step. If lossy network `i` dropped a message in the step,
+ * it increments `counts[offset + i]`.
+ */
 export const createLossCounter = (
   { variables }: Model,
   counts: Float64Array,

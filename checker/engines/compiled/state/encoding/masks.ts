@@ -1,22 +1,25 @@
+// Finds the bits that a part of the state occupies in the packed words.
+
 import type { BitField } from "./bit-fields.ts";
 import type { Layout, PartLayout } from "./layout.ts";
 
-export const listBitFields = (place: PartLayout): readonly BitField[] => {
-  switch (place.kind) {
+/** Lists the bit fields of a part and of everything nested in it. */
+export const listBitFields = (part: PartLayout): readonly BitField[] => {
+  switch (part.kind) {
     case "value":
-      return place.fields;
+      return part.fields;
     case "record":
-      return place.fields.flatMap(listBitFields);
+      return part.fields.flatMap(listBitFields);
     case "map":
-      return place.items.flatMap(listBitFields);
+      return part.items.flatMap(listBitFields);
     case "array":
-      return [...(place.length ? [place.length] : []), ...place.items.flat()];
+      return [...(part.length ? [part.length] : []), ...part.items.flat()];
     case "bits":
-      return Array.from({ length: place.size }, (_, i) => bitAt(place.firstBit + i));
+      return Array.from({ length: part.size }, (_, i) => bitAt(part.firstBit + i));
     case "slots":
-      return place.slots.flat();
+      return part.slots.flat();
     case "queues":
-      return place.queues.flatMap(({ length, items }) => [length, ...items.flat()]);
+      return part.queues.flatMap(({ length, items }) => [length, ...items.flat()]);
   }
 };
 
@@ -24,22 +27,22 @@ const bitAt = (bit: number): BitField => ({ word: bit >>> 5, shift: bit & 31, wi
 
 export type WordMasks = readonly { readonly word: number; readonly mask: number }[];
 
-/** The bits of a state that hold this part. */
-export const computeMasks = (place: PartLayout): WordMasks => {
+/** Returns the bits that a part occupies, as one mask for each word. */
+export const computeMasks = (part: PartLayout): WordMasks => {
   const masks = new Map<number, number>();
-  for (const { word, shift, width } of listBitFields(place))
+  for (const { word, shift, width } of listBitFields(part))
     if (width > 0) masks.set(word, (masks.get(word) ?? 0) | ((2 ** width - 1) << shift));
   return Array.from(masks, ([word, mask]) => ({ word, mask }));
 };
 
-/** The outermost ghosts in a part of the state. */
-export const findGhosts = (place: PartLayout): readonly PartLayout[] => {
-  if (place.kind === "map") return place.items.flatMap(findGhosts);
-  if (place.kind !== "record") return [];
-  return place.ghost ? [place] : place.fields.flatMap(findGhosts);
+/** Finds the outermost ghost records (history variables) in a part. */
+export const findGhosts = (part: PartLayout): readonly PartLayout[] => {
+  if (part.kind === "map") return part.items.flatMap(findGhosts);
+  if (part.kind !== "record") return [];
+  return part.ghost ? [part] : part.fields.flatMap(findGhosts);
 };
 
-/** For each word, the bits that belong to ghosts. Undefined if there are none. */
+/** Returns, for each word, the bits that belong to ghosts, or undefined if there are none. */
 export const computeGhostBits = ({ root, words }: Layout): Int32Array | undefined => {
   const bits = new Int32Array(words);
   for (const { word, mask } of findGhosts(root).flatMap(computeMasks)) bits[word] |= mask;

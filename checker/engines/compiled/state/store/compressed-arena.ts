@@ -1,16 +1,20 @@
-// Rows of integers in few bits. States that a breadth-first search finds one after another are alike: in some thousand of them a word
-// takes few values, and their parents lie close together. Each column is stored as places in a dictionary of its values, or as
-// distances from its least value, whichever is shorter. Any row can be read by itself.
+// An arena that compresses states without loss, in blocks, and can still read any one by itself.
+//
+// States that a breadth-first search finds one after another are similar: within a few thousand of
+// them, each word takes few values, and the parents are close together. So a block is a matrix with
+// a row for each state. Each column is stored either as indexes into a dictionary of its values or
+// as offsets from its minimum, whichever is shorter.
 
-/** A block begins with the bits of a row, where the rows begin, and for each column its bits, its dictionary (or 0) and its least value. */
+/** A block starts with the number of bits in a row, and the index of the word where rows start. */
 const BLOCK_HEADER = 2;
+/** Then, for each column: its number of bits, where its dictionary starts (or 0), its minimum. */
 const COLUMN_HEADER = 3;
 
 const bitsFor = (largest: number): number => 32 - Math.clz32(largest);
 
 interface PackedColumn {
   readonly bits: number;
-  readonly least: number;
+  readonly min: number;
   readonly dictionary: readonly number[];
   readonly codes: Int32Array;
 }
@@ -28,21 +32,22 @@ const packColumn = (rows: Int32Array, width: number, column: number): PackedColu
     if (index[slot] === 0) index[slot] = dictionary.push(value);
     codes[row] = index[slot] - 1;
   }
-  const least = Math.min(...dictionary);
-  const [byPlace, byDistance] = [
+  const min = Math.min(...dictionary);
+  const [dictionaryBits, offsetBits] = [
     bitsFor(dictionary.length - 1),
-    bitsFor(Math.max(...dictionary) - least),
+    bitsFor(Math.max(...dictionary) - min),
   ];
-  if (byPlace + (32 * dictionary.length) / codes.length < byDistance)
-    return { bits: byPlace, least, dictionary, codes };
+  if (dictionaryBits + (32 * dictionary.length) / codes.length < offsetBits)
+    return { bits: dictionaryBits, min, dictionary, codes };
   return {
-    bits: byDistance,
-    least,
+    bits: offsetBits,
+    min,
     dictionary: [],
-    codes: codes.map((code) => dictionary[code] - least),
+    codes: codes.map((code) => dictionary[code] - min),
   };
 };
 
+/** Compresses rows of `width` integers each. */
 export const packBlock = (rows: Int32Array, width: number): Int32Array => {
   const columns = Array.from({ length: width }, (_, column) => packColumn(rows, width, column));
   const rowBits = columns.reduce((sum, { bits }) => sum + bits, 0);
@@ -50,16 +55,13 @@ export const packBlock = (rows: Int32Array, width: number): Int32Array => {
     (sum, { dictionary }) => sum + dictionary.length,
     BLOCK_HEADER + COLUMN_HEADER * width,
   );
-  // Two words to spare, since a code is always read from two.
+  // Two spare words, because reading a code always touches two words.
   const block = new Int32Array(start + ((rowBits * (rows.length / width)) >>> 5) + 2);
   block.set([rowBits, start]);
   let free = BLOCK_HEADER + COLUMN_HEADER * width;
   let firstBit = 32 * start;
-  for (const [column, { bits, least, dictionary, codes }] of columns.entries()) {
-    block.set(
-      [bits, dictionary.length > 0 ? free : 0, least],
-      BLOCK_HEADER + COLUMN_HEADER * column,
-    );
+  for (const [column, { bits, min, dictionary, codes }] of columns.entries()) {
+    block.set([bits, dictionary.length > 0 ? free : 0, min], BLOCK_HEADER + COLUMN_HEADER * column);
     block.set(dictionary, free);
     for (let row = 0, bit = firstBit; row < codes.length; row++, bit += rowBits) {
       block[bit >>> 5] |= codes[row] << bit;
@@ -71,7 +73,7 @@ export const packBlock = (rows: Int32Array, width: number): Int32Array => {
   return block;
 };
 
-/** Writes the first columns of a row into the target. Shifts count modulo 32. */
+/** Unpacks the first columns of a row. It relies on JavaScript shifts counting modulo 32. */
 export const unpackRow = (
   block: Int32Array,
   row: number,
@@ -92,31 +94,31 @@ export const unpackRow = (
 
 const BLOCK_BITS = 11;
 const BLOCK_ROWS = 1 << BLOCK_BITS;
-/** About what V8 needs for a typed array beside its contents. */
+/** About what V8 needs for a typed array, apart from its contents. */
 const ARRAY_OVERHEAD_BYTES = 200;
 
-/** States and their parents in the order in which they were found, compressed without loss, block by block. */
+/** States and their parents, in the order in which they were found. */
 export class CompressedArena {
   readonly #words: number;
   readonly #blocks: Int32Array[] = [];
-  /** The rows that do not fill a block yet: a state's words, then its parent. */
-  readonly #open: Int32Array;
+  /** The uncompressed rows of the unfinished block: a state's words, and then its parent. */
+  readonly #pending: Int32Array;
   readonly #row: Int32Array;
   #filled = 0;
   bytes: number;
 
   constructor(words: number) {
     this.#words = words;
-    this.#open = new Int32Array(BLOCK_ROWS * (words + 1));
+    this.#pending = new Int32Array(BLOCK_ROWS * (words + 1));
     this.#row = new Int32Array(words + 1);
-    this.bytes = this.#open.byteLength;
+    this.bytes = this.#pending.byteLength;
   }
 
   push(source: Int32Array, at: number, parent: number): void {
-    for (let i = 0; i < this.#words; i++) this.#open[this.#filled++] = source[at + i];
-    this.#open[this.#filled++] = parent;
-    if (this.#filled < this.#open.length) return;
-    const block = packBlock(this.#open, this.#words + 1);
+    for (let i = 0; i < this.#words; i++) this.#pending[this.#filled++] = source[at + i];
+    this.#pending[this.#filled++] = parent;
+    if (this.#filled < this.#pending.length) return;
+    const block = packBlock(this.#pending, this.#words + 1);
     this.#blocks.push(block);
     this.bytes += block.byteLength + ARRAY_OVERHEAD_BYTES;
     this.#filled = 0;
@@ -126,7 +128,8 @@ export class CompressedArena {
     const block = index >>> BLOCK_BITS;
     const row = index & (BLOCK_ROWS - 1);
     if (block < this.#blocks.length) unpackRow(this.#blocks[block], row, columns, target, at);
-    else for (let i = 0; i < columns; i++) target[at + i] = this.#open[row * (this.#words + 1) + i];
+    else
+      for (let i = 0; i < columns; i++) target[at + i] = this.#pending[row * (this.#words + 1) + i];
   }
 
   equals(index: number, source: Int32Array, at: number): boolean {
@@ -140,7 +143,7 @@ export class CompressedArena {
     return this.#row[this.#words];
   }
 
-  /** The words of these states, one after another. */
+  /** Returns the words of the states `from` to `to - 1`, one after another. */
   slice(from: number, to: number): Int32Array {
     const words = new Int32Array((to - from) * this.#words);
     for (let index = from; index < to; index++)

@@ -1,221 +1,241 @@
-// The text of how states enter the table: one that is staged, or a whole batch.
+// Generates the index of the state table: an open-addressing hash table, `table`, over the arena.
+//
+// There are two kinds. An inline index holds small states directly. A pointer index holds indexes
+// into the arena. The code shares one scope with the rest of the table; see table-source.ts.
 
 import type { Layout } from "../encoding/layout.ts";
 import type { ArenaSource } from "./arena-source.ts";
 import { hashSource, repeatSource } from "./words-source.ts";
 
-/** What differs between the kinds of index. The state is `B[o..]`, and its hash `h`. */
+/** The code that differs between the kinds of index. The state is `source[offset..]`. */
 export interface IndexFragments {
-  /** The slot where the state is looked for first. */
+  /** An expression for the first slot to probe, given `hash`. */
   readonly home: string;
-  /** Adds to `sum` what else the insertion of `n` states will read. */
-  readonly touch: string;
-  /** Moves `slot` on to a free one, unless the state is known. */
+  /** Mixes into `sum` whatever else inserting `n` states will read. */
+  readonly prefetch: string;
+  /** Advances `slot` to a free one, or runs `ifKnown` if it finds the state. */
   find(ifKnown: (index: string) => string): string;
-  /** Makes the slot lead to the state at `count`. */
-  readonly enter: string;
+  /** Makes `slot` refer to the new state, which has index `count`. */
+  readonly fillSlot: string;
 }
 
-/** Reads in one round of a loop: the less there is between them, the more of them are on their way from memory together. */
+/** Reads in one loop iteration. The less code lies between them, the more of them overlap. */
 const PREFETCH_UNROLL = 8;
 
-/** The loops take the kernel's variables as arguments, which V8 keeps in registers. It would read the variables in every round. */
+/**
+ * Generates insertion and lookup. The hot loops take the table's variables as parameters of the
+ * same name. V8 keeps parameters in registers, but would reload the variables in every iteration.
+ */
 export const insertSource = (
   words: number,
-  { home, touch, find, enter }: IndexFragments,
+  { home, prefetch, find, fillSlot }: IndexFragments,
   arena: ArenaSource,
 ): string => `
-  function readHomes(n, H, T, mask) {
-    let sum = 0, j = 0, h = 0;
-    for (; j + ${PREFETCH_UNROLL} <= n; j += ${PREFETCH_UNROLL}) { ${repeatSource(PREFETCH_UNROLL, (i) => `h = H[j + ${i}]; sum ^= T[${home}];`, " ")} }
-    for (; j < n; j++) { h = H[j]; sum ^= T[${home}]; }
+  function prefetchSlots(n, hashes, table, mask) {
+    let sum = 0, j = 0, hash = 0;
+    for (; j + ${PREFETCH_UNROLL} <= n; j += ${PREFETCH_UNROLL}) {
+      ${repeatSource(PREFETCH_UNROLL, (i) => `hash = hashes[j + ${i}]; sum ^= table[${home}];`, " ")}
+    }
+    for (; j < n; j++) { hash = hashes[j]; sum ^= table[${home}]; }
     return sum;
   }
-  function fetch(n, H, T, A, mask, count) {
-    let sum = readHomes(n, H, T, mask);
-    ${touch}
+  function prefetch(n, hashes, table, arenaWords, mask, count) {
+    let sum = prefetchSlots(n, hashes, table, mask);
+    ${prefetch}
     return sum;
   }
-  function touch() { touched ^= fetch(staged, H, T, A, mask, count); }
+  function prefetchStaged() {
+    prefetchSink ^= prefetch(staged, stagedHashes, table, arenaWords, mask, count);
+  }
+  /** Inserts staged state j and returns its index, which is the former count if it is new. */
   function insert(j, parent) {
-    const o = j * ${words}, h = H[j];
-    let slot = ${home}, passed = 0;
+    const source = stagedWords, offset = j * ${words}, hash = stagedHashes[j];
+    let slot = ${home}, probes = 0;
     ${find((index) => `return ${index};`)}
-    if (count >= most) { isFull = true; return -1; }
-    ${arena.makeRoom}
+    if (count >= maxStates) { isFull = true; return -1; }
+    ${arena.ensureCapacity}
     ${arena.append}
-    ${enter}
-    if (++count > mostInTable) growTable();
+    ${fillSlot}
+    if (++count > tableLimit) growTable();
     return count - 1;
   }
-  function hashAll(B, first, n, H) {
+  function hashAll(source, first, n, hashes) {
     for (let j = 0; j < n; j++) {
-      const o = (first + j) * ${words};
-      ${hashSource(words, (i) => `B[o + ${i}]`)}
-      H[j] = h;
+      const offset = (first + j) * ${words};
+      ${hashSource(words, (i) => `source[offset + ${i}]`)}
+      hashes[j] = hash;
     }
   }
-  function insertAll(B, parents, first, n, head, H, T, A, P, mask, count) {
+  function insertAll(source, parents, first, n, head, hashes, table, arenaWords, arenaParents, mask, count) {
     states: for (let j = 0; j < n; j++) {
-      const o = (first + j) * ${words}, h = H[j];
-      let slot = ${home}, passed = 0;
+      const offset = (first + j) * ${words}, hash = hashes[j];
+      let slot = ${home}, probes = 0;
       ${find(() => "continue states;")}
       const parent = head + parents[first + j];
       ${arena.append}
-      ${enter}
+      ${fillSlot}
       count++;
     }
     return count;
   }
-  function findAll(B, first, n, H, T, A, mask, places) {
+  function findAll(source, first, n, hashes, table, arenaWords, mask, indexes) {
     states: for (let j = 0; j < n; j++) {
-      const o = (first + j) * ${words}, h = H[j];
-      let slot = ${home}, passed = 0;
-      ${find((index) => `{ places[first + j] = ${index}; continue states; }`)}
-      places[first + j] = -1;
+      const offset = (first + j) * ${words}, hash = hashes[j];
+      let slot = ${home}, probes = 0;
+      ${find((index) => `{ indexes[first + j] = ${index}; continue states; }`)}
+      indexes[first + j] = -1;
     }
   }
-  function placesOf(states, all, places) {
-    for (let first = 0; first < all; first += batch) {
-      const n = Math.min(batch, all - first);
-      hashAll(states, first, n, H);
-      touched ^= fetch(n, H, T, A, mask, count);
-      findAll(states, first, n, H, T, A, mask, places);
+  function findIndexes(states, total, indexes) {
+    for (let first = 0; first < total; first += stagedCapacity) {
+      const n = Math.min(stagedCapacity, total - first);
+      hashAll(states, first, n, stagedHashes);
+      prefetchSink ^= prefetch(n, stagedHashes, table, arenaWords, mask, count);
+      findAll(states, first, n, stagedHashes, table, arenaWords, mask, indexes);
     }
   }
-  /** There must be room for all of them. Their parents are counted from the head. */
-  function insertBatch(states, parents, all) {
-    for (let first = 0; first < all; first += batch) {
-      const n = Math.min(batch, all - first);
-      hashAll(states, first, n, H);
-      touched ^= fetch(n, H, T, A, mask, count);
-      count = insertAll(states, parents, first, n, head, H, T, A, P, mask, count);
+  /** The table must have room for all these states. Their parents are relative to head. */
+  function insertBatch(states, parents, total) {
+    for (let first = 0; first < total; first += stagedCapacity) {
+      const n = Math.min(stagedCapacity, total - first);
+      hashAll(states, first, n, stagedHashes);
+      prefetchSink ^= prefetch(n, stagedHashes, table, arenaWords, mask, count);
+      count = insertAll(states, parents, first, n, head, stagedHashes, table, arenaWords, arenaParents, mask, count);
     }
   }`;
 
-/** Integers in the smallest pages that memory is given in. */
+/** The number of integers in the smallest memory page. */
 const PAGE_INTS = 1024;
-/** Integers of the index that are moved together when it grows. They fit the cache. */
+/** A growing index is rehashed in blocks of this many integers, which fit in the CPU cache. */
 const REHASH_BLOCK_INTS = 4 * PAGE_INTS;
 
-/** Whether states can lie in the index itself: it is then read once where else the arena is read as well. */
+/** Whether an inline index can be used. It needs one memory access per lookup instead of two. */
 export const canInlineStates = (
   { words, bits }: Pick<Layout, "words" | "bits">,
   isIndexed: boolean,
 ): boolean => !isIndexed && words <= 2 && bits < words * 32;
 
 /**
- * The next slot to look at, after so many were `passed`: the home XOR that number (blocked probing; Pagh, Pagh and Ružić, "Linear
- * probing with constant independence", 2007). So a line of the cache, and a region, is left only when it is full.
+ * Generates the next slot to probe: the home slot XOR the number of probes so far. This is blocked
+ * probing (Pagh, Pagh and Ružić, "Linear probing with constant independence", 2007). A probe
+ * sequence leaves a cache line, or a region, only when that is full.
  */
 export const nextSlotSource = (step: number): string =>
-  `slot ^ passed ^ (passed = (passed + ${step}) | 0)`;
+  `slot ^ probes ^ (probes = (probes + ${step}) | 0)`;
 
 /**
- * The index holds the states themselves, marked by a bit that they leave free. What insertion gives for a known state is -1
- * instead of its place in the arena.
+ * Generates an index that holds the states themselves. The top bit, which states leave unused,
+ * marks a slot as occupied. Inserting a known state returns -1, since its index is not stored.
  */
 export const inlineIndexSource = (words: number, arena: ArenaSource): string => {
   const last = words - 1;
-  const slotOf = words === 2 ? "(h & mask) << 1" : "h & mask";
+  const home = words === 2 ? "(hash & mask) << 1" : "hash & mask";
   const next = nextSlotSource(words);
-  const same = words === 2 ? "x === marked && T[slot] === B[o]" : "x === marked";
-  const insertion: IndexFragments = {
-    home: slotOf,
-    touch: "",
+  const isSame =
+    words === 2 ? "entry === marked && table[slot] === source[offset]" : "entry === marked";
+  const fragments: IndexFragments = {
+    home,
+    prefetch: "",
     find: (ifKnown) => `
-      const marked = B[o + ${last}] | 0x80000000;
-      for (let x = T[slot + ${last}]; x !== 0; x = T[slot + ${last}]) {
-        if (${same}) ${ifKnown("-1")}
+      const marked = source[offset + ${last}] | 0x80000000;
+      for (let entry = table[slot + ${last}]; entry !== 0; entry = table[slot + ${last}]) {
+        if (${isSame}) ${ifKnown("-1")}
         slot = ${next};
       }`,
-    enter: `${words === 2 ? "T[slot] = B[o];" : ""} T[slot + ${last}] = marked;`,
+    fillSlot: `${words === 2 ? "table[slot] = source[offset];" : ""} table[slot + ${last}] = marked;`,
   };
   return `
-  ${insertSource(words, insertion, arena)}
-  function fillTable(former) { split(0, former, former); }
+  ${insertSource(words, fragments, arena)}
+  function rehash(oldLength) { rehashRange(0, oldLength, oldLength); }
   /**
-   * Spreads a part of an index that had the former length over the one at hand, block by block. A state leaves the block of its
-   * home only when that is full, so blocks that are not can be moved one by one.
+   * Spreads a range of the old index over the grown one, in place. A state lies outside the block
+   * of its home slot only if that block is full. So once no block is full, each can move by itself.
    */
-  function split(from, to, former) {
+  function rehashRange(from, to, oldLength) {
     let size = Math.min(${REHASH_BLOCK_INTS}, to - from);
     while (size < to - from && hasFullBlock(from, to, size)) size *= 2;
     const block = new Int32Array(size);
     for (let at = from; at < to; at += size) {
-      takeOut(T, at, block);
-      // A page that is read before it is written is given twice, which other threads have to be told.
-      for (let twin = at + former; twin < T.length; twin += former) for (let i = 0; i < size; i += ${PAGE_INTS}) T[twin + i] = 0;
-      refill(block, T, mask);
+      takeOutBlock(table, at, block);
+      // Write each new page first. One that is read first is mapped twice, which interrupts the
+      // other threads.
+      for (let twin = at + oldLength; twin < table.length; twin += oldLength)
+        for (let i = 0; i < size; i += ${PAGE_INTS}) table[twin + i] = 0;
+      reinsertBlock(block, table, mask);
     }
   }
   function hasFullBlock(from, to, size) {
     for (let at = from; at < to; at += size) {
       let i = ${last};
-      while (i < size && T[at + i] !== 0) i += ${words};
+      while (i < size && table[at + i] !== 0) i += ${words};
       if (i >= size) return true;
     }
     return false;
   }
-  function takeOut(T, at, block) { for (let i = 0; i < block.length; i++) { block[i] = T[at + i]; T[at + i] = 0; } }
-  function refill(block, T, mask) {
-    for (let a = 0; a < block.length; a += ${words}) {
-      const marked = block[a + ${last}];
+  function takeOutBlock(table, at, block) {
+    for (let i = 0; i < block.length; i++) { block[i] = table[at + i]; table[at + i] = 0; }
+  }
+  function reinsertBlock(block, table, mask) {
+    for (let at = 0; at < block.length; at += ${words}) {
+      const marked = block[at + ${last}];
       if (marked === 0) continue;
-      ${hashSource(words, (i) => (Number(i) === last ? "(marked & 0x7fffffff)" : `block[a + ${i}]`))}
-      let slot = ${slotOf}, passed = 0;
-      while (T[slot + ${last}] !== 0) slot = ${next};
-      ${words === 2 ? "T[slot] = block[a];" : ""} T[slot + ${last}] = marked;
+      ${hashSource(words, (i) => (Number(i) === last ? "(marked & 0x7fffffff)" : `block[at + ${i}]`))}
+      let slot = ${home}, probes = 0;
+      while (table[slot + ${last}] !== 0) slot = ${next};
+      ${words === 2 ? "table[slot] = block[at];" : ""} table[slot + ${last}] = marked;
     }
   }`;
 };
 
 /**
- * The index holds places in the arena: a place plus one in a slot's low bits and, above, as much of the hash as is left. A
- * state is compared only when those bits agree, and then word by word, so that no two states are ever taken for one.
+ * Generates an index of pointers. A slot holds a state's index plus one in its low bits, and a tag
+ * from the hash in the rest. If the tags match, the states are compared word by word, so a hash
+ * collision never merges two states.
  */
 export const pointerIndexSource = (words: number, arena: ArenaSource): string => {
   const next = nextSlotSource(1);
-  const insertion: IndexFragments = {
-    home: "h & mask",
-    // No branch: where the tags differ, the first state is read.
-    touch:
-      arena.touch &&
+  const fragments: IndexFragments = {
+    home: "hash & mask",
+    // This avoids a branch: if the tags differ, it reads state 0.
+    prefetch:
+      arena.prefetch &&
       `for (let j = 0; j < n; j++) {
-        const h = H[j], e = T[h & mask], place = (e & mask) - 1;
-        const index = place & (0 - ((((e ^ h) & ~mask) === 0) & (e !== 0) & (place < count)));
-        ${arena.touch}
+        const hash = hashes[j], entry = table[hash & mask], target = (entry & mask) - 1;
+        const isMatch = (((entry ^ hash) & ~mask) === 0) & (entry !== 0) & (target < count);
+        const index = target & (0 - isMatch);
+        ${arena.prefetch}
       }`,
     find: (ifKnown) => `
-      const tag = h & ~mask;
-      for (let e = T[slot]; e !== 0; e = T[slot]) {
-        if ((e & ~mask) === tag) {
-          const index = (e & mask) - 1;
+      const tag = hash & ~mask;
+      for (let entry = table[slot]; entry !== 0; entry = table[slot]) {
+        if ((entry & ~mask) === tag) {
+          const index = (entry & mask) - 1;
           ${arena.ifSame} ${ifKnown("index")}
         }
         slot = ${next};
       }`,
-    enter: "T[slot] = tag | (count + 1);",
+    fillSlot: "table[slot] = tag | (count + 1);",
   };
   return `
-  ${insertSource(words, insertion, arena)}
-  function fillTable() {
-    T.fill(0);
+  ${insertSource(words, fragments, arena)}
+  function rehash() {
+    table.fill(0);
     const hashes = new Int32Array(256);
-    for (let first = 0; first < count; first += hashes.length) refill(T, hashes, first, Math.min(hashes.length, count - first));
+    for (let first = 0; first < count; first += hashes.length)
+      reinsertStates(table, hashes, first, Math.min(hashes.length, count - first));
   }
-  /** Many states at a time, to wait for memory once. */
-  function refill(T, hashes, first, n) {
+  /** Handles many states at a time, so that their memory accesses overlap. */
+  function reinsertStates(table, hashes, first, n) {
     for (let index = first; index < first + n; index++) {
       ${arena.read}
-      ${hashSource(words, (i) => `A[a + ${i}]`)}
-      hashes[index - first] = h;
+      ${hashSource(words, (i) => `arenaWords[storedAt + ${i}]`)}
+      hashes[index - first] = hash;
     }
-    touched ^= readHomes(n, hashes, T, mask);
+    prefetchSink ^= prefetchSlots(n, hashes, table, mask);
     for (let j = 0; j < n; j++) {
-      let slot = hashes[j] & mask, passed = 0;
-      while (T[slot] !== 0) slot = ${next};
-      T[slot] = (hashes[j] & ~mask) | (first + j + 1);
+      let slot = hashes[j] & mask, probes = 0;
+      while (table[slot] !== 0) slot = ${next};
+      table[slot] = (hashes[j] & ~mask) | (first + j + 1);
     }
   }`;
 };

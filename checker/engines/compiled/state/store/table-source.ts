@@ -1,109 +1,126 @@
-// The text of the state table: the arena, and an index of it by hash.
+// Generates the state table, which stores each visited state once. This is the main file of store/.
+//
+// The table consists of an arena of states (arena-source.ts) and a hash index (index-source.ts).
+// The successors of a state are first "staged" in a buffer and then inserted together, so that
+// their memory accesses overlap. A small cache of recent states drops most duplicates before that.
+//
+// All this code goes into one scope with the kernel's (kernel/kernel-source.ts). No compiler checks
+// the names that the pieces share.
 
 import type { Layout } from "../encoding/layout.ts";
 import { compressedArenaSource, plainArenaSource } from "./arena-source.ts";
 import { canInlineStates, inlineIndexSource, pointerIndexSource } from "./index-source.ts";
 import { copySource, hashSource, parentSource, wordParameters } from "./words-source.ts";
 
-// The text of a memory for states that were met a little before. Most successors were, and need not be looked up in the index,
-// which no cache can hold. They are compared word by word, as there.
-
-/** As many integers as the caches nearest to a core hold beside all else. */
+/** The size of the cache of recent states. It must fit in the CPU's nearest caches. */
 const MAX_RECENT_INTS = 2 ** 15;
 
 /**
- * Each state lies beside the mark of the time when it was met. It is familiar if that is not before `since`: what was met from then
- * on is stored, or will be before it matters. `names` are the words of a state, none of one that is too wide; successors are sifted
- * when more than so many states are stored, since caches hold fewer as they are.
+ * Generates a direct-mapped cache of recent states. Most successors were seen shortly before, and
+ * finding them here avoids the index, which is too large for the CPU caches. Like the index, it
+ * compares states word by word.
+ *
+ * An entry is the `epoch` in which its state was seen, and then the state. It is valid if that is
+ * at least `validSince`: such a state is stored, or will be before that matters. `names` are the
+ * parameters that hold a state's words; a state too wide to have them is not cached. The cache is
+ * used only beyond `from` stored states, because a smaller index fits in the CPU caches.
  */
 export const recentCacheSource = (names: readonly string[], from: number): string => {
   if (names.length === 0) {
     return `
-  let mark = 1, since = 1;
-  const sifting = false;
-  function sift() {}
-  function familiarBytes() { return 0; }`;
+  let epoch = 1, validSince = 1;
+  const isSkippingRecent = false;
+  function setSkipRecent() {}
+  function recentBytes() { return 0; }`;
   }
   const width = names.length + 1;
-  const places = 2 ** Math.floor(Math.log2(MAX_RECENT_INTS / width));
+  const entries = 2 ** Math.floor(Math.log2(MAX_RECENT_INTS / width));
+  const isSame = names.map((name, i) => `recent[at + ${i + 1}] === ${name}`).join(" && ");
   return `
-  let mark = 1, since = 1, familiar = new Int32Array(0), sifting = false;
-  /** Whether familiar successors are left out from now on. */
-  function sift(areLeftOut) {
-    if (familiar.length === 0 && count > ${from}) familiar = new Int32Array(${places * width});
-    sifting = areLeftOut && familiar.length > 0;
+  let epoch = 1, validSince = 1, recent = new Int32Array(0), isSkippingRecent = false;
+  /** Sets whether stage drops recently seen successors. */
+  function setSkipRecent(shouldSkip) {
+    if (recent.length === 0 && count > ${from}) recent = new Int32Array(${entries * width});
+    isSkippingRecent = shouldSkip && recent.length > 0;
   }
-  function isFamiliar(${["h", ...names].join(", ")}) {
-    const f = (h & ${places - 1}) * ${width};
-    if (familiar[f] >= since && ${names.map((name, i) => `familiar[f + ${i + 1}] === ${name}`).join(" && ")}) return true;
-    familiar[f] = mark; ${names.map((name, i) => `familiar[f + ${i + 1}] = ${name};`).join(" ")}
+  /** Returns whether the state is in the cache, and adds it if it is not. */
+  function testAndAddRecent(${["hash", ...names].join(", ")}) {
+    const at = (hash & ${entries - 1}) * ${width};
+    if (recent[at] >= validSince && ${isSame}) return true;
+    recent[at] = epoch;
+    ${names.map((name, i) => `recent[at + ${i + 1}] = ${name};`).join(" ")}
     return false;
   }
-  function familiarBytes(stored) { return stored + batch > ${from} ? ${places * width * 4} : 0; }`;
+  function recentBytes(stored) {
+    return stored + stagedCapacity > ${from} ? ${entries * width * 4} : 0;
+  }`;
 };
 
-/** An index of fewer slots than these bits count grows fourfold: filling it again and again would cost more than its memory. */
+/** An index with fewer bits grows fourfold, as rehashing costs more than the memory is worth. */
 const SMALL_INDEX_BITS = 22;
 
 /**
- * A larger index is made when so much of it is full: a miss looks at about 6 slots then, as with linear probing (Knuth, TAOCP 3,
- * section 6.4), which mostly lie in one line of the cache.
+ * The index grows at this load factor. A miss then probes about 6 slots, as with linear probing
+ * (Knuth, TAOCP 3, section 6.4), and those are mostly in one cache line.
  */
 export const MAX_LOAD = 0.7;
-/** Beside a compressed arena the index is half of all memory. */
+/** With a compressed arena the index is half of all memory, so it is filled further. */
 const MAX_LOAD_COMPRESSED = 0.85;
 
-/** Puts a successor among those to be inserted: the words given, or else those of the state at hand. */
+/**
+ * Generates `stage`, which queues a successor for insertion. A small state is passed as arguments,
+ * and a wide one is read from `CURRENT`. With symmetry, the canonical form is staged.
+ */
 const stageSource = (words: number, isSymmetric: boolean): string => {
   const parameters = wordParameters(words);
-  const isGiven = parameters.length > 0 && !isSymmetric;
-  const copied = isGiven
-    ? parameters.map((name, i) => `B[o + ${i}] = ${name};`).join(" ")
-    : copySource(words, "B", "o", isSymmetric ? "S" : "W", "0");
-  // Before a representative is looked for, which costs more.
-  const sifted = `if (isFamiliar(${["h", ...parameters].join(", ")})) return;`;
-  const kept =
-    parameters.length > 0
-      ? parameters.map((name, i) => `S[${i}] = ${name};`).join(" ")
-      : copySource(words, "S", "0", "W", "0");
+  const hasParameters = parameters.length > 0;
+  const stagesParameters = hasParameters && !isSymmetric;
+  const array = isSymmetric ? "canonicalWords" : "CURRENT";
+  const hashParameters = hashSource(words, (i) => `word${i}`);
+  const skipIfRecent = `if (testAndAddRecent(${["hash", ...parameters].join(", ")})) return;`;
+  const copyToCanonical = hasParameters
+    ? parameters.map((name, i) => `canonicalWords[${i}] = ${name};`).join(" ")
+    : copySource(words, "canonicalWords", "0", "CURRENT", "0");
+  const copyToStaged = stagesParameters
+    ? parameters.map((name, i) => `stagedWords[offset + ${i}] = ${name};`).join(" ")
+    : copySource(words, "stagedWords", "offset", array, "0");
+  // With symmetry, the cache is tried before canonicalizing, which costs much more.
   return `
-  ${isSymmetric ? `const S = new Int32Array(${words});` : ""}
-  function stage(${[...parameters, "asked = -1"].join(", ")}) {
-    ${isSymmetric && parameters.length > 0 ? `if (sifting) { ${hashSource(words, (i) => `s${i}`)} ${sifted} }` : ""}
-    if (staged === batch) growBatch();
-    ${isSymmetric ? `${kept} canonical(S);` : ""}
-    ${hashSource(words, isGiven ? (i) => `s${i}` : (i) => `${isSymmetric ? "S" : "W"}[${i}]`)}
-    ${isGiven ? `if (sifting) ${sifted}` : ""}
-    const o = staged * ${words};
-    ${copied}
-    O[staged] = ordinal;
-    M[staged] = ${isSymmetric ? "-1" : "asked"};
-    H[staged++] = h;
+  ${isSymmetric ? `const canonicalWords = new Int32Array(${words});` : ""}
+  function stage(${[...parameters, "dirty = -1"].join(", ")}) {
+    ${isSymmetric && hasParameters ? `if (isSkippingRecent) { ${hashParameters} ${skipIfRecent} }` : ""}
+    if (staged === stagedCapacity) growStaged();
+    ${isSymmetric ? `${copyToCanonical} canonicalize(canonicalWords);` : ""}
+    ${stagesParameters ? hashParameters : hashSource(words, (i) => `${array}[${i}]`)}
+    ${stagesParameters ? `if (isSkippingRecent) ${skipIfRecent}` : ""}
+    const offset = staged * ${words};
+    ${copyToStaged}
+    stagedOrdinals[staged] = ordinal;
+    stagedDirty[staged] = ${isSymmetric ? "-1" : "dirty"};
+    stagedHashes[staged++] = hash;
   }
-  function stageCurrent(asked) { stage(${[...parameters.map((_, i) => `W[${i}]`), "asked"].join(", ")}); }`;
+  function stageCurrent(dirty) {
+    stage(${[...parameters.map((_, i) => `CURRENT[${i}]`), "dirty"].join(", ")});
+  }`;
 };
 
-/** The index of a search that several threads share lies in so many parts, so that each thread can insert into its own. */
+/** A shared index is divided into this many regions, so that each thread can fill its own. */
 export const REGIONS = 16;
-/** No part of it is so small that it could fill up by chance. */
+/** A shared index starts this large, so that an uneven hash cannot fill one of its regions. */
 const MIN_SHARED_INDEX_BITS = 16;
 
-/** How states are kept. */
 export interface TableConfig {
-  /** Whether the place of a known state matters, and not only that it is known. */
+  /** Whether inserting a known state must return its index, as liveness checking needs. */
   readonly isIndexed: boolean;
   readonly isSymmetric: boolean;
-  /** Whether several threads search together. */
+  /** Whether several threads use the table. */
   readonly isShared: boolean;
   readonly isCompressed: boolean;
-  /** How many states are stored before successors are sifted. */
+  /** The number of stored states beyond which the cache of recent states is used. */
   readonly recentCacheFrom: number;
 }
 
-/**
- * The arena, what is staged, and the index: `insert` gives the place of a staged state, the last one when it is new. What is staged
- * is put in its canonical form first where states are symmetric.
- */
+/** Generates the whole table: the arena, the staging buffer, the cache and the index. */
 export const tableSource = (
   layout: Layout,
   { isIndexed, isSymmetric, isShared, isCompressed, recentCacheFrom }: TableConfig,
@@ -111,41 +128,61 @@ export const tableSource = (
   const { words } = layout;
   const inlined = !isCompressed && canInlineStates(layout, isIndexed);
   const arena = isCompressed ? compressedArenaSource(words) : plainArenaSource(words);
-  const full = isCompressed ? MAX_LOAD_COMPRESSED : MAX_LOAD;
+  const maxLoad = isCompressed ? MAX_LOAD_COMPRESSED : MAX_LOAD;
+  const intsPerSlot = inlined ? words : 1;
   return `
-  ${arena.declared}
-  let bits = ${isShared ? MIN_SHARED_INDEX_BITS : 12}, mask = (1 << bits) - 1, mostInTable = Math.floor(mask * ${full});
-  let T = space((mask + 1) * ${inlined ? words : 1});
-  let count = 0, most = Infinity, isFull = false;
-  let batch = 256, B = new Int32Array(batch * ${words}), H = new Int32Array(batch), O = new Int32Array(batch), M = new Int32Array(batch), staged = 0;
-  /** Reading what inserting will read, all at once, asks the memory for every staged state before the first is needed. */
-  let touched = 0;
+  ${arena.declarations}
+  let tableBits = ${isShared ? MIN_SHARED_INDEX_BITS : 12}, mask = (1 << tableBits) - 1;
+  let table = allocateInts((mask + 1) * ${intsPerSlot});
+  /** The index grows when it holds more states than this. */
+  let tableLimit = Math.floor(mask * ${maxLoad});
+  let count = 0, maxStates = Infinity, isFull = false;
+  /** For each staged successor: its words, its hash, its step's ordinal, its dirty properties. */
+  let staged = 0, stagedCapacity = 256;
+  let stagedWords = new Int32Array(stagedCapacity * ${words});
+  let stagedHashes = new Int32Array(stagedCapacity);
+  let stagedOrdinals = new Int32Array(stagedCapacity);
+  let stagedDirty = new Int32Array(stagedCapacity);
+  /** Prefetching is done by reading. The values end up here, so that V8 keeps the reads. */
+  let prefetchSink = 0;
 
   ${parentSource(words)}
 
-  function growBatch() {
-    batch *= 2;
-    const b = new Int32Array(batch * ${words}), h = new Int32Array(batch), n = new Int32Array(batch), m = new Int32Array(batch);
-    b.set(B); h.set(H); n.set(O); m.set(M); B = b; H = h; O = n; M = m;
+  function doubled(array) {
+    const longer = new Int32Array(2 * array.length);
+    longer.set(array);
+    return longer;
+  }
+  function growStaged() {
+    stagedCapacity *= 2;
+    stagedWords = doubled(stagedWords);
+    stagedHashes = doubled(stagedHashes);
+    stagedOrdinals = doubled(stagedOrdinals);
+    stagedDirty = doubled(stagedDirty);
   }
   ${recentCacheSource(wordParameters(words), recentCacheFrom)}
   ${stageSource(words, isSymmetric)}
   ${inlined ? inlineIndexSource(words, arena) : pointerIndexSource(words, arena)}
-  /** In place: an index that is replaced would take up memory until V8 collects it, which may be never. */
-  function widen() {
-    bits += bits < ${SMALL_INDEX_BITS} ? 2 : 1;
-    mask = (1 << bits) - 1;
-    mostInTable = Math.floor(mask * ${full});
-    T = lengthened(T, (mask + 1) * ${inlined ? words : 1});
+  /** Grows in place, because a replaced index would use memory until V8 collects it, if ever. */
+  function extendTable() {
+    tableBits += tableBits < ${SMALL_INDEX_BITS} ? 2 : 1;
+    mask = (1 << tableBits) - 1;
+    tableLimit = Math.floor(mask * ${maxLoad});
+    table = growInts(table, (mask + 1) * ${intsPerSlot});
   }
-  function grownTable() { return T.length * (bits < ${SMALL_INDEX_BITS} ? 4 : 2); }
-  function growTable() { const former = T.length; widen(); fillTable(former); }
-  function bytes(stored = count) { return arenaBytes() + (T.length + B.length + H.length + O.length + M.length) * 4 + familiarBytes(stored); }
-  /** What the next growth would bring. One batch can fill the arena. */
-  function bytesGrown() {
-    const arena = arenaBytes() * (count + batch > capacity ? grownCapacity(capacity) / capacity : 1);
-    const table = count + batch > mostInTable ? grownTable() : T.length;
-    return arena + (table + B.length + H.length + O.length + M.length) * 4 + familiarBytes(capacity);
+  function nextTableLength() { return table.length * (tableBits < ${SMALL_INDEX_BITS} ? 4 : 2); }
+  function growTable() { const oldLength = table.length; extendTable(); rehash(oldLength); }
+  function stagedInts() {
+    return stagedWords.length + stagedHashes.length + stagedOrdinals.length + stagedDirty.length;
+  }
+  function bytes(stored = count) {
+    return arenaBytes() + (table.length + stagedInts()) * 4 + recentBytes(stored);
+  }
+  /** Includes any growth that one more full staging buffer could cause. */
+  function bytesAfterGrowth() {
+    const growth = count + stagedCapacity > capacity ? nextCapacity(capacity) / capacity : 1;
+    const tableLength = count + stagedCapacity > tableLimit ? nextTableLength() : table.length;
+    return arenaBytes() * growth + (tableLength + stagedInts()) * 4 + recentBytes(capacity);
   }
 `;
 };

@@ -33,14 +33,16 @@ const rootOf = (word: number): { root: ActionInstance; enabled: DecisionLeaf } =
 
 const tableOf = (
   recipes: readonly { root: ActionInstance; enabled: DecisionLeaf }[],
-  { most = 100, numbered = recipes } = {},
+  { maxEntries = 100, numbered = recipes } = {},
 ) => {
   const numbers = new Map(
     numbered.map(({ root, enabled }, i) => [root, new Map([[enabled, 10 + i]])]),
   );
   const full: unknown[] = [];
   const cluster = createCluster(new Map(recipes.map(({ root }, i) => [root, i])));
-  const table = new ClusterTable([cluster], 1, numbers, (one) => void full.push(one), { most });
+  const table = new ClusterTable([cluster], 1, numbers, (one) => void full.push(one), {
+    maxEntries,
+  });
   const found = () => {
     const entry = table.find(0, 1);
     const leaves = recipes.map((_, i) =>
@@ -106,7 +108,7 @@ describe("an entry", () => {
 
 test("as many entries as there are values, in more slots than at first", () => {
   const recipes = Array.from({ length: 11 }, (_, word) => rootOf(word));
-  const { found } = tableOf(recipes, { most: 5_000 });
+  const { found } = tableOf(recipes, { maxEntries: 5_000 });
   const text = (value: number) =>
     recipes.map((_, i) => ((value >>> i) & 1 ? 10 + i : "-")).join(" ");
   const values = Array.from({ length: 2 ** 11 }, (_, value) => value);
@@ -118,7 +120,7 @@ test("as many entries as there are values, in more slots than at first", () => {
 
 test("when there are too many, no more are kept, what is found is right, and the cluster is given up", () => {
   const recipes = Array.from({ length: 4 }, (_, word) => rootOf(word));
-  const { found, full } = tableOf(recipes, { most: 6 });
+  const { found, full } = tableOf(recipes, { maxEntries: 6 });
   const kept = Array.from({ length: 16 }, (_, value) => {
     put(...recipes.map((_, i) => (value >>> i) & 1));
     const { leaves, isKept } = found();

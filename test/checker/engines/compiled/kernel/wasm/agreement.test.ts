@@ -117,7 +117,7 @@ test.for(networks.map((one) => [one.target, one] as const))(
 test("a search notices when WebAssembly leaves out a step", () => {
   vi.spyOn(StepRecords.prototype, "prepend").mockImplementation((_placed, _leaf, rest) => rest);
   expect(ended(createCompiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
-    /mistake of the checker/,
+    /bug in the checker/,
   );
 });
 

@@ -19,11 +19,11 @@ const tableOf = (words: number, isIndexed: boolean) => {
     ${tableSource({ words, bits: words * 32 - 1 } as never, keeping)}
     const put = (n) => { staged = 0; stage(${words === 1 ? "n" : "~n, n"}); };
     return {
-      hash(n) { put(n); return H[0]; },
+      hash(n) { put(n); return stagedHashes[0]; },
       add(n) { put(n); insert(0, 0); return count; },
-      get buffer() { return T.buffer; },
+      get buffer() { return table.buffer; },
     };`;
-  return new Function("space", "lengthened", "grownCapacity", source)(
+  return new Function("allocateInts", "growInts", "nextCapacity", source)(
     allocateInts,
     growInts,
     nextCapacity,
