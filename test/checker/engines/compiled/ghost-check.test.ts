@@ -97,7 +97,7 @@ const DEPENDS: readonly (readonly [name: string, what: string, recipe: Recipe])[
   ],
   [
     "a parameter",
-    "what it can be given",
+    "which arguments it can take",
     { params: { other: { of: NODE, from: (s: Loose) => s.past.ups } } },
   ],
 ];
