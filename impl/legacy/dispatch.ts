@@ -49,7 +49,7 @@ export const dispatch = <N extends Logging<P>, P extends Protocol>(
       node.effects.push({
         kind: "reject",
         from: node.self,
-        why: `nothing was to be chosen: ${input.label}`,
+        why: `no choice was pending: ${input.label}`,
       });
   }
 };

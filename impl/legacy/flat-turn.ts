@@ -76,7 +76,7 @@ export abstract class FlatTurn<P extends Protocol, S extends Flat> extends Runne
   }
 
   override take(input: Input<Protocol>): void {
-    if (input.kind === "choice") this.reject(this.self, `nothing was to be chosen: ${input.label}`);
+    if (input.kind === "choice") this.reject(this.self, `no choice was pending: ${input.label}`);
     super.take(input);
   }
 

@@ -15,13 +15,13 @@ const { quorumStoreConfig } = await built<
 >("replication/quorum-store/config.js");
 const { quorumStore } = await built<
   typeof import("../../impl/legacy/quorum-store/quorum-store.ts")
->("compat/quorum-store/quorum-store.js");
+>("legacy/quorum-store/quorum-store.js");
 const { commitConfig } = await built<typeof import("../../impl/commit/two-phase-commit/config.ts")>(
   "commit/two-phase-commit/config.js",
 );
 const { twoPhaseCommit } = await built<
   typeof import("../../impl/legacy/two-phase-commit/two-phase-commit.ts")
->("compat/two-phase-commit/two-phase-commit.js");
+>("legacy/two-phase-commit/two-phase-commit.js");
 const { simulate } = await built<typeof import("../../impl/runtime/simulator/simulate.ts")>(
   "runtime/simulator/simulate.js",
 );

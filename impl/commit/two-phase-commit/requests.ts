@@ -88,7 +88,10 @@ export const onTransfer = (node: CoordinatorNode, request: Request<TwoPhaseCommi
     return beginTransfer(node, request, command);
   node.reply(
     request,
-    { type: "unavailable", why: `${maxRunning} transactions are under way, and no more at a time` },
+    {
+      type: "unavailable",
+      why: `${maxRunning} transactions are in progress, which is the limit; try again later`,
+    },
     EARLY,
   );
 };
@@ -107,14 +110,16 @@ export const onStoreRequest = (node: ParticipantNode, request: Request<TwoPhaseC
   const error = validateCommand(command, config);
   if (error !== null) return refuse(error);
   if (command.type === "transfer" || command.type === "transaction")
-    return refuse(`a store transfers nothing alone; ask ${config.coordinator}`);
+    return refuse(`a store cannot run a transfer; send it to ${config.coordinator}`);
   if (command.type === "inDoubt" || command.type === "resolve")
-    return refuse(`a store does not know what the others know; ask ${config.coordinator}`);
+    return refuse(
+      `a store cannot answer for the other stores; send the request to ${config.coordinator}`,
+    );
 
   const account = getValue(node.state.accounts, command.account);
   if (command.type === "open") return openAccount(node, request, command, account);
   if (account === undefined)
-    return refuse(`${JSON.stringify(command.account)} is no account of this store`);
+    return refuse(`${JSON.stringify(command.account)} is not an account of this store`);
   if (account.lock !== null) return node.reply(request, { type: "locked" }, EARLY);
   node.reply(request, { type: "balance", amount: account.balance }, { after: account.at });
 };

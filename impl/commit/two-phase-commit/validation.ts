@@ -61,7 +61,7 @@ const validateWork = (
 ): string | null =>
   findFirstError(items, ({ store, work }, i) => {
     if (!participants.includes(store))
-      return `work[${i}].store: ${JSON.stringify(store)} is none of the stores ${participants.join(", ")}`;
+      return `work[${i}].store: ${JSON.stringify(store)} is not one of the stores ${participants.join(", ")}`;
     if (items.findIndex((item) => item.store === store) < i)
       return `work[${i}].store: ${store} has work already; put both into one text`;
     return validateText(`work[${i}].work`, work, MAX_WORK_LENGTH);
@@ -84,7 +84,7 @@ const validateAccountRef = (
   { participants, limits }: CommitConfig,
 ): string | null => {
   if (participants.includes(store)) return validateText(`${where}.account`, account, limits.name);
-  return `${where}.store: ${JSON.stringify(store)} is none of the stores ${participants.join(", ")}`;
+  return `${where}.store: ${JSON.stringify(store)} is not one of the stores ${participants.join(", ")}`;
 };
 
 /** Rejects lone surrogates too: UTF-8 cannot encode them, so the text would change in transit. */

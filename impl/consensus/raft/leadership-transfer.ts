@@ -21,13 +21,13 @@ export const requestTransfer = (node: RaftNode, accepted: AcceptedRequest): void
   if (next === undefined)
     return sendClusterResult(node, accepted, {
       type: "refused",
-      why: "no other member with a vote answers",
+      why: "no other voting member is responding",
     });
   const voters = listVoters(latestConfiguration(state.log));
   if (!voters.includes(next))
     return sendClusterResult(node, accepted, {
       type: "refused",
-      why: `${next} has no vote; those who do are ${voters.join(", ")}`,
+      why: `${next} is not a voting member; the voters are ${voters.join(", ")}`,
     });
   state.transfer = { to: next, asked: accepted, beats: 0 };
   advanceTransfer(node);

@@ -22,7 +22,7 @@ export const requestMembershipChange = (node: RaftNode, accepted: AcceptedReques
   if (node.config.addresses === undefined)
     return sendClusterResult(node, accepted, {
       type: "refused",
-      why: "the members are fixed here",
+      why: "this cluster does not support membership changes",
     });
   const key = requestKey(accepted.request);
   state.changes = [...state.changes.filter(({ request }) => requestKey(request) !== key), accepted];

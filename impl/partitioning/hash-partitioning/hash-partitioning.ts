@@ -159,7 +159,7 @@ const writeRow = (node: PartitionNode, key: string, sort: string, value: string 
   )
     return {
       type: "refused",
-      why: `key: it is full; a key has up to ${MAX_ROWS_PER_KEY} rows, of ${MAX_UNITS_PER_KEY} UTF-16 units in all`,
+      why: `key: the key is full; a key holds at most ${MAX_ROWS_PER_KEY} rows, of ${MAX_UNITS_PER_KEY} UTF-16 units in all`,
     };
   node.append({ type: "Row", key, sort, value });
   return { type: "written" };
@@ -170,7 +170,7 @@ const beginMigration = (node: PartitionNode, slot: number, to: string): Result =
   if (!state.nodes.includes(to))
     return {
       type: "refused",
-      why: `to: ${JSON.stringify(to)} is none of the nodes: ${state.nodes.join(", ")}`,
+      why: `to: ${JSON.stringify(to)} is not one of the nodes: ${state.nodes.join(", ")}`,
     };
   const status = getSlotStatus(state, slot);
   if (status.owner !== self) return { type: "moved", to: status.owner };

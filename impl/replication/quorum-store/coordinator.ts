@@ -256,7 +256,7 @@ const backOff = (node: StoreNode, operation: Operation): void => {
   if (attempts === MAX_ATTEMPTS)
     return finishOperation(node, operation, {
       type: "unavailable",
-      why: "the key is being changed through other nodes all the time",
+      why: "other nodes keep changing the key; try again",
     });
   saveOperation(node, { ...operation, beginsAnew: true });
   const minDelayMs = 5 * 2 ** attempts;

@@ -116,7 +116,9 @@ export const store = protocol(
     serve: (node, command, { session, seq }) => onRequest(node, { session, seq, command }),
 
     refuses: ({ config }, _, from) =>
-      config.nodes.includes(from) ? undefined : `${JSON.stringify(from)} is none of the replicas`,
+      config.nodes.includes(from)
+        ? undefined
+        : `${JSON.stringify(from)} is not one of the replicas`,
     receive: {
       // The replica.
       Ask: (node, ask, from) => onAsk(node, from, ask),

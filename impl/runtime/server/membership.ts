@@ -43,7 +43,10 @@ export const trackMembership = <P extends Protocol>(
     const isMember = members?.some(({ id }) => id === self) ?? true;
     if (!isMember || isRefused) transport.turnAway(unknownNodeRefusal(self));
     else if (idleBeats >= MAX_IDLE_BEATS)
-      transport.turnAway({ code: "late", why: `node ${JSON.stringify(self)} hears no leader` });
+      transport.turnAway({
+        code: "late",
+        why: `node ${JSON.stringify(self)} has no contact with a leader`,
+      });
     else transport.turnAway();
   };
   return {

@@ -66,7 +66,7 @@ export const startAcceptor = async (
         if (caller) return dispatch(caller, frame, parts);
         if (receivedHello) throw new Malformed(`a ${frame.type} before the hello was answered`);
         if (frame.type !== "hello") throw new Malformed(`a ${frame.type} before the hello`);
-        if (isOperator) throw new Malformed("a second question");
+        if (isOperator) throw new Malformed("a second status request");
         isOperator = isStatusRequest(frame.payload);
         if (isOperator) return void sendStatus(connection);
         receivedHello = decodeHello(frame.payload);
@@ -143,7 +143,7 @@ export const startAcceptor = async (
 
   const checkClientLimit = (hello: Hello): Refusal | undefined =>
     hello.role === "client" && clients.size >= limits.clients && !clients.has(hello.session)
-      ? { code: "busy", why: `${limits.clients} clients are connected already` }
+      ? { code: "busy", why: `${limits.clients} clients are already connected, which is the limit` }
       : undefined;
 
   const dispatch = (caller: Hello, { type, payload }: Frame, parts: MultipartAssembler): void => {

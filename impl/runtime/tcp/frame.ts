@@ -134,7 +134,7 @@ export const createFrameDecoder = (payloadBytes: number): FrameDecoder => {
     if (bufferedBytes() < 4) return undefined;
     const length = view.getUint32(start);
     if (length < TAG_BYTES)
-      throw new Malformed(`a frame has length ${length}; the least is ${TAG_BYTES}`);
+      throw new Malformed(`a frame has length ${length}; the minimum is ${TAG_BYTES}`);
     if (length - TAG_BYTES > maxPayloadBytes)
       throw new Malformed(
         `a frame has a payload of ${length - TAG_BYTES} bytes; here the most is ${maxPayloadBytes}`,
@@ -160,7 +160,9 @@ export const createFrameDecoder = (payloadBytes: number): FrameDecoder => {
 
 const requireFrameVersion = (version: number): void => {
   if (version !== FRAME_VERSION)
-    throw new Malformed(`a frame has version ${version}; this side knows ${FRAME_VERSION}`);
+    throw new Malformed(
+      `a frame has version ${version}; this side supports version ${FRAME_VERSION}`,
+    );
 };
 
 /**

@@ -65,7 +65,7 @@ export const isStatusRequest = (payload: Uint8Array): boolean => isOperator(deco
 
 export const decodeHello = (payload: Uint8Array): Hello => {
   const value = decodePayload(payload);
-  if (!isHello(value)) throw new Malformed("the hello is not one of Quorate's");
+  if (!isHello(value)) throw new Malformed("the first frame is not a Quorate hello");
   const { magic: _, ...hello } = value;
   return hello;
 };
@@ -73,6 +73,7 @@ export const decodeHello = (payload: Uint8Array): Hello => {
 /** Only nodes listen, so only a node can answer. */
 export const decodeNodeHello = (payload: Uint8Array): NodeHello => {
   const hello = decodeHello(payload);
-  if (hello.role !== "node") throw new Malformed("who was called answers as a client");
+  if (hello.role !== "node")
+    throw new Malformed("the remote side answered as a client, not as a node");
   return hello;
 };

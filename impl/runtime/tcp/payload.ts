@@ -46,7 +46,7 @@ export const parseNumbered = (
     !Number.isSafeInteger(payload[0]) ||
     payload[0] < 0
   )
-    throw new Malformed("a request or reply is not a number and what goes with it");
+    throw new Malformed("a request or reply must be a pair of a number and a payload");
   return { seq: payload[0] as number, value: payload[1] as unknown };
 };
 

@@ -118,7 +118,9 @@ export const openPeerLink = (
         drainQueue();
       },
       frame: ({ type }) => {
-        throw new Malformed(`a ${type} from node ${JSON.stringify(peer)} on the way to it`);
+        throw new Malformed(
+          `a ${type} from node ${JSON.stringify(peer)} on an outgoing connection`,
+        );
       },
       lost: (why) => {
         current = undefined;

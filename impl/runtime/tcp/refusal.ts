@@ -45,7 +45,7 @@ export const encodeRefusal = (refusal: Refusal): Uint8Array => encodePayload(ref
 
 export const decodeRefusal = (payload: Uint8Array): Refusal => {
   const value = decodePayload(payload);
-  if (!isRefusal(value)) throw new Malformed("a refusal does not say why");
+  if (!isRefusal(value)) throw new Malformed("a refusal has no reason");
   const { code, why, forgot, isOlder } = value;
   return { code, why, ...(forgot && { forgot }), ...(isOlder && { isOlder }) };
 };
@@ -109,7 +109,7 @@ const checkNodeIdentity = (
 };
 
 export const unknownNodeRefusal = (node: NodeId): Refusal =>
-  createRefusal("unknown-node", `node ${quote(node)} is no member of the cluster`);
+  createRefusal("unknown-node", `node ${quote(node)} is not a member of the cluster`);
 
 /**
  * Refuses a node whose log was truncated or restored from a backup. Its log is known to have

@@ -110,10 +110,13 @@ export const createListener = (
     },
   );
   server.on("tlsClientError", (error, socket) => {
-    failed(
-      `${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`,
-      describeSocketError(error),
-    );
+    // A connection that ends during its handshake leaves no address. If we ended it, the reason
+    // has been reported; otherwise there is nothing that an operator could act on.
+    const isHangUp = socket.remoteAddress === undefined && error.message === "socket hang up";
+    if (!isHangUp) {
+      const remote = `${socket.remoteAddress ?? "?"}:${socket.remotePort ?? "?"}`;
+      failed(remote, describeSocketError(error));
+    }
     socket.destroy();
   });
   return server;
@@ -121,11 +124,11 @@ export const createListener = (
 
 /** `authorizationError` is an error code at run time, though its type says Error. */
 const describeUntrusted = (error: unknown): string => {
-  if (!error) return "a session cannot be taken up again; connect anew";
+  if (!error) return "TLS sessions cannot be resumed; open a new connection";
   const code = error instanceof Error ? error.message : String(error);
   const why =
     code === "UNABLE_TO_GET_ISSUER_CERT" ? "it has none" : code.toLowerCase().replaceAll("_", " ");
-  return `the certificate of who connected is not trusted: ${why}`;
+  return `the client's certificate is not trusted: ${why}`;
 };
 
 /** Describes a socket error to an operator. */

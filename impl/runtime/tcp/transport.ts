@@ -235,13 +235,13 @@ export const openTransport = async <P extends Protocol>(
       message: (from, payload) => {
         const message = decodePayload(payload);
         if (!options.isMessage(message))
-          throw new Malformed(`no message of ${protocol}: ${preview(message)}`);
+          throw new Malformed(`not a valid message of ${protocol}: ${preview(message)}`);
         options.message(from, message, payload.length);
       },
       request: (session, payload) => {
         const { seq, value } = parseNumbered(decodePayload(payload, MAX_DEPTH.request));
         if (!options.isCommand(value))
-          throw new Malformed(`no command of ${protocol}: ${preview(value)}`);
+          throw new Malformed(`not a valid command of ${protocol}: ${preview(value)}`);
         options.request(session, seq, value, payload.length);
       },
     },

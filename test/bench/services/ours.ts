@@ -16,7 +16,7 @@ const { casPaxos } =
 const { connectStore } =
   await built<typeof import("../../../impl/entries/quorum-store.ts")>("entries/quorum-store.js");
 const { keyValue } = await built<typeof import("../../../impl/services/key-value/key-value.ts")>(
-  "replication/key-value.js",
+  "services/key-value/key-value.js",
 );
 
 interface Client {

@@ -109,7 +109,7 @@ test("a change of the members that makes no sense is refused, and nothing change
     refused("x is no member; those are a, b, c"),
   );
   expect(await client["transfer-leadership"]({ to: "x" })).toEqual(
-    refused("x has no vote; those who do are a, b, c"),
+    refused("x is not a voting member; the voters are a, b, c"),
   );
   expect(await client.members()).toMatchObject({
     members: ["a", "b", "c"].map((id) => ({ id, address: places[id] })),
@@ -129,5 +129,5 @@ test("a node that has left, though nobody told it, serves no clients", async () 
   const served = async (): Promise<void> => {
     for (;;) await asking.read();
   };
-  await expect(served()).rejects.toThrow(`node "${gone}" is no member of the cluster`);
+  await expect(served()).rejects.toThrow(`node "${gone}" is not a member of the cluster`);
 });

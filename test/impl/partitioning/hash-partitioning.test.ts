@@ -190,7 +190,7 @@ test("a router finds rows while their range is split and merged", async () => {
 
   expect(await operator.move({ first: 0, to: "z" })).toEqual({
     type: "refused",
-    why: 'to: "z" is none of the nodes: a, b',
+    why: 'to: "z" is not one of the nodes: a, b',
   });
   expect(await operator.move({ first: 256, to: "a" })).toMatchObject({ type: "refused" });
   const large = await Promise.all(

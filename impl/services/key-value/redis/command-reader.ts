@@ -102,7 +102,7 @@ export class CommandReader {
       [this.#args, this.#cost] = [[], 0];
       yield cost <= this.#maxBytes
         ? { words, cost }
-        : { refused: `ERR the command has ${cost} bytes; the most is ${this.#maxBytes}` };
+        : { refused: `ERR the command has ${cost} bytes; the limit is ${this.#maxBytes}` };
     }
   }
 

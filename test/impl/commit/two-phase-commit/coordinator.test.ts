@@ -309,7 +309,7 @@ describe("clients that ask again", () => {
     const site = new Site("c", { limits: { transactions: 1 } });
     site.asked(1, transfer("t"));
     expect(site.asked(2, transfer("u"))).toEqual([
-      "s#2 after 0: unavailable: 1 transactions are under way, and no more at a time",
+      "s#2 after 0: unavailable: 1 transactions are in progress, which is the limit; try again later",
     ]);
   });
 });

@@ -224,7 +224,7 @@ describe("accounts", () => {
     expect(site.asked(3, open("x", 9))).toEqual(['s#3 after 0: refused: "x" was opened with 8']);
     expect(site.asked(4, balance("x"))).toEqual(["s#4 after 1: balance 8"]);
     expect(site.asked(5, balance("y"))).toEqual([
-      's#5 after 0: refused: "y" is no account of this store',
+      's#5 after 0: refused: "y" is not an account of this store',
     ]);
   });
 });

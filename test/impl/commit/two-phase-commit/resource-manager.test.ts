@@ -174,6 +174,6 @@ test("a store without a resource manager refuses work, and so does a coordinator
   expect(await asked("bank")).toEqual({ type: "aborted", reason: "refused", store: "bank" });
   expect(await asked("moon")).toMatchObject({
     type: "refused",
-    why: 'work[0].store: "moon" is none of the stores bank, shop',
+    why: 'work[0].store: "moon" is not one of the stores bank, shop',
   });
 });

@@ -25,14 +25,14 @@ test.each([
   [transfer(""), "id: it is empty"],
   [transfer("t", { amount: 0 }), "amount: 0 is not a whole number, 1 to"],
   [transfer("t", { to: at("a", "x") }), "to: it is the same account as from"],
-  [transfer("t", { to: at("c", "y") }), 'to.store: "c" is none of the stores a, b'],
+  [transfer("t", { to: at("c", "y") }), 'to.store: "c" is not one of the stores a, b'],
   [
     transfer("t", { also: [{ ...at("a", "x"), amount: 1 }] }),
     "also[0]: it is the same account as from",
   ],
   [
     transfer("t", { also: [{ ...at("c", "z"), amount: 1 }] }),
-    'also[0].store: "c" is none of the stores a, b',
+    'also[0].store: "c" is not one of the stores a, b',
   ],
   [
     transfer("t", { also: [{ ...at("b", "z"), amount: 0 }] }),
@@ -53,7 +53,7 @@ test("each kind of site says what is not for it", () => {
     "s#1 after 0: refused: the coordinator holds no accounts; ask one of the stores a, b",
   ]);
   expect(new Site("a").asked(1, transfer("t"))).toEqual([
-    "s#1 after 0: refused: a store transfers nothing alone; ask c",
+    "s#1 after 0: refused: a store cannot run a transfer; send it to c",
   ]);
 });
 

@@ -73,7 +73,7 @@ test("what makes no sense is ignored", () => {
   const before = node.state;
   expect(node.durable(5)).toEqual([]);
   expect(node.step({ kind: "choice", label: "x", index: 0 })).toEqual([
-    "reject a: nothing was to be chosen: x",
+    "reject a: no choice was pending: x",
   ]);
   expect(node.state).toBe(before);
 });

@@ -195,7 +195,9 @@ describe("replies that do not count", () => {
   });
 
   test("a stranger is rejected", () => {
-    expect(asking().hears("z", answer(1, null))).toEqual(['reject z: "z" is none of the replicas']);
+    expect(asking().hears("z", answer(1, null))).toEqual([
+      'reject z: "z" is not one of the replicas',
+    ]);
   });
 });
 

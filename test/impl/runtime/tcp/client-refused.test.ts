@@ -21,7 +21,9 @@ describe("a request that no node can make anything of", () => {
     ];
     expect(await refused).toMatchObject({
       outcome: "not-sent",
-      message: expect.stringMatching(/^refused: no command of parrot: .*: it was not done$/),
+      message: expect.stringMatching(
+        /^refused: not a valid command of parrot: .*: it was not done$/,
+      ),
     });
     expect([await before, await after]).toEqual(["a", "b"].map((text) => ({ type: "Said", text })));
     expect(await asking.request(say("c"))).toEqual({ type: "Said", text: "c" });

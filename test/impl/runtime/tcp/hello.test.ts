@@ -22,7 +22,7 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       "a node of no member's name",
       { node: "eve" },
       "unknown-node",
-      'node "eve" is no member of the cluster',
+      'node "eve" is not a member of the cluster',
     ],
     [
       "a member with another disk",
@@ -66,13 +66,13 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       encodeFrame("message", encodePayload({ type: "Heard", text: "psst" })),
       "a message before the hello",
     ],
-    ["no map", encodeFrame("hello", encodePayload([1])), "the hello is not one of Quorate's"],
+    ["no map", encodeFrame("hello", encodePayload([1])), "the first frame is not a Quorate hello"],
     [
       "another magic",
       encodeFrame("hello", encodePayload({ magic: "kafka" })),
-      "the hello is not one of Quorate's",
+      "the first frame is not a Quorate hello",
     ],
-    ["an empty name", helloFrame({ node: "" }), "the hello is not one of Quorate's"],
+    ["an empty name", helloFrame({ node: "" }), "the first frame is not a Quorate hello"],
     ["one of 5,000 bytes", helloFrame({ cluster: "x".repeat(5000) }), "here the most is 4096"],
     [
       "two at once",

@@ -79,9 +79,9 @@ describe("after a hello", () => {
     [
       "a message that the guard refuses",
       bytes.guard,
-      'no message of parrot: {"type":"Heard","text":7}',
+      'not a valid message of parrot: {"type":"Heard","text":7}',
     ],
-    ["a message of no known type", bytes.otherType, "no message of parrot"],
+    ["a message of no known type", bytes.otherType, "not a valid message of parrot"],
     ["what is not plain", bytes.notPlain, "JSON cannot say"],
     ["four gigabytes, it says", bytes.huge, "here the most is 16777216"],
     ["lists that promise gigabytes", bytes.bomb, "ends before its value"],
@@ -90,7 +90,11 @@ describe("after a hello", () => {
     ["a reply", encodeFrame("reply", encodePayload([1, 1])), "a reply from a node"],
   ] as const;
   const asClient = [
-    ["a command that the guard refuses", request([1, { type: "Shout" }]), "no command of parrot"],
+    [
+      "a command that the guard refuses",
+      request([1, { type: "Shout" }]),
+      "not a valid command of parrot",
+    ],
     ["a request without a number", request(say("psst")), "not a number and what goes with it"],
     ["a number that is none", request([0.5, say("psst")]), "not a number and what goes with it"],
     ["a message", message(heard("psst")), "a message from a client"],
@@ -236,7 +240,10 @@ describe("before a hello", () => {
     await second.request(say("good day"));
     const third = stranger(ann.transport.address);
     third.send(clientHello("third"));
-    expect(await third.refusal()).toEqual({ code: "busy", why: "2 clients are connected already" });
+    expect(await third.refusal()).toEqual({
+      code: "busy",
+      why: "2 clients are already connected, which is the limit",
+    });
     await goesOn();
   });
 

@@ -69,7 +69,7 @@ test("peers, clients and operators prove who they are, and others get nothing", 
   expect(await of()).toMatch(/no answer within 1000 ms.*was not sent/);
   expect(await of(another)).toContain("self-signed certificate in certificate chain");
   expect(await of({ ...another, ca: tls.ca })).toContain(
-    "the certificate of who connected is not trusted: ",
+    "the client's certificate is not trusted: ",
   );
   expect(lines.some((line) => line.includes("the other side does not use TLS"))).toBe(true);
 });

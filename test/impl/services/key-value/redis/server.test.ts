@@ -50,7 +50,7 @@ test("commands are found however their bytes arrive", () => {
       cost: expect.any(Number),
     },
     { words: ["get", "a A\n", "it's"], cost: expect.any(Number) },
-    { refused: "ERR the command has 113 bytes; the most is 60" },
+    { refused: "ERR the command has 113 bytes; the limit is 60" },
     { words: ["GET", ""], cost: 13 },
   ];
   for (const size of [1, 2, 7, 1_000]) {
@@ -89,7 +89,7 @@ test("what is no command ends the connection, after the answers to all before it
 
 test("what is too long is refused, and the connection goes on", async () => {
   const said = await told(`${bulk("SET", "a", "x".repeat(2_000))}${bulk("PING")}`, "+PONG\r\n");
-  expect(said).toBe("-ERR the command has 2014 bytes; the most is 1000\r\n+PONG\r\n");
+  expect(said).toBe("-ERR the command has 2014 bytes; the limit is 1000\r\n+PONG\r\n");
   const half = bulk("SET", "a", "x".repeat(600));
   expect(
     await told(`${bulk("MULTI")}${half}${half}${bulk("EXEC")}${bulk("PING")}`, "+PONG\r\n"),
