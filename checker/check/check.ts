@@ -1,3 +1,10 @@
+// `check`, the entry point of exhaustive model checking. A check builds the model of an instance,
+// picks a search engine (engine.ts), explores the reachable states, checks liveness on the finished
+// state graph, and turns the findings into a `Result` (verdict.ts).
+//
+// The folder also holds the other ways to examine a spec: mutants.ts checks handwritten mutants,
+// mutation/ generates mutants from source, replay.ts repeats a saved trace, and walk.ts steps
+// through a spec by hand.
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { isWorker } from "../engines/compiled/threads/workers/is-worker.ts";
@@ -21,19 +28,21 @@ import { buildPropertyResults, concludeSearch } from "./verdict.ts";
 
 const instanceByResult = new WeakMap<Result, Instance<AnySpec>>();
 
-/** Remembers of which instance a result is, so that its text can show the source without being given the instance. */
+/** Links a result to its instance, so that `resultText` can quote the spec's source. */
 export const rememberInstance = <R extends Result>(result: R, instance: Instance<AnySpec>): R => {
   instanceByResult.set(result, instance);
   return result;
 };
 
+/** The instance that produced a result. Undefined if the result was copied or parsed from JSON. */
 export const getCheckedInstance = (result: Result): Instance<AnySpec> | undefined =>
   instanceByResult.get(result);
 
 type AnyInstance = Instance<AnySpec>;
 
 /**
- * Checks every reachable state of an instance. It never throws: an error is a result with the verdict `"error"`.
+ * Checks the properties of an instance in every reachable state. It never throws: an error is
+ * returned as a result with the verdict `"error"`.
  *
  * ```ts
  * const result = await check(instance(lock, { nodes: 3 }));
@@ -44,7 +53,8 @@ export const check = async (instance: AnyInstance, options: CheckOptions = {}): 
   rememberInstance(await runCheck(instance, options), instance);
 
 const runCheck = async (instance: AnyInstance, options: CheckOptions): Promise<Result> => {
-  // The module that a worker imports may itself say what is to be checked: that is under way.
+  // A worker thread imports the spec's module, which may call `check` at its top level. The main
+  // thread is already running that check, so the worker must not start it again.
   if (isWorker()) return new Promise(() => {});
   let model: Model;
   let engine: Engine;
@@ -59,19 +69,19 @@ const runCheck = async (instance: AnyInstance, options: CheckOptions): Promise<R
     return toErrorResult(createEmptyResult(instance, options), error);
   }
   const { search } = engine;
-  let kept: Checkpointer | undefined;
+  let checkpointer: Checkpointer | undefined;
   try {
-    kept = await openCheckpoint(search, model, options);
-    // Not spread: an error's stack, which is not for printing, would be lost.
+    checkpointer = await openCheckpoint(search, model, options);
+    // Spreading would drop the non-enumerable `stack` of an error result.
     return Object.assign(
-      await searchLocally(model, engine, options, kept),
+      await searchLocally(model, engine, options, checkpointer),
       describeWorkers(engine, options),
       engine.reduction ? { partialOrder: engine.reduction() } : {},
-      kept ? { checkpoint: kept.report() } : {},
+      checkpointer ? { checkpoint: checkpointer.report() } : {},
       buildProfile(search, options),
     );
   } catch (error) {
-    if (kept !== undefined) throw error;
+    if (checkpointer !== undefined) throw error;
     return toErrorResult(createEmptyResult(instance, options), error);
   } finally {
     await search.end?.();
@@ -117,29 +127,28 @@ const searchLocally = async (
   model: Model,
   engine: Engine,
   options: CheckOptions,
-  kept?: Checkpointer,
+  checkpointer?: Checkpointer,
 ): Promise<Result> => {
-  const { search, ofProof = { seconds: 0, memory: 0 } } = engine;
-  const left = {
+  // Proving a partial order reduction sound has already used part of the limits.
+  const { search, ofProof: proofCost = { seconds: 0, memory: 0 } } = engine;
+  const remainingLimits = {
     ...options,
-    ...(options.seconds !== undefined && { seconds: options.seconds - ofProof.seconds }),
-    ...(options.memory !== undefined && { memory: options.memory - ofProof.memory }),
+    ...(options.seconds !== undefined && { seconds: options.seconds - proofCost.seconds }),
+    ...(options.memory !== undefined && { memory: options.memory - proofCost.memory }),
   };
-  const { ending: searched, seconds } = await runSearch(search, left, WATCHDOG_MS, () =>
-    kept?.saveIfDue(),
-  );
-  kept?.close(searched);
-  const live =
-    searched === "exhausted"
-      ? await runLiveness(model, search, seconds, left)
-      : LIVENESS_NOT_CHECKED;
-  const ending = searched === "exhausted" ? live.ending : searched;
-  return buildResult(
-    model,
-    search,
-    { ending, live, seconds: ofProof.seconds + seconds + live.seconds, searched },
-    options,
-  );
+  const safety = await runSearch(search, remainingLimits, WATCHDOG_MS, () => checkpointer?.saveIfDue());
+  checkpointer?.close(safety.ending);
+  const isExhausted = safety.ending === "exhausted";
+  const liveness = isExhausted
+    ? await runLiveness(model, search, safety.seconds, remainingLimits)
+    : LIVENESS_NOT_CHECKED;
+  const outcome: CheckOutcome = {
+    ending: isExhausted ? liveness.ending : safety.ending,
+    safetyEnding: safety.ending,
+    liveness,
+    seconds: proofCost.seconds + safety.seconds + liveness.seconds,
+  };
+  return buildResult(model, search, outcome, options);
 };
 
 const searchOnCluster = async (
@@ -147,12 +156,12 @@ const searchOnCluster = async (
   cluster: ClusterOptions,
   options: CheckOptions,
 ): Promise<Result> => {
-  const { runClusterCheck: coordinate } = await import("../engines/cluster/coordinator.ts");
-  const { search, ending, seconds } = await coordinate(model, cluster, options);
+  const { runClusterCheck } = await import("../engines/cluster/coordinator.ts");
+  const { search, ending, seconds } = await runClusterCheck(model, cluster, options);
   return buildResult(
     model,
     search,
-    { ending, live: LIVENESS_NOT_CHECKED, seconds, searched: ending },
+    { ending, liveness: LIVENESS_NOT_CHECKED, seconds, safetyEnding: ending },
     options,
   );
 };
@@ -160,11 +169,11 @@ const searchOnCluster = async (
 const buildResult = (
   model: Model,
   search: SearchSummary,
-  ended: Ended,
+  outcome: CheckOutcome,
   options: CheckOptions,
 ): Result => {
-  const { ending, live } = ended;
-  const result = collectStatistics(model, search, ended);
+  const { ending, liveness } = outcome;
+  const result = collectStatistics(model, search, outcome);
   if (typeof ending === "object" && search.findings.length === 0)
     return toErrorResult(
       { ...result, ...buildErrorTrace(model, search, ending.thrown) },
@@ -178,7 +187,7 @@ const buildResult = (
       ...concludeSearch(
         model,
         search,
-        { ...live, ending, findings: [...search.findings, ...live.findings] },
+        { ...liveness, ending, findings: [...search.findings, ...liveness.findings] },
         options,
       ),
     };
@@ -187,21 +196,24 @@ const buildResult = (
   }
 };
 
-/** What was not looked at must not count as verified. */
+/** A search that visited no state must not count as verified. */
 const createEmptySearchError = ({ target }: Model, { cut }: SearchSummary): SpecError => {
   const bounds = Object.entries(cut).flatMap(([name, times]) =>
     times > 0 ? [`${name} cuts off ${times}`] : [],
   );
   return new SpecError(
-    `${target}: no initial state is within the bounds (${bounds.join(", ")}), so that there was nothing to check. Bounds must hold in some initial state.`,
+    `${target}: no initial state is within the bounds (${bounds.join(", ")}), so nothing was checked. Relax the bounds so that an initial state satisfies them.`,
   );
 };
 
-/** Which state stands for its orbit is the engine's choice. */
+/**
+ * With symmetry, the engine chooses which state represents each orbit, so the hash would depend on
+ * the engine.
+ */
 const rejectHashWithSymmetry = ({ symmetric }: Model, { hash }: CheckOptions): void => {
   if (hash && symmetric.length > 0)
     throw new SpecError(
-      "the hash of all states is not told with symmetry. Leave the one or the other out.",
+      "the state hash is not available with symmetry reduction. Remove either hash or symmetry.",
     );
 };
 
@@ -234,22 +246,23 @@ const getMutantField = (instance: AnyInstance): { readonly mutant?: string } => 
   return mutant === undefined ? {} : { mutant };
 };
 
-interface Ended {
+interface CheckOutcome {
+  /** How the whole check ended. */
   readonly ending: SearchOutcome;
-  /** How the search of the states ended. A limit may still come afterwards, while liveness is decided. */
-  readonly searched: SearchOutcome;
-  readonly live: LivenessOutcome;
+  /** How the search of the states ended. The liveness check may still hit a limit afterwards. */
+  readonly safetyEnding: SearchOutcome;
+  readonly liveness: LivenessOutcome;
   readonly seconds: number;
 }
 
-/** The counts of a search, as far as it came. */
+/** Builds a result with the counts of the search so far. The caller adds the verdict. */
 const collectStatistics = (
   model: Model,
   search: SearchSummary,
-  { ending, searched, live, seconds }: Ended,
+  { ending, safetyEnding, liveness, seconds }: CheckOutcome,
 ): Result => {
-  // An error may show that the spec is not deterministic, and then the search has proven nothing.
-  const isComplete = searched === "exhausted" && typeof ending !== "object";
+  // An error may mean that the spec is not deterministic, in which case the search proved nothing.
+  const isComplete = safetyEnding === "exhausted" && typeof ending !== "object";
   const { engine, states, generated, depth, cut, taken, bytes } = search;
   const rate = (count: number) => (seconds > 0 ? Math.round(count / seconds) : 0);
   return {
@@ -263,20 +276,20 @@ const collectStatistics = (
     statesPerSecond: rate(states),
     generatedPerSecond: rate(generated),
     bytesPerState: states > 0 ? Math.round(bytes / states) : 0,
-    properties: buildPropertyResults(model, search, isComplete, live),
+    properties: buildPropertyResults(model, search, isComplete, liveness),
     actions: { ...taken },
   };
 };
 
-/** How many have searched, where more than one were asked for. */
+/** Reports how many threads searched, if the caller asked for more than one. */
 const describeWorkers = (
   { search, alone }: Engine,
   { workers = 1 }: CheckOptions,
 ): Pick<Result, "workers"> => {
   if (workers === 1) return {};
-  const { threads, alone: why } = search.threads ?? { threads: 1, alone };
+  const { threads, alone: reason } = search.threads ?? { threads: 1, alone };
   return {
-    workers: { asked: workers, used: threads, ...(why === undefined ? {} : { alone: why }) },
+    workers: { asked: workers, used: threads, ...(reason === undefined ? {} : { alone: reason }) },
   };
 };
 
@@ -291,7 +304,7 @@ const describeSymmetry = (
   return { symmetric: { ids, ...cost, ...(sampled.length > 0 ? { sampled } : {}) } };
 };
 
-/** The run to the state at which the spec turned out to be wrong, where the search knows it. */
+/** Builds the trace to the state in which the spec raised an error, if the search recorded it. */
 const buildErrorTrace = (model: Model, search: SearchSummary, thrown: unknown): Partial<Result> => {
   if (!search.failure || !(thrown instanceof SpecError)) return {};
   try {
@@ -301,20 +314,21 @@ const buildErrorTrace = (model: Model, search: SearchSummary, thrown: unknown): 
       ],
     };
   } catch {
-    // Where no run can be shown the message must do.
+    // The trace is optional: the error message is reported without it.
     return {};
   }
 };
 
 const toErrorResult = (result: Result, error: unknown): Result => {
-  const said = error instanceof Error ? error.message : String(error);
+  const text = error instanceof Error ? error.message : String(error);
   const message =
     error instanceof SpecError
-      ? said
-      : `unexpected ${error instanceof Error ? error.name : "error"}: ${said}`;
+      ? text
+      : `unexpected ${error instanceof Error ? error.name : "error"}: ${text}`;
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  // For whoever asks where it was thrown; of no interest to whoever prints the result.
+  // The stack is not enumerable, so that it stays out of JSON. `--stack` and the error's source
+  // location use it.
   return Object.defineProperty({ ...result, verdict: "error" as const, message }, "stack", {
-    value: (cause as Error)?.stack ?? said,
+    value: (cause as Error)?.stack ?? text,
   });
 };

@@ -1,3 +1,5 @@
+// Chooses the search engine for a check: compiled or reference, with or without worker threads or
+// partial order reduction. Engines are imported on first use, to keep startup fast.
 import { DEFAULT_TUNING, type Tuning } from "../engines/compiled/kernel/tuning.ts";
 import type { WorkerPool } from "../engines/compiled/threads/worker-pool.ts";
 import { createReferenceSearch } from "../engines/reference/reference-search.ts";
@@ -5,35 +7,34 @@ import type { Model } from "../model/definition/model.ts";
 import type { CheckOptions, ReductionReport, SingleThreadReason } from "../result.ts";
 import type { Search } from "../search/search.ts";
 
-/** A search, and why it is by one thread though more were asked for, where that is known from the start. */
+/** A search that is ready to run, and facts about it that go into the result. */
 export interface Engine {
   readonly search: Search;
+  /** Why the search uses one thread although more were requested, if that is known up front. */
   readonly alone?: SingleThreadReason;
   reduction?(): ReductionReport;
-  /** What it took to prove the reduction sound, or to give that up, in the units of the limits. */
+  /** The time and memory (MiB) spent on trying to prove the partial order reduction sound. */
   readonly ofProof?: { readonly seconds: number; readonly memory: number };
 }
 
-/** The key of an internal option of `check`, which overrides parts of the pace of a search in one thread. */
+/** An internal option of `check` that overrides the tuning of a single-threaded search. */
 export const PACE_OPTION: unique symbol = Symbol("pace");
 export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Tuning> };
 
-/** A search by the engine asked for: the compiled one, unless another is named. Its code is loaded when it is first needed. */
+/** Creates a search with the named engine. */
 export const createSearch = async (
   engine: CheckOptions["engine"] = "compiled",
   model: Model,
-  crew?: WorkerPool,
+  pool?: WorkerPool,
   isCompressed = false,
-  pace: Partial<Tuning> = {},
+  tuning: Partial<Tuning> = {},
 ): Promise<Search> => {
   if (engine === "reference") return createReferenceSearch(model);
-  const { createCompiledSearch: compiledSearch } = await import(
-    "../engines/compiled/compiled-search.ts"
-  );
-  return compiledSearch(model, { ...DEFAULT_TUNING, ...pace, isCompressed }, crew);
+  const { createCompiledSearch } = await import("../engines/compiled/compiled-search.ts");
+  return createCompiledSearch(model, { ...DEFAULT_TUNING, ...tuning, isCompressed }, pool);
 };
 
-/** The same, by as many threads as are asked for where they can be had. */
+/** Creates the search that the options ask for. It falls back to one thread if it must. */
 export const createEngine = async (model: Model, options: EngineOptions): Promise<Engine> => {
   const { engine, workers = 1 } = options;
   if (options.partialOrder)
@@ -47,25 +48,26 @@ export const createEngine = async (model: Model, options: EngineOptions): Promis
     };
   if (engine === "reference")
     return { search: await createSearch(engine, model), alone: { why: "reference" } };
-  const crew = await createWorkerPool(model, options, workers);
-  if ("why" in crew) return { search: await createSearch(engine, model), alone: crew };
-  return { search: await createSearch(engine, model, crew) };
+  const pool = await createWorkerPool(model, options, workers);
+  if ("why" in pool) return { search: await createSearch(engine, model), alone: pool };
+  return { search: await createSearch(engine, model, pool) };
 };
 
+/** Returns the reason instead if other threads could not load the instance. */
 const createWorkerPool = async (
   model: Model,
   { properties, symmetry }: CheckOptions,
   workers: number,
 ): Promise<WorkerPool | SingleThreadReason> => {
-  const { isCloneable: canBeSent, createLocator: whereaboutsOf } = await import(
+  const { isCloneable, createLocator } = await import(
     "../loader/instance-locator.ts"
   );
-  const where = whereaboutsOf(model.instance);
-  if (where === undefined) return { why: "unaddressed" };
-  if (!canBeSent(where)) return { why: "uncloneable" };
+  const locator = createLocator(model.instance);
+  if (locator === undefined) return { why: "unaddressed" };
+  if (!isCloneable(locator)) return { why: "uncloneable" };
   const { ThreadPool } = await import(
     "../engines/compiled/threads/workers/thread-pool.ts"
   );
   const { stampSpec } = await import("../loader/digest/spec-digest.ts");
-  return new ThreadPool(workers - 1, { where, properties, symmetry, stamp: stampSpec(model) });
+  return new ThreadPool(workers - 1, { where: locator, properties, symmetry, stamp: stampSpec(model) });
 };

@@ -1,3 +1,5 @@
+// Checks handwritten mutants. A mutant is an instance with a deliberate bug, and declares which
+// property the bug breaks. Killing it shows that the property is strong enough to catch that bug.
 import type { AnySpec, Mutant } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
@@ -5,17 +7,19 @@ import type { CheckOptions, Result, Trace, Verdict } from "../result.ts";
 import { check } from "./check.ts";
 import { FAILING_VERDICTS } from "./verdict.ts";
 
+/** The properties that a mutant breaks besides the one in `breaks`. */
 export interface OtherFailures {
   readonly found: readonly string[];
   readonly states: number;
   readonly seconds: number;
-  /** Why the list may not be complete. */
+  /** Why the list may be incomplete. */
   readonly message?: string;
 }
 
 /**
- * Which other properties a mutant breaks, each as if it were checked alone: one search decides all, unless it runs into an error,
- * which may be that of a property beyond its violation. Those found broken are then left out of the next.
+ * Finds the other properties that a mutant breaks, with the same result as checking each one
+ * separately. One search normally decides them all. A property may throw in states beyond its own
+ * violation, so after an error the search is repeated without the properties found broken.
  */
 export const findOtherFailures = async (
   mutant: Mutant<AnySpec>,
@@ -26,10 +30,10 @@ export const findOtherFailures = async (
   let states = 0;
   let seconds = 0;
   for (;;) {
-    const left = others.filter((name) => !found.has(name));
-    const done = () => ({ found: others.filter((name) => found.has(name)), states, seconds });
-    if (left.length === 0) return done();
-    const result = await check(mutant, { ...options, properties: left, keepGoing: true });
+    const undecided = others.filter((name) => !found.has(name));
+    const summarize = () => ({ found: others.filter((name) => found.has(name)), states, seconds });
+    if (undecided.length === 0) return summarize();
+    const result = await check(mutant, { ...options, properties: undecided, keepGoing: true });
     states += result.states;
     seconds += result.seconds;
     const properties = Object.entries(result.properties);
@@ -39,22 +43,22 @@ export const findOtherFailures = async (
       result.verdict !== "error" &&
       properties.every(([, { verdict }]) => verdict !== "incomplete")
     )
-      return done();
-    if (left.every((name) => !found.has(name)))
+      return summarize();
+    if (undecided.every((name) => !found.has(name)))
       return {
-        ...done(),
-        message: `what else it breaks is not known: ${result.message ?? result.verdict}`,
+        ...summarize(),
+        message: `could not determine which other properties the mutant breaks: ${result.message ?? result.verdict}`,
       };
   }
 };
 
-/** Without the witnesses that the instance declares out of its reach, and the deadlock that it allows. */
+/** Lists the properties to check, except out-of-reach witnesses and an allowed deadlock. */
 const listOtherProperties = (mutant: Mutant<AnySpec>): readonly string[] => {
   const { outOfReach = [], deadlockAllowed } = mutant.options;
   const { invariants, steps, witnesses, refinements, liveness } = buildModel(
     mutant,
     [...mutant.spec.properties].filter((name) => isPropertyEnabled(mutant, name)),
-    // What cannot be decided up to symmetry has a name as well.
+    // Symmetry is off, so that properties which cannot be checked with it are listed too.
     false,
   );
   const named = [...invariants, ...steps, ...witnesses, ...refinements, ...liveness].map(
@@ -72,71 +76,88 @@ const isPropertyEnabled = ({ spec }: Mutant<AnySpec>, name: string): boolean => 
   return property !== undefined && (property as { readonly when?: boolean }).when !== false;
 };
 
-/** What became of a mutant: whether the checker noticed the mistake, and whether all that was promised came true. */
+/** The outcome of `checkMutant`. These are also the fields of `quorate mutants --json`. */
 export interface MutantResult {
+  /** The version of this format. */
   readonly schema: 1;
+  /** The name of the base instance, such as `two-phase-commit/3`. */
   readonly target: string;
+  /** The name of the mutant. */
   readonly mutant: string;
-  /** The property that the mistake must break. */
+  /** The property that the mutant must break. */
   readonly breaks: string;
-  /** The verdict on that property, checked alone. */
+  /** The verdict on that property when it is checked on its own. */
   readonly verdict: Verdict;
-  /** Whether it is broken, after as many actions as promised, on an instance that is clean without the mistake. */
+  /**
+   * True if the base is verified, and the mutant breaks the property after the declared number of
+   * actions.
+   */
   readonly killed: boolean;
-  /** Killed, and breaking beside it exactly what was promised. */
+  /**
+   * True if the mutant is killed, and the other properties that it breaks are exactly its `also`.
+   */
   readonly asPromised: boolean;
+  /** The length of the counterexample that the mutant declares with `after`. */
   readonly expectedAfter?: number;
-  /** Actions on the shortest counterexample; none of a witness that is out of reach. */
+  /** The number of actions in the shortest counterexample. Absent for an unreached witness. */
   readonly foundAfter?: number;
-  /** What it takes to find that property broken: the search for it alone. */
+  /** The cost of the search for the broken property alone. */
   readonly cost: { readonly states: number; readonly seconds: number };
+  /** The other properties that the mutant declares to break, and those that it does break. */
   readonly also: { readonly expected: readonly string[]; readonly found: readonly string[] };
-  /** The verdict on the instance without the mistake. */
+  /** The verdict on the base instance, without the mutation. */
   readonly base: Verdict;
+  /** The states of all searches together, including the base's. */
   readonly states: number;
+  /** The duration of all searches together, including the base's. */
   readonly seconds: number;
+  /** The shortest counterexample. */
   readonly trace?: Trace;
-  /** What is not as promised, or what went wrong. */
+  /** How the outcome differs from what the mutant declares, or the error. */
   readonly message?: string;
 }
 
+/** The options of `checkMutant`. Limits apply to each search separately. */
 export type MutantOptions = Omit<CheckOptions, "properties" | "all" | "keepGoing" | "hash"> & {
-  /** The result of a check of the base, if there is one already: many mutants share a base. */
+  /** The result of checking the base instance. Pass it to check a shared base only once. */
   readonly base?: Result;
 };
 
-/** Checks that the mistake of a mutant is found: its base is verified, and the mistake breaks what the mutant says. It never throws. */
+/**
+ * Checks that a mutant is killed: its base instance is verified, and the mutant breaks the
+ * properties that it declares. It never throws.
+ */
 export const checkMutant = async (
   mutant: Mutant<AnySpec>,
   options: MutantOptions = {},
 ): Promise<MutantResult> => {
-  const { base: atHand, ...limits } = options;
-  const base = atHand ?? (await check(mutant.base, limits));
-  const alone = await check(mutant, { ...limits, properties: [mutant.breaks] });
-  const isBroken = FAILING_VERDICTS.includes(alone.verdict);
+  const { base: knownBase, ...limits } = options;
+  const base = knownBase ?? (await check(mutant.base, limits));
+  const primary = await check(mutant, { ...limits, properties: [mutant.breaks] });
+  const isBroken = FAILING_VERDICTS.includes(primary.verdict);
   const also = isBroken
     ? await findOtherFailures(mutant, limits)
     : { found: [], states: 0, seconds: 0 };
-  const [trace] = alone.violations;
+  const [trace] = primary.violations;
   const foundAfter = trace && trace.steps.length - 1;
   const { after: expectedAfter, also: expected } = mutant;
-  const complaint = explainWhyNotKilled(base, alone, isBroken, expectedAfter, foundAfter);
-  const message = complaint ?? also.message ?? describeAlsoMismatch(expected, also.found);
+  const failure = explainWhyNotKilled(base, primary, isBroken, expectedAfter, foundAfter);
+  const message = failure ?? also.message ?? describeAlsoMismatch(expected, also.found);
   return {
     schema: 1,
     target: mutant.target,
     mutant: mutant.mutant,
     breaks: mutant.breaks,
-    verdict: alone.verdict,
-    killed: complaint === undefined,
+    verdict: primary.verdict,
+    killed: failure === undefined,
     asPromised: message === undefined,
     ...(expectedAfter === undefined ? {} : { expectedAfter }),
     ...(foundAfter === undefined ? {} : { foundAfter }),
-    cost: { states: alone.states, seconds: alone.seconds },
+    cost: { states: primary.states, seconds: primary.seconds },
     also: { expected, found: also.found },
     base: base.verdict,
-    states: base.states + alone.states + also.states,
-    seconds: base.seconds + alone.seconds + also.seconds,
+    states: base.states + primary.states + also.states,
+    seconds: base.seconds + primary.seconds + also.seconds,
     ...(trace === undefined ? {} : { trace }),
     ...(message === undefined ? {} : { message }),
   };
@@ -144,16 +165,16 @@ export const checkMutant = async (
 
 const explainWhyNotKilled = (
   base: Result,
-  alone: Result,
+  primary: Result,
   isBroken: boolean,
   expectedAfter: number | undefined,
   foundAfter: number | undefined,
 ): string | undefined => {
   if (base.verdict !== "verified")
-    return `without the mistake it is not clean: ${base.verdict}${base.message ? ` (${base.message})` : ""}`;
-  if (!isBroken) return alone.message ?? "the mistake goes unnoticed: the property still holds";
+    return `the base instance is not verified: ${base.verdict}${base.message ? ` (${base.message})` : ""}`;
+  if (!isBroken) return primary.message ?? "the property still holds, so it does not detect this mutation";
   if (expectedAfter === undefined || expectedAfter === foundAfter) return undefined;
-  return `it is broken after ${foundAfter ?? "no"} actions, and ${expectedAfter} were promised`;
+  return `expected a counterexample of length ${expectedAfter}, found ${foundAfter ?? "none"}`;
 };
 
 const describeAlsoMismatch = (
@@ -165,8 +186,8 @@ const describeAlsoMismatch = (
   if (unexpected.length === 0 && missing.length === 0) return undefined;
   return [
     ...(unexpected.length > 0
-      ? [`also breaks ${unexpected.join(", ")}, which it does not list`]
+      ? [`also breaks ${unexpected.join(", ")}, which "also" does not list`]
       : []),
-    ...(missing.length > 0 ? [`does not break ${missing.join(", ")}, which it lists`] : []),
+    ...(missing.length > 0 ? [`does not break ${missing.join(", ")}, which "also" lists`] : []),
   ].join("; ");
 };

@@ -1,3 +1,4 @@
+// `replay`: repeats a saved trace step by step, to confirm that the spec still behaves that way.
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
@@ -6,35 +7,37 @@ import type { Trace } from "../result.ts";
 import { confirmEnd, ReplayMismatch, replaySteps } from "../trace/confirm-trace.ts";
 import { findFormatError } from "../trace/validate-trace.ts";
 
-/** Whether a trace shows again what it says, and if not, where it differs. */
+/** The outcome of `replay`. */
 export interface ReplayResult {
+  /** True if every step and the final violation happen as the trace says. */
   readonly confirmed: boolean;
-  /** What was confirmed, or how it differs. */
+  /** A summary of the confirmed trace, or the first difference. */
   readonly message: string;
-  /** The step that differs; 0 is the initial state. */
+  /** The index of the first step that differs. Step 0 is the initial state. */
   readonly step?: number;
 }
 
-/** Repeats a saved run with the reference engine, and says whether each step and the violation are still as saved. It never throws. */
+/**
+ * Repeats a trace with the reference engine, and checks that each step and the final violation
+ * still happen. It never throws.
+ */
 export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult => {
   try {
-    const wrong = findFormatError(trace);
-    if (wrong !== undefined) throw new ReplayMismatch(wrong.message, wrong.step);
+    const formatError = findFormatError(trace);
+    if (formatError !== undefined) throw new ReplayMismatch(formatError.message, formatError.step);
     assertSameInstance(trace, instance);
-    // A run is one of the spec itself, whichever states its search took for one.
+    // A trace consists of real states even if the search used symmetry, so symmetry is off here.
     const model = buildModel(
       instance,
       trace.property === undefined ? undefined : [trace.property],
       false,
     );
-    const judge = new PropertyEvaluator(model);
-    const run = replaySteps(model, judge, trace);
-    const error = confirmEnd(model, judge, run, trace);
-    const then =
-      trace.verdict === "incomplete"
-        ? ", as they were taken"
-        : `, and then: ${error ?? describeEnding(trace, model)}`;
-    return { confirmed: true, message: `${formatActionCount(trace)} again${then}` };
+    const evaluator = new PropertyEvaluator(model);
+    const run = replaySteps(model, evaluator, trace);
+    const error = confirmEnd(model, evaluator, run, trace);
+    const ending =
+      trace.verdict === "incomplete" ? "" : `: ${error ?? describeEnding(trace, model)}`;
+    return { confirmed: true, message: `replayed ${formatActionCount(trace)}${ending}` };
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
     return {
@@ -47,11 +50,11 @@ export const replay = (trace: Trace, instance: Instance<AnySpec>): ReplayResult 
 
 const assertSameInstance = (trace: Trace, instance: Instance<AnySpec>): void => {
   const { mutant } = instance as Partial<Mutant<AnySpec>>;
-  const named = (target: string, mistake: string | undefined) =>
-    mistake === undefined ? target : `${target} with the mistake "${mistake}"`;
+  const describe = (target: string, mutantName: string | undefined) =>
+    mutantName === undefined ? target : `${target} (mutant "${mutantName}")`;
   if (trace.target === instance.target && trace.mutant === mutant) return;
   throw new ReplayMismatch(
-    `the trace is of ${named(trace.target, trace.mutant)}, and this is ${named(instance.target, mutant)}.`,
+    `the trace belongs to ${describe(trace.target, trace.mutant)}, not to ${describe(instance.target, mutant)}.`,
   );
 };
 
@@ -59,7 +62,7 @@ const formatActionCount = ({ steps: { length } }: Trace): string =>
   length === 2 ? "1 action" : `${length - 1} actions`;
 
 const describeEnding = ({ kind, property }: Trace, model: Model): string => {
-  if (kind === "deadlock") return "nothing more can happen";
+  if (kind === "deadlock") return "no action is enabled";
   if (kind === "witness") return `${property} is reached`;
   return `${property} of ${model.spec.name} does not hold`;
 };

@@ -1,3 +1,5 @@
+// Turns the findings of a search into the parts of a `Result`: the overall verdict, a verdict for
+// each property, counterexamples, coverage, and differences from the instance's `expect`.
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
@@ -16,11 +18,11 @@ import type { LivenessOutcome, SearchOutcome } from "../search/run-search.ts";
 import type { Finding, SearchCoverage, SearchSummary } from "../search/search.ts";
 import { buildTrace } from "../trace/build-trace.ts";
 
-/** How much an exhausted search says, and its liveness. */
+/** Measures what a complete search did not exercise, which shows how much its verdict is worth. */
 export const measureStrength = (
   model: Model,
   search: SearchSummary,
-  unledTo: readonly string[],
+  unmetLivenessPremises: readonly string[],
 ): Strength => {
   const coverage = search.coverage();
   return {
@@ -28,7 +30,7 @@ export const measureStrength = (
       .filter(([, times]) => times === 0)
       .map(([name]) => name),
     ...coverage,
-    premisesNeverHeld: [...coverage.premisesNeverHeld, ...unledTo],
+    premisesNeverHeld: [...coverage.premisesNeverHeld, ...unmetLivenessPremises],
     ...(model.symmetric.length > 0 ? adjustForSymmetry(model, coverage, search.stateAt(0)) : {}),
     witnesses: Object.fromEntries(
       [...search.witnessed].map(([name, { depth }]) => [name, depth - 1]),
@@ -36,33 +38,37 @@ export const measureStrength = (
   };
 };
 
+/** A value that is constant among the representatives may still vary within their orbits. */
 const adjustForSymmetry = (
   model: Model,
   coverage: SearchCoverage,
-  one: PlainState,
+  sampleState: PlainState,
 ): Partial<Strength> => ({
-  variablesNeverChanged: findConstantLeaves(model, coverage.variablesNeverChanged, one),
-  mappingsNeverChanged: findConstantMappings(model, coverage.mappingsNeverChanged, one),
+  variablesNeverChanged: findConstantLeaves(model, coverage.variablesNeverChanged, sampleState),
+  mappingsNeverChanged: findConstantMappings(model, coverage.mappingsNeverChanged, sampleState),
 });
 
 type Conclusion = Pick<Result, "verdict"> & Partial<Result>;
 
-/** How it ended, and what was found, in the order in which it is told. */
+/** How a check ended, and its violations in the order in which they are reported. */
 interface SearchFindings {
   readonly ending: SearchOutcome;
   readonly findings: readonly Finding[];
-  /** Of liveness: what should lead to something, and held in no state. */
+  /** The `leadsTo` properties whose premise held in no state. */
   readonly premisesNeverHeld: readonly string[];
 }
 
-/** The verdict on a search that came to some end, and what goes with it. A violation stands, whatever came after it. */
+/**
+ * Decides the verdict of a finished search. A violation takes precedence over any limit or error
+ * that came after it.
+ */
 export const concludeSearch = (
   model: Model,
   search: SearchSummary,
-  ended: SearchFindings,
+  outcome: SearchFindings,
   options: CheckOptions,
 ): Conclusion => ({
-  ...decideVerdict(model, search, ended, options),
+  ...decideVerdict(model, search, outcome, options),
   ...(options.hash && search.stored
     ? { stateHash: hashStateKeys(generateStateKeys(model, search.stored())) }
     : {}),
@@ -71,10 +77,10 @@ export const concludeSearch = (
 const decideVerdict = (
   model: Model,
   search: SearchSummary,
-  ended: SearchFindings,
+  outcome: SearchFindings,
   options: CheckOptions,
 ): Conclusion => {
-  const { ending, findings, premisesNeverHeld } = ended;
+  const { ending, findings, premisesNeverHeld } = outcome;
   if (findings.length > 0) {
     const violations = (options.all ? findings : findings.slice(0, 1)).map((finding) =>
       buildCounterexample(model, finding),
@@ -88,8 +94,8 @@ const decideVerdict = (
     };
   }
   const { outOfReach = [] } = model.instance.options;
-  const beyond = outOfReach.find((name) => search.witnessed.has(name));
-  if (beyond !== undefined) return reportReachedWitness(model, search, beyond);
+  const reachedWitness = outOfReach.find((name) => search.witnessed.has(name));
+  if (reachedWitness !== undefined) return reportReachedWitness(model, search, reachedWitness);
   if (ending !== "exhausted") return { verdict: "incomplete", ...describeStop(ending) };
   const missing = model.witnesses.find(
     ({ name }) => !search.witnessed.has(name) && !outOfReach.includes(name),
@@ -113,7 +119,10 @@ const buildCounterexample = (model: Model, finding: Finding): Trace => {
   });
 };
 
-/** A witness that the instance declares out of its reach, and that was reached: the instance is wrong. */
+/**
+ * The instance lists a witness in `outOfReach`, but it was reached. That is an error in the
+ * instance.
+ */
 const reportReachedWitness = (
   model: Model,
   search: SearchSummary,
@@ -122,16 +131,16 @@ const reportReachedWitness = (
   const run = search.witnessed.get(property)?.run() ?? [];
   return {
     verdict: "error",
-    message: `${model.target} declares the witness ${property} out of reach, and ${run.length - 1} actions reach it. Take it off outOfReach.`,
+    message: `${model.target} lists the witness ${property} in outOfReach, but it is reached at step ${run.length - 1}. Remove it from outOfReach.`,
     violations: [buildTrace(model, run, { verdict: "error", kind: "witness", property })],
   };
 };
 
 const STOP_MESSAGES = {
-  states: "the limit on states came first: raise it, or bound the instance further",
-  memory: "the limit on memory came first: raise it, or bound the instance further",
-  time: "the limit on seconds came first: raise it, or bound the instance further",
-  interrupted: "it was interrupted",
+  states: "the state limit was reached. Raise it, or make the instance smaller",
+  memory: "the memory limit was reached. Raise it, or make the instance smaller",
+  time: "the time limit was reached. Raise it, or make the instance smaller",
+  interrupted: "the search was interrupted",
 } as const;
 
 const describeStop = (ending: SearchOutcome): Partial<Result> => {
@@ -143,7 +152,10 @@ const describeStop = (ending: SearchOutcome): Partial<Result> => {
   return { stoppedBy: ending, message: STOP_MESSAGES[ending] };
 };
 
-/** What differs from what the instance records; a call with limits or properties of its own may find others. */
+/**
+ * Compares the search with the instance's `expect`. Those figures describe a default search, so
+ * nothing is compared if the caller set limits, properties or a reduction.
+ */
 const compareWithExpectation = (
   { instance }: Model,
   search: SearchSummary,
@@ -152,19 +164,19 @@ const compareWithExpectation = (
   broken: string | undefined,
 ): Partial<Result> => {
   const { states, memory, seconds, properties, symmetry, keepGoing } = options;
-  const isOwn = [states, memory, seconds, properties, symmetry, keepGoing].some(
+  const hasCustomOptions = [states, memory, seconds, properties, symmetry, keepGoing].some(
     (option) => option !== undefined,
   );
-  if (isOwn || options.partialOrder || (ending !== "exhausted" && ending !== "violated")) return {};
+  if (hasCustomOptions || options.partialOrder || (ending !== "exhausted" && ending !== "violated")) return {};
   const expect = instance.options.expect ?? {};
   const counts = (["states", "generated", "depth"] as const).flatMap((what) => {
     const [expected, found] = [expect[what], search[what]];
     return expected === undefined || expected === found ? [] : [{ what, expected, found }];
   });
-  // That nothing is broken is for the verdict to say.
-  const isAnother = expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
+  // If no property is broken, the verdict already shows the difference.
+  const breaksOther = expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
   return {
-    mismatches: isAnother
+    mismatches: breaksOther
       ? [{ what: "breaks", expected: expect.breaks, found: broken }, ...counts]
       : counts,
   };
@@ -174,20 +186,23 @@ function* generateStateKeys({ variables }: Model, states: Iterable<PlainState>):
   for (const state of states) yield getStateKey(variables, state);
 }
 
-/** What a property that is broken may be. */
+/** The verdicts that mean that a property failed. */
 export const FAILING_VERDICTS: readonly Verdict[] = ["violated", "deadlocked", "unwitnessed"];
 
-/** What a search says of each property, in declared order; of what it has not found it says nothing before the end. */
+/**
+ * Gives each property its verdict, in declaration order. A property without a finding is
+ * `incomplete` until the search is exhausted.
+ */
 export const buildPropertyResults = (
   model: Model,
   search: SearchSummary | undefined,
   exhausted: boolean,
-  live: LivenessOutcome,
+  liveness: LivenessOutcome,
 ): Record<string, PropertyResult> => {
   const findings = new Map(
-    [...(search?.findings ?? []), ...live.findings].map((finding) => [finding.property, finding]),
+    [...(search?.findings ?? []), ...liveness.findings].map((finding) => [finding.property, finding]),
   );
-  const promised = (
+  const buildEntry = (
     kind: PropertyKind,
     broken: Verdict,
     name: string,
@@ -204,16 +219,16 @@ export const buildPropertyResults = (
   };
   const refinement = (name: string): [string, PropertyResult] => {
     if (model.fairRefinements.some((fair) => fair.name === name))
-      return promised("refinement", "violated", name, live.isComplete);
-    const [, result] = promised("refinement", "violated", name);
+      return buildEntry("refinement", "violated", name, liveness.isComplete);
+    const [, result] = buildEntry("refinement", "violated", name);
     return [name, { ...result, safetyOnly: true }];
   };
   return Object.fromEntries([
-    ...model.invariants.map(({ name }) => promised("invariant", "violated", name)),
-    ...model.steps.map(({ name }) => promised("step", "violated", name)),
+    ...model.invariants.map(({ name }) => buildEntry("invariant", "violated", name)),
+    ...model.steps.map(({ name }) => buildEntry("step", "violated", name)),
     ...model.witnesses.map(({ name }) => witness(name)),
     ...model.refinements.map(({ name }) => refinement(name)),
-    ...model.liveness.map(({ name }) => promised("liveness", "violated", name, live.isComplete)),
-    ...(model.deadlock ? [promised("deadlock", "deadlocked", DEADLOCK)] : []),
+    ...model.liveness.map(({ name }) => buildEntry("liveness", "violated", name, liveness.isComplete)),
+    ...(model.deadlock ? [buildEntry("deadlock", "deadlocked", DEADLOCK)] : []),
   ]);
 };

@@ -1,3 +1,4 @@
+// `walk`: the typed public interface for stepping through a spec by hand. `Walker` implements it.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ActionsOf } from "../../specs/language/instance.ts";
 import type { Read } from "../../specs/language/type.ts";
@@ -5,7 +6,7 @@ import { buildModel } from "../model/definition/build-model.ts";
 import type { Json, Trace } from "../result.ts";
 import { Walker } from "../trace/walker.ts";
 
-/** An argument by name: ids as `"node1"`, scalars as they are, messages as JSON. */
+/** An argument in JSON form: an id is its name (`"node1"`), and a message is a JSON object. */
 type NamedValue<V> = V extends symbol
   ? string
   : V extends string | number | boolean | null
@@ -13,49 +14,57 @@ type NamedValue<V> = V extends symbol
     : Json;
 type NamedArgs<P> = { readonly [N in keyof P]: NamedValue<P[N]> };
 type StepArgs<P> = { readonly [N in keyof P]: P[N] | NamedValue<P[N]> };
-/** Arguments may be left out where there are none, or one choice alone. */
+/** Arguments may be omitted if the action has none, or if only one choice is enabled. */
 type OptionalArgs<P> = [args?: StepArgs<P>];
 
-/** An action with its arguments by name, as `take` has them. */
+/** An action and its arguments in JSON form, which is what `Walk.take` accepts. */
 export type WalkStep<D extends AnySpec> = {
   readonly [K in keyof ActionsOf<D>]: {
+    /** The name of the action. */
     readonly action: K;
+    /** The arguments by parameter name. Ids are given by name, such as `"node1"`. */
     readonly args: NamedArgs<ActionsOf<D>[K]>;
   };
 }[keyof ActionsOf<D>];
 
-/** An action that is not possible now, and why. */
+/** A step that is disabled in the current state, and the reason. */
 export interface RefusedStep<D extends AnySpec> {
+  /** The name of the action. */
   readonly action: keyof ActionsOf<D>;
-  /** Absent where there are no arguments to choose from, such as a message to receive. */
+  /** Absent if there are no arguments to choose from, for example no message to receive. */
   readonly args?: { readonly [name: string]: Json };
-  /** The named condition of the guard that does not hold. */
+  /** The name of the guard's condition that is false. */
   readonly condition?: string;
-  /** The source of that condition, as compiled. */
+  /** The compiled source text of that condition. */
   readonly text?: string;
-  /** In words: `everyonePrepared does not hold`. */
+  /** The reason as a phrase, such as `everyonePrepared does not hold`. */
   readonly reason: string;
 }
 
+/** A position in a spec's state space, and the steps that led to it. Create one with `walk`. */
 export interface Walk<D extends AnySpec> {
-  /** The present state, as properties read it. With ids by name it is `trace().steps.at(-1).state`. */
+  /** The current state, as properties see it. For JSON, use `trace().steps.at(-1).state`. */
   readonly state: Read<D["state"]>;
-  /** The steps that led here. */
+  /** The steps taken so far. */
   readonly path: readonly WalkStep<D>[];
-  /** The steps that are possible now, in declared order. */
+  /** Lists the enabled steps, in declaration order. */
   enabled(): readonly WalkStep<D>[];
-  /** The others, each with what refuses it. */
+  /** Lists the disabled steps, each with the reason. */
   refused(): readonly RefusedStep<D>[];
   /**
-   * Takes a step: `take("rmPrepare", { rm: "rm1" })`. Arguments can be left out where one choice alone is possible.
-   * @throws SpecError if the step is not possible now.
+   * Takes a step: `take("rmPrepare", { rm: "rm1" })`. The arguments may be omitted if only one
+   * choice is enabled.
+   * @throws SpecError if the step is disabled.
    */
   take<K extends keyof ActionsOf<D>>(action: K, ...args: OptionalArgs<ActionsOf<D>[K]>): this;
-  /** Goes back by one step, or by several. */
+  /** Undoes the last step, or the given number of steps. */
   back(steps?: number): this;
-  /** The properties that the present state breaks, or the step that led to it. */
+  /** Lists the properties that the current state or the last step violates. */
   violated(): readonly string[];
-  /** The run so far, with the first property that it ends up breaking. `replay` takes it, and so does `quorate replay`, from a file. */
+  /**
+   * Returns the steps so far as a trace, with the first property that it violates at its end. Pass
+   * it to `replay`, or save it as JSON for `quorate replay`.
+   */
   trace(): Trace;
 }
 
@@ -68,7 +77,7 @@ export interface Walk<D extends AnySpec> {
  * run.take("request", { n: "node1" }).back();
  * ```
  *
- * `initial` is the index of the initial state, where there are several.
+ * If the spec has several initial states, `initial` selects one by its index.
  */
 export const walk = <D extends AnySpec>(
   instance: Instance<D>,

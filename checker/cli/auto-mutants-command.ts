@@ -1,4 +1,4 @@
-// `quorate mutants --auto`: generates the mutants of each spec, and lists those that no instance notices.
+// `quorate mutants --auto`: generates the mutants of each spec, and lists those that survive.
 import { fileURLToPath } from "node:url";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Site } from "../check/mutation/instrument.ts";
@@ -28,7 +28,7 @@ export const autoMutantsCommand = async (
 ): Promise<number> => {
   if ((flags.workers ?? 1) > 1)
     throw new SpecError(
-      "--auto checks mutants in one thread. Leave out --workers, or run one command for each spec.",
+      "--auto checks mutants in one thread. Remove --workers, or run one command for each spec.",
     );
   const loader = new InstrumentingLoader();
   const instances = await findTargets(
@@ -44,8 +44,8 @@ export const autoMutantsCommand = async (
   try {
     for (const spec of new Set(instances.map((instance) => instance.spec.name))) {
       if (signal.aborted) break;
-      const ofSpec = instances.filter((instance) => instance.spec.name === spec);
-      summaries.push(await mutateSpec(spec, ofSpec, { flags, loader, signal, status }));
+      const specInstances = instances.filter((instance) => instance.spec.name === spec);
+      summaries.push(await mutateSpec(spec, specInstances, { flags, loader, signal, status }));
     }
   } finally {
     release();
@@ -68,16 +68,16 @@ export const autoMutantsCommand = async (
 
 /** Finds targets as every command does, but returns their instrumented copies. */
 const createInstrumentedSources = (cwd: string, loader: InstrumentingLoader): TargetSources => {
-  const usual = createTargetSources(cwd);
+  const defaults = createTargetSources(cwd);
   return {
-    ...usual,
+    ...defaults,
     load: async (path) => {
       // The usual loader goes first, so that a file that cannot be loaded gets the usual message.
-      await usual.load(path);
+      await defaults.load(path);
       return classifyExports(await loader.load(path), path);
     },
     catalogue: async () =>
-      (await usual.catalogue()).map((entry) => ({
+      (await defaults.catalogue()).map((entry) => ({
         ...entry,
         load: async () => loader.load(fileURLToPath(classifyExports(await entry.load()).module!)),
       })),
@@ -96,10 +96,10 @@ const isWithin = (site: Site, { file, firstLine, lastLine }: SourceRange): boole
 const mutateSpec = async (
   spec: string,
   instances: readonly AnyInstance[],
-  run: MutationContext,
+  context: MutationContext,
 ): Promise<AutoMutantSummary> => {
-  const { flags, loader, signal, status } = run;
-  const paint = chooseColors(process.stdout, process.env);
+  const { flags, loader, signal, status } = context;
+  const colors = chooseColors(process.stdout, process.env);
   const print = (json: object, lines: readonly string[]) => {
     status.clear();
     for (const line of flags.json ? [JSON.stringify(json)] : lines)
@@ -137,7 +137,7 @@ const mutateSpec = async (
       replacement,
       ...outcome,
     };
-    print(result, formatAutoMutant(result, paint));
+    print(result, formatAutoMutant(result, colors));
   }
 
   const summary: AutoMutantSummary = {

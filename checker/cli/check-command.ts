@@ -1,3 +1,4 @@
+// `quorate check`: checks each target exhaustively, prints the results, and saves counterexamples.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { chooseColors } from "../report/colors.ts";
@@ -18,10 +19,13 @@ import { createTargetSources } from "./targets/target-sources.ts";
 import { printTrace, saveResultsPage, saveTracePage } from "./traces/export.ts";
 import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
 
-/** The exit status of a check, the first that applies to any target: 2 error, 1 other than recorded, 3 incomplete, 0. */
+/**
+ * Returns the first status that applies to any target: 2 for an error, 1 for an unexpected result,
+ * 3 for an incomplete one, and otherwise 0.
+ */
 export const getCheckExitStatus = (results: readonly Result[], interrupted: boolean): number => {
   if (results.some(({ verdict }) => verdict === "error")) return 2;
-  // A search that ended early found nothing, neither what is recorded nor anything else; only counts it did find can differ.
+  // An incomplete search has no verdict to compare, so only a mismatch makes it unexpected.
   if (
     results.some((result) =>
       result.verdict === "incomplete" ? result.mismatches.length > 0 : !isAsExpected(result),
@@ -31,11 +35,14 @@ export const getCheckExitStatus = (results: readonly Result[], interrupted: bool
   return interrupted || results.some(({ verdict }) => verdict === "incomplete") ? 3 : 0;
 };
 
-/** Checks one target after another and prints each as soon as it is decided. `chosen` may leave some of them out. */
+/**
+ * Checks the targets and prints their results in order, each as soon as it is known. Watch mode
+ * passes `filterInstances` to skip those that a change does not affect.
+ */
 export const checkCommand = async (
   targets: readonly string[],
   flags: CheckFlags,
-  chosen: (instances: AnyInstance[]) => Promise<AnyInstance[]> = async (all) => all,
+  filterInstances: (instances: AnyInstance[]) => Promise<AnyInstance[]> = async (all) => all,
 ): Promise<number> => {
   const cwd = process.cwd();
   const { constants, mutant, json, stack, hide = [] } = flags;
@@ -43,60 +50,62 @@ export const checkCommand = async (
   const { format = "text" } = flags;
   if (format !== "text" && (json || isDocumentReporter(flags.reporter)))
     throw new SpecError(
-      `--format ${format} and ${json ? "--json" : `--reporter ${flags.reporter}`} both print to stdout: choose one`,
+      `--format ${format} and ${json ? "--json" : `--reporter ${flags.reporter}`} both print to stdout. Use only one of them.`,
     );
   const out =
     isDocumentReporter(flags.reporter) || format !== "text" ? process.stderr : process.stdout;
-  const wanted = {
+  const query = {
     targets,
     ...(constants === undefined ? {} : { constants }),
     ...(mutant === undefined ? {} : { mutant }),
   };
-  const instances = await chosen(await findTargets(wanted, createTargetSources(cwd)));
+  const instances = await filterInstances(await findTargets(query, createTargetSources(cwd)));
   if (instances.length === 0) return 0;
   for (const { spec } of instances) validateHiddenVariables(spec, hide);
   const results: Result[] = [];
   const options = toCheckOptions(flags);
-  const decided = (result: Result, instance: AnyInstance) => {
+  const printResult = (result: Result, instance: AnyInstance) => {
     if (stack && "stack" in result) process.stderr.write(`${result.stack}\n`);
     const isBrief = targets.length === 0 && isAsExpected(result);
     const saved = saveTraces(result.violations, cwd);
-    const around = () => ({ ...createStdoutContext(saved, instance, cwd), hidden: hide });
-    const text = () =>
+    const createContext = () => ({ ...createStdoutContext(saved, instance, cwd), hidden: hide });
+    const formatText = () =>
       isBrief
         ? formatBriefBlock(result, instance)
-        : `${formatResult(result, around()).join("\n")}\n`;
-    out.write(`${json ? formatResultJson(result, saved.files) : text()}\n`);
-    const [run] = result.violations;
-    if (run !== undefined && results.every(({ violations }) => violations.length === 0)) {
+        : `${formatResult(result, createContext()).join("\n")}\n`;
+    out.write(`${json ? formatResultJson(result, saved.files) : formatText()}\n`);
+    const [trace] = result.violations;
+    // --html and --format export only the first counterexample of all targets.
+    if (trace !== undefined && results.every(({ violations }) => violations.length === 0)) {
       if (flags.html !== undefined)
-        saveTracePage(flags.html, run, instance, cwd, saved.commands.get(run)!);
-      if (format !== "text") printTrace(format, run, instance);
+        saveTracePage(flags.html, trace, instance, cwd, saved.commands.get(trace)!);
+      if (format !== "text") printTrace(format, trace, instance);
     }
     results.push(result);
     reporter.add(result, instance);
   };
-  // Constants given here are in no module, and more workers have the processors already.
-  const isAlone =
+  // Targets are checked one at a time if threads cannot help: an instance made from --constants is
+  // in no module that a thread could import, and --workers already occupies the cores.
+  const isSequential =
     instances.length === 1 ||
     constants !== undefined ||
     (flags.workers ?? 1) > 1 ||
     options.cluster !== undefined;
   const { interrupted } = await runUntilInterrupted(instances, ({ signal, status }) => {
-    const onProgress = (at: number, progress: Progress) => {
-      if (at === results.length)
-        status.show((columns) => formatProgress(instances[at].target, progress, columns));
+    const onProgress = (index: number, progress: Progress) => {
+      if (index === results.length)
+        status.show((columns) => formatProgress(instances[index].target, progress, columns));
     };
-    const here = (instance: AnyInstance, at: number) =>
-      check(instance, { ...options, signal, onProgress: (progress) => onProgress(at, progress) });
-    const tell = ({ result, printed }: CheckedTarget, instance: AnyInstance) => {
+    const checkInMainThread = (instance: AnyInstance, index: number) =>
+      check(instance, { ...options, signal, onProgress: (progress) => onProgress(index, progress) });
+    const onResult = ({ result, printed }: CheckedTarget, instance: AnyInstance) => {
       status.clear();
-      for (const [to, text] of printed) (to === "stdout" ? out : process.stderr).write(text);
-      decided(result, instance);
+      for (const [stream, formatText] of printed) (stream === "stdout" ? out : process.stderr).write(formatText);
+      printResult(result, instance);
     };
     return checkInParallel(
-      { instances, options, signal, checkInMainThread: here, onProgress, onResult: tell },
-      isAlone ? 1 : undefined,
+      { instances, options, signal, checkInMainThread, onProgress, onResult },
+      isSequential ? 1 : undefined,
     );
   });
   if (!json && instances.length > 1) out.write(`${formatSummaryLine(results, instances.length)}\n`);
@@ -111,7 +120,7 @@ export const checkCommand = async (
       cwd,
     );
   if (format !== "text" && results.every(({ violations }) => violations.length === 0))
-    process.stderr.write(`no property is broken, so there is no run to print as ${format}\n`);
+    process.stderr.write(`no property is violated, so there is no trace to print as ${format}\n`);
   reporter.end();
   return getCheckExitStatus(results, interrupted);
 };
@@ -132,8 +141,8 @@ const toCheckOptions = (flags: CheckFlags): CheckOptions => ({
 const toClusterOptions = ({ cluster, store }: CheckFlags): Pick<CheckOptions, "cluster"> => {
   if (cluster === undefined && store === undefined) return {};
   if (!cluster || !store)
-    throw new SpecError("--cluster redis://HOST:PORT and --store DIR need each other: give both");
-  // On a terminal the line of progress stands there.
+    throw new SpecError("--cluster redis://HOST:PORT and --store DIR must be used together.");
+  // On a terminal, start below the progress line.
   const onNotice = (line: string) =>
     process.stderr.write(`${process.stderr.isTTY ? "\n" : ""}${line}\n`);
   return { cluster: { redis: cluster, store, onNotice } };

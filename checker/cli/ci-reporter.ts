@@ -1,3 +1,4 @@
+// Implements `--reporter`: sends the results of `quorate check` to a CI service.
 import { appendFileSync } from "node:fs";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { type CiFinding, collectFindings } from "../report/ci/findings.ts";
@@ -15,29 +16,32 @@ interface ReporterFlags {
   readonly json?: true;
 }
 
-/** Collects what CI services are told, and prints it at the end. On GitHub Actions there are annotations without being asked for. */
+/**
+ * Collects results and prints the report at the end. On GitHub Actions it prints annotations even
+ * without `--reporter`.
+ */
 export class CiReporter {
-  readonly #asked: ReporterFlags;
+  readonly #flags: ReporterFlags;
   readonly #annotates: boolean;
   readonly #root: string;
-  /** The file whose text the page of a job shows. */
-  readonly #summary: string | undefined;
+  /** The file that GitHub shows as the job's summary. */
+  readonly #summaryFile: string | undefined;
   readonly #reported: SummaryEntry[] = [];
 
-  constructor(asked: ReporterFlags, cwd: string, env: NodeJS.ProcessEnv) {
-    if (asked.json && isDocumentReporter(asked.reporter))
+  constructor(flags: ReporterFlags, cwd: string, env: NodeJS.ProcessEnv) {
+    if (flags.json && isDocumentReporter(flags.reporter))
       throw new SpecError(
-        `--json and --reporter ${asked.reporter} both print to stdout: choose one`,
+        `--json and --reporter ${flags.reporter} both print to stdout. Use only one of them.`,
       );
-    this.#asked = asked;
-    this.#annotates = asked.reporter === "github" || env.GITHUB_ACTIONS === "true";
-    this.#summary = this.#annotates ? env.GITHUB_STEP_SUMMARY || undefined : undefined;
-    // GitHub takes paths from the top of the repository, wherever the step runs.
+    this.#flags = flags;
+    this.#annotates = flags.reporter === "github" || env.GITHUB_ACTIONS === "true";
+    this.#summaryFile = this.#annotates ? env.GITHUB_STEP_SUMMARY || undefined : undefined;
+    // GitHub expects paths relative to the repository's root, wherever the step runs.
     this.#root = (env.GITHUB_ACTIONS === "true" && env.GITHUB_WORKSPACE) || cwd;
   }
 
   add(result: Result, instance: AnyInstance): void {
-    if (!this.#annotates && this.#asked.reporter === undefined) return;
+    if (!this.#annotates && this.#flags.reporter === undefined) return;
     this.#reported.push({
       result,
       findings: collectFindings(result, instance, this.#root),
@@ -46,24 +50,24 @@ export class CiReporter {
   }
 
   end(): void {
-    const { reporter, json } = this.#asked;
-    const findings: readonly CiFinding[] = this.#reported.flatMap((one) => one.findings);
+    const { reporter, json } = this.#flags;
+    const findings: readonly CiFinding[] = this.#reported.flatMap((entry) => entry.findings);
     if (this.#annotates) {
-      const to = json || isDocumentReporter(reporter) ? process.stderr : process.stdout;
-      for (const line of formatGithubAnnotations(findings)) to.write(`${line}\n`);
+      const stream = json || isDocumentReporter(reporter) ? process.stderr : process.stdout;
+      for (const line of formatGithubAnnotations(findings)) stream.write(`${line}\n`);
     }
-    if (this.#summary !== undefined) this.#summarise(this.#summary);
+    if (this.#summaryFile !== undefined) this.#writeSummary(this.#summaryFile);
     if (reporter === "junit") process.stdout.write(formatJunitReport(this.#reported));
     if (reporter === "sarif") process.stdout.write(formatSarifReport(findings, readVersion()));
   }
 
-  /** Steps of a job share the file. That it cannot be written is no result of the check. */
-  #summarise(file: string): void {
+  /** Appends, because the steps of a job share the file. A failed write does not fail the check. */
+  #writeSummary(file: string): void {
     try {
       appendFileSync(file, formatJobSummary(this.#reported));
     } catch (error) {
       process.stderr.write(
-        `cannot write the summary for GitHub: ${error instanceof Error ? error.message : String(error)}\n`,
+        `cannot write the GitHub job summary: ${error instanceof Error ? error.message : String(error)}\n`,
       );
     }
   }

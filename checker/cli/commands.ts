@@ -1,3 +1,5 @@
+// The table of the checker's commands: usage, help text and options. Each command's code is
+// imported only when it runs, so that `--help` stays fast.
 import { type CommandRow, type CommonFlags, commonOptions } from "../../impl/cli/command-table.ts";
 import { tuneForSearch } from "../../impl/cli/v8-flags.ts";
 import type {
@@ -23,21 +25,21 @@ import {
   workerOptions,
 } from "./options.ts";
 
-const TARGETS_HELP = `A target is one of these:
-  protocol                 the default instances of a protocol of the catalogue
-  protocol/instance        one of them
+const TARGETS_HELP = `Targets:
+  protocol                 the default instances of a protocol in the built-in catalogue
+  protocol/instance        one instance of that protocol
   path/to/spec.ts          every instance that the file exports
-  path/to/spec.ts#export   one instance, or a spec function with --constants
-  ./path/to/folder         the default instances of all files in the folder
-  catalogue                the whole catalogue`;
+  path/to/spec.ts#export   one exported instance, or a spec function with --constants
+  ./path/to/folder         the default instances of all spec files in the folder
+  catalogue                every protocol in the catalogue`;
 
 export const list: CommandRow<ListFlags> = {
   usage: "list [target...]",
   description:
-    "list what there is: protocols, and how they run; of a target its instances, properties and mutants",
+    "list protocols, or the instances, properties and mutants of a target",
   helpText: `${TARGETS_HELP}
 
-Without a target, the specs of your project are listed, or else the catalogue.
+Without a target, it lists your project's specs, or the catalogue if there are none.
 
 Examples:
   quorate list
@@ -49,7 +51,7 @@ Examples:
 
 export const check: CommandRow<CheckFlags> = {
   usage: "check [target...]",
-  description: "check specs exhaustively (default: those of your project, or the catalogue)",
+  description: "check the properties of specs in every reachable state",
   helpText: `${TARGETS_HELP}
 
 Examples:
@@ -58,14 +60,15 @@ Examples:
   quorate check two-phase-commit/3 --property consistent --property deadlock
   quorate check specs/mine.ts#small --time 60 --json
 
-Without a target, the runs of expected violations are left out, and the last line counts the targets with the expected
-result.
+Without a target, it checks your project's specs, or the catalogue if there are none, and omits
+the traces of expected violations. With several targets, the last line counts those whose result
+is as expected.
 
-Exit status, the first that applies to any target:
-  2  an error in the spec or the call
+Exit status (the first that applies to any target):
+  2  an error in a spec or in the arguments
   1  an unexpected verdict, or unexpected counts
   3  incomplete: stopped by a limit or Ctrl-C
-  0  everything is as expected`,
+  0  every result is as expected`,
   options: checkOptions,
   load: async () => {
     const { checkCommand } = await import("./check-command.ts");
@@ -79,9 +82,9 @@ Exit status, the first that applies to any target:
 
 export const worker: CommandRow<WorkerFlags> = {
   usage: "worker",
-  description: "do the jobs of check --cluster, until Ctrl-C",
-  helpText: `Start one for each core, in a copy of the project. A worker may join or be killed at any time.
-It needs three packages: npm install bullmq ioredis @duckdb/node-api
+  description: "run a worker for check --cluster, until Ctrl-C",
+  helpText: `Start one worker per core, in a copy of the project. Workers can join or be killed at any time.
+Install these packages first: npm install bullmq ioredis @duckdb/node-api
 
 Example:
   quorate worker --cluster redis://localhost:6379 --store ./states &
@@ -92,21 +95,22 @@ Example:
 
 export const simulate: CommandRow<SimulateFlags> = {
   usage: "simulate [target...]",
-  description: "check random runs, for specs with too many states to explore",
+  description: "check random runs of a spec that is too large to check exhaustively",
   helpText: `${TARGETS_HELP}
 
-In each state of a run all possible steps are checked, and a random one is taken. A run that ends in a violation is
-shortened before it is shown. The same seed gives the same runs. The printed number of states is an estimate.
+In each state, a run checks all enabled steps and then takes one at random. A run that ends in a
+violation is shrunk before it is printed. The same seed gives the same runs. The printed number of
+states is an estimate.
 
 Examples:
   quorate simulate raft/3-2-1-2-crashes --runs 100000
   quorate simulate paxos/3-2-4 --seed 7 --depth 50 --guide rare --time 60
   quorate simulate two-phase-commit/8 --seed 7 --run 3
 
-Exit status, the first that applies to any target:
-  2  an error in the spec or the call
+Exit status (the first that applies to any target):
+  2  an error in a spec or in the arguments
   1  an unexpected violation
-  3  no violation found, which proves nothing
+  3  no violation was found (which does not prove that there is none)
   0  the expected violation was found`,
   options: simulateOptions,
   load: async () => (await import("./simulate-command.ts")).simulateCommand,
@@ -114,7 +118,7 @@ Exit status, the first that applies to any target:
 
 export const mutants: CommandRow<MutantsFlags> = {
   usage: "mutants [target...]",
-  description: "check that every mutant is killed: its mistake is found as it says",
+  description: "check that the properties catch deliberate bugs (mutants)",
   helpText: `${TARGETS_HELP}
 
 Examples:
@@ -123,13 +127,17 @@ Examples:
   quorate mutants --auto ./lock.ts
   quorate mutants --auto paxos --at paxos.ts:110-125 --states 500000
 
-With --auto, a mutant is killed if it changes the verdict of an instance. Each search stops at 200000 states, unless
---states gives another limit. A mutant that reaches a limit is undecided.
+A mutant is a copy of an instance with a deliberate bug. It is killed if it breaks the properties
+that it declares.
+
+With --auto, mutants are generated from the source, and one is killed if it changes the verdict of
+an instance. Each search stops at 200000 states unless --states sets another limit. A mutant that
+reaches a limit is undecided.
 
 Exit status:
-  0  every mutant is killed as it says
-  1  some mutant is not
-  2  an error in a spec or the call
+  0  every mutant was killed
+  1  a mutant survived, or did not fail in the way that it declares
+  2  an error in a spec or in the arguments
   3  incomplete: stopped by a limit or Ctrl-C`,
   options: mutantsOptions,
   load: async () => tuneForSearch((await import("./mutants-command.ts")).mutantsCommand),
@@ -137,18 +145,19 @@ Exit status:
 
 export const replay: CommandRow<ReplayFlags> = {
   usage: "replay <trace.json> [target]",
-  description: "repeat a saved run with the reference engine",
-  helpText: `The file is a run saved by check, or a line of check --json or simulate --json, of which the first run is used. It names
-its spec. If that has moved, give the new place as the target: path/to/spec.ts, with or without #export.
+  description: "replay a saved trace, to see whether the spec still allows it",
+  helpText: `The file is a trace saved by check, or the output of check --json or simulate --json, whose first
+trace is used. A trace records where its spec is. If the spec has moved, pass the new location as
+the target: path/to/spec.ts, with or without #export.
 
 Examples:
   quorate replay .quorate/two-phase-commit-3.consistent.trace.json
   quorate replay lock-2.mutualExclusion.trace.json ./lock.ts
 
 Exit status:
-  0  the run is confirmed
-  1  it is refuted: the spec no longer does this
-  2  an error in the file or the call`,
+  0  confirmed: the spec still behaves as in the trace
+  1  refuted: the spec no longer behaves that way
+  2  an error in the file or in the arguments`,
   options: replayOptions,
   load: async () => (await import("./replay-command.ts")).replayCommand,
 };
@@ -157,9 +166,9 @@ export const explore: CommandRow<ExploreFlags> = {
   usage: "explore <target>",
   description: "step through a spec by hand, in the browser",
   helpText: `${TARGETS_HELP}
-  run.trace.json           a saved run: its steps are taken first
+  run.trace.json           a saved trace; exploration starts at its last state
 
-The page is served on this machine alone. Its address names the steps that were taken.
+The page is served on localhost only. Its URL records the steps taken so far.
 
 Examples:
   quorate explore two-phase-commit/3
@@ -171,8 +180,8 @@ Examples:
 
 export const init: CommandRow<CommonFlags> = {
   usage: "init [folder]",
-  description: "write a first protocol into an existing project, with its test and a CI job",
-  helpText: `The folder is specs unless you name another. Files that exist are kept.
+  description: "add an example spec, its test and a CI job to an existing project",
+  helpText: `The default folder is specs. Existing files are never overwritten.
 
 Examples:
   quorate init
@@ -181,39 +190,40 @@ Examples:
   load: async () => (await import("./init-command.ts")).initCommand,
 };
 
-// The commands that read what programs have recorded.
+// The commands that check what a real program recorded.
 
 export const history: CommandRow<HistoryFlags> = {
   usage: "history <file...>",
   description:
-    "decide whether what clients saw of a store keeps its promise: linearizability, isolation levels and others",
-  helpText: `A file holds events as JSON, or is Jepsen's history.edn, history.txt or jepsen.log. "-" is the standard input.
+    "check a history of client operations for linearizability, isolation levels and more",
+  helpText: `A file holds JSON events, or is Jepsen's history.edn, history.txt or jepsen.log. Use "-" for stdin.
   {"process":1,"type":"invoke","f":"write","key":"x","value":1}
   {"process":1,"type":"ok","f":"write","key":"x","value":1}
-The type of what came back is ok (it happened), fail (it did not) or info (nobody knows).
+An operation completes with the type ok (it took effect), fail (it did not) or info (unknown).
 
 Examples:
   quorate history run.ndjson
   quorate history store/latest/history.edn --consistency snapshot-isolation
   quorate history run.ndjson --consistency sequential --consistency read-your-writes --json
 
-Exit status, the first that applies to any file:
-  2  an error in the call, or in a file; the other files are still checked
-  1  a promise is broken: the operations that show it are drawn
+Exit status (the first that applies to any file):
+  2  an error in the arguments or in a file; the other files are still checked
+  1  a consistency model is violated; the operations involved are printed
   3  incomplete: a search ran out of time, or no operation succeeded
-  0  every promise holds`,
+  0  the histories satisfy every consistency model that was checked`,
   options: historyOptions,
   load: async () => tuneForSearch((await import("./history-command.ts")).historyCommand),
 };
 
 export const conform: CommandRow<ConformFlags> = {
   usage: "conform <target> <log...>",
-  description: "hold the log of a program, in any language, against a spec",
-  helpText: `The target is one instance: protocol/instance, path/to/spec.ts#export, or a protocol with --constants. A log holds one event
-a line, as JSON: what the program did, by the spec's names, and as much of the state as it likes to say.
+  description: "check the log of a program, written in any language, against a spec",
+  helpText: `The target must be one instance: protocol/instance, path/to/spec.ts#export, or a protocol with
+--constants. Each line of a log is a JSON event that names an action of the spec, and may include
+any part of the state:
   {"does":"rmPrepare","args":{"rm":"rm1"}}
   {"does":"tmCommit","after":{"tm":{"state":"committed"}}}
-Give each node's log as a file of its own where the nodes have no common clock. "-" is the standard input.
+If the nodes have no common clock, pass one file per node. Use "-" for stdin.
 
 Examples:
   quorate conform two-phase-commit/3 run.ndjson
@@ -222,9 +232,9 @@ Examples:
   quorate conform raft trace.ndjson --format etcd-raft
 
 Exit status:
-  0  the spec can follow the whole log
-  1  it cannot: the line, the run up to there, and why
-  2  an error in the log, the spec or the call
+  0  the log conforms to the spec
+  1  the log diverges; the line, the steps before it and the reason are printed
+  2  an error in the log, the spec or the arguments
   3  inconclusive: a limit was reached, or nothing was matched`,
   options: conformOptions,
   load: async () => (await import("./conform-command.ts")).conformCommand,

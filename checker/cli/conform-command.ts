@@ -1,3 +1,4 @@
+// `quorate conform`: checks the event log of a real program against a spec.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { EtcdBoundsScanner, EtcdTranslator } from "../conform/logs/etcd-raft.ts";
 import type { LogOptions, LogResult } from "../conform/logs/follow-log.ts";
@@ -14,7 +15,6 @@ import { findTargets } from "./targets/find-targets.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 import { createTargetSources } from "./targets/target-sources.ts";
 
-/** Holds what a program has logged against a spec. */
 export const conformCommand = async (
   [target, ...files]: readonly string[],
   { constants, byNode, json, format, ...flags }: ConformFlags,
@@ -27,11 +27,11 @@ export const conformCommand = async (
   );
   if (found.length !== 1)
     throw new SpecError(
-      `${target} has ${found.length} instances. Give one: ${found.map((one) => one.target).join(", ")}`,
+      `${target} has ${found.length} instances, but conform needs exactly one. Choose one of: ${found.map((one) => one.target).join(", ")}`,
     );
   if (byNode && files.length > 1)
     throw new SpecError(
-      "--by-node is for one file with the lines of all nodes. Several files are taken to be one a node.",
+      "--by-node needs a single file with the events of all nodes. If each node has its own file, remove --by-node.",
     );
   const [instance] = found;
   return printResult(
@@ -42,7 +42,7 @@ export const conformCommand = async (
   );
 };
 
-/** The spec takes its bounds from the trace, which is therefore read twice. */
+/** Reads the trace twice: first to find the spec's constants, and then to check it. */
 const checkEtcdTrace = async (
   target: string,
   files: readonly string[],
@@ -52,29 +52,29 @@ const checkEtcdTrace = async (
   const [file] = files;
   if (target !== "raft" || files.length > 1 || file === "-")
     throw new SpecError(
-      "--format etcd-raft is for the target raft and one file: quorate conform raft trace.ndjson --format etcd-raft",
+      "--format etcd-raft needs the target raft and exactly one file, not stdin. For example: quorate conform raft trace.ndjson --format etcd-raft",
     );
-  const survey = new EtcdBoundsScanner();
-  const first = readLog(file, cwd, (value, place) => {
-    survey.add(value, place);
+  const scanner = new EtcdBoundsScanner();
+  const firstPass = readLog(file, cwd, (value, location) => {
+    scanner.add(value, location);
     return [];
   });
-  for await (const _ of first);
-  const { bounds } = survey;
+  for await (const _ of firstPass);
+  const { bounds } = scanner;
   // These constants come from the trace, so a note about --constants would mislead.
-  const places = { ...createTargetSources(cwd), notify: () => {} };
-  const [instance] = await findTargets({ targets: [target], constants: bounds.constants }, places);
-  const reader = new EtcdTranslator(bounds);
+  const sources = { ...createTargetSources(cwd), notify: () => {} };
+  const [instance] = await findTargets({ targets: [target], constants: bounds.constants }, sources);
+  const translator = new EtcdTranslator(bounds);
   const result = await followLog(
     instance,
-    readLog(file, cwd, (value, place) => reader.read(value, place)),
+    readLog(file, cwd, (value, location) => translator.read(value, location)),
     {},
   );
-  const isPart = reader.cutoffReason !== undefined && result.verdict === "conforms";
+  const isTruncated = translator.cutoffReason !== undefined && result.verdict === "conforms";
   return printResult(
     instance,
-    isPart
-      ? { ...result, verdict: "inconclusive", because: reader.cutoffReason as string }
+    isTruncated
+      ? { ...result, verdict: "inconclusive", because: translator.cutoffReason as string }
       : result,
     cwd,
     json,
@@ -96,13 +96,13 @@ const printResult = (
 
 const createLogContext = (instance: AnyInstance, cwd: string): ConformanceContext => {
   const {
-    colors: paint,
+    colors,
     spec,
-    findOriginal: original,
+    findOriginal,
   } = createReportContext(instance, cwd, chooseColors(process.stdout, process.env));
   return {
-    colors: paint,
-    findOriginal: original ?? (() => undefined),
+    colors,
+    findOriginal: findOriginal ?? (() => undefined),
     ...(spec === undefined ? {} : { spec }),
   };
 };

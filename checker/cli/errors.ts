@@ -1,16 +1,21 @@
-/** Says on stderr what is wrong, and gives the exit status of an error. A stack is only for who asks for it. */
+// Prints errors that end a command.
+
+/** Prints an error to stderr, with its stack trace if requested. Returns the exit status, 2. */
 export const reportError = (error: unknown, stack = false): number => {
   process.stderr.write(`quorate: ${formatError(error, stack)}\n`);
   return 2;
 };
 
-/** A SpecError says what to do next. Any other is a defect, of a spec's code or of ours, whose place matters. */
+/**
+ * A `SpecError` explains itself. Any other error is a bug in the spec's code or in Quorate, so the
+ * message points to `--stack`.
+ */
 export const formatError = (error: unknown, stack: boolean): string => {
   if (!(error instanceof Error)) return String(error);
   if (stack) return [error.stack ?? error.message, ...formatCauses(error)].join("\n");
   return error.name === "SpecError"
     ? error.message
-    : `${error.name}: ${error.message} (--stack says where)`;
+    : `${error.name}: ${error.message} (use --stack for the stack trace)`;
 };
 
 const formatCauses = (error: Error): string[] => {

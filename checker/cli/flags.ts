@@ -1,4 +1,4 @@
-// What the options of each command say, once they are read.
+// The types of each command's parsed flags. options.ts defines how they are parsed and described.
 
 import type { CommonFlags } from "../../impl/cli/command-table.ts";
 import type { Consistency } from "../history/consistency.ts";
@@ -46,7 +46,7 @@ export interface WorkerFlags extends CommonFlags {
   readonly memory?: number;
 }
 
-/** Lines of a source file, which is named by the end of its path. */
+/** A range of lines. `file` matches any path that ends with it. */
 export interface SourceRange {
   readonly file: string;
   readonly firstLine: number;
@@ -59,7 +59,7 @@ export interface MutantsFlags extends SearchFlags {
   readonly json?: true;
 }
 
-/** `auto`: vitest where the project has it. */
+/** `auto` means vitest if the project depends on it, and otherwise Node's test runner. */
 export type TestRunner = "auto" | "vitest" | "node";
 
 export interface ReplayFlags extends CommonFlags {
@@ -95,7 +95,7 @@ export interface SimulateFlags extends CommonFlags {
 export interface HistoryFlags extends CommonFlags {
   readonly model?: Model;
   readonly consistency?: readonly Consistency[];
-  /** In an object, since it may be null. */
+  /** Wrapped in an object, because the value may be null. */
   readonly initial?: { readonly value: Json };
   readonly keys?: KeyStyle;
   readonly time?: number;
@@ -118,11 +118,11 @@ export type FormatName = "text" | TraceFormat;
 export const REPORTERS = ["github", "junit", "sarif"] as const;
 export type ReporterName = (typeof REPORTERS)[number];
 
-/** Whether the report is a document, which has stdout for itself. */
+/** Whether the reporter prints a document, so that all other output must go to stderr. */
 export const isDocumentReporter = (name: ReporterName | undefined): boolean =>
   name === "junit" || name === "sarif";
 
-/** What the command line says of a search, as the checker takes it. */
+/** Converts the flags that `check` and `mutants` share to options of `check`. */
 export const toSearchOptions = ({
   states,
   memory,

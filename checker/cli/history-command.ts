@@ -1,3 +1,4 @@
+// `quorate history`: checks recorded client operations against consistency models.
 import {
   checkOperations,
   DEFAULT_SECONDS,
@@ -42,7 +43,7 @@ export const historyCommand = async (
 
 const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResult<string>> => {
   const { model, consistency, initial, keys, time = DEFAULT_SECONDS } = flags;
-  const { operations, locate: place, notes } = await readHistory(file, process.cwd(), keys);
+  const { operations, locate, notes } = await readHistory(file, process.cwd(), keys);
   const options = {
     ...(model === undefined ? {} : { model }),
     ...(consistency === undefined ? {} : { consistency }),
@@ -50,7 +51,7 @@ const checkFile = async (file: string, flags: HistoryFlags): Promise<HistoryResu
     seconds: time,
     onProgress: createProgressPrinter(file, time),
   };
-  const result = checkOperations(operations, options, place);
+  const result = checkOperations(operations, options, locate);
   return notes.length === 0 ? result : { ...result, notes: [...notes, ...(result.notes ?? [])] };
 };
 

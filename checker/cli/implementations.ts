@@ -1,9 +1,10 @@
-// What runs of each protocol of the catalogue: a command, or a module to import.
+// Maps each protocol of the catalogue to its implementation (a command or a module), for `quorate
+// list`.
 import { kitProtocols } from "../../impl/cli/kit-protocols.ts";
 
 /**
- * Implementations that `quorate run` does not know by the protocol's own name. The rows of kit-protocols.ts are added by themselves.
- * A protocol without an implementation has no row.
+ * The implementations that are not in `kitProtocols`, which is read directly. A protocol without an
+ * implementation has no row.
  */
 const OTHER_IMPLEMENTATIONS: Readonly<Record<string, readonly string[]>> = {
   "two-phase-commit": ["quorate run two-phase-commit"],
@@ -39,7 +40,7 @@ const OTHER_IMPLEMENTATIONS: Readonly<Record<string, readonly string[]>> = {
   "logical-clocks": ["quorate/clocks"],
 };
 
-/** The commands and modules by which a protocol of the catalogue runs; none if it is only specified. */
+/** Lists the commands and modules that implement a protocol. Empty if it only has a spec. */
 export const listImplementations = (protocol: string): readonly string[] => [
   ...Object.entries(kitProtocols)
     .filter(([name, { of = [name] }]) => of.includes(protocol))
@@ -47,7 +48,7 @@ export const listImplementations = (protocol: string): readonly string[] => [
   ...(OTHER_IMPLEMENTATIONS[protocol] ?? []),
 ];
 
-/** All protocols that these tables name. */
+/** Every protocol that has an implementation. */
 export const IMPLEMENTED_PROTOCOLS: readonly string[] = [
   ...new Set([
     ...Object.entries(kitProtocols).flatMap(([name, { of = [name] }]) => of),

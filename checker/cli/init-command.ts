@@ -1,4 +1,5 @@
-// `quorate init`: a first protocol in an existing project, with its test, its type check and a job for CI. Nothing is overwritten.
+// `quorate init`: adds an example spec, its test, a tsconfig and a CI job to an existing project.
+// It never overwrites a file.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { CommonFlags } from "../../impl/cli/command-table.ts";
@@ -36,8 +37,8 @@ export const lock = (constants: { clients: number }) => {
 
 export const two = instance(lock, { clients: 2 });
 
-/** A deliberate mistake: it shows that the property would notice it. */
-export const careless = mutant(two, "a client does not look whether the lock is free", {
+/** A deliberate bug, which shows that the invariant is strong enough to catch it. */
+export const careless = mutant(two, "a client does not check that the lock is free", {
   actions: { acquire: { guard: { free: () => true } } },
   breaks: "mutualExclusion",
   after: 2,
@@ -49,7 +50,7 @@ const VITEST_TEMPLATE = `import { testSpecs } from "quorate/vitest";
 testSpecs(import("./lock.ts"));
 `;
 
-/** For Node's own runner, where the project has no vitest. It may have no @types/node either, and `tsc` must pass all the same. */
+/** The test for a project without vitest. It must pass `tsc` even without @types/node. */
 const generateNodeTest = (folder: string) => `// Run it with: npx tsx --test ${folder}/lock.test.ts
 // @ts-ignore: its types are in @types/node, which the test itself does not need
 import { test } from "node:test";
@@ -57,10 +58,10 @@ import { assertHolds, assertKilled } from "quorate";
 import { careless, two } from "./lock.ts";
 
 test("the lock is exclusive", () => assertHolds(two));
-test("a careless client is noticed", () => assertKilled(careless));
+test("a careless client is caught", () => assertKilled(careless));
 `;
 
-/** Pnpm asks of each package whether its scripts may run; esbuild, which reads TypeScript, works without. */
+/** pnpm asks whether each package may run its install scripts. esbuild works without them. */
 const ALLOW_BUILDS = "allowBuilds:\n  esbuild: false\n";
 
 const TSCONFIG_TEMPLATE = `{
@@ -73,10 +74,10 @@ const TSCONFIG_TEMPLATE = `{
 
 interface PackageManager {
   readonly lockFile: string;
-  /** How it gets onto GitHub's machine, if it is not there. */
+  /** The GitHub action that installs it, if the runner does not have it. */
   readonly setup?: string;
   readonly install: string;
-  /** How it runs a command of a package. */
+  /** The prefix that runs a package's command. */
   readonly run: string;
 }
 
@@ -120,11 +121,11 @@ export const initCommand = async (
 ): Promise<number> => {
   const cwd = process.cwd();
   if (!/^[\w./-]+$/.test(folder))
-    throw new SpecError(`init: ${JSON.stringify(folder)} is not a plain folder name such as specs`);
+    throw new SpecError(`init: ${JSON.stringify(folder)} is not a valid folder name. Use only letters, digits and the characters _ . / -`);
   if (!existsSync(join(cwd, "package.json")))
-    throw new SpecError("init: there is no package.json here. Run it at the top of a project.");
+    throw new SpecError("init: there is no package.json here. Run it in the root folder of a project.");
   const hasVitest = /"vitest"\s*:/.test(readFileSync(join(cwd, "package.json"), "utf8"));
-  const manager = PACKAGE_MANAGERS.find(({ lockFile: lock }) => existsSync(join(cwd, lock))) ?? NPM;
+  const manager = PACKAGE_MANAGERS.find(({ lockFile }) => existsSync(join(cwd, lockFile))) ?? NPM;
   const files = {
     [`${folder}/lock.ts`]: SPEC_TEMPLATE,
     [`${folder}/lock.test.ts`]: hasVitest ? VITEST_TEMPLATE : generateNodeTest(folder),
@@ -134,17 +135,17 @@ export const initCommand = async (
   };
   for (const [file, text] of Object.entries(files)) {
     const path = join(cwd, file);
-    const isThere = existsSync(path);
-    if (!isThere) {
+    const exists = existsSync(path);
+    if (!exists) {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, text);
     }
-    process.stdout.write(`${isThere ? "kept   " : "written"}  ${file}\n`);
+    process.stdout.write(`${exists ? "kept   " : "written"}  ${file}\n`);
   }
   const settings = join(cwd, "pnpm-workspace.yaml");
   if (manager.lockFile === "pnpm-lock.yaml" && !/\besbuild\b/.test(readFileSync(settings, "utf8")))
     process.stdout.write(
-      `\nadd to pnpm-workspace.yaml, or pnpm asks about it at each install:\n${ALLOW_BUILDS}`,
+      `\nadd this to pnpm-workspace.yaml, or pnpm will ask about esbuild at every install:\n${ALLOW_BUILDS}`,
     );
   process.stdout.write(`\nnext: ${manager.run} quorate check ./${folder}\n`);
   return 0;

@@ -1,23 +1,24 @@
+// Handles Ctrl-C for commands that work through a list of targets.
 import { createStatusLine, type StatusLine } from "./status-line.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 
-/** By the signal, the status of a program that it has ended. SIGTERM is what a limit on the time of a CI job sends. */
+/** The conventional exit status for each signal. CI services send SIGTERM when a job times out. */
 const SIGNAL_EXIT_STATUS = { SIGINT: 130, SIGTERM: 143 } as const;
 const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 
 /**
- * Ctrl-C, once: the search ends with what it has covered, and nothing further is started. Twice: at once, with the status of a
- * program ended by a signal. SIGTERM is taken alike.
+ * The first Ctrl-C or SIGTERM aborts the returned signal, so that the search stops with a partial
+ * result and no further target starts. The second exits the process immediately.
  */
 export const listenForInterrupt = (
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): { readonly signal: AbortSignal; readonly release: () => void } => {
   const controller = new AbortController();
   const listeners = SIGNALS.map((name) => ({
     name,
     onSignal: () => {
       if (controller.signal.aborted) process.exit(SIGNAL_EXIT_STATUS[name]);
-      say("interrupted: ending with what is covered so far; once more to leave at once");
+      log("interrupted: stopping with a partial result. Press Ctrl-C again to exit immediately.");
       controller.abort();
     },
   }));
@@ -33,37 +34,40 @@ interface ProgressContext {
   readonly status: StatusLine;
 }
 
-/** Takes the targets in turn until Ctrl-C, after which those that are left are named and not begun. */
+/** Runs the targets one at a time. After Ctrl-C it lists those that were not started. */
 export const runEachTarget = <I extends AnyInstance>(
   targets: readonly I[],
-  take: (target: I, turn: ProgressContext) => Promise<void>,
+  runTarget: (target: I, context: ProgressContext) => Promise<void>,
 ): Promise<{ readonly interrupted: boolean }> =>
-  runUntilInterrupted(targets, async (turn) => {
-    let begun = 0;
+  runUntilInterrupted(targets, async (context) => {
+    let started = 0;
     for (const target of targets) {
-      if (turn.signal.aborted) break;
-      begun++;
-      await take(target, turn);
+      if (context.signal.aborted) break;
+      started++;
+      await runTarget(target, context);
     }
-    return begun;
+    return started;
   });
 
-/** The same of whoever takes the targets as he likes, in their order, and says how many were begun. */
+/**
+ * Like `runEachTarget`, but `runAll` schedules the targets itself. It must start them in order, and
+ * return how many it started.
+ */
 export const runUntilInterrupted = async (
   targets: readonly AnyInstance[],
-  takeAll: (turn: ProgressContext) => Promise<number>,
+  runAll: (context: ProgressContext) => Promise<number>,
 ): Promise<{ readonly interrupted: boolean }> => {
   const status = createStatusLine(process.stderr);
-  const say = (line: string) => {
+  const log = (line: string) => {
     status.clear();
     process.stderr.write(`${line}\n`);
   };
-  const { signal, release } = listenForInterrupt(say);
-  const begun = await takeAll({ signal, status });
+  const { signal, release } = listenForInterrupt(log);
+  const started = await runAll({ signal, status });
   release();
   status.clear();
-  if (begun < targets.length)
-    say(`not started: ${targets.slice(begun).map(formatTargetName).join(", ")}`);
+  if (started < targets.length)
+    log(`not started: ${targets.slice(started).map(formatTargetName).join(", ")}`);
   return { interrupted: signal.aborted };
 };
 

@@ -1,3 +1,5 @@
+// `quorate list`: describes protocols and their instances, properties and mutants, without checking
+// them.
 import { dirname } from "node:path";
 import type { AnySpec } from "../../specs/language/index.ts";
 import { chooseColors } from "../report/colors.ts";
@@ -16,22 +18,22 @@ import { createTargetSources } from "./targets/target-sources.ts";
 const CATALOGUE_FOOTER =
   "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";
 
-/** Prints what targets hold, or what is meant without any; nothing is checked. The whole catalogue gets a line for each protocol. */
+/** Describes each target in detail, except that the whole catalogue gets one line per protocol. */
 export const listCommand = async (
   targets: readonly string[],
   { json }: ListFlags,
 ): Promise<number> => {
-  const places = await resolveTargets(targets, createTargetSources(process.cwd()));
-  const protocols = places.map(describeProtocol);
-  const paint = chooseColors(process.stdout, process.env);
+  const resolved = await resolveTargets(targets, createTargetSources(process.cwd()));
+  const protocols = resolved.map(describeProtocol);
+  const colors = chooseColors(process.stdout, process.env);
   const isCatalogue =
     targets.every((target) => target === "catalogue") &&
-    places.every(({ family }) => family !== undefined);
+    resolved.every(({ family }) => family !== undefined);
   const lines = json
     ? protocols.map(formatProtocolJson)
     : isCatalogue
-      ? [...formatOverview(protocols, paint), CATALOGUE_FOOTER]
-      : formatProtocols(protocols, paint);
+      ? [...formatOverview(protocols, colors), CATALOGUE_FOOTER]
+      : formatProtocols(protocols, colors);
   process.stdout.write(lines.map((line) => `${line}\n`).join(""));
   return 0;
 };
@@ -63,20 +65,20 @@ const describeProtocol = ({
 };
 
 const listProperties = ({ invariants, steps, witnesses, refines, liveness }: AnySpec) => {
-  const of = (kind: PropertyKind, properties: object | undefined) =>
+  const listKind = (kind: PropertyKind, properties: object | undefined) =>
     Object.entries(properties ?? {})
-      // One with a condition that does not hold here is no promise of this instance.
-      .filter(([, holds]) => (holds as { readonly when?: boolean }).when !== false)
+      // Skip properties that `when` disables for this instance.
+      .filter(([, property]) => (property as { readonly when?: boolean }).when !== false)
       .map(([name]) => ({ name, kind }));
   return [
-    ...of("invariant", invariants),
-    ...of("step", steps),
-    ...of("witness", witnesses),
-    ...of("refinement", refines),
-    ...of("liveness", liveness),
+    ...listKind("invariant", invariants),
+    ...listKind("step", steps),
+    ...listKind("witness", witnesses),
+    ...listKind("refinement", refines),
+    ...listKind("liveness", liveness),
   ];
 };
 
 const uniqueByName = <T extends { readonly name: string }>(all: readonly T[]): T[] => [
-  ...new Map(all.map((one) => [one.name, one])).values(),
+  ...new Map(all.map((item) => [item.name, item])).values(),
 ];

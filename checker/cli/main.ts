@@ -1,21 +1,25 @@
 #!/usr/bin/env node
-// The command `quorate`. It ends the process itself, since a module of the user's may hold timers or sockets open; what was
-// written is first flushed, or a pipe would lose the end of a long line of JSON.
+// The `quorate` executable. program.ts builds the argument parser from commands.ts and options.ts,
+// and each command is in its own *-command.ts. targets/ turns arguments into instances, and traces/
+// loads and saves counterexamples. The text that commands print comes from ../report/.
+//
+// This file manages the process. It exits explicitly, because a user's module may keep timers or
+// sockets open. It flushes the output first, or a pipe could lose the end of a long line.
 import { reportError } from "./errors.ts";
 import { run } from "./program.ts";
 
 const flush = (stream: NodeJS.WriteStream) =>
   new Promise<void>((resolve) => stream.write("", () => resolve()));
 
-// A reader such as `head` that has seen enough is no error of ours: the status is that of a program ended by SIGPIPE.
+// A reader such as `head` may close the pipe early. Exit quietly, with the status of SIGPIPE.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE") process.exit(141);
   process.exit(reportError(`cannot write to stdout: ${error.message}`));
 });
-// There is nobody left to tell; the status still says how it ended.
+// An error on stderr cannot be reported anywhere. The exit status still gives the outcome.
 process.stderr.on("error", () => {});
 
-/** Of ends that are ours before the command is through: by Ctrl-C, by a reader that has gone, by SIGTERM, in an error. */
+/** The statuses with which Quorate itself exits early: for SIGINT, SIGPIPE, SIGTERM and errors. */
 const EARLY_EXIT_STATUSES: readonly number[] = [130, 141, 143, 2];
 let isFinished = false;
 let isErrorPrinted = false;
@@ -23,22 +27,23 @@ let isEventLoopEmpty = false;
 process.on("beforeExit", () => {
   isEventLoopEmpty = true;
 });
-// Node prints what was thrown where nobody catches it, by a timer of a module's.
+// Node prints uncaught exceptions itself, for example from a timer in a user's module.
 process.on("uncaughtExceptionMonitor", () => {
   isErrorPrinted = true;
 });
 
-// A module of the user's may end the process, or wait for ever: that would be green, or a violation, without a word.
+// A user's module may exit the process or await forever. Without this handler, the exit status
+// would silently look like a pass or a violation.
 process.on("exit", (status) => {
   if (isFinished || EARLY_EXIT_STATUSES.includes(status)) return;
   process.exitCode = isErrorPrinted
     ? 2
-    : reportError(`the process ended before the command was done. ${explainEarlyExit(status)}`);
+    : reportError(`the process exited before the command finished. ${explainEarlyExit(status)}`);
 });
 const explainEarlyExit = (status: number): string =>
   isEventLoopEmpty
-    ? "A module awaits something at its top level that never happens."
-    : `A loaded module or a spec called process.exit(${status}), which it must not do.`;
+    ? "A loaded module has a top-level await that never resolves."
+    : `A loaded module or a spec called process.exit(${status}). Remove that call.`;
 
 const status = await run(process.argv.slice(2));
 await Promise.all([flush(process.stdout), flush(process.stderr)]);

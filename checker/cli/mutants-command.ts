@@ -1,3 +1,4 @@
+// `quorate mutants`: checks the handwritten mutants of the targets.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { check } from "../check/check.ts";
 import { checkMutant, type MutantOptions } from "../check/mutants.ts";
@@ -18,7 +19,7 @@ import { findMutants } from "./targets/find-targets.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 import { createTargetSources } from "./targets/target-sources.ts";
 
-/** Runs mutant after mutant, each with a row as soon as it is decided. */
+/** Checks one mutant at a time, and prints its row as soon as the result is known. */
 export const mutantsCommand = async (
   targets: readonly string[],
   flags: MutantsFlags,
@@ -30,11 +31,11 @@ export const mutantsCommand = async (
   const mutants = await findMutants(targets, createTargetSources(process.cwd()));
   if (mutants.length === 0)
     throw new SpecError(
-      `${targets.join(", ") || "the catalogue"} has no mutants; make one with mutant(instance, "its mistake", { ... }), or generate them with --auto`,
+      `${targets.join(", ") || "the catalogue"} has no mutants. Write one with mutant(instance, "description of the bug", { ... }), or generate them with --auto.`,
     );
-  const paint = chooseColors(process.stdout, process.env);
+  const colors = chooseColors(process.stdout, process.env);
   const columns = measureColumns(mutants);
-  const fates: MutantStatus[] = [];
+  const statuses: MutantStatus[] = [];
   const bases = new Map<AnyInstance, Result>();
   const { interrupted } = await runEachTarget(mutants, async (mutant, { signal, status }) => {
     const onProgress: MutantOptions["onProgress"] = (progress) =>
@@ -42,22 +43,22 @@ export const mutantsCommand = async (
         formatProgress(`${mutant.target} "${mutant.mutant}"`, progress, width),
       );
     const options: MutantOptions = { ...toSearchOptions(flags), signal, onProgress };
-    // Many mutants share their unbroken twin.
+    // Many mutants share a base instance, which is checked only once.
     const base = bases.get(mutant.base) ?? (await check(mutant.base, options));
     bases.set(mutant.base, base);
     const result = await checkMutant(mutant, { ...options, base });
     status.clear();
     process.stdout.write(
-      `${flags.json ? JSON.stringify(result) : formatMutantResult(result, columns, paint).join("\n")}\n`,
+      `${flags.json ? JSON.stringify(result) : formatMutantResult(result, columns, colors).join("\n")}\n`,
     );
-    fates.push(getMutantStatus(result));
+    statuses.push(getMutantStatus(result));
   });
-  if (!flags.json) process.stdout.write(`${formatMutantSummary(fates, mutants.length)}\n`);
-  return getExitStatus(fates, interrupted);
+  if (!flags.json) process.stdout.write(`${formatMutantSummary(statuses, mutants.length)}\n`);
+  return getExitStatus(statuses, interrupted);
 };
 
-const getExitStatus = (fates: readonly MutantStatus[], interrupted: boolean): number => {
-  if (fates.includes("error")) return 2;
-  if (fates.includes("survived") || fates.includes("differs")) return 1;
-  return interrupted || fates.includes("incomplete") ? 3 : 0;
+const getExitStatus = (statuses: readonly MutantStatus[], interrupted: boolean): number => {
+  if (statuses.includes("error")) return 2;
+  if (statuses.includes("survived") || statuses.includes("differs")) return 1;
+  return interrupted || statuses.includes("incomplete") ? 3 : 0;
 };

@@ -1,3 +1,4 @@
+// The options of the checker's commands: their flags, help text and value parsers.
 import { InvalidArgumentError } from "commander";
 import {
   type CommonFlags,
@@ -31,31 +32,26 @@ import {
   type WorkerFlags,
 } from "./flags.ts";
 
+const parseChoice = <T extends string>(names: readonly T[], text: string): T => {
+  const found = names.find((name) => name === text);
+  if (found !== undefined) return found;
+  throw new InvalidArgumentError(`Allowed choices are ${names.join(", ")}.`);
+};
+
 const FORMATS: readonly FormatName[] = ["text", "json", "mermaid", "dot", "itf", "shiviz", "tla"];
 
-export const parseFormat = (text: string): FormatName => {
-  const found = FORMATS.find((name) => name === text);
-  if (found !== undefined) return found;
-  throw new InvalidArgumentError(`Allowed choices are ${FORMATS.join(", ")}.`);
-};
-
-export const parseReporter = (text: string): ReporterName => {
-  const found = REPORTERS.find((name) => name === text);
-  if (found !== undefined) return found;
-  throw new InvalidArgumentError(`Allowed choices are ${REPORTERS.join(", ")}.`);
-};
+const parseFormat = (text: string): FormatName => parseChoice(FORMATS, text);
+const parseReporter = (text: string): ReporterName => parseChoice(REPORTERS, text);
+const parseGuide = (text: string): Guide => parseChoice(GUIDES, text);
+const parseTestRunner = (text: string): TestRunner => parseChoice(["vitest", "node"], text);
+const parseEngine = (text: string): "compiled" | "reference" =>
+  parseChoice(["compiled", "reference"], text);
 
 const parseSeed = (text: string): number => {
   const value = Number(text);
   if (text.trim() === "" || !Number.isSafeInteger(value) || value < 0)
     throw new InvalidArgumentError("Expected a whole number from 0 to 2^53 - 1.");
   return value;
-};
-
-const parseGuide = (text: string): Guide => {
-  const found = GUIDES.find((name) => name === text);
-  if (found !== undefined) return found;
-  throw new InvalidArgumentError(`Allowed choices are ${GUIDES.join(", ")}.`);
 };
 
 const parseJsonObject = (text: string): object => {
@@ -80,16 +76,6 @@ const parsePort = (text: string): number => {
   throw new InvalidArgumentError("Expected a port from 0 to 65535.");
 };
 
-const parseTestRunner = (text: string): TestRunner => {
-  if (text === "vitest" || text === "node") return text;
-  throw new InvalidArgumentError("Allowed choices are vitest, node.");
-};
-
-const parseEngine = (text: string): "compiled" | "reference" => {
-  if (text === "compiled" || text === "reference") return text;
-  throw new InvalidArgumentError("Allowed choices are compiled, reference.");
-};
-
 export const listOptions: OptionTable<ListFlags> = {
   json: { flags: "--json", description: "print one line of JSON for each protocol" },
   ...commonOptions,
@@ -97,12 +83,12 @@ export const listOptions: OptionTable<ListFlags> = {
 
 const hideOption: OptionRow<readonly string[] | undefined> = {
   flags: "--hide <names>",
-  description: "leave variables, or fields of them, out of printed runs: --hide network,node.log",
+  description: "omit variables or fields from printed traces, such as --hide network,node.log",
   parse: (text, before = []) => [...before, ...text.split(",").map((name) => name.trim())],
 };
 
 const FORMATS_HELP =
-  "json; mermaid: a sequence diagram; dot: a graph for Graphviz; itf: for Apalache and Quint; shiviz: a log with vector clocks; tla: a TLA+ module";
+  "text (default), json, mermaid (sequence diagram), dot (Graphviz), itf (Apalache and Quint), shiviz (log with vector clocks) or tla (TLA+ module). With any format but text, other output goes to stderr";
 
 const searchOptions: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
   states: {
@@ -127,7 +113,7 @@ const searchOptions: OptionTable<Omit<SearchFlags, keyof CommonFlags>> = {
   },
   engine: {
     flags: "--engine <name>",
-    description: "compiled (default), or reference, which is slow and simple",
+    description: "search engine: compiled (default), or reference, a slow but simple interpreter",
     parse: parseEngine,
   },
   symmetry: {
@@ -148,12 +134,12 @@ export const checkOptions: OptionTable<CheckFlags> = {
   },
   constants: {
     flags: "--constants <json>",
-    description: "give the spec these constants instead of those of the target",
+    description: "replace the target's constants with this JSON object",
     parse: parseJsonObject,
   },
   all: {
     flags: "--all",
-    description: "print a run for every violated property, not only for the first",
+    description: "print a trace for every violated property, not only the first",
   },
   keepGoing: {
     flags: "--keep-going",
@@ -161,55 +147,55 @@ export const checkOptions: OptionTable<CheckFlags> = {
   },
   watch: {
     flags: "--watch",
-    description: "check again whatever a saved file is part of, until Ctrl-C",
+    description: "recheck the affected targets whenever a file changes, until Ctrl-C",
   },
   ...searchOptions,
   compress: {
     flags: "--compress",
-    description: "store states in about half the memory; slower, and the result is the same",
+    description: "store states in about half the memory; slower, with the same result",
   },
   partialOrder: {
     flags: "--partial-order",
     description:
-      "take steps that are proven to be independent in one order only; runs need not be the shortest",
+      "partial order reduction: explore independent steps in only one order; traces may not be the shortest",
   },
   profile: {
     flags: "--profile",
-    description: "say which actions and properties took longest, and why",
+    description: "report which actions and properties took the most time",
   },
   checkpoint: {
     flags: "--checkpoint <dir>",
     description:
-      "write the search into this folder now and then, and go on from what is there, also after a crash",
+      "save the search to this folder periodically, and resume from it, even after a crash",
   },
   cluster: {
     flags: "--cluster <url>",
-    description: "let the workers of this Redis search: redis://HOST:PORT; see quorate worker",
+    description: "distribute the search to workers through redis://HOST:PORT (see quorate worker)",
   },
   store: {
     flags: "--store <dir>",
-    description: "the folder for the states of a cluster, which all its machines share",
+    description: "folder for a cluster's states; all its machines must share it",
   },
   html: {
     flags: "--html <file>",
     description:
-      "draw the first counterexample, or else the results, as a page that opens in a browser",
+      "write an HTML page of the first counterexample, or of the results if there is none",
   },
   format: {
     flags: "--format <name>",
-    description: `text (default), or the first counterexample alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
+    description: `format of the first counterexample: ${FORMATS_HELP}`,
     parse: parseFormat,
   },
   reporter: {
     flags: "--reporter <name>",
     description:
-      "report to a CI service. github: annotations (default on GitHub Actions); junit, sarif: a document on stdout, everything else on stderr",
+      "CI report: github (annotations; default on GitHub Actions), junit or sarif. With junit or sarif, other output goes to stderr",
     parse: parseReporter,
   },
   json: {
     flags: "--json",
     description:
-      "print one line of JSON for each target on stdout, everything else on stderr; runs are part of it, and are saved, too",
+      "print one line of JSON for each target, including its traces, which are still saved. Other output goes to stderr",
   },
   hide: hideOption,
   hash: { flags: "--hash", description: "add a hash of the set of states to the JSON" },
@@ -219,12 +205,12 @@ export const checkOptions: OptionTable<CheckFlags> = {
 export const workerOptions: OptionTable<WorkerFlags> = {
   cluster: {
     flags: "--cluster <url>",
-    description: "take jobs from this Redis: redis://HOST:PORT",
+    description: "Redis server to take jobs from: redis://HOST:PORT",
   },
   store: checkOptions.store,
   memory: {
     flags: "--memory <MiB>",
-    description: "memory for comparing states (default: 1024); past it temporary files are used",
+    description: "memory for comparing states (default: 1024); beyond that, temporary files are used",
     parse: positiveNumberParser("a number of MiB above 0"),
   },
   ...commonOptions,
@@ -241,29 +227,29 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
   },
   depth: {
     flags: "--depth <n>",
-    description: "greatest number of actions in a run (default: 100)",
+    description: "maximum number of actions in a run (default: 100)",
     parse: positiveIntegerParser("a whole number of actions, at least 1"),
   },
   seed: {
     flags: "--seed <n>",
-    description: "repeat the runs of this seed (default: random, and printed)",
+    description: "random seed (default: chosen at random, and printed)",
     parse: parseSeed,
   },
   run: {
     flags: "--run <n>",
-    description: "show this run step by step; one that ends in a violation is shortened",
+    description: "print run number n step by step; it is shrunk if it ends in a violation",
     parse: positiveIntegerParser("the number of a run, at least 1"),
   },
   guide: {
     flags: "--guide <name>",
     description:
-      "how steps are chosen. uniform: all alike; rare: prefer actions that were rarely taken; swarm: each run prefers other actions; fresh: prefer states that few runs have visited; mixed (default): each in turn",
+      "how to choose steps: uniform (all equally likely), rare (prefer rarely taken actions), swarm (each run prefers different actions), fresh (prefer rarely visited states) or mixed (default; each of these in turn)",
     parse: parseGuide,
   },
   time: searchOptions.time,
   memory: {
     flags: "--memory <MiB>",
-    description: "memory for known states (default: 128); it affects only the speed",
+    description: "size of the state cache (default: 128); affects only the speed",
     parse: positiveNumberParser("a number of MiB above 0"),
   },
   json: checkOptions.json,
@@ -274,7 +260,7 @@ export const simulateOptions: OptionTable<SimulateFlags> = {
 const parseSourceRange = (text: string): SourceRange => {
   const found = /^(.+?)(?::(\d+)(?:-(\d+))?)?$/.exec(text);
   if (found === null)
-    throw new InvalidArgumentError("Expected a file, with or without lines: lock.ts:20-35.");
+    throw new InvalidArgumentError("Expected a file with optional lines, such as lock.ts:20-35.");
   const [, file, first, last = first] = found;
   return {
     file,
@@ -297,23 +283,24 @@ export const mutantsOptions: OptionTable<MutantsFlags> = {
   },
   json: {
     flags: "--json",
-    description: "print one line of JSON for each mutant on stdout, with its run, and nothing else",
+    description: "print only one line of JSON for each mutant, including its trace",
   },
   ...searchOptions,
   ...commonOptions,
 };
+
 export const replayOptions: OptionTable<ReplayFlags> = {
   emitTest: {
     flags: "--emit-test [runner]",
     description:
-      "print the run as a test file, everything else on stderr. For vitest, or node (default: vitest where the project has it)",
+      "print the trace as a test file for vitest or node (default: vitest if the project uses it). Other output goes to stderr",
     parse: parseTestRunner,
   },
   hide: hideOption,
-  html: { flags: "--html <file>", description: "draw the run as a page that opens in a browser" },
+  html: { flags: "--html <file>", description: "write the trace as an HTML page" },
   format: {
     flags: "--format <name>",
-    description: `text (default), or the run alone on stdout, everything else on stderr. ${FORMATS_HELP}`,
+    description: `format of the trace: ${FORMATS_HELP}`,
     parse: parseFormat,
   },
   ...commonOptions,
@@ -327,7 +314,7 @@ export const exploreOptions: OptionTable<ExploreFlags> = {
   },
   port: {
     flags: "--port <n>",
-    description: "listen on this port of this machine (0: any free one)",
+    description: "port on localhost (default: 4680 if it is free; 0 picks any free port)",
     parse: parsePort,
   },
   open: { flags: "--open", description: "open the page in the browser" },
@@ -335,7 +322,7 @@ export const exploreOptions: OptionTable<ExploreFlags> = {
   ...commonOptions,
 };
 
-// The options of the commands that read what programs have recorded.
+// The options of `history` and `conform`.
 
 const CONSISTENCY_NAMES: readonly Consistency[] = [
   "linearizable",
@@ -343,12 +330,6 @@ const CONSISTENCY_NAMES: readonly Consistency[] = [
   ...SESSION_GUARANTEES,
   ...ISOLATION_LEVELS,
 ];
-
-const parseChoice = <T extends string>(names: readonly T[], text: string): T => {
-  const found = names.find((name) => name === text);
-  if (found !== undefined) return found;
-  throw new InvalidArgumentError(`Allowed choices are ${names.join(", ")}.`);
-};
 
 const parseJsonValue = (text: string): { readonly value: Json } => {
   try {
@@ -361,12 +342,12 @@ const parseJsonValue = (text: string): { readonly value: Json } => {
 export const historyOptions: OptionTable<HistoryFlags> = {
   model: {
     flags: "--model <name>",
-    description: `what the store is (default: what its operations speak of): ${MODEL_NAMES.join(", ")}`,
+    description: `data model of the store (default: detected from the operations): ${MODEL_NAMES.join(", ")}`,
     parse: (text) => parseChoice(MODEL_NAMES, text),
   },
   consistency: {
     flags: "--consistency <name>",
-    description: `what it is held to (default: the strongest for its model); may be repeated: ${CONSISTENCY_NAMES.join(", ")}`,
+    description: `consistency model to check; may be repeated (default: the strongest for the data model): ${CONSISTENCY_NAMES.join(", ")}`,
     parse: (text, before = []) => [
       ...before,
       ...text.split(",").map((name) => parseChoice(CONSISTENCY_NAMES, name.trim())),
@@ -375,18 +356,18 @@ export const historyOptions: OptionTable<HistoryFlags> = {
   initial: {
     flags: "--initial <json>",
     description:
-      "the value of a register, counter or string that nobody has written, or a bank's balances (default for registers: null)",
+      "initial value of a register, counter or string, or a bank's initial balances (default for registers: null)",
     parse: parseJsonValue,
   },
   keys: {
     flags: "--keys <style>",
     description:
-      "field, or pairs: each value is [key, value], as in Jepsen's tests of independent keys (default: detected)",
+      "where an event has its key: field (in a field of its own) or pairs (each value is [key, value], as in Jepsen's independent tests). Default: detected",
     parse: (text) => parseChoice(["field", "pairs"], text),
   },
   time: {
     flags: "--time <s>",
-    description: "stop the searches of each file after this many seconds (default: 60)",
+    description: "stop checking each file after this many seconds (default: 60)",
     parse: positiveNumberParser("a number of seconds above 0"),
   },
   json: {
@@ -401,33 +382,33 @@ export const conformOptions: OptionTable<ConformFlags> = {
   hidden: {
     flags: "--hidden <actions>",
     description:
-      "actions of the spec that nobody logs, such as the loss of a message: --hidden lose,timeout",
+      "actions of the spec that the log omits, such as message loss: --hidden lose,timeout",
     parse: (text, before = []) => [...before, ...text.split(",").map((name) => name.trim())],
   },
   maxHidden: {
     flags: "--max-hidden <n>",
-    description: "the most hidden actions between two events (default: 2)",
+    description: "maximum number of hidden actions between two events (default: 2)",
     parse: positiveIntegerParser("a whole number of actions, at least 1"),
   },
   byNode: {
     flags: "--by-node",
     description:
-      "only the lines of one node are in order, not those of different nodes: a line says its node",
+      "assume that events are ordered only within each node; every event must name its node",
   },
   eager: {
     flags: "--eager",
     description:
-      "follow hidden actions wherever they are possible, and not only where they are needed",
+      "try hidden actions wherever they are enabled, not only where they are needed",
   },
   candidates: {
     flags: "--candidates <n>",
-    description: "the most states that the spec may be in at once (default: 4096)",
+    description: "maximum number of spec states that may fit the log at once (default: 4096)",
     parse: positiveIntegerParser("a whole number of states, at least 1"),
   },
   format: {
     flags: "--format <name>",
     description:
-      "events (default), or etcd-raft: the trace events of etcd's raft, for the target raft",
+      "log format: events (default), or etcd-raft (trace events of etcd's raft library; needs the target raft)",
     parse: (text) => parseChoice(["events", "etcd-raft"], text),
   },
   json: { flags: "--json", description: "print the result as one line of JSON" },

@@ -1,4 +1,5 @@
-// Many targets are checked by all processors: this thread takes one after another, and so do others once that is worth it.
+// Checks several targets in parallel, one per thread. The main thread starts on its own, and worker
+// threads (target-worker.ts) join it if the job takes long enough to justify starting them.
 
 import { availableParallelism } from "node:os";
 import type { Worker } from "node:worker_threads";
@@ -7,16 +8,14 @@ import { startWorker } from "../loader/start-worker.ts";
 import type { CheckOptions, Progress, Result } from "../result.ts";
 import type { AnyInstance } from "./targets/module-exports.ts";
 
-// What a command that checks many targets and its threads say to each other.
-
-/** Options that can be handed over. */
+/** The options that can be sent to a thread. */
 export type CloneableOptions = Omit<CheckOptions, "signal" | "onProgress">;
 
 export type ToTargetWorker =
   | { readonly kind: "check"; readonly where: InstanceLocator; readonly options: CloneableOptions }
   | { readonly kind: "abort" };
 
-/** What a spec has printed meanwhile, and where to. */
+/** The output that a spec printed while a thread checked it. */
 export type CapturedOutput = readonly (readonly [to: "stdout" | "stderr", text: string])[];
 
 export type FromTargetWorker =
@@ -27,9 +26,10 @@ export type FromTargetWorker =
       readonly stack: string | undefined;
       readonly printed: CapturedOutput;
     }
+  // The thread could not load the instance.
   | { readonly kind: "unfound" };
 
-/** Milliseconds that one thread has the targets for itself: as much as it takes to begin another. */
+/** How long the main thread works alone. This is about the time that it takes to start a thread. */
 const THREAD_START_DELAY_MS = 500;
 
 export interface CheckedTarget {
@@ -41,111 +41,112 @@ export interface ParallelCheck {
   readonly instances: readonly AnyInstance[];
   readonly options: CloneableOptions;
   readonly signal: AbortSignal;
-  /** Checks one in this thread. */
-  checkInMainThread(instance: AnyInstance, at: number): Promise<Result>;
-  onProgress(at: number, progress: Progress): void;
-  /** Is told of each as soon as it and all before it are decided, in their order. */
+  checkInMainThread(instance: AnyInstance, index: number): Promise<Result>;
+  onProgress(index: number, progress: Progress): void;
+  /**
+   * Receives the results in the order of `instances`, each as soon as its predecessors are done.
+   */
   onResult(checked: CheckedTarget, instance: AnyInstance): void;
 }
 
-/** Gives how many were begun: after an interruption no more are. */
+/** Returns the number of targets that were started. None is started after an interruption. */
 export const checkInParallel = async (
   job: ParallelCheck,
   threads = availableParallelism(),
-  alone = THREAD_START_DELAY_MS,
+  startDelayMs = THREAD_START_DELAY_MS,
 ): Promise<number> => {
   const { instances, signal } = job;
   const checked: (CheckedTarget | undefined)[] = instances.map(() => undefined);
-  const left = new Set(instances.keys());
-  let next = 0;
-  const decide = (at: number, one: CheckedTarget) => {
-    checked[at] = one;
-    for (let ready = checked[next]; ready !== undefined; ready = checked[next])
-      job.onResult(ready, instances[next++]);
+  const pending = new Set(instances.keys());
+  let nextToReport = 0;
+  const recordResult = (index: number, one: CheckedTarget) => {
+    checked[index] = one;
+    for (let ready = checked[nextToReport]; ready !== undefined; ready = checked[nextToReport])
+      job.onResult(ready, instances[nextToReport++]);
   };
-  const take = (canTake: (at: number) => boolean): number | undefined => {
+  const claimNext = (isEligible: (index: number) => boolean): number | undefined => {
     if (signal.aborted) return undefined;
-    for (const at of left) {
-      if (!canTake(at)) continue;
-      left.delete(at);
-      return at;
+    for (const index of pending) {
+      if (!isEligible(index)) continue;
+      pending.delete(index);
+      return index;
     }
     return undefined;
   };
-  const checkHere = async (at: number) =>
-    decide(at, { result: await job.checkInMainThread(instances[at], at), printed: [] });
+  const checkHere = async (index: number) =>
+    recordResult(index, { result: await job.checkInMainThread(instances[index], index), printed: [] });
 
-  const others: Promise<void>[] = [];
-  const begin = () => {
-    const many = Math.min(threads - 1, left.size);
-    for (let i = 0; i < many; i++) others.push(elsewhere());
+  const workers: Promise<void>[] = [];
+  const startWorkers = () => {
+    const count = Math.min(threads - 1, pending.size);
+    for (let i = 0; i < count; i++) workers.push(runWorker());
   };
-  const returned: number[] = [];
-  const elsewhere = async () => {
+  const failed: number[] = [];
+  const runWorker = async () => {
     const thread = new TargetThread(job);
     try {
-      for (let at = take(canGo); at !== undefined; at = take(canGo)) {
-        const one = await thread.check(at);
-        if (one !== undefined) decide(at, one);
-        else returned.push(at);
+      for (let index = claimNext(canSendToThread); index !== undefined; index = claimNext(canSendToThread)) {
+        const one = await thread.check(index);
+        if (one !== undefined) recordResult(index, one);
+        else failed.push(index);
         if (one === undefined) break;
       }
     } finally {
       await thread.end();
     }
   };
-  const canGo = (at: number) => {
-    const where = createLocator(instances[at]);
-    return where !== undefined && isCloneable(where);
+  const canSendToThread = (index: number) => {
+    const locator = createLocator(instances[index]);
+    return locator !== undefined && isCloneable(locator);
   };
 
-  const timer = setTimeout(begin, alone);
-  for (let at = take(() => true); at !== undefined; at = take(() => true)) await checkHere(at);
+  const timer = setTimeout(startWorkers, startDelayMs);
+  for (let index = claimNext(() => true); index !== undefined; index = claimNext(() => true)) await checkHere(index);
   clearTimeout(timer);
-  await Promise.all(others);
-  // What a thread could not find again, or did not survive, is for this one to say.
-  for (const at of returned.sort((one, other) => one - other)) await checkHere(at);
-  return instances.length - left.size;
+  await Promise.all(workers);
+  // If a thread could not load a target or crashed on it, check it here to report the result.
+  for (const index of failed.sort((one, other) => one - other)) await checkHere(index);
+  return instances.length - pending.size;
 };
 
-/** A thread that checks targets, by their places among the job's. */
+/** A worker thread that checks targets, identified by their index in the job. */
 class TargetThread {
   readonly #job: ParallelCheck;
   readonly #worker: Worker;
-  #at = -1;
-  #answer: (checked: CheckedTarget | undefined) => void = () => {};
-  readonly #abort = () => this.#say({ kind: "abort" });
+  #index = -1;
+  #resolve: (checked: CheckedTarget | undefined) => void = () => {};
+  readonly #abort = () => this.#send({ kind: "abort" });
 
   constructor(job: ParallelCheck) {
     this.#job = job;
     this.#worker = startWorker(new URL("./target-worker.ts", import.meta.url), {});
-    this.#worker.on("message", (message: FromTargetWorker) => this.#hear(message));
-    this.#worker.on("error", () => this.#answer(undefined));
-    this.#worker.on("exit", () => this.#answer(undefined));
+    this.#worker.on("message", (message: FromTargetWorker) => this.#receive(message));
+    this.#worker.on("error", () => this.#resolve(undefined));
+    this.#worker.on("exit", () => this.#resolve(undefined));
     job.signal.addEventListener("abort", this.#abort);
   }
 
-  #say(message: ToTargetWorker): void {
+  #send(message: ToTargetWorker): void {
     this.#worker.postMessage(message);
   }
 
-  #hear(message: FromTargetWorker): void {
-    if (message.kind === "progress") return this.#job.onProgress(this.#at, message.progress);
-    if (message.kind === "unfound") return this.#answer(undefined);
+  #receive(message: FromTargetWorker): void {
+    if (message.kind === "progress") return this.#job.onProgress(this.#index, message.progress);
+    if (message.kind === "unfound") return this.#resolve(undefined);
     const { result, stack, printed } = message;
-    // As `check` gives it: not among what is printed.
+    // Structured cloning drops the non-enumerable `stack` that `check` puts on an error result.
     if (stack !== undefined) Object.defineProperty(result, "stack", { value: stack });
-    this.#answer({ result, printed });
+    this.#resolve({ result, printed });
   }
 
-  /** Undefined where it cannot be checked there. */
-  check(at: number): Promise<CheckedTarget | undefined> {
-    this.#at = at;
+  /** Resolves to undefined if the thread cannot check the target. */
+  check(index: number): Promise<CheckedTarget | undefined> {
+    this.#index = index;
     return new Promise((resolve) => {
-      this.#answer = resolve;
-      this.#say({
+      this.#resolve = resolve;
+      this.#send({
         kind: "check",
-        where: createLocator(this.#job.instances[at])!,
+        where: createLocator(this.#job.instances[index])!,
         options: this.#job.options,
       });
     });

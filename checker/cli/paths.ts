@@ -1,9 +1,13 @@
-// Paths for output. The functions take `node:path` as a parameter so that the rules of Windows can be tested anywhere.
+// Formats paths and arguments for commands and imports that users will copy. The functions take
+// `node:path` as a parameter, so that the Windows rules can be tested on any system.
 
 import type { PlatformPath } from "node:path";
 import nodePath from "node:path";
 
-/** A relative path with forward slashes, which every shell on Windows accepts too. It is absolute on another drive. */
+/**
+ * Returns a relative path with forward slashes, which every Windows shell accepts too. A path on
+ * another drive stays absolute.
+ */
 export const toPortablePath = (from: string, to: string, path: PlatformPath = nodePath): string =>
   path.relative(from, to).replaceAll(path.sep, "/");
 
@@ -19,7 +23,7 @@ export const toImportSpecifier = (
   return relative.startsWith("../") ? relative : `./${relative}`;
 };
 
-/** A word as it is written on a command line, so that a shell takes it for this very word, whatever stands in it. */
+/** Quotes an argument if necessary, so that a shell passes it on unchanged. */
 export const quoteForShell = (word: string): string => {
   if (/^[\w./#:,=@%+-]+$/.test(word)) return word;
   return /["$`\\!]/.test(word) ? `'${word.replaceAll("'", `'\\''`)}'` : `"${word}"`;

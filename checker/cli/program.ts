@@ -1,3 +1,5 @@
+// Builds the `quorate` argument parser from the checker's commands and those of the services
+// (impl/cli/), and runs the selected command.
 import { Console } from "node:console";
 import { Command, CommanderError } from "commander";
 import { addFields, addOptions, type CommandRow } from "../../impl/cli/command-table.ts";
@@ -34,7 +36,7 @@ import { isDocumentReporter, type ReporterName } from "./flags.ts";
 import { loadModule } from "./targets/load-module.ts";
 import { readVersion } from "./version.ts";
 
-/** Runs the command line and returns the exit status. A mistake in the call itself is status 2. */
+/** Runs the command line and returns the exit status. Invalid arguments give status 2. */
 export const run = async (argv: readonly string[]): Promise<number> => {
   let status = 0;
   const program = new Command("quorate")
@@ -45,47 +47,47 @@ export const run = async (argv: readonly string[]): Promise<number> => {
     .showHelpAfterError("(see --help)")
     .configureOutput({ outputError: (text, write) => write(redactSecrets(text)) })
     .exitOverride();
-  const done = (result: number) => {
+  const setStatus = (result: number) => {
     status = result;
   };
   program.commandsGroup("Check specs:");
-  addCommand(program, list, done);
-  addCommand(program, check, done);
-  addCommand(program, mutants, done);
-  addCommand(program, simulate, done);
-  addCommand(program, replay, done);
-  addCommand(program, explore, done);
-  addCommand(program, init, done);
-  addCommand(program, worker, done);
-  program.commandsGroup("Judge what a program did:");
-  addCommand(program, conform, done);
-  addCommand(program, history, done);
+  addCommand(program, list, setStatus);
+  addCommand(program, check, setStatus);
+  addCommand(program, mutants, setStatus);
+  addCommand(program, simulate, setStatus);
+  addCommand(program, replay, setStatus);
+  addCommand(program, explore, setStatus);
+  addCommand(program, init, setStatus);
+  addCommand(program, worker, setStatus);
+  program.commandsGroup("Check logs and histories of real programs:");
+  addCommand(program, conform, setStatus);
+  addCommand(program, history, setStatus);
   program.commandsGroup("Run protocols as processes:");
   const running = program.command("run").description("run one node of a protocol");
-  addCommand(running, runStore, done);
-  addCommand(running, runCommit, done);
+  addCommand(running, runStore, setStatus);
+  addCommand(running, runCommit, setStatus);
   const asking = program
     .command("ask")
-    .description("send a request to a node of any protocol, and print the answer");
-  addCommand(program, statusOf, done);
-  installKv(program, (kv, row) => addCommand(kv, row, done));
-  addCommand(program, put, done);
-  addCommand(program, get, done);
+    .description("send a request to a node of any protocol, and print the reply");
+  addCommand(program, statusOf, setStatus);
+  installKv(program, (kv, row) => addCommand(kv, row, setStatus));
+  addCommand(program, put, setStatus);
+  addCommand(program, get, setStatus);
   const accounts = program
     .command("account")
     .description("open and read accounts of a store that runs two-phase-commit");
-  addCommand(accounts, openAccount, done);
-  addCommand(accounts, balance, done);
-  addCommand(program, transfer, done);
+  addCommand(accounts, openAccount, setStatus);
+  addCommand(accounts, balance, setStatus);
+  addCommand(program, transfer, setStatus);
   const inDoubt = program
     .command("in-doubt")
     .description("finish the transfers of a coordinator that was replaced");
-  addCommand(inDoubt, listInDoubt, done);
-  addCommand(inDoubt, resolveInDoubt, done);
+  addCommand(inDoubt, listInDoubt, setStatus);
+  addCommand(inDoubt, resolveInDoubt, setStatus);
   program.commandsGroup("Query tables over several sites:");
-  addCommand(program, createQueryRow(loadModule), done);
+  addCommand(program, createQueryRow(loadModule), setStatus);
   try {
-    await installKit({ running, asking, loadModule }, argv, done);
+    await installKit({ running, asking, loadModule }, argv, setStatus);
     await program.parseAsync(argv, { from: "user" });
     return status;
   } catch (error) {
@@ -97,20 +99,20 @@ export const run = async (argv: readonly string[]): Promise<number> => {
 const addCommand = <F extends object>(
   program: Command,
   row: CommandRow<F>,
-  done: (status: number) => void,
+  setStatus: (status: number) => void,
 ): void => {
   const command = program
     .command(row.usage)
     .description(row.description)
     .addHelpText("after", `\n${row.helpText}`);
-  // Schemas are slow to load, so only the command that is called gets the flags of its fields.
+  // Schemas are slow to load, so flags derived from them are added only to the selected command.
   program.hook("preSubcommand", async (_, called) => {
     if (called === command && row.fields) addFields(command, await row.fields());
   });
   addOptions(command, row.options).action(async () => {
     const run = await row.load();
     const flags = command.opts<F>();
-    // Whatever a user's module prints must not mix with the lines of JSON, nor with a report.
+    // If stdout is machine-readable, send anything that a user's module logs to stderr.
     if (
       "json" in flags ||
       "emitTest" in flags ||
@@ -118,6 +120,6 @@ const addCommand = <F extends object>(
       ("format" in flags && flags.format !== "text")
     )
       globalThis.console = new Console(process.stderr);
-    done(await run(command.args, flags));
+    setStatus(await run(command.args, flags));
   });
 };

@@ -1,3 +1,5 @@
+// `quorate replay`: repeats a saved trace, reports whether the spec still allows it, and can export
+// it as a test, a page or another format.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { replay } from "../check/replay.ts";
 import { chooseColors } from "../report/colors.ts";
@@ -11,23 +13,22 @@ import { generateTest } from "./traces/emit-test.ts";
 import { printTrace, saveTracePage } from "./traces/export.ts";
 import { loadTrace } from "./traces/load-trace.ts";
 
-/** Runs a saved trace again, and says whether it still shows what it says. */
 export const replayCommand = async (
   [file, target]: readonly string[],
   { hide = [], html, format = "text", emitTest }: ReplayFlags,
 ): Promise<number> => {
   const cwd = process.cwd();
   if (emitTest !== undefined && format !== "text")
-    throw new SpecError("--emit-test and --format both print to stdout: choose one");
+    throw new SpecError("--emit-test and --format both print to stdout. Use only one of them.");
   const { trace, instance } = await loadTrace(file, target, createTargetSources(cwd));
   validateHiddenVariables(instance.spec, hide);
   const result = replay(trace, instance);
-  const known = {
+  const context = {
     ...createReportContext(instance, cwd, chooseColors(process.stdout, process.env)),
     hidden: hide,
     getReplayCommand: () => undefined,
   };
-  const lines = formatReplayResult(trace, result, known);
+  const lines = formatReplayResult(trace, result, context);
   const isDocument = emitTest !== undefined || format !== "text";
   if (!isDocument) process.stdout.write(`${lines.join("\n")}\n`);
   else process.stderr.write(`${(result.confirmed ? lines.slice(-1) : lines).join("\n")}\n`);

@@ -1,3 +1,4 @@
+// `quorate simulate`: checks random runs of each target.
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { formatSimulationJson } from "../report/json-output.ts";
 import {
@@ -18,7 +19,7 @@ import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
 
 const SEED_RANGE = 2 ** 32;
 
-/** Takes the random runs of one target after another and prints each as soon as its runs are through. */
+/** Simulates one target at a time, and prints each result as soon as it is known. */
 export const simulateCommand = async (
   targets: readonly string[],
   flags: SimulateFlags,
@@ -29,12 +30,12 @@ export const simulateCommand = async (
     );
   const cwd = process.cwd();
   const { constants, mutant, json, stack, hide = [] } = flags;
-  const wanted = {
+  const query = {
     targets,
     ...(constants === undefined ? {} : { constants }),
     ...(mutant === undefined ? {} : { mutant }),
   };
-  const instances = await findTargets(wanted, createTargetSources(cwd));
+  const instances = await findTargets(query, createTargetSources(cwd));
   const options = {
     ...toSimulateOptions(flags),
     seed: flags.seed ?? Math.floor(Math.random() * SEED_RANGE),
@@ -80,18 +81,18 @@ const toSimulateOptions = ({
 const formatBlock = (
   result: SimulateResult,
   instance: AnyInstance,
-  again: RerunFormatter,
+  formatRerun: RerunFormatter,
   cwd: string,
   hidden: readonly string[],
 ): string => {
-  const around = {
+  const context = {
     ...createStdoutContext(saveTraces(result.violations, cwd), instance, cwd),
     hidden,
   };
-  return `${formatSimulationResult(result, around, again).join("\n")}\n`;
+  return `${formatSimulationResult(result, context, formatRerun).join("\n")}\n`;
 };
 
-/** The command that takes the same runs up to the one that found something. */
+/** Formats the command that repeats the same runs, up to the one that found a violation. */
 const createRerunFormatter =
   (
     targets: readonly string[],
@@ -107,7 +108,10 @@ const createRerunFormatter =
       `--seed ${seed} --runs ${runs} --depth ${depth} --guide ${guide}`,
     ].join(" ");
 
-/** The first that applies to any target: 2 error, 1 a verdict other than recorded, 3 where nothing was found, 0 where what is recorded was. */
+/**
+ * Returns the first status that applies to any target: 2 for an error, 1 for an unexpected
+ * violation, 3 if nothing was found, and 0 if the expected violation was found.
+ */
 const getExitStatus = (results: readonly SimulateResult[], interrupted: boolean): number => {
   if (results.some(({ verdict }) => verdict === "error")) return 2;
   if (results.some(({ verdict, expected }) => verdict !== "incomplete" && verdict !== expected))

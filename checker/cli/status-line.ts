@@ -1,6 +1,9 @@
+// Shows the progress of a long command.
 import { clearLine, cursorTo } from "node:readline";
 
-/** One line on a terminal that is written over as things go on; elsewhere, as in a log, a line now and then. */
+/**
+ * On a terminal, one line that is overwritten in place. In a log or pipe, a new line at intervals.
+ */
 export interface StatusLine {
   readonly show: (text: (columns: number) => string) => void;
   readonly clear: () => void;
@@ -10,13 +13,13 @@ const REFRESH_MS = 100;
 const LOG_INTERVAL_MS = 30_000;
 const LOG_COLUMNS = 120;
 
-/** Time is told in milliseconds. */
+/** `clock` returns milliseconds. */
 export const createStatusLine = (
   stream: NodeJS.WriteStream,
   clock = () => performance.now(),
 ): StatusLine => {
-  let shown = false;
-  let last = stream.isTTY ? 0 : clock();
+  let isVisible = false;
+  let lastWriteMs = stream.isTTY ? 0 : clock();
   const wipe = () => {
     clearLine(stream, 0);
     cursorTo(stream, 0);
@@ -25,20 +28,20 @@ export const createStatusLine = (
     show: (text) => {
       const now = clock();
       if (!stream.isTTY) {
-        if (now - last < LOG_INTERVAL_MS) return;
+        if (now - lastWriteMs < LOG_INTERVAL_MS) return;
         stream.write(`${text(LOG_COLUMNS)}\n`);
-        last = now;
+        lastWriteMs = now;
         return;
       }
-      if (shown && now - last < REFRESH_MS) return;
+      if (isVisible && now - lastWriteMs < REFRESH_MS) return;
       wipe();
-      // A terminal that does not know its width says 0.
+      // A terminal that does not know its width reports 0.
       stream.write(text(stream.columns || 80));
-      [shown, last] = [true, now];
+      [isVisible, lastWriteMs] = [true, now];
     },
     clear: () => {
-      if (shown) wipe();
-      shown = false;
+      if (isVisible) wipe();
+      isVisible = false;
     },
   };
 };

@@ -1,4 +1,5 @@
-// A thread that checks whole targets, one after another, each by itself.
+// The entry point of a worker thread of parallel-targets.ts. It checks one whole target at a time.
+import type { Progress } from "../result.ts";
 import { parentPort } from "node:worker_threads";
 import { check } from "../check/check.ts";
 import { type InstanceLocator, loadInstance } from "../loader/instance-locator.ts";
@@ -12,26 +13,24 @@ import type {
 const send = (message: FromTargetWorker) => parentPort!.postMessage(message);
 let controller = new AbortController();
 
-/** What is printed in a thread would come at any time: it is handed over with the result. */
+/** Output is captured and sent with the result, so that it does not mix with other targets'. */
 let captured: [to: "stdout" | "stderr", text: string][] = [];
-for (const to of ["stdout", "stderr"] as const) {
-  process[to].write = ((text: string | Uint8Array) => {
-    captured.push([to, typeof text === "string" ? text : Buffer.from(text).toString()]);
+for (const stream of ["stdout", "stderr"] as const) {
+  process[stream].write = ((text: string | Uint8Array) => {
+    captured.push([stream, typeof text === "string" ? text : Buffer.from(text).toString()]);
     return true;
   }) as typeof process.stdout.write;
 }
 
 const checkTarget = async (
-  where: InstanceLocator,
+  locator: InstanceLocator,
   options: CloneableOptions,
 ): Promise<FromTargetWorker> => {
-  const instance = await loadInstance(where).catch(() => undefined);
+  const instance = await loadInstance(locator).catch(() => undefined);
   if (instance === undefined) return { kind: "unfound" };
-  // What the module printed when it was imported was seen when the command imported it.
+  // Discard what the module printed on import. The main thread has already shown that.
   captured = [];
-  const onProgress = (
-    progress: Parameters<NonNullable<Parameters<typeof check>[1]>["onProgress"] & {}>[0],
-  ) => send({ kind: "progress", progress });
+  const onProgress = (progress: Progress) => send({ kind: "progress", progress });
   const result = await check(instance, { ...options, signal: controller.signal, onProgress });
   const { stack } = result as { readonly stack?: string };
   return { kind: "checked", result, stack, printed: captured satisfies CapturedOutput };

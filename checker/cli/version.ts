@@ -1,6 +1,7 @@
+// Reads the version of Quorate, for `--version` and SARIF reports.
 import { readFileSync } from "node:fs";
 
-/** Of the package that this file is part of, whether it runs from its source or from what was built into `dist`. */
+/** package.json is two folders up when running from source, and three when running from `dist`. */
 export const readVersion = (): string => {
   for (const up of ["../../", "../../../"]) {
     try {
@@ -9,8 +10,8 @@ export const readVersion = (): string => {
       );
       if (name === "quorate") return version;
     } catch {
-      // Not here: the other place it is.
+      // Try the next location.
     }
   }
-  return "of unknown version";
+  return "unknown";
 };

@@ -1,6 +1,7 @@
+// Terminal colors for reports.
 import { styleText } from "node:util";
 
-/** How a text stands out: the verdict by its colour, what repeats by being dim. */
+/** Styles for text. The first three color a verdict, and `dim` is for labels. */
 export interface Colors {
   readonly good: (text: string) => string;
   readonly bad: (text: string) => string;
@@ -12,7 +13,7 @@ const identity = (text: string) => text;
 
 export const NO_COLORS: Colors = { good: identity, bad: identity, unsure: identity, dim: identity };
 
-// The decision is ours alone: what `styleText` itself asks of a stream and of the environment differs between Node versions.
+// `chooseColors` makes the decision, because the checks in `styleText` vary between Node versions.
 const createStyle = (style: "green" | "red" | "yellow" | "dim") => (text: string) =>
   styleText(style, text, { validateStream: false });
 
@@ -27,6 +28,6 @@ interface Environment {
   readonly [name: string]: string | undefined;
 }
 
-/** Colours for a terminal that has not declined them; never for a pipe or a file, whatever a CI sets. */
+/** Uses colors on a terminal unless they are disabled, and never for a pipe or file, even in CI. */
 export const chooseColors = (stream: { readonly isTTY?: boolean }, env: Environment): Colors =>
   stream.isTTY && !env.NO_COLOR && env.TERM !== "dumb" ? ANSI_COLORS : NO_COLORS;

@@ -1,3 +1,6 @@
+// Formats the results of conformance checks, which compare an implementation with its spec: by
+// exploring it (`conforms`), watching one run (`watch`), replaying tests (`replayTours`) or reading
+// its log (`quorate conform`). divergence-text.ts explains a mismatch.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import type { ConformResult, Inconclusive } from "../conform/conform-result.ts";
 import type { Coverage } from "../conform/coverage.ts";
@@ -19,59 +22,64 @@ import { createOriginalTextFinder } from "./source/original-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatAction, formatValue } from "./value-text.ts";
 
-// What came of holding an implementation against its spec, a block a result.
-
 const INCONCLUSIVE_REASONS: Readonly<Record<Inconclusive, string>> = {
-  states: "the limit on states was reached",
-  time: "the time was up",
-  interrupted: "it was interrupted",
-  candidates: "the spec could be in too many states",
+  states: "the state limit was reached",
+  time: "the time limit was reached",
+  interrupted: "the check was interrupted",
+  candidates: "too many states of the spec fit the observations",
   "nothing-matched":
     "no action of the spec was ever matched to an observation, so nothing was checked",
 };
 
-/** The last line greps: `conforms lock/2 states=36 transitions=72 product=36 specStates=8 depth=9 seconds=0.0`. */
+/**
+ * The last line is stable, for scripts: `conforms lock/2 states=36 transitions=72 product=36
+ * specStates=8 depth=9 seconds=0.0`.
+ */
 export const formatConformResult = (
   result: ConformResult,
-  around: ConformanceContext,
+  context: ConformanceContext,
 ): string[] => {
   const { divergence, because, cut, eager } = result;
-  const more: Row[] = [
+  const extraRows: Row[] = [
     [
-      "cut",
+      "cut off",
       formatList(
-        Object.entries(cut).map(([bound, states]) => `${bound} ${formatCount(states, "state")}`),
+        Object.entries(cut).map(([bound, states]) => `${formatCount(states, "state")} by ${bound}`),
       ),
     ],
-    ["hidden", eager ? "steps were followed wherever they were possible" : undefined],
-    ["unknown", because === undefined ? undefined : INCONCLUSIVE_REASONS[because]],
+    ["hidden", eager ? "hidden steps were tried wherever they were enabled" : undefined],
+    ["reason", because === undefined ? undefined : INCONCLUSIVE_REASONS[because]],
   ];
   return [
     result.target,
-    ...(divergence ? formatDivergence(divergence, around) : []),
-    ...formatRows([...buildCoverageRows(result), ...more], around.colors),
-    formatConformLastLine(result, around.colors),
+    ...(divergence ? formatDivergence(divergence, context) : []),
+    ...formatRows([...buildCoverageRows(result), ...extraRows], context.colors),
+    formatConformLastLine(result, context.colors),
   ];
 };
 
-/** What a run that was watched came to. */
+/** Formats the report on a single run that was checked by `watch` or a `Matcher`. */
 export const formatRunReport = (
   target: string,
   report: RunReport,
-  around: ConformanceContext,
+  context: ConformanceContext,
 ): string[] => {
   const { outcome, steps } = report;
   const divergence =
-    outcome.verdict === "conforms" ? [] : formatDivergence(outcome.divergence, around);
-  const verdict = colorVerdict(outcome.verdict, around.colors);
+    outcome.verdict === "conforms" ? [] : formatDivergence(outcome.divergence, context);
+  const verdict = colorVerdict(outcome.verdict, context.colors);
   return [
     target,
     ...divergence,
-    ...formatRows(buildCoverageRows(report), around.colors),
+    ...formatRows(buildCoverageRows(report), context.colors),
     `${verdict} ${target} steps=${steps} specStates=${report.specStates}`,
   ];
 };
 
+/**
+ * Shows how much of the spec was exercised. `sensitivity` is, for each observed field, the share of
+ * deliberately wrong values that the check rejected.
+ */
 const buildCoverageRows = ({
   actions,
   neverMatched,
@@ -81,31 +89,31 @@ const buildCoverageRows = ({
   mostCandidates,
 }: Coverage): Row[] => {
   const matched = Object.entries(actions).filter(([, count]) => count.matched > 0);
-  const noticed = Object.entries(sensitivity).filter(([, { rejected }]) => rejected > 0);
+  const sensitive = Object.entries(sensitivity).filter(([, { rejected }]) => rejected > 0);
   return [
     ["matched", matched.map(([name, count]) => `${name} ${formatMatchCount(count)}`).join(", ")],
-    ["never", neverMatched.join(", ")],
+    ["never matched", neverMatched.join(", ")],
     [
-      "noticed",
-      noticed
+      "sensitivity",
+      sensitive
         .map(([field, { rejected, perturbed }]) => `${field} ${formatPercent(rejected, perturbed)}`)
         .join(", "),
     ],
-    ["missed", insensitive.join(", ")],
-    ["unseen", unseen.join(", ")],
-    ["at once", mostCandidates > 1 ? `up to ${mostCandidates} candidates` : undefined],
+    ["insensitive", insensitive.join(", ")],
+    ["not observed", unseen.join(", ")],
+    ["candidates", mostCandidates > 1 ? `up to ${mostCandidates} spec states at once` : undefined],
   ];
 };
 
 const formatMatchCount = ({ matched, certain }: Coverage["actions"][string]): string =>
-  certain === matched ? `${matched}` : `${matched} (${certain} for certain)`;
+  certain === matched ? `${matched}` : `${matched} (${certain} unambiguous)`;
 
 const formatPercent = (part: number, whole: number): string =>
   `${Math.floor((100 * part) / whole)} %`;
 
-const colorVerdict = (verdict: ConformResult["verdict"], paint: Colors): string => {
-  const colour = { conforms: paint.good, diverges: paint.bad, inconclusive: paint.unsure }[verdict];
-  return colour(verdict);
+const colorVerdict = (verdict: ConformResult["verdict"], colors: Colors): string => {
+  const color = { conforms: colors.good, diverges: colors.bad, inconclusive: colors.unsure }[verdict];
+  return color(verdict);
 };
 
 const formatConformLastLine = (
@@ -120,15 +128,15 @@ const formatConformLastLine = (
     seconds,
     divergence,
   }: ConformResult,
-  paint: Colors,
+  colors: Colors,
 ) => {
   const kind = divergence ? ` class=${divergence.class}` : "";
   const counts = `states=${states} transitions=${transitions} product=${product} specStates=${specStates} depth=${depth}`;
-  return `${colorVerdict(verdict, paint)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`;
+  return `${colorVerdict(verdict, colors)} ${target} ${counts} seconds=${seconds.toFixed(1)}${kind}`;
 };
 
-/** What came of leading an implementation along every step of a spec. */
-export const formatToursResult = (result: ToursResult, around: ConformanceContext): string[] => {
+/** Formats the result of replaying tests that cover every edge of a spec's state graph. */
+export const formatToursResult = (result: ToursResult, context: ConformanceContext): string[] => {
   const {
     target,
     verdict,
@@ -143,33 +151,28 @@ export const formatToursResult = (result: ToursResult, around: ConformanceContex
     neverOffered,
     refusals,
   } = result;
-  const colour = {
-    conforms: around.colors.good,
-    diverges: around.colors.bad,
-    inconclusive: around.colors.unsure,
-  }[verdict];
   const counts = `states=${states} edges=${edges} replayed=${replayed} tests=${tests} steps=${steps} seconds=${seconds.toFixed(1)}`;
   return [
     target,
-    ...formatTourDivergence(result, around),
+    ...formatTourDivergence(result, context),
     ...formatRows(
       [
         [
-          "refused",
-          notOffered > 0 ? `${notOffered} edges; ${unreached} lie behind them alone` : undefined,
+          "not offered",
+          notOffered > 0 ? `${notOffered} edges; ${unreached} more are reachable only through them` : undefined,
         ],
         ["", refusals.map(formatRefusal).join("\n")],
-        ["never", neverOffered.join(", ")],
+        ["never offered", neverOffered.join(", ")],
         [
-          "unknown",
+          "reason",
           result.because === "nothing-observed"
             ? "the view showed no variable, so nothing was checked"
             : undefined,
         ],
       ],
-      around.colors,
+      context.colors,
     ),
-    `${colour(verdict)} ${target} ${counts}`,
+    `${colorVerdict(verdict, context.colors)} ${target} ${counts}`,
   ];
 };
 
@@ -178,7 +181,7 @@ const formatRefusal = ({ action, why, edges }: Refusal): string =>
 
 const formatTourDivergence = (
   { divergence }: ToursResult,
-  { spec, colors: paint }: ConformanceContext,
+  { spec, colors }: ConformanceContext,
 ): string[] => {
   if (!divergence) return [];
   const width = String(divergence.steps.length).length;
@@ -189,36 +192,45 @@ const formatTourDivergence = (
     before = seen;
     return [
       title(i + 1, formatAction(action, args)),
-      ...indent(lines.length > 0 ? lines : ["(nothing that is observed changes)"], 6 + width),
+      ...indent(lines.length > 0 ? lines : ["(no observed change)"], 6 + width),
     ];
   });
-  const differences = divergence.differences.map(({ path, observed, spec: there, foreign }) => {
+  const differences = divergence.differences.map(({ path, observed, spec: specValue, foreign }) => {
     const seen =
       foreign === undefined
         ? formatValueAtPath(spec, path, observed)
         : `${formatValue(observed)} (${foreign})`;
-    return `${path}: observed ${seen}, in the spec ${there === undefined ? "nothing of that name" : formatValueAtPath(spec, path, there)}`;
+    return `${path}: observed ${seen}, but the spec has ${specValue === undefined ? "no such field" : formatValueAtPath(spec, path, specValue)}`;
   });
   return [
     title(0, "initially"),
     ...indent(formatFields(divergence.start, spec), 6 + width),
     ...steps,
-    `  ${paint.bad("×")} the spec comes out otherwise`,
+    `  ${colors.bad("×")} the state after this step differs from the spec's`,
     ...indent(differences, 4),
   ];
 };
 
 type AnyInstance = Instance<AnySpec>;
 
-/** What came of `conforms`, for a reader: the run to a divergence and what the spec allows there; or what was matched, and how often. */
+/**
+ * Formats the result of `conforms` as text: the steps that lead to a divergence and what the spec
+ * allows there, and how often each action was matched.
+ */
 export const conformanceText = (instance: AnyInstance, result: ConformResult): string =>
   formatConformResult(result, createPlainContext(instance)).join("\n");
 
-/** What a run came to that was followed by `watch` or by a `Matcher`: the divergence with the steps before it; or what was matched. */
+/**
+ * Formats the report of `watch` or a `Matcher` as text: the divergence with the steps before it,
+ * and how often each action was matched.
+ */
 export const runText = (instance: AnyInstance, report: RunReport): string =>
   formatRunReport(instance.target, report, createPlainContext(instance)).join("\n");
 
-/** What came of `replayTours`: the test that the implementation fails and where it differs; or how much of the graph it was led along. */
+/**
+ * Formats the result of `replayTours` as text: the failing test and where it differs, and how much
+ * of the state graph was replayed.
+ */
 export const toursText = (instance: AnyInstance, result: ToursResult): string =>
   formatToursResult(result, createPlainContext(instance)).join("\n");
 
@@ -229,26 +241,22 @@ const createPlainContext = (instance: AnyInstance): ConformanceContext => ({
   findOriginal: createOriginalTextFinder(findInstanceModule(instance)),
 });
 
-/** The run as far as the spec could follow, why it could not go on, and where that stands in the log. */
+/** Formats the result of `quorate conform`, including the line of the log at which it diverges. */
 export const formatLogResult = (
   { target }: Instance<AnySpec>,
   result: LogResult,
-  around: ConformanceContext,
+  context: ConformanceContext,
 ): string[] => {
   const { verdict, divergence, at, waiting = [], because, steps } = result;
   const outcome = (divergence ? { verdict, divergence } : { verdict: "conforms" }) as Outcome;
-  const told = formatRunReport(target, { ...result, outcome }, around).slice(0, -1);
-  const colour = {
-    conforms: around.colors.good,
-    diverges: around.colors.bad,
-    inconclusive: around.colors.unsure,
-  }[verdict];
+  // The last line of the run report is replaced with one for logs.
+  const reportLines = formatRunReport(target, { ...result, outcome }, context).slice(0, -1);
   return [
-    ...told,
+    ...reportLines,
     ...(at ? [formatLogLine(at)] : []),
-    ...waiting.map((line) => `  not possible yet either: ${formatLogLine(line)}`),
+    ...waiting.map((line) => `  also blocked: ${formatLogLine(line)}`),
     ...(because === undefined ? [] : [because]),
-    `${colour(verdict)} ${target} steps=${steps} specStates=${result.specStates}${divergence ? ` class=${divergence.class}` : ""}`,
+    `${colorVerdict(verdict, context.colors)} ${target} steps=${steps} specStates=${result.specStates}${divergence ? ` class=${divergence.class}` : ""}`,
   ];
 };
 

@@ -1,3 +1,5 @@
+// The context of a report: what formatting needs besides the result itself. Anything that reads
+// files is passed in as a function, so that the formatters stay pure.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { DECLARED } from "../../specs/language/spec.ts";
 import type { Trace } from "../result.ts";
@@ -7,36 +9,37 @@ import { createErrorLocator, type ErrorLocator, findCallerFile } from "./source/
 import { createOriginalTextFinder, type OriginalTextFinder } from "./source/original-text.ts";
 import { createReceivedFormatter, type ReceivedLines } from "./trace-text.ts";
 
-/** What a report is given beside the result itself. Whatever must be looked up outside comes as a function. */
+/** The context for results of `check`, `simulate` and `replay`. */
 export interface ReportContext {
   readonly colors: Colors;
-  /** By which a state's parts are told apart: maps from records, sets from lists. */
+  /** Supplies the types that JSON lacks, to tell maps from records and sets from lists. */
   readonly spec?: AnySpec;
-  /** Variables and fields to leave out of runs. */
+  /** Variables and fields to omit from traces. */
   readonly hidden?: readonly string[];
   /** Witnesses that the instance declares out of reach. */
   readonly outOfReach?: readonly string[] | undefined;
   readonly findDefinition: DefinitionFinder;
-  /** What the steps of a run received that no change of the state tells. */
+  /** Describes the messages that steps received from a network that never removes them. */
   readonly formatReceived?: (trace: Trace, hidden?: readonly string[]) => ReceivedLines;
   readonly locateError?: ErrorLocator;
   readonly findOriginal?: OriginalTextFinder;
-  /** What is said of replaying a trace: the command, or why there is none. */
+  /** Returns the command that replays a trace, or the reason why there is none. */
   readonly getReplayCommand: (trace: Trace) => string | undefined;
 }
 
+/** A context without a spec, source text or colors. */
 export const EMPTY_CONTEXT: ReportContext = {
   colors: NO_COLORS,
   findDefinition: () => undefined,
   getReplayCommand: () => undefined,
 };
 
-/** What a report of conformance is given beside what it reports. */
+/** The context for results of conformance checks. */
 export interface ConformanceContext {
   readonly colors: Colors;
-  /** By which a state's parts are told apart: sets from lists. */
+  /** Supplies the types that JSON lacks, to tell sets from lists. */
   readonly spec?: AnySpec;
-  /** Where the code under test threw. */
+  /** Finds the `file:line` at which the code under test threw. */
   readonly locateError?: (stack: string | undefined) => string | undefined;
   readonly findOriginal: OriginalTextFinder;
 }
@@ -46,15 +49,15 @@ export const EMPTY_CONFORMANCE_CONTEXT: ConformanceContext = {
   findOriginal: () => undefined,
 };
 
-/** What a report on an instance is given beside the result, wherever the instance was made. */
+/** Creates the context for reports on an instance. The caller adds `getReplayCommand`. */
 export const createReportContext = (
   instance: Instance<AnySpec>,
   cwd: string,
-  paint: Colors,
+  colors: Colors,
 ): Omit<ReportContext, "getReplayCommand"> => {
   const module = findInstanceModule(instance);
   return {
-    colors: paint,
+    colors,
     spec: instance.spec,
     outOfReach: instance.options.outOfReach,
     formatReceived: createReceivedFormatter(instance),
@@ -64,7 +67,7 @@ export const createReportContext = (
   };
 };
 
-/** The module of the instance, or else the one in which its spec is declared. */
+/** Returns the instance's module if it has one, and otherwise the file that declares its spec. */
 export const findInstanceModule = ({ address, spec }: Instance<AnySpec>): string | undefined => {
   if (address !== undefined) return address.module;
   const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };

@@ -1,4 +1,5 @@
-// A divergence as a person reads it: the run as far as the spec could follow, the step that it could not, and why.
+// Explains where an implementation diverged from its spec: the steps that matched, the step that
+// did not, and why. A "candidate" is a state of the spec that fits all observations so far.
 import type {
   Attempt,
   Candidate,
@@ -18,7 +19,7 @@ import { findCommonValue, formatAction, formatValue, isObject } from "./value-te
 
 type OptionalSpec = ConformanceContext["spec"];
 
-/** What was observed of a state, a line a part; what all parts alike have in common is said once. */
+/** Formats observed fields, one per line. A value that all keys of a map share is printed once. */
 export const formatFields = (fields: ObservedFields, spec: OptionalSpec): string[] => {
   const kinds = new Map<string, string[]>();
   for (const path of Object.keys(fields)) {
@@ -32,22 +33,25 @@ export const formatFields = (fields: ObservedFields, spec: OptionalSpec): string
   });
 };
 
-/** What changed between two looks: `rm[rm1].state: working -> prepared`. What only one of them tells is said as it is. */
+/**
+ * Formats the changes between two observations: `rm[rm1].state: working -> prepared`. A field that
+ * was not observed before is printed with its new value only.
+ */
 export const formatFieldChanges = (
   before: ObservedFields,
   after: ObservedFields,
   spec: OptionalSpec,
 ): string[] =>
   Object.entries(after).flatMap(([path, value]) => {
-    const was = before[path];
+    const previous = before[path];
     const now = formatValueAtPath(spec, path, value);
-    if (was === undefined) return [`${path}: ${now}`];
-    return JSON.stringify(was) === JSON.stringify(value)
+    if (previous === undefined) return [`${path}: ${now}`];
+    return JSON.stringify(previous) === JSON.stringify(value)
       ? []
-      : [`${path}: ${formatValueAtPath(spec, path, was)} -> ${now}`];
+      : [`${path}: ${formatValueAtPath(spec, path, previous)} -> ${now}`];
   });
 
-/** A value of the part of the spec's state that has this path. */
+/** Formats a value, using the type that the spec declares for this path. */
 export const formatValueAtPath = (spec: OptionalSpec, path: string, value: Json): string =>
   formatValue(value, findSchemaAtPath(spec, path));
 
@@ -64,20 +68,20 @@ const findSchemaAtPath = (spec: OptionalSpec, path: string): Schema | undefined 
 };
 
 const CLASS_DESCRIPTIONS: Readonly<Record<DivergenceClass, string>> = {
-  "initial-mismatch": "no initial state of the spec looks so",
-  "pre-mismatch": "the spec can be in no state that looks as it was observed before the step",
-  "no-action-enabled": "no action that was hinted at can be given such arguments",
-  "guard-false": "the spec refuses every action that was hinted at",
-  "post-mismatch": "the spec comes out otherwise",
-  "needs-more-hidden": "the spec can follow with more hidden steps",
-  "invariant-violated": "the spec can follow, and does not keep its own promise",
-  threw: "the implementation throws when it goes on from here",
-  inconclusive: "the spec can be in too many states to follow them all",
+  "initial-mismatch": "no initial state of the spec matches the observed state",
+  "pre-mismatch": "the state observed before this step matches no state that the spec can be in",
+  "no-action-enabled": "none of the mapped actions accepts these arguments",
+  "guard-false": "none of the mapped actions is enabled in the spec",
+  "post-mismatch": "the state after this step differs from the spec's",
+  "needs-more-hidden": "this step matches only if more hidden steps are allowed",
+  "invariant-violated": "the steps match the spec, but violate one of its invariants",
+  threw: "the implementation threw an error in this state",
+  inconclusive: "too many states of the spec fit the observations",
   "nothing-observed": "no step named an action or showed any state, so nothing was checked",
 };
 const MAX_LISTED_STEPS = 12;
 
-export const formatDivergence = (divergence: Divergence, around: ConformanceContext): string[] => {
+export const formatDivergence = (divergence: Divergence, context: ConformanceContext): string[] => {
   const { run, step, start, omitted } = divergence;
   const last = omitted + run.length + (step ? 1 : 0);
   const width = String(last).length;
@@ -85,31 +89,31 @@ export const formatDivergence = (divergence: Divergence, around: ConformanceCont
     `  ${String(i).padStart(width)}  ${title}`,
     ...indent(lines, 6 + width),
   ];
-  const beginning = numbered(
+  const firstLines = numbered(
     omitted,
-    omitted > 0 ? "(steps before are no longer known)" : "initially",
-    formatFields(start, around.spec),
+    omitted > 0 ? "(earlier steps were discarded)" : "initially",
+    formatFields(start, context.spec),
   );
   let before = start;
-  const matched = run.flatMap((taken, i) => {
-    const lines = [formatMatches(taken), ...formatFieldChanges(before, taken.seen, around.spec)];
-    before = { ...before, ...taken.seen };
-    return numbered(omitted + i + 1, formatObservedStep(taken), lines);
+  const matched = run.flatMap((matchedStep, i) => {
+    const lines = [formatMatches(matchedStep), ...formatFieldChanges(before, matchedStep.seen, context.spec)];
+    before = { ...before, ...matchedStep.seen };
+    return numbered(omitted + i + 1, formatObservedStep(matchedStep), lines);
   });
   const unmatched = step
     ? numbered(
         last,
         formatObservedStep(step),
-        formatUnmatchedStep(divergence, { ...before, ...step.before }, around),
+        formatUnmatchedStep(divergence, { ...before, ...step.before }, context),
       )
     : [];
-  const why = `  ${around.colors.bad("×")} ${divergence.class}: ${CLASS_DESCRIPTIONS[divergence.class]}`;
+  const why = `  ${context.colors.bad("×")} ${divergence.class}: ${CLASS_DESCRIPTIONS[divergence.class]}`;
   return [
-    ...beginning,
+    ...firstLines,
     ...matched,
     ...unmatched,
     why,
-    ...indent(explainDivergence(divergence, around), 4),
+    ...indent(explainDivergence(divergence, context), 4),
   ];
 };
 
@@ -120,11 +124,11 @@ const formatObservedStep = ({ action, args }: Pick<MatchedStep, "action" | "args
 
 const formatSpecStep = ({ action, args }: NamedStep): string => formatAction(action, args);
 
-/** What the step may have been to the spec. */
+/** Lists the steps of the spec that an observed step may correspond to. */
 const formatMatches = ({ as, stutter, candidates }: MatchedStep): string => {
-  const ways = [...as.map(formatSpecStep), ...(stutter ? ["nothing"] : [])];
-  const many = candidates > 1 ? `, ${candidates} candidates` : "";
-  return `as ${ways.join(" or ")}${many}`;
+  const matches = [...as.map(formatSpecStep), ...(stutter ? ["a stuttering step"] : [])];
+  const candidateNote = candidates > 1 ? `, ${candidates} candidates` : "";
+  return `matches ${matches.join(" or ")}${candidateNote}`;
 };
 
 const formatUnmatchedStep = (
@@ -133,46 +137,46 @@ const formatUnmatchedStep = (
   { spec }: ConformanceContext,
 ): string[] => {
   const changes = formatFieldChanges(before, step?.seen ?? {}, spec);
-  return changes.length > 0 ? changes : ["(nothing that is observed changes)"];
+  return changes.length > 0 ? changes : ["(no observed change)"];
 };
 
-const explainDivergence = (divergence: Divergence, around: ConformanceContext): string[] => {
+const explainDivergence = (divergence: Divergence, context: ConformanceContext): string[] => {
   const { candidates, closest, fitting, hidden, broken, cap, threw } = divergence;
   if (divergence.class === "nothing-observed") return [];
   if (threw) {
-    const at = around.locateError?.(threw.stack);
+    const at = context.locateError?.(threw.stack);
     return [...threw.message.split("\n"), ...(at === undefined ? [] : [`at ${at}`])];
   }
   const fits =
     fitting.length > 0
-      ? [`what would fit, and was not hinted at: ${formatStepList(fitting.map(formatSpecStep))}`]
+      ? [`steps that would match, but are not mapped to this one: ${formatStepList(fitting.map(formatSpecStep))}`]
       : [];
   if (broken)
     return [
       `${broken.invariants.join(", ")} does not hold in`,
-      ...indent(formatState(broken.state, around.spec?.state), 2),
+      ...indent(formatState(broken.state, context.spec?.state), 2),
     ];
   if (cap !== undefined)
-    return [`there are more than ${cap} candidates; observe more, or raise the option candidates`];
-  const shown = closest.length < candidates ? `; of these the ${closest.length} closest` : "";
+    return [`there are more than ${cap} candidate states. Observe more of the state, or raise the candidates option`];
+  const shown = closest.length < candidates ? `; showing the ${closest.length} closest` : "";
   return [
     ...(divergence.narrowed
       ? [
-          "hidden steps were looked for in the steps above alone; with eager: true, or a larger window, it may follow",
+          "hidden steps were tried only among the steps above; the run may match with eager: true or a larger window",
         ]
       : []),
     ...(hidden
       ? [
-          `with maxHidden: ${hidden.needed} it follows, by ${formatStepList(hidden.path.map(formatSpecStep))}`,
+          `with maxHidden: ${hidden.needed} the step matches, through ${formatStepList(hidden.path.map(formatSpecStep))}`,
         ]
       : []),
     divergence.step
       ? `the spec can be in ${formatCount(candidates, "state")}${shown}`
-      : `the spec begins in ${formatCount(candidates, "state")}${shown}`,
+      : `the spec has ${formatCount(candidates, "initial state")}${shown}`,
     ...closest.flatMap((candidate) =>
       divergence.step
-        ? formatCandidate(candidate, around)
-        : formatInitialCandidate(candidate, around),
+        ? formatCandidate(candidate, context)
+        : formatInitialCandidate(candidate, context),
     ),
     ...fits,
   ];
@@ -180,13 +184,13 @@ const explainDivergence = (divergence: Divergence, around: ConformanceContext): 
 
 const formatCandidate = (
   { state, enabled, attempts }: Candidate,
-  around: ConformanceContext,
+  context: ConformanceContext,
 ): string[] => [
-  ...formatCandidateState(state, around),
+  ...formatCandidateState(state, context),
   ...indent(
     [
       `enabled: ${formatStepList(enabled.map(formatSpecStep)) || "nothing"}`,
-      ...attempts.flatMap((attempt) => formatAttempt(attempt, around)),
+      ...attempts.flatMap((attempt) => formatAttempt(attempt, context)),
     ],
     4,
   ),
@@ -194,13 +198,13 @@ const formatCandidate = (
 
 const formatInitialCandidate = (
   { state, attempts }: Candidate,
-  around: ConformanceContext,
+  context: ConformanceContext,
 ): string[] => [
-  ...formatCandidateState(state, around),
+  ...formatCandidateState(state, context),
   ...attempts.flatMap(({ outcome }) =>
     outcome.kind === "before"
       ? indent(
-          outcome.differences.map((difference) => formatDifference(difference, around)),
+          outcome.differences.map((difference) => formatDifference(difference, context)),
           4,
         )
       : [],
@@ -210,37 +214,38 @@ const formatInitialCandidate = (
 const formatCandidateState = (state: Candidate["state"], { spec }: ConformanceContext): string[] =>
   formatState(state, spec?.state).map((line, i) => `${i === 0 ? "- " : "  "}${line}`);
 
-const formatAttempt = ({ way, stuck, outcome }: Attempt, around: ConformanceContext): string[] => {
+/** Explains why one sequence of mapped actions does not lead to the observed state. */
+const formatAttempt = ({ way, stuck, outcome }: Attempt, context: ConformanceContext): string[] => {
   const title =
     way.length === 0
-      ? "doing nothing"
+      ? "stuttering"
       : stuck === undefined
         ? way.join(", ")
         : way.slice(0, stuck + 1).join(", ");
   switch (outcome.kind) {
     case "no-arguments":
-      return [`${title}: cannot be given such arguments`];
+      return [`${title}: does not accept these arguments`];
     case "refused":
       return outcome.refusals.flatMap(({ args, condition, text }) => {
         const called = formatAction(way[stuck ?? 0].replace(/\(.*/s, ""), args);
-        const source = around.findOriginal(text) ?? text;
+        const source = context.findOriginal(text) ?? text;
         return [
-          `${called} is refused: ${condition === undefined ? "" : `${condition}: `}${source}`,
+          `${called} is disabled: ${condition === undefined ? "" : `${condition}: `}${source}`,
         ];
       });
     case "before":
       return [
-        `${title}: before it`,
+        `${title}: the state before it differs`,
         ...indent(
-          outcome.differences.map((difference) => formatDifference(difference, around)),
+          outcome.differences.map((difference) => formatDifference(difference, context)),
           2,
         ),
       ];
     case "after":
       return [
-        `${title}: after it`,
+        `${title}: the state after it differs`,
         ...indent(
-          outcome.differences.map((difference) => formatDifference(difference, around)),
+          outcome.differences.map((difference) => formatDifference(difference, context)),
           2,
         ),
       ];
@@ -249,22 +254,22 @@ const formatAttempt = ({ way, stuck, outcome }: Attempt, around: ConformanceCont
 
 const OBSERVATION_PHRASES = {
   is: "observed",
-  has: "observed to hold",
-  lacks: "observed not to hold",
-  size: "observed to be of size",
+  has: "observed to contain",
+  lacks: "observed not to contain",
+  size: "observed size",
 } as const;
 
 const formatDifference = (
   { path, asked, observed, spec, foreign }: Difference,
-  around: ConformanceContext,
+  context: ConformanceContext,
 ): string => {
-  const there =
-    spec === undefined ? "nothing of that name" : formatValueAtPath(around.spec, path, spec);
-  const seen =
+  const specText =
+    spec === undefined ? "no such field" : formatValueAtPath(context.spec, path, spec);
+  const observedText =
     asked === "is" && foreign === undefined
-      ? formatValueAtPath(around.spec, path, observed)
+      ? formatValueAtPath(context.spec, path, observed)
       : formatValue(observed);
-  return `${path}: ${OBSERVATION_PHRASES[asked]} ${seen}${foreign === undefined ? "" : ` (${foreign})`}, in the spec ${there}`;
+  return `${path}: ${OBSERVATION_PHRASES[asked]} ${observedText}${foreign === undefined ? "" : ` (${foreign})`}, but the spec has ${specText}`;
 };
 
 const formatStepList = (texts: readonly string[]): string =>

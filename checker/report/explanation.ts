@@ -1,3 +1,4 @@
+// Explains a counterexample: the lines that start with `×` below its steps.
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Schema } from "../model/schema/schema.ts";
@@ -6,162 +7,164 @@ import type { ReportContext } from "./context.ts";
 import type { Definition } from "./source/definitions.ts";
 import { decodeEscapes } from "./source/original-text.ts";
 import { formatState, formatStateChanges, getVariableSchema } from "./state-text.ts";
-import { formatList, formatRows, indent, type Row, splitIntoWords } from "./text-layout.ts";
+import { formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatAction, formatValue, getFieldSchema, isObject } from "./value-text.ts";
 
-/** What a run goes to show: the property in its own words, why it fails, where it stands, and how to see it again. */
-export const explainViolation = (trace: Trace, around: ReportContext): string[] => {
+/**
+ * Says which property failed, quotes its source, gives the reasons and the location, and ends with
+ * the command that replays the trace.
+ */
+export const explainViolation = (trace: Trace, context: ReportContext): string[] => {
   if (trace.kind === undefined && trace.why?.error !== undefined)
-    return formatErrorLines(trace.why.error, around.getReplayCommand(trace));
-  const source = trace.property === undefined ? undefined : around.findDefinition(trace.property);
-  const again = around.getReplayCommand(trace);
+    return formatErrorLines(trace.why.error, context.getReplayCommand(trace));
+  const definition = trace.property === undefined ? undefined : context.findDefinition(trace.property);
+  const replayCommand = context.getReplayCommand(trace);
   return [
     `  × ${formatHeadline(trace)}`,
     ...indent(
-      source === undefined
-        ? formatCompiledPredicate(trace, around.spec)
-        : [...(source.says ? [source.says] : []), ...source.text.split("\n")],
+      definition === undefined
+        ? formatCompiledPredicate(trace, context.spec)
+        : [...(definition.says ? [definition.says] : []), ...definition.text.split("\n")],
       4,
     ),
-    ...indent(trace.why === undefined ? [] : formatReasons(trace, trace.why, source, around), 4),
-    ...(source === undefined ? [] : [`    at ${source.at}`]),
-    ...(again === undefined ? [] : [`    ${again}`]),
+    ...indent(trace.why === undefined ? [] : formatReasons(trace, trace.why, definition, context), 4),
+    ...(definition === undefined ? [] : [`    at ${definition.at}`]),
+    ...(replayCommand === undefined ? [] : [`    ${replayCommand}`]),
   ];
 };
 
-const formatErrorLines = (error: string, again: string | undefined): string[] => {
+const formatErrorLines = (error: string, replayCommand: string | undefined): string[] => {
   const [first, ...rest] = error.split("\n");
-  return [`  × ${first}`, ...indent([...rest, ...(again === undefined ? [] : [again])], 4)];
+  return [`  × ${first}`, ...indent([...rest, ...(replayCommand === undefined ? [] : [replayCommand])], 4)];
 };
 
-const formatHeadline = ({ property = "the spec", kind, why }: Trace): string => {
-  const name = splitIntoWords(property) === property ? "it" : property;
-  const said = splitIntoWords(property);
+const formatHeadline = ({ property = "(unnamed)", kind, why }: Trace): string => {
   if (why?.abstractFairness !== undefined)
-    return `${said}: ${formatFairnessViolation(why.abstractFairness)}`;
+    return `the refinement ${property} does not hold: ${formatFairnessViolation(why.abstractFairness)}`;
   return match(kind)
     .with(
       "deadlock",
       () =>
-        "deadlock: no action of the protocol is possible. If it may end in this state, declare that: terminal: (s) => …",
+        "deadlock: no action of the protocol is enabled. If this is a valid final state, declare it with terminal: (s) => …",
     )
-    .with("step", () => `${said}: this step is not as ${name} demands`)
-    .with(
-      "refinement",
-      () =>
-        `${said}: ${why?.abstract?.before === undefined ? "this state is no initial state" : "this is no step"} of ${why?.abstract?.of ?? "the other spec"}`,
-    )
-    .with("witness", () => `${said}: reached, though declared out of reach`)
+    .with("step", () => `the step property ${property} does not hold for the last step`)
+    .with("refinement", () => {
+      const abstractSpec = why?.abstract?.of ?? "the abstract spec";
+      const problem =
+        why?.abstract?.before === undefined
+          ? `this is not an initial state of ${abstractSpec}`
+          : `${abstractSpec} does not allow the last step`;
+      return `the refinement ${property} does not hold: ${problem}`;
+    })
+    .with("witness", () => `the witness ${property} is reached, but is listed in outOfReach`)
     .with(
       "liveness",
       () =>
-        `${said}${formatChoice(why?.choice)}: this run is fair, and goes on for ever without it`,
+        `the liveness property ${property} does not hold${formatChoice(why?.choice)}: this infinite trace is fair, but never satisfies it`,
     )
-    .with(
-      "invariant",
-      undefined,
-      () =>
-        `${said}: ${name === "it" ? "the invariant" : `the invariant ${name}`} does not hold in this state`,
-    )
+    .with("invariant", undefined, () => `the invariant ${property} does not hold in this state`)
     .exhaustive();
 };
 
 const formatFairnessViolation = ({ of, fairness, actions, args }: AbstractFair): string => {
   const steps = actions.map((action) => formatAction(action, args)).join(" or ");
-  const when = fairness === "weak" ? "stays possible" : "is possible again and again";
-  return `this run is fair, but breaks the ${fairness} fairness of ${of}: ${steps} ${when}, and never happens`;
+  const when = fairness === "weak" ? "stays enabled" : "is enabled infinitely often";
+  return `this trace is fair, but violates the ${fairness} fairness of ${of}: ${steps} ${when}, but is never taken`;
 };
 
-/** `, for node2`. */
+/** Names the values for which a `forEach` property fails: ` for node2`. */
 const formatChoice = (choice: Why["choice"] = []): string =>
-  choice.length === 0 ? "" : `, for ${choice.map((value) => formatValue(value)).join(" and ")}`;
+  choice.length === 0 ? "" : ` for ${choice.map((value) => formatValue(value)).join(" and ")}`;
 
-/** Where no source is found, the predicate as it runs. */
+/** The fallback if the property's source is not found: the compiled text of its function. */
 const formatCompiledPredicate = ({ property }: Trace, spec: AnySpec | undefined): string[] => {
   if (property === undefined) return [];
-  const holds = [spec?.invariants, spec?.steps, spec?.witnesses, spec?.liveness]
+  const predicate = [spec?.invariants, spec?.steps, spec?.witnesses, spec?.liveness]
     .map((named) => named?.[property])
     .find((found) => found !== undefined);
-  return holds === undefined ? [] : decodeEscapes(String(holds)).split("\n");
+  return predicate === undefined ? [] : decodeEscapes(String(predicate)).split("\n");
 };
 
 const formatReasons = (
   trace: Trace,
   why: Why,
-  source: Definition | undefined,
-  around: ReportContext,
+  definition: Definition | undefined,
+  context: ReportContext,
 ): string[] => [
-  ...(why.error === undefined ? [] : [`it could not be evaluated: ${why.error}`]),
+  ...(why.error === undefined ? [] : [`the property could not be evaluated: ${why.error}`]),
   ...(why.environment === undefined
     ? []
     : [
-        `the environment still could: ${formatList(why.environment.map(({ action, args }) => formatAction(action, args)))}`,
+        `only environment actions are enabled: ${formatList(why.environment.map(({ action, args }) => formatAction(action, args)))}`,
       ]),
-  ...formatDisabledActions(why.refused ?? [], around),
-  ...formatCauses(why, source, around),
+  ...formatDisabledActions(why.refused ?? [], context),
+  ...formatCauses(why, definition, context),
   ...formatFairnessHints(
     why.sufficient,
-    why.sufficient?.length === 1 ? "this would rule it out" : "any of these would rule it out",
+    why.sufficient?.length === 1 ? "this fairness assumption would rule out the trace" : "any of these fairness assumptions would rule out the trace",
   ),
-  ...formatFairnessHints(why.together, "these together would rule it out"),
+  ...formatFairnessHints(why.together, "these fairness assumptions together would rule out the trace"),
   ...(why.sufficient?.length === 0 && why.together === undefined
-    ? ["no fairness of the protocol's own actions would rule it out"]
+    ? ["no fairness assumption on the protocol's actions would rule out the trace"]
     : []),
-  ...(why.abstract === undefined ? [] : formatAbstractStep(trace, why.abstract, around.spec)),
+  ...(why.abstract === undefined ? [] : formatAbstractStep(trace, why.abstract, context.spec)),
 ];
 
-const formatFairnessHints = (fair: Why["sufficient"] = [], how: string): string[] => {
-  const told = fair.map(
+const formatFairnessHints = (suggestions: Why["sufficient"] = [], heading: string): string[] => {
+  const lines = suggestions.map(
     ({ action, fairness, by }) =>
       `${action} is ${fairness}ly fair${by === undefined ? "" : ` for each ${by.join(" and ")}`}`,
   );
-  return told.length === 0 ? [] : [how, ...indent(told, 2)];
+  return lines.length === 0 ? [] : [heading, ...indent(lines, 2)];
 };
 
-/** What the spec says itself comes first: it says most. */
+/**
+ * Formats the "because" block. The spec's own `explain` texts come first, as they are the most
+ * useful.
+ */
 const formatCauses = (
   { because, explanations = [], part }: Why,
-  source: Definition | undefined,
-  { spec, findOriginal: original = () => undefined }: ReportContext,
+  definition: Definition | undefined,
+  { spec, findOriginal = () => undefined }: ReportContext,
 ): string[] => {
-  const written = (text: string) =>
-    source?.original(`()=>${text}`) ?? original(`()=>${text}`) ?? decodeEscapes(text);
-  const valuesIn = ({ values }: Part) =>
+  const toSourceText = (text: string) =>
+    definition?.original(`()=>${text}`) ?? findOriginal(`()=>${text}`) ?? decodeEscapes(text);
+  const formatValues = ({ values }: Part) =>
     values
       .map(
         ({ text, value }) =>
-          `${written(text)} is ${formatValue(value, findSchemaOfExpression(text, spec))}`,
+          `${toSourceText(text)} is ${formatValue(value, findSchemaOfExpression(text, spec))}`,
       )
       .join(", ");
-  const where = (one: Part) => (one.values.length === 0 ? [] : [`  where ${valuesIn(one)}`]);
-  const ofPart = (one: Part) =>
-    one.text === undefined ? [valuesIn(one)] : [`${written(one.text)} is false`, ...where(one)];
-  const ofQuantifier = (one: Because) =>
+  const formatWhere = (one: Part) => (one.values.length === 0 ? [] : [`  where ${formatValues(one)}`]);
+  const explainPart = (one: Part) =>
+    one.text === undefined ? [formatValues(one)] : [`${toSourceText(one.text)} is false`, ...formatWhere(one)];
+  const explainQuantifier = (one: Because) =>
     one.part === undefined
-      ? [formatQuantifier(one, source)]
-      : [formatQuantifier(narrowToPart(one, one.part), source), ...where(one.part)];
+      ? [formatQuantifier(one, definition)]
+      : [formatQuantifier(narrowToPart(one, one.part), definition), ...formatWhere(one.part)];
   const lines = [
     ...explanations.flatMap((text) => text.split("\n")),
-    ...(part === undefined ? [] : ofPart(part)),
-    ...distinct(because.map((one) => ofQuantifier(one).join("\n"))).flatMap((text) =>
+    ...(part === undefined ? [] : explainPart(part)),
+    ...distinct(because.map((one) => explainQuantifier(one).join("\n"))).flatMap((text) =>
       text.split("\n"),
     ),
   ];
   return lines.length === 0 ? [] : ["because", ...indent(lines, 2)];
 };
 
-/** With nothing but this part of its predicate. */
+/** Replaces the body of a quantifier's predicate with the part that is false. */
 const narrowToPart = (because: Because, { text }: Part): Because =>
   text === undefined
     ? because
     : { ...because, predicate: because.predicate.replace(/=>.*$/s, () => `=>${text}`) };
 
 const removeIndices = (path: string): string => {
-  const fewer = path.replace(/\[[^[\]]*\]/g, "");
-  return fewer === path ? path : removeIndices(fewer);
+  const stripped = path.replace(/\[[^[\]]*\]/g, "");
+  return stripped === path ? path : removeIndices(stripped);
 };
 
-/** The type of `s.node[n].votes`, by its names alone. */
+/** Finds the type of an expression such as `s.node[n].votes` from its field names. */
 const findSchemaOfExpression = (path: string, spec: AnySpec | undefined): Schema | undefined => {
   const [variable, ...names] = [...removeIndices(path).matchAll(/\.(\w+)/g)].map(
     ([, name]) => name,
@@ -177,32 +180,33 @@ const findSchemaOfExpression = (path: string, spec: AnySpec | undefined): Schema
 
 const distinct = (lines: readonly string[]): string[] => [...new Set(lines)];
 
-/** `rm = rm2 fails s.rm[rm].state === "prepared"`. */
+/** For a deadlock, lists each action with the condition that disables it. */
 const formatDisabledActions = (
   refused: readonly DisabledAction[],
-  { findOriginal: original = () => undefined, colors: paint }: ReportContext,
+  { findOriginal = () => undefined, colors }: ReportContext,
 ): string[] => {
   if (refused.length === 0) return [];
   const texts = refused.map(({ action, condition, text = "", choices }): Row => {
-    const guard = original(text) ?? decodeEscapes(text.replace(/\s+/g, " "));
-    const times = choices > 1 ? ` (${choices} times)` : "";
+    const guard = findOriginal(text) ?? decodeEscapes(text.replace(/\s+/g, " "));
+    const times = choices > 1 ? ` (for ${choices} choices of arguments)` : "";
     return [
       action,
       choices === 0
-        ? "has nothing to be done with"
+        ? "no arguments are available"
         : `${condition === undefined ? "" : `${condition}: `}${guard}${times}`,
     ];
   });
-  return ["each action is refused", ...formatRows(texts, paint)];
+  return ["each action is disabled by", ...formatRows(texts, colors)];
 };
 
+/** Names the values that decided a quantifier: `rm = rm2 fails s.rm[rm].state === "prepared"`. */
 const formatQuantifier = (
   { over, quantifier, predicate, result, values }: Because,
-  source: Definition | undefined,
+  definition: Definition | undefined,
 ): string => {
   const parameter = /^\(?\s*([A-Za-z_$][\w$]*)\s*\)?\s*=>/.exec(predicate)?.[1];
   const of =
-    source?.original(predicate) ??
+    definition?.original(predicate) ??
     decodeEscapes(parameter === undefined ? predicate : predicate.replace(/^.*?=>\s*/, ""));
   const all = parameter === undefined || parameter === over ? over : `${parameter} of ${over}`;
   const named = values.map((value) => formatValue(value)).join(", ");
@@ -217,7 +221,7 @@ const formatQuantifier = (
     );
 };
 
-/** The step as the other spec sees it, which has no such step. */
+/** For a refinement, shows the offending step in terms of the abstract spec's variables. */
 const formatAbstractStep = (
   trace: Trace,
   { of, before, after }: NonNullable<Why["abstract"]>,
@@ -226,12 +230,12 @@ const formatAbstractStep = (
   const refined = trace.property === undefined ? undefined : spec?.refines?.[trace.property];
   const fields = (refined as { readonly of?: { readonly spec: AnySpec } } | undefined)?.of?.spec
     .state;
-  if (!isObject(after)) return [`as ${of} sees it: ${formatValue(after)}`];
-  if (!isObject(before)) return [`as ${of} sees it`, ...indent(formatState(after, fields), 2)];
+  if (!isObject(after)) return [`mapped to ${of}, the state is ${formatValue(after)}`];
+  if (!isObject(before)) return [`mapped to ${of}, the state is`, ...indent(formatState(after, fields), 2)];
   return [
-    `as ${of} sees it, from`,
+    `mapped to ${of}, the step starts in`,
     ...indent(formatState(before, fields), 2),
-    "to",
+    "and changes",
     ...indent(formatStateChanges(before, after, fields), 2),
   ];
 };

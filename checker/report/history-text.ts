@@ -1,17 +1,21 @@
+// Formats the result of checking a history of client operations.
 import { formatDependencies, formatTimeline } from "../history/format-operations.ts";
 import type { HistoryResult, Violation } from "../history/history-result.ts";
 import { printable } from "../history/printable.ts";
 import { showValue } from "../history/values.ts";
 import { type Colors, NO_COLORS } from "./colors.ts";
 
-/** What came of `checkHistory`, for a reader: the operations that break the promise, drawn over time, and a last line that greps. */
+/**
+ * Formats the result of `checkHistory` as text: a timeline of the operations in each violation, and
+ * a last line that is stable for scripts. `name` labels the history in that line.
+ */
 export const historyText = (result: HistoryResult<string>, name = "history"): string =>
   formatHistoryResult(result, name, NO_COLORS).join("\n");
 
 export const formatHistoryResult = (
   result: HistoryResult<string>,
   name: string,
-  paint: Colors,
+  colors: Colors,
 ): string[] => {
   const {
     verdict,
@@ -23,33 +27,33 @@ export const formatHistoryResult = (
     notes = [],
     seconds,
   } = result;
-  const says = { holds: paint.good, violated: paint.bad, incomplete: paint.unsure }[verdict];
+  const color = { holds: colors.good, violated: colors.bad, incomplete: colors.unsure }[verdict];
   return [
-    ...violations.flatMap((violation) => formatViolation(violation, paint)),
+    ...violations.flatMap((violation) => formatViolation(violation, colors)),
     ...notes.map(printable),
     [
-      says(verdict),
+      color(verdict),
       printable(name),
       `model=${model}`,
       `operations=${operations}`,
       ...(unknown > 0 ? [`unknown=${unknown}`] : []),
-      ...Object.entries(consistency).map(([asked, answer]) => `${asked}=${answer}`),
+      ...Object.entries(consistency).map(([level, outcome]) => `${level}=${outcome}`),
       `seconds=${seconds.toFixed(1)}`,
     ].join(" "),
   ];
 };
 
-const formatViolation = (violation: Violation, paint: Colors): string[] => {
+const formatViolation = (violation: Violation, colors: Colors): string[] => {
   const { consistency, anomaly, why, key, operations, dependencies } = violation;
-  // The dependencies below say why.
-  const what = dependencies
+  // If there are dependencies, they are printed below and replace the explanation.
+  const summary = dependencies
     ? (anomaly ?? "a cycle of dependencies")
     : anomaly === undefined
       ? why
       : `${anomaly}: ${why}`;
-  const about = key === undefined ? "" : ` (key ${printable(showValue(key))})`;
+  const keyNote = key === undefined ? "" : ` (key ${printable(showValue(key))})`;
   return [
-    `${paint.bad("×")} ${consistency}: ${printable(what)}${about}`,
+    `${colors.bad("×")} ${consistency}: ${printable(summary)}${keyNote}`,
     ...formatTimeline(operations).map((line) => `    ${line}`),
     ...formatDependencies(violation).map((line) => `    ${printable(line)}`),
   ];

@@ -1,7 +1,8 @@
+// Formats the `--json` output of `check` and `simulate`: one line per target.
 import type { Result } from "../result.ts";
 import type { SimulateResult } from "../simulate/simulate-result.ts";
 
-/** A result as one line of JSON: the fields of `Result`, and where its runs are saved. Of an error the stack is not among them. */
+/** Prints the fields of `Result` and the files of its saved traces. An error's stack is omitted. */
 export const formatResultJson = (result: Result, saved: readonly string[] = []): string => {
   const message = buildJsonMessage(result);
   return JSON.stringify({
@@ -36,17 +37,20 @@ export const formatResultJson = (result: Result, saved: readonly string[] = []):
   });
 };
 
-/** Counts other than recorded change the exit status, so the line says them too. */
+/** Unexpected counts change the exit status, so the message mentions them too. */
 const buildJsonMessage = ({ message, mismatches }: Result): string | undefined => {
   const counts = mismatches
-    .map(({ what, expected, found }) => `${what}=${expected} is recorded, found ${found}`)
+    .map(({ what, expected, found }) => `expected ${what}=${expected}, found ${found}`)
     .join("; ");
   return (
     [message, counts].filter((text) => text !== undefined && text !== "").join("; ") || undefined
   );
 };
 
-/** The runs of one target as one line of JSON. A text has an end, so that a run which is to be shown may be too long for it: that is an error. */
+/**
+ * A very long run can exceed the maximum length of a string. The result then becomes an error,
+ * which is returned together with its line.
+ */
 export const formatSimulationJson = (
   result: SimulateResult,
 ): { readonly result: SimulateResult; readonly line: string } => {
@@ -55,7 +59,7 @@ export const formatSimulationJson = (
   } catch (error) {
     if (!(error instanceof RangeError) || result.shown === undefined) throw error;
     const { shown, ...rest } = result;
-    const message = `${result.target}: the run of ${shown.steps.length - 1} actions is too long for a line of JSON. Show fewer of them: --depth 100000`;
+    const message = `${result.target}: the run of ${shown.steps.length - 1} actions is too long for a line of JSON. Use a smaller depth, such as --depth 100000.`;
     const failed = { ...rest, verdict: "error" as const, message };
     return { result: failed, line: JSON.stringify(failed) };
   }

@@ -1,30 +1,32 @@
+// The last line of a result, and the summary line of `check`. Scripts parse both, so their format
+// must not change.
 import type { Result } from "../result.ts";
 import type { Colors } from "./colors.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
-/** The one line that greps: `verified two-phase-commit/3 states=288 generated=1146 depth=11 seconds=0.1`. */
-export const formatLastLine = (result: Result, paint: Colors): string => {
+/** For example: `verified two-phase-commit/3 states=288 generated=1146 depth=11 seconds=0.1`. */
+export const formatLastLine = (result: Result, colors: Colors): string => {
   const { states, generated, depth, seconds } = result;
   const counts = `states=${states} generated=${generated} depth=${depth} seconds=${seconds.toFixed(1)}`;
   return [
-    colorVerdict(result, paint),
+    colorVerdict(result, colors),
     escapeControlCharacters(result.target),
     counts,
     ...formatRemarks(result),
   ].join(" ");
 };
 
-/** Whether the verdict and the counts are those that the instance records. */
+/** Whether the verdict and the counts match the instance's `expect`. */
 export const isAsExpected = (result: Result): boolean =>
   result.verdict === result.expected && result.mismatches.length === 0;
 
-/** After several targets: `66 of 66 as recorded`. */
-export const formatSummaryLine = (results: readonly Result[], all: number): string =>
-  `${results.filter(isAsExpected).length} of ${all} as recorded`;
+/** Printed after several targets: `66 of 66 as recorded`. */
+export const formatSummaryLine = (results: readonly Result[], total: number): string =>
+  `${results.filter(isAsExpected).length} of ${total} as recorded`;
 
-const colorVerdict = (result: Result, paint: Colors): string => {
-  if (result.verdict === "incomplete") return paint.unsure(result.verdict);
-  return isAsExpected(result) ? paint.good(result.verdict) : paint.bad(result.verdict);
+const colorVerdict = (result: Result, colors: Colors): string => {
+  if (result.verdict === "incomplete") return colors.unsure(result.verdict);
+  return isAsExpected(result) ? colors.good(result.verdict) : colors.bad(result.verdict);
 };
 
 const formatRemarks = ({
@@ -36,7 +38,7 @@ const formatRemarks = ({
   mutant,
 }: Result): string[] => {
   const steps = Object.values(cut).reduce((sum, count) => sum + count, 0);
-  const other = [
+  const expectations = [
     ...(verdict === expected || verdict === "incomplete" ? [] : [expected]),
     ...mismatches.map(({ what, expected: recorded }) => `${what}:${recorded}`),
   ];
@@ -44,7 +46,7 @@ const formatRemarks = ({
     ...(steps > 0 ? [`cut=${steps}`] : []),
     ...(symmetric === undefined ? [] : [`symmetry=${symmetric.ids.join(",")}`]),
     ...(symmetric?.sampled === undefined ? [] : [`sampled=${symmetric.sampled.join(",")}`]),
-    ...(other.length > 0 ? [`expected=${other.join(",")}`] : []),
+    ...(expectations.length > 0 ? [`expected=${expectations.join(",")}`] : []),
     ...(mutant === undefined ? [] : [`mutant=${JSON.stringify(mutant)}`]),
   ];
 };

@@ -1,8 +1,9 @@
+// Formats the output of `quorate list`.
 import type { Json, PropertyKind, Verdict } from "../result.ts";
 import type { Colors } from "./colors.ts";
 import { formatRows } from "./text-layout.ts";
 
-/** A protocol of the catalogue, as far as it can be known without checking anything. */
+/** A description of a protocol or spec file. These are also the fields of `list --json`. */
 export interface ListedProtocol {
   readonly family: string;
   readonly protocol: string;
@@ -20,31 +21,31 @@ export interface ListedProtocol {
     readonly after?: number;
     readonly also: readonly string[];
   }[];
-  /** Of a protocol of the catalogue: the commands and modules by which it runs. */
+  /** For a catalogue protocol: the commands and modules that implement it. */
   readonly implementations?: readonly string[];
 }
 
 const COLUMNS = ["protocol", "specified", "checked", "runs"] as const;
 
-/** The whole catalogue, a line for each protocol: what is specified and checked of it, and by which command or module it runs. */
-export const formatOverview = (protocols: readonly ListedProtocol[], paint: Colors): string[] => {
+/** Formats the catalogue as a table, with each protocol's counts and its implementation. */
+export const formatOverview = (protocols: readonly ListedProtocol[], colors: Colors): string[] => {
   const families = [...new Set(protocols.map(({ family }) => family))];
-  const cellsOf = new Map(protocols.map((listed) => [listed, buildOverviewCells(listed)]));
+  const cellsByProtocol = new Map(protocols.map((listed) => [listed, buildOverviewCells(listed)]));
   const widths = COLUMNS.map((column, i) =>
-    Math.max(column.length, ...[...cellsOf.values()].map((cells) => cells[i].length)),
+    Math.max(column.length, ...[...cellsByProtocol.values()].map((cells) => cells[i].length)),
   );
-  const last = " ".repeat(2 + widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 0));
-  const line = (cells: readonly string[]) =>
+  const lastColumnIndent = " ".repeat(2 + widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 0));
+  const formatLine = (cells: readonly string[]) =>
     `  ${cells.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`
       .trimEnd()
-      .replaceAll("\n", `\n${last}`);
+      .replaceAll("\n", `\n${lastColumnIndent}`);
   return [
-    paint.dim(line(COLUMNS)),
+    colors.dim(formatLine(COLUMNS)),
     ...families.flatMap((family) => [
       family,
-      ...[...cellsOf]
+      ...[...cellsByProtocol]
         .filter(([listed]) => listed.family === family)
-        .map(([, cells]) => line(cells)),
+        .map(([, cells]) => formatLine(cells)),
     ]),
   ];
 };
@@ -65,18 +66,20 @@ const buildOverviewCells = ({
 const pluralize = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
-/** By family or folder: of each protocol its instances, what it promises, the mistakes that must break it, and how it runs. */
-export const formatProtocols = (protocols: readonly ListedProtocol[], paint: Colors): string[] =>
+/**
+ * Lists each protocol's instances, properties, mutants and implementations, by family or folder.
+ */
+export const formatProtocols = (protocols: readonly ListedProtocol[], colors: Colors): string[] =>
   [...new Set(protocols.map(({ family }) => family))].flatMap((family) => [
     family,
     ...protocols
       .filter((listed) => listed.family === family)
-      .flatMap((listed) => formatProtocol(listed, paint)),
+      .flatMap((listed) => formatProtocol(listed, colors)),
   ]);
 
 const formatProtocol = (
   { protocol, instances, properties, mutants, implementations }: ListedProtocol,
-  paint: Colors,
+  colors: Colors,
 ): string[] => [
   `  ${protocol}`,
   ...formatRows(
@@ -91,13 +94,13 @@ const formatProtocol = (
       ["mutants", mutants.map(formatMutant).join("\n")],
       ["runs", implementations?.join("\n")],
     ],
-    paint,
-  ).map((line) => `  ${line}`),
+    colors,
+  ).map((formatLine) => `  ${formatLine}`),
 ];
 
 const formatInstance = (instance: ListedProtocol["instances"][number]): string => {
   const remarks = [
-    ...(instance.default ? [] : ["only by name"]),
+    ...(instance.default ? [] : ["not checked by default"]),
     ...(instance.expected === "verified" ? [] : [`expects ${instance.expected}`]),
   ];
   return `${instance.target}${remarks.length > 0 ? ` (${remarks.join(", ")})` : ""}`;
@@ -109,9 +112,9 @@ const formatMutant = ({
   breaks,
   after,
 }: ListedProtocol["mutants"][number]): string =>
-  `"${mutant}" of ${target} breaks ${breaks}${after === undefined ? "" : ` after ${after}`}`;
+  `"${mutant}" of ${target} breaks ${breaks}${after === undefined ? "" : ` after ${pluralize(after, "action")}`}`;
 
-/** A protocol as one line of JSON. */
+/** Formats a protocol as one line of JSON. */
 export const formatProtocolJson = (listed: ListedProtocol): string => {
   const { properties, instances, implementations } = listed;
   const state = implementations && {

@@ -1,4 +1,4 @@
-// The text output of `quorate mutants --auto`.
+// Formats the output of `quorate mutants`, for handwritten mutants and for those of `--auto`.
 import { match } from "ts-pattern";
 import type { MutantResult } from "../check/mutants.ts";
 import type {
@@ -9,7 +9,7 @@ import type {
 import type { Colors } from "./colors.ts";
 import { escapeControlCharacters, formatCount } from "./text-layout.ts";
 
-/** What became of a mutant, in a word. */
+/** The first word of a mutant's row. */
 export type MutantStatus = "killed" | "survived" | "differs" | "incomplete" | "error";
 
 export const getMutantStatus = ({
@@ -21,7 +21,8 @@ export const getMutantStatus = ({
   if (verdict === "error" || base === "error") return "error";
   if (asPromised) return "killed";
   if (verdict === "incomplete" || base === "incomplete") return "incomplete";
-  // Noticed, but not as it was promised: elsewhere, later, or along with what is not listed.
+  // "differs" means that the bug was detected, but not as declared: the verdict, the length of the
+  // counterexample or the other broken properties differ.
   return killed || verdict !== "verified" ? "differs" : "survived";
 };
 
@@ -33,29 +34,29 @@ export interface ColumnWidths {
   readonly breaks: number;
 }
 
-/** How wide a table of these mutants is, so that its rows can be printed one by one. */
+/** Measures the columns in advance, so that each row can be printed as soon as it is known. */
 export const measureColumns = (mutants: readonly MutantNames[]): ColumnWidths => {
   const widest = (name: keyof MutantNames) =>
     Math.max(0, ...mutants.map((mutant) => mutant[name].length));
   return { target: widest("target"), mutant: widest("mutant") + 2, breaks: widest("breaks") };
 };
 
-/** A row for a mutant; below it, what is not as promised. */
+/** Formats a mutant's row, followed by any difference from what the mutant declares. */
 export const formatMutantResult = (
   result: MutantResult,
   columns: ColumnWidths,
-  paint: Colors,
+  colors: Colors,
 ): string[] => {
   const { target, mutant, breaks, states, seconds, also, message } = result;
-  const fate = getMutantStatus(result);
+  const status = getMutantStatus(result);
   const row = [
-    getStatusColor(fate, paint)(fate.padEnd(STATUS_WIDTH)),
+    getStatusColor(status, colors)(status.padEnd(STATUS_WIDTH)),
     target.padEnd(columns.target),
     `"${mutant}"`.padEnd(columns.mutant),
     breaks.padEnd(columns.breaks),
     formatDetection(result).padEnd(DETECTION_WIDTH),
-    paint.dim(`states=${states} seconds=${seconds.toFixed(1)}`),
-    ...(also.found.length > 0 ? [`also ${also.found.join(", ")}`] : []),
+    colors.dim(`states=${states} seconds=${seconds.toFixed(1)}`),
+    ...(also.found.length > 0 ? [`also breaks ${also.found.join(", ")}`] : []),
   ];
   return [
     row.join("  ").trimEnd(),
@@ -69,22 +70,22 @@ const STATUS_WIDTH = "incomplete".length;
 const DETECTION_WIDTH = "after 10 actions".length;
 
 const formatDetection = ({ verdict, foundAfter }: MutantResult): string => {
-  // What was found then is an error, and no violation.
+  // With an error, the trace leads to the error and not to a violation.
   if (foundAfter !== undefined && verdict !== "error")
     return `after ${formatCount(foundAfter, "action")}`;
   return verdict === "unwitnessed" ? "never reached" : verdict;
 };
 
-const getStatusColor = (fate: MutantStatus, paint: Colors) =>
-  match(fate)
-    .with("killed", () => paint.good)
-    .with("survived", "differs", "error", () => paint.bad)
-    .with("incomplete", () => paint.unsure)
+const getStatusColor = (status: MutantStatus, colors: Colors) =>
+  match(status)
+    .with("killed", () => colors.good)
+    .with("survived", "differs", "error", () => colors.bad)
+    .with("incomplete", () => colors.unsure)
     .exhaustive();
 
 /** The last line: `killed 9 of 10 mutants as promised`. */
-export const formatMutantSummary = (fates: readonly MutantStatus[], all: number): string =>
-  `killed ${fates.filter((fate) => fate === "killed").length} of ${formatCount(all, "mutant")} as promised`;
+export const formatMutantSummary = (statuses: readonly MutantStatus[], total: number): string =>
+  `killed ${statuses.filter((status) => status === "killed").length} of ${formatCount(total, "mutant")} as promised`;
 
 const MAX_SOURCE_LENGTH = 110;
 
@@ -100,16 +101,16 @@ const toOneLine = (source: string): string => {
   return line.length > MAX_SOURCE_LENGTH ? `${line.slice(0, MAX_SOURCE_LENGTH - 1)}…` : line;
 };
 
-/** Describes a mutant that survived or is undecided. A killed one needs no attention, and has no lines. */
-export const formatAutoMutant = (result: AutoMutantResult, paint: Colors): string[] => {
+/** Describes a generated mutant that survived or is undecided. A killed one prints nothing. */
+export const formatAutoMutant = (result: AutoMutantResult, colors: Colors): string[] => {
   if (result.outcome === "killed") return [];
   const { file, line, column, operator, original, replacement } = result;
   const [label, note] =
     result.outcome === "survived"
-      ? [paint.bad("survived"), SURVIVOR_NOTES[result.kind]]
-      : [paint.unsure("undecided"), escapeControlCharacters(`${result.target}: ${result.message}`)];
+      ? [colors.bad("survived"), SURVIVOR_NOTES[result.kind]]
+      : [colors.unsure("undecided"), escapeControlCharacters(`${result.target}: ${result.message}`)];
   return [
-    `${label}  ${escapeControlCharacters(file)}:${line}:${column}  ${operator}  ${paint.dim(`(${note})`)}`,
+    `${label}  ${escapeControlCharacters(file)}:${line}:${column}  ${operator}  ${colors.dim(`(${note})`)}`,
     `  - ${toOneLine(original)}`,
     ...(operator === "drop-statement" ? [] : [`  + ${toOneLine(replacement)}`]),
   ];

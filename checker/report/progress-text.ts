@@ -1,6 +1,10 @@
+// Formats the progress line of an exhaustive search.
 import type { Progress } from "../result.ts";
 
-/** How far a search is, in one line: `1.2 M states, 350 k/s, queue 40 k, depth 12 (+30 %), 3 s  raft/3-2`. In brackets: by how much this depth is larger than the one before. */
+/**
+ * For example: `1.2 M states, 350 k/s, queue 40 k, depth 12 (+30 %), 3 s  raft/3-2`. The percentage
+ * compares the number of states at this depth with that at the previous one.
+ */
 export const formatProgress = (target: string, progress: Progress, columns: number): string => {
   const { states, depth, queue, seconds, growth } = progress;
   const rate = seconds > 0 ? states / seconds : 0;
@@ -10,8 +14,8 @@ export const formatProgress = (target: string, progress: Progress, columns: numb
 
 const formatGrowth = (growth: number | undefined): string => {
   if (growth === undefined) return "";
-  const more = Math.round((growth - 1) * 100);
-  return ` (${more < 0 ? "-" : "+"}${Math.abs(more)} %)`;
+  const percent = Math.round((growth - 1) * 100);
+  return ` (${percent < 0 ? "-" : "+"}${Math.abs(percent)} %)`;
 };
 
 const abbreviateCount = (count: number): string => {

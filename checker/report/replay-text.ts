@@ -1,3 +1,4 @@
+// Formats the output of `quorate replay`.
 import type { ReplayResult } from "../check/replay.ts";
 import type { Trace } from "../result.ts";
 import type { ReportContext } from "./context.ts";
@@ -5,36 +6,38 @@ import { explainViolation } from "./explanation.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 import { formatTrace, omitHiddenVariables } from "./trace-text.ts";
 
-/** A trace that was replayed: the whole run where it shows again what it says, else as far as it went. */
+/**
+ * Prints the whole trace if it is confirmed, and otherwise the steps up to the first difference.
+ */
 export const formatReplayResult = (
   trace: Trace,
   { confirmed, message, step }: ReplayResult,
-  around: ReportContext,
+  context: ReportContext,
 ): string[] => {
-  const { loop: _, ...asFar } = {
+  const { loop: _, ...prefix } = {
     ...trace,
     steps: trace.steps.slice(0, (step ?? trace.steps.length - 1) + 1),
   };
-  const run = confirmed ? trace : asFar;
+  const shownTrace = confirmed ? trace : prefix;
   const end = confirmed
-    ? // A run that was only to be shown goes to show nothing.
+    ? // A trace without a violation has nothing to explain.
       trace.verdict === "incomplete"
       ? []
-      : explainViolation(trace, around)
+      : explainViolation(trace, context)
     : [
-        `  × ${step === undefined ? "" : `at ${step === 0 ? "the beginning" : `step ${step}`}: `}${message.replace(/^step \d+: /, "")}`,
+        `  × ${step === undefined ? "" : `at ${step === 0 ? "the initial state" : `step ${step}`}: `}${message.replace(/^step \d+: /, "")}`,
       ];
   const counts = `${escapeControlCharacters(trace.target)} ${trace.property ?? trace.verdict} actions=${trace.steps.length - 1}`;
   const mutant = trace.mutant === undefined ? "" : ` mutant=${JSON.stringify(trace.mutant)}`;
   return [
     escapeControlCharacters(trace.target),
     ...formatTrace(
-      omitHiddenVariables(run, around.hidden),
-      around.spec,
-      around.formatReceived?.(run, around.hidden),
+      omitHiddenVariables(shownTrace, context.hidden),
+      context.spec,
+      context.formatReceived?.(shownTrace, context.hidden),
     ),
     ...end,
     "",
-    `${confirmed ? around.colors.good("confirmed") : around.colors.bad("refuted")} ${counts}${mutant}`,
+    `${confirmed ? context.colors.good("confirmed") : context.colors.bad("refuted")} ${counts}${mutant}`,
   ];
 };

@@ -1,3 +1,10 @@
+// Formats the result of a check as text: the target, then labeled rows or counterexamples, then a
+// last line for scripts (last-line.ts).
+//
+// The folder turns results into output, and the caller does the printing. Each command has a
+// *-text.ts file. They build on trace-text.ts, state-text.ts, value-text.ts and explanation.ts, and
+// get their lookups from context.ts. source/ quotes the user's spec, ci/ reports to CI services,
+// formats/ exports traces to other tools, and page/ renders HTML.
 import { match } from "ts-pattern";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { getCheckedInstance } from "../check/check.ts";
@@ -14,13 +21,12 @@ import {
   formatRows,
   indent,
   type Row,
-  splitIntoWords,
 } from "./text-layout.ts";
 import { formatTrace, omitHiddenVariables } from "./trace-text.ts";
 
 /**
- * How much a run says: how far the witnesses are, what never happened, and what the bounds cut off. What has not happened in a
- * search that was stopped says nothing, since it still may.
+ * Shows how strong a result is: the distance to each witness, what never happened, and what the
+ * bounds cut off. An incomplete search omits what never happened, because it still might.
  */
 export const buildStrengthRows = ({ verdict, properties, strength, cut }: Result): Row[] => [
   buildReachedRow(properties),
@@ -54,7 +60,7 @@ const buildCoverageGapRows = (strength: Strength): Row[] => [
   ["never seen", formatList(strength.valuesNeverSeen)],
   ["premise never held", formatList(strength.premisesNeverHeld)],
   [
-    "says nothing",
+    "trivial refinement",
     formatList(
       strength.mappingsNeverChanged.map(
         (name) => `${name}, which maps every state to the same one`,
@@ -65,38 +71,38 @@ const buildCoverageGapRows = (strength: Strength): Row[] => [
 
 const formatCut = ([bound, steps]: [string, number]) => `${formatCount(steps, "step")} by ${bound}`;
 
-/** All that is said of one target: what holds and how strong that is, or what went wrong and how; last the line that greps. */
-export const formatResult = (result: Result, around: ReportContext): string[] => {
+/** Formats the full report on one target. */
+export const formatResult = (result: Result, context: ReportContext): string[] => {
   const body = match(result.verdict)
     .with("verified", () =>
       formatRows(
         [
           ...buildPropertyRows(result),
-          ...buildVacuityRows(result, around.spec),
+          ...buildVacuityRows(result, context.spec),
           ...buildStrengthRows(result),
           ...buildExpectationRows(result),
         ],
-        around.colors,
+        context.colors,
       ),
     )
     .with("violated", "deadlocked", () => [
-      ...formatCounterexamples(result, around),
+      ...formatCounterexamples(result, context),
       ...formatRows(
         [
           ...buildOtherViolationRows(result),
           ...buildKeepGoingRows(result),
           buildReductionRow(result),
           ...buildCheckpointRows(result),
-          ["besides", result.message],
+          ["stopped", result.message],
           ...buildExpectationRows(result),
         ],
-        around.colors,
+        context.colors,
       ),
     ])
     .with("unwitnessed", () => [
-      ...formatRows([...buildPropertyRows(result), ...buildStrengthRows(result)], around.colors),
-      ...formatUnreachedWitnesses(result, around),
-      ...formatRows(buildExpectationRows(result), around.colors),
+      ...formatRows([...buildPropertyRows(result), ...buildStrengthRows(result)], context.colors),
+      ...formatUnreachedWitnesses(result, context),
+      ...formatRows(buildExpectationRows(result), context.colors),
     ])
     .with("incomplete", () =>
       formatRows(
@@ -106,40 +112,40 @@ export const formatResult = (result: Result, around: ReportContext): string[] =>
           ...buildStrengthRows(result),
           ...buildExpectationRows(result),
         ],
-        around.colors,
+        context.colors,
       ),
     )
     .with("error", () => [
-      ...formatErrorResult(result, around),
-      ...formatRows(buildExpectationRows(result), around.colors),
+      ...formatErrorResult(result, context),
+      ...formatRows(buildExpectationRows(result), context.colors),
     ])
     .exhaustive();
-  return [escapeControlCharacters(result.target), ...body, formatLastLine(result, around.colors)];
+  return [escapeControlCharacters(result.target), ...body, formatLastLine(result, context.colors)];
 };
 
-/** A spec that promises nothing, or in which nothing needs to happen, is green whatever it does. */
+/** Warns about a spec without properties or without witnesses, which passes too easily. */
 const buildVacuityRows = (result: Result, spec: AnySpec | undefined): Row[] => {
   if (spec === undefined) return [];
   const kinds = Object.values(result.properties).map(({ kind }) => kind);
   const isDeclared = (named: object | undefined) =>
     Object.values(named ?? {}).some(
-      (holds) => (holds as { readonly when?: boolean }).when !== false,
+      (property) => (property as { readonly when?: boolean }).when !== false,
     );
   const { invariants, steps, refines, liveness } = spec;
-  const promises = [invariants, steps, refines, liveness].some(isDeclared);
+  const hasProperties = [invariants, steps, refines, liveness].some(isDeclared);
   return [
     [
       "no property",
-      promises || kinds.some((kind) => kind !== "deadlock")
+      hasProperties || kinds.some((kind) => kind !== "deadlock")
         ? ""
-        : "nothing is promised but that it goes on",
+        : "only deadlock freedom was checked; add an invariant",
     ],
-    // Liveness, too, says that something must happen.
+    // A liveness property also requires that something happens.
     [
       "no witness",
       isDeclared(spec.witnesses) || kinds.includes("liveness")
         ? ""
-        : "nothing says that anything must happen",
+        : "add one, or a spec that does nothing also passes",
     ],
   ];
 };
@@ -155,20 +161,20 @@ const listProperties = (result: Result, verdict: string, kinds?: readonly Proper
       return safetyOnly && verdict === "verified" ? `${name} (safety only)` : name;
     });
 
-/** The same without a run to what is recorded as broken. */
-export const formatBriefResult = (result: Result, around: ReportContext): string[] => {
-  if (result.violations.length === 0) return formatResult(result, around);
+/** Like `formatResult`, but omits the traces. It is used for violations that are expected. */
+export const formatBriefResult = (result: Result, context: ReportContext): string[] => {
+  if (result.violations.length === 0) return formatResult(result, context);
   const broken = result.violations
     .map(({ property }) => property)
     .filter((name) => name !== undefined);
   const found: Row[] = [
-    ["broken", broken.join(", ")],
-    ["recorded", `${result.expected}, as it is; quorate check ${result.target} shows the run`],
+    ["property", broken.join(", ")],
+    ["expected", `${result.expected}; quorate check ${result.target} shows the trace`],
   ];
   return [
     result.target,
-    ...formatRows(found, around.colors),
-    formatLastLine(result, around.colors),
+    ...formatRows(found, context.colors),
+    formatLastLine(result, context.colors),
   ];
 };
 
@@ -182,68 +188,65 @@ const NON_WITNESS_KINDS: readonly PropertyKind[] = [
 
 const buildPropertyRows = (result: Result): Row[] => [
   ["holds", formatList(listProperties(result, "verified", NON_WITNESS_KINDS), 12)],
-  [
-    result.verdict === "incomplete" ? "open" : "not decided",
-    formatList(listProperties(result, "incomplete"), 12),
-  ],
+  ["not decided", formatList(listProperties(result, "incomplete"), 12)],
   ["symmetry", formatSymmetry(result)],
   ["sampled", formatSampled(result)],
   buildReductionRow(result),
   ["workers", formatWorkers(result)],
   ...buildCheckpointRows(result),
   ...buildProfileRows(result),
-  ["state", formatStateSize(result)],
+  ["state size", formatStateSize(result)],
 ];
 
 const buildReductionRow = ({ partialOrder }: Result): Row => {
   if (partialOrder === undefined) return ["partial order", ""];
   const { skipped, unused } = partialOrder;
   if (skipped > 0)
-    return ["partial order", `${formatCount(skipped, "step")} left out; there may be shorter runs`];
+    return ["partial order", `${formatCount(skipped, "step")} skipped; traces may not be the shortest`];
   return [
     "partial order",
-    unused === undefined ? "no step could be left out" : `not used: ${unused}`,
+    unused === undefined ? "no step could be skipped" : `not used: ${unused}`,
   ];
 };
 
 const buildProfileRows = ({ profile = [] }: Result): Row[] =>
   profile.map(({ of, seconds, ways, remembered }) => [
     "cost",
-    `${seconds.toFixed(2)} s  ${of}: ${remembered ? `learnt in ${ways} ways` : `run in every state, since it reads too much to be remembered (${ways} ways)`}`,
+    `${seconds.toFixed(2)} s  ${of}: ${remembered ? `memoized (${formatCount(ways, "path")})` : `evaluated in every state, because it reads too much to memoize (${formatCount(ways, "path")})`}`,
   ]);
 
 const formatStateSize = ({ width }: Result): string => {
   if (width === undefined) return "";
   const widest = Object.entries(width.variables).sort(([, one], [, other]) => other - one);
   const each = widest.map(([name, bytes]) => `${name} ${bytes}`);
-  return `${width.bytes} bytes, which every step copies and hashes: ${formatList(each, 5)}`;
+  return `${width.bytes} bytes, copied and hashed at every step. Bytes per variable: ${formatList(each, 5)}`;
 };
 
 const buildCheckpointRows = ({ checkpoint = {} }: Result): Row[] => {
   const { from, uncheckedStates, restarted, staleStates, notResumable, failure } = checkpoint;
   const lines = [
-    from && `went on from ${from} states`,
+    from && `resumed from ${from} states`,
     uncheckedStates &&
       `${uncheckedStates} states come from format 1, which could not be checked for edits to helpers, constants, imported files, types, terminal, from, implies, when or refinements. If any were edited, delete the folder and check again`,
-    restarted && `not used, and the search started again: ${restarted}`,
+    restarted && `not used, so the search restarted: ${restarted}`,
     staleStates &&
-      `its ${staleStates} states stay until a search gets as far. Delete the folder to drop them now`,
+      `the old checkpoint (${staleStates} states) is kept until a search gets as far. Delete the folder to discard it now`,
     notResumable &&
       `cannot be resumed, because ${notResumable}. Compute that value outside the spec's functions`,
-    failure && `the last one could not be written: ${failure}`,
+    failure && `could not write the last checkpoint: ${failure}`,
   ];
   return lines.map((line) => ["checkpoint", line || ""]);
 };
 
 const FEWER_WORKERS_REASONS = {
-  short: "it was over before more were worth it",
-  late: "it was over before the others were there",
-  memory: "the memory allowed has no room for more",
-  reference: "the reference engine has no use for more",
+  short: "the search was too short to benefit from more threads",
+  late: "the search finished before the other threads were ready",
+  memory: "the memory limit is too low for more threads",
+  reference: "the reference engine is single-threaded",
   unaddressed:
-    "the instance has no address to be imported from again; a file of instances says instancesOf(import.meta.url)",
-  uncloneable: "its constants hold a function, which no other thread can be given",
-  stuck: "another did not come back, and its share was done again",
+    "other threads cannot import the instance. Create it with instancesOf(import.meta.url) and export it",
+  uncloneable: "the constants contain a function, which cannot be sent to other threads",
+  stuck: "a worker thread stopped responding, and its work was redone",
 } as const;
 
 const formatWorkers = ({ workers }: Result): string => {
@@ -258,72 +261,75 @@ const formatSymmetry = ({ symmetric }: Result): string => {
   const cost =
     symmetric.microseconds === undefined
       ? ""
-      : `; telling them costs ${symmetric.microseconds} µs a generated state`;
-  return `states count once that differ only in which ${symmetric.ids.join(" and which ")} is which${cost}`;
+      : `; this costs ${symmetric.microseconds} µs per generated state`;
+  return `states that differ only by swapping ${symmetric.ids.join(" or ")} ids count as one${cost}`;
 };
 
 const formatSampled = ({ symmetric }: Result): string =>
   symmetric?.sampled === undefined
     ? ""
-    : `${formatList(symmetric.sampled, 12)}: tested, not proved, to treat every ${symmetric.ids.join(" and every ")} alike`;
+    : `${formatList(symmetric.sampled, 12)}: symmetry in ${symmetric.ids.join(" and ")} was tested on samples, not proved`;
 
-/** The counterexamples, each with what it goes to show. */
-const formatCounterexamples = (result: Result, around: ReportContext): string[] =>
+/** Formats each counterexample with its explanation. */
+const formatCounterexamples = (result: Result, context: ReportContext): string[] =>
   result.violations.flatMap((trace) => [
-    ...formatCounterexample(trace, around),
-    ...explainViolation(trace, around),
+    ...formatCounterexample(trace, context),
+    ...explainViolation(trace, context),
     "",
   ]);
 
-/** The run into the error, and the error, which says itself what it is about. */
-const formatErrorResult = (result: Result, around: ReportContext): string[] => {
-  const [first, ...rest] = (result.message ?? "it is not said what is wrong").split("\n");
-  const again = result.violations
-    .map((trace) => around.getReplayCommand(trace))
+/** Formats the trace that leads to an error, if there is one, followed by the error. */
+const formatErrorResult = (result: Result, context: ReportContext): string[] => {
+  const [first, ...rest] = (result.message ?? "unknown error").split("\n");
+  const replayCommands = result.violations
+    .map((trace) => context.getReplayCommand(trace))
     .filter((line) => line !== undefined);
   return [
-    ...result.violations.flatMap((trace) => formatCounterexample(trace, around)),
+    ...result.violations.flatMap((trace) => formatCounterexample(trace, context)),
     `  × ${first}`,
-    ...indent([...rest, ...formatErrorLocation(result, around), ...again], 4),
+    ...indent([...rest, ...formatErrorLocation(result, context), ...replayCommands], 4),
     "",
   ];
 };
 
-/** Where the error came from. What was thrown by code that is not ours may take more than one line to be understood. */
+/**
+ * Says where an error came from. If the user's code threw it, one line may not be enough, so this
+ * points to `--stack`.
+ */
 export const formatErrorLocation = (
   result: Pick<Result, "message">,
-  { locateError: place }: ReportContext,
+  { locateError }: ReportContext,
 ): string[] => {
   const { message = "", stack } = result as { readonly message?: string; readonly stack?: string };
-  const at = place?.(message, stack);
+  const at = locateError?.(message, stack);
   return at === undefined
     ? []
-    : [`at ${at}${/\bthrew\b/.test(message) ? " (--stack says more)" : ""}`];
+    : [`at ${at}${/\bthrew\b/.test(message) ? " (use --stack for the stack trace)" : ""}`];
 };
 
-/** After more steps than this the last state is shown whole: nobody adds up so many changes. */
+/** A longer trace ends with its full final state, because it is hard to add up all the changes. */
 const MAX_STEPS_WITHOUT_FINAL_STATE = 10;
 
-/** A run, and the state in which it ends where that is what matters, or where the run is long. */
+/** Formats a trace. The final state is added for a deadlock, an error or a long trace. */
 export const formatCounterexample = (
-  full: Trace,
-  { spec, hidden, formatReceived: received }: ReportContext,
+  fullTrace: Trace,
+  { spec, hidden, formatReceived }: ReportContext,
 ): string[] => {
-  const trace = omitHiddenVariables(full, hidden);
+  const trace = omitHiddenVariables(fullTrace, hidden);
   const { kind, verdict, steps, loop } = trace;
-  const isWhole =
+  const showsFinalState =
     steps.length > 1 &&
     (kind === "deadlock" ||
       verdict === "error" ||
       (loop === undefined && steps.length - 1 > MAX_STEPS_WITHOUT_FINAL_STATE));
   const last = steps[steps.length - 1];
   return [
-    ...formatTrace(trace, spec, received?.(full, hidden)),
-    ...(isWhole ? ["  in the end", ...indent(formatState(last.state, spec?.state), 7)] : []),
+    ...formatTrace(trace, spec, formatReceived?.(fullTrace, hidden)),
+    ...(showsFinalState ? ["  final state", ...indent(formatState(last.state, spec?.state), 7)] : []),
   ];
 };
 
-/** What else is violated at the same depth, without a run of its own. */
+/** Lists the other violated properties, whose traces are not printed. */
 const buildOtherViolationRows = (result: Result): Row[] => {
   const shown = new Set(result.violations.map(({ property }) => property));
   const others = Object.entries(result.properties).filter(
@@ -332,15 +338,15 @@ const buildOtherViolationRows = (result: Result): Row[] => {
   );
   return [
     [
-      "also",
+      "also violated",
       others.length === 0
         ? ""
-        : `${formatList(others.map(([name]) => name))} (--all shows a run to each)`,
+        : `${formatList(others.map(([name]) => name))} (--all prints a trace for each)`,
     ],
   ];
 };
 
-/** The verdicts on everything else, where the search went on after the violation until all was decided. */
+/** Lists the verdicts on the other properties, if `--keep-going` decided them. */
 const buildKeepGoingRows = (result: Result): Row[] => {
   const isDecided = Object.values(result.properties).some(
     ({ kind, verdict }) =>
@@ -355,20 +361,20 @@ const buildKeepGoingRows = (result: Result): Row[] => {
   ];
 };
 
-const formatUnreachedWitnesses = (result: Result, around: ReportContext): string[] => {
+const formatUnreachedWitnesses = (result: Result, context: ReportContext): string[] => {
   const isCut = Object.values(result.cut).some((steps) => steps > 0);
-  const everywhere = `${formatCount(result.states, "state")} ${isCut ? "within the bounds" : "that there are"}`;
+  const searched = `${formatCount(result.states, "reachable state")}${isCut ? " within the bounds" : ""}`;
   const unexpected = listProperties(result, "unwitnessed").filter(
-    (name) => !around.outOfReach?.includes(name),
+    (name) => !context.outOfReach?.includes(name),
   );
   return unexpected.flatMap((name) => {
-    const source = around.findDefinition(name);
+    const definition = context.findDefinition(name);
     return [
-      `  × ${splitIntoWords(name)}: reached in none of the ${everywhere}`,
+      `  × the witness ${name} holds in none of the ${searched}`,
       ...indent(
-        source === undefined
+        definition === undefined
           ? []
-          : [...(source.says ? [source.says] : []), ...source.text.split("\n"), `at ${source.at}`],
+          : [...(definition.says ? [definition.says] : []), ...definition.text.split("\n"), `at ${definition.at}`],
         4,
       ),
     ];
@@ -379,34 +385,38 @@ const formatStopReason = ({ message, stoppedBy }: Result): string =>
   message ?? STOP_REASONS[stoppedBy ?? "interrupted"];
 
 const STOP_REASONS: { readonly [S in Stop]: string } = {
-  states: "at the limit on states; raise --states to go on",
-  memory: "at the limit on memory; raise --memory to go on",
-  time: "at the limit on time; raise --time to go on",
-  interrupted: "by an interruption",
+  states: "the state limit was reached. Raise --states to search further",
+  memory: "the memory limit was reached. Raise --memory to search further",
+  time: "the time limit was reached. Raise --time to search further",
+  interrupted: "the search was interrupted",
 };
 
+/**
+ * Notes a failure that the instance expects, and lists the counts that differ from its `expect`.
+ */
 const buildExpectationRows = ({ verdict, expected, mismatches }: Result): Row[] => [
-  ["recorded", verdict === expected && verdict !== "verified" ? `${expected}, as it is` : ""],
+  ["expected", verdict === expected && verdict !== "verified" ? expected : ""],
   ...mismatches.map(
-    ({ what, expected: recorded, found }): Row => [
-      "recorded",
-      `${what}=${recorded}, found ${found}`,
+    ({ what, expected: expectedValue, found }): Row => [
+      "expected",
+      `${what}=${expectedValue}, found ${found}`,
     ],
   ),
 ];
 
 /**
- * The result of a check as the command line prints it, for an assertion: `expect(r.verdict, resultText(r)).toBe("verified")`. It needs the
- * instance only for a result that was copied or read from JSON.
+ * Formats the result of `check` as the command line prints it, for example as the message of an
+ * assertion: `expect(result.verdict, resultText(result)).toBe("verified")`. Pass `instance` only
+ * if the result was copied or parsed from JSON.
  */
 export const resultText = (
   result: Result,
   instance: Instance<AnySpec> | undefined = getCheckedInstance(result),
 ): string => {
-  // Whatever was checked in place of an instance is refused by the result itself.
-  const known =
+  // `check` may have been given something that is not an instance. The result reports that error.
+  const context =
     instance?.spec === undefined
       ? EMPTY_CONTEXT
       : createReportContext(instance, process.cwd(), NO_COLORS);
-  return formatResult(result, { ...known, getReplayCommand: () => undefined }).join("\n");
+  return formatResult(result, { ...context, getReplayCommand: () => undefined }).join("\n");
 };

@@ -1,3 +1,4 @@
+// Formats the output of `quorate simulate`.
 import type { PropertyKind } from "../result.ts";
 import type { SimulateProgress, SimulateResult } from "../simulate/simulate-result.ts";
 import type { Colors } from "./colors.ts";
@@ -7,61 +8,61 @@ import { formatCounterexample } from "./result-text.ts";
 import { formatCount, formatList, formatRows, indent, type Row } from "./text-layout.ts";
 import { formatTrace } from "./trace-text.ts";
 
-/** How the simulation is run again, up to the run in which something was found. */
+/** Formats the command that repeats a simulation with the given number of runs. */
 export type RerunFormatter = (result: SimulateResult, runs: number) => string;
 
-/** All that is said of the random runs of one target; last the line that greps. */
+/** Formats the full report on one target. The last line is stable, for scripts. */
 export const formatSimulationResult = (
   result: SimulateResult,
-  around: ReportContext,
-  again: RerunFormatter,
+  context: ReportContext,
+  formatRerun: RerunFormatter,
 ): string[] => {
   const shown =
     result.shown === undefined
       ? []
-      : [...formatTrace(result.shown, around.spec, around.formatReceived?.(result.shown)), ""];
+      : [...formatTrace(result.shown, context.spec, context.formatReceived?.(result.shown)), ""];
   return [
     result.target,
-    ...(result.found === undefined ? shown : formatFinding(result, around)),
-    ...formatRows(buildRows(result, again), around.colors),
+    ...(result.found === undefined ? shown : formatFinding(result, context)),
+    ...formatRows(buildRows(result, formatRerun), context.colors),
     ...(result.verdict === "error" && result.found === undefined ? [`  × ${result.message}`] : []),
-    formatLastLine(result, around.colors),
+    formatLastLine(result, context.colors),
   ];
 };
 
-const formatFinding = (result: SimulateResult, around: ReportContext): string[] =>
+const formatFinding = (result: SimulateResult, context: ReportContext): string[] =>
   result.verdict === "error"
     ? [
-        ...result.violations.flatMap((trace) => formatCounterexample(trace, around)),
+        ...result.violations.flatMap((trace) => formatCounterexample(trace, context)),
         `  × ${result.message}`,
         ...indent(
-          result.violations.flatMap((trace) => around.getReplayCommand(trace) ?? []),
+          result.violations.flatMap((trace) => context.getReplayCommand(trace) ?? []),
           4,
         ),
         "",
       ]
     : result.violations.flatMap((trace) => [
-        ...formatCounterexample(trace, around),
-        ...explainViolation(trace, around),
+        ...formatCounterexample(trace, context),
+        ...explainViolation(trace, context),
         "",
       ]);
 
-const buildRows = (result: SimulateResult, again: RerunFormatter): Row[] => {
+const buildRows = (result: SimulateResult, formatRerun: RerunFormatter): Row[] => {
   const { found, runs } = result;
   if (found !== undefined)
     return [
       ["found", formatFound(found)],
-      ["again", again(result, found.run)],
+      ["rerun", formatRerun(result, found.run)],
     ];
   if (runs === 0) return [["stopped", formatStopReason(result)]];
   return [
     [
       "found",
-      `nothing in ${formatThousands(runs)} random run${runs === 1 ? "" : "s"}, which does not say that there is nothing to find`,
+      `no violation in ${formatThousands(runs)} random run${runs === 1 ? "" : "s"} (not exhaustive)`,
     ],
     ["stopped", formatStopReason(result)],
-    ["unbroken", formatList(listUndecided(result, SAFETY_KINDS), 12)],
-    ["not asked", formatList(listUndecided(result, ["liveness"]), 12)],
+    ["held so far", formatList(listUndecided(result, SAFETY_KINDS), 12)],
+    ["not checked", formatList(listUndecided(result, ["liveness"]), 12)],
     ...buildCoverageRows(result),
   ];
 };
@@ -73,14 +74,11 @@ const formatFound = ({
   isShortest,
   stoppedBy,
 }: NonNullable<SimulateResult["found"]>): string => {
-  const asItWas =
-    stoppedBy === undefined ? "" : "it is shown as it was, since making it short was interrupted";
-  const unfinished = stoppedBy === undefined ? "" : ", when making it shorter was interrupted";
-  const short =
-    shown < actions ? `made short, it takes ${formatThousands(shown)}${unfinished}` : asItWas;
-  const least = isShortest ? "no run takes fewer" : "";
-  const rest = [short, least].filter((text) => text !== "").join(", and ");
-  return `in run ${formatThousands(run)}, after ${formatCount(actions, "action")}${rest === "" ? "" : `; ${rest}`}`;
+  const notes = [`in run ${formatThousands(run)}, after ${formatCount(actions, "action")}`];
+  if (shown < actions) notes.push(`shrunk to ${formatThousands(shown)}`);
+  if (stoppedBy !== undefined) notes.push("shrinking was interrupted");
+  if (isShortest) notes.push("no shorter trace exists");
+  return notes.join("; ");
 };
 
 const SAFETY_KINDS: readonly PropertyKind[] = ["invariant", "step", "refinement", "deadlock"];
@@ -90,7 +88,7 @@ const listUndecided = ({ properties }: SimulateResult, kinds: readonly PropertyK
     .filter(([, { kind, verdict }]) => kinds.includes(kind) && verdict === "incomplete")
     .map(([name, { kind }]) => (kind === "deadlock" ? "no deadlock" : name));
 
-/** What the runs met, and what they never met. */
+/** Shows which witnesses and actions the runs covered, and how the runs ended. */
 const buildCoverageRows = ({
   witnesses,
   actions,
@@ -104,16 +102,16 @@ const buildCoverageRows = ({
     count === runs ? "all runs" : `${formatShare(count / runs)} of runs`;
   const reached = Object.entries(witnesses).filter(([, count]) => count > 0);
   const taken = Object.entries(actions).filter(([, count]) => count > 0);
-  const never = (counts: { readonly [name: string]: number }) =>
+  const listZeroCounts = (counts: { readonly [name: string]: number }) =>
     Object.keys(counts).filter((name) => counts[name] === 0);
   const ends: [number, string][] = [
     [ended.depth, `after ${formatCount(depth, "action")}`],
-    [ended.nothing, "where nothing more changes"],
-    [ended.bounds, "where bounds cut all that is left"],
+    [ended.nothing, "in a state that no step changes"],
+    [ended.bounds, "where the bounds cut off every step"],
   ];
   return [
     ["reached", reached.map(([name, count]) => `${name} in ${share(count)}`).join("\n")],
-    ["not reached", formatList(never(witnesses))],
+    ["not reached", formatList(listZeroCounts(witnesses))],
     [
       "taken",
       formatList(
@@ -125,7 +123,7 @@ const buildCoverageRows = ({
     [
       "never taken",
       formatList(
-        never(actions).filter((name) => !offeredOnly.includes(name)),
+        listZeroCounts(actions).filter((name) => !offeredOnly.includes(name)),
         40,
       ),
     ],
@@ -145,16 +143,16 @@ const buildCoverageRows = ({
 };
 
 const STOP_REASONS = {
-  time: "at the limit on time; raise --time to go on",
-  interrupted: "by an interruption",
+  time: "the time limit was reached. Raise --time for more runs",
+  interrupted: "the simulation was interrupted",
 } as const;
 
 const formatStopReason = ({ stoppedBy, shown }: SimulateResult): string =>
   stoppedBy === undefined
     ? ""
-    : `${STOP_REASONS[stoppedBy]}${shown === undefined ? "" : "; the run is shown as far as it came"}`;
+    : `${STOP_REASONS[stoppedBy]}${shown === undefined ? "" : "; the run above is incomplete"}`;
 
-/** At least two digits of what is rare: 24.9 %, 0.031 %. */
+/** Keeps at least two significant digits: 24.9 %, 0.031 %. */
 const formatShare = (share: number): string => {
   const percent = share * 100;
   return `${percent >= 1 ? percent.toFixed(1) : percent.toPrecision(2)} %`;
@@ -162,16 +160,19 @@ const formatShare = (share: number): string => {
 
 const formatThousands = (count: number): string => count.toLocaleString("en");
 
-/** `incomplete raft/3-2-1-1 runs=1000 steps=23171 states=4100 seconds=0.1 seed=7 guide=mixed depth=100`; the states are an estimate. */
-const formatLastLine = (result: SimulateResult, paint: Colors): string => {
+/**
+ * For example: `incomplete raft/3-2-1-1 runs=1000 steps=23171 states=4100 seconds=0.1 seed=7
+ * guide=mixed depth=100`. The number of states is an estimate.
+ */
+const formatLastLine = (result: SimulateResult, colors: Colors): string => {
   const { target, runs, steps, distinct, seconds, seed, guide, depth, verdict, expected, mutant } =
     result;
   const counts = `runs=${runs} steps=${steps} states=${distinct} seconds=${seconds.toFixed(1)} seed=${seed} guide=${guide} depth=${depth}`;
   const other = verdict === expected || verdict === "incomplete" ? [] : [`expected=${expected}`];
-  const verdictText =
-    verdict === "incomplete" ? paint.unsure : verdict === expected ? paint.good : paint.bad;
+  const color =
+    verdict === "incomplete" ? colors.unsure : verdict === expected ? colors.good : colors.bad;
   return [
-    verdictText(verdict),
+    color(verdict),
     target,
     counts,
     ...other,
@@ -179,16 +180,16 @@ const formatLastLine = (result: SimulateResult, paint: Colors): string => {
   ].join(" ");
 };
 
-/** How far the runs are, in one line. */
+/** Formats the progress line of a simulation. */
 export const formatSimulationProgress = (
   target: string,
   { runs, steps, seconds, shrinking }: SimulateProgress,
   columns: number,
 ): string => {
   const rate = formatThousands(Math.round(seconds > 0 ? steps / seconds : 0));
-  const doing =
+  const progress =
     shrinking === undefined
       ? `${formatThousands(runs)} runs, ${rate} steps/s, ${Math.floor(seconds)} s`
-      : `found in run ${formatThousands(runs)}, made short: ${formatThousands(shrinking.shown)} of ${formatCount(shrinking.actions, "action")}`;
-  return `${doing}  ${target}`.slice(0, Math.max(0, columns - 1));
+      : `found in run ${formatThousands(runs)}, shrunk to ${formatThousands(shrinking.shown)} of ${formatCount(shrinking.actions, "action")}`;
+  return `${progress}  ${target}`.slice(0, Math.max(0, columns - 1));
 };

@@ -1,15 +1,17 @@
-// How values are written depends on their types: a list in brackets, a set in braces. A page has values alone, so it is told the rest.
+// The structure of a state: which variables belong to which process, and a simplified type for each
+// variable. Pages need the types to print a list in brackets and a set in braces.
 import type { Model } from "../model/definition/model.ts";
 import type { Schema } from "../model/schema/schema.ts";
 import type { Json, TraceStep } from "../result.ts";
 
+/** A schema reduced to JSON. */
 export interface Shape {
   readonly kind: string;
   readonly of?: Shape;
   readonly fields?: Readonly<Record<string, Shape>>;
 }
 
-/** Where a process's own state stands: `["rm", "rm1"]`, `["tm"]`. */
+/** A process, and the path of its local state: `["rm", "rm1"]` or `["tm"]`. */
 export interface Process {
   readonly name: string;
   readonly at: readonly string[];
@@ -35,7 +37,7 @@ const toShape = (schema: Schema): Shape => {
   }
 };
 
-/** Processes are the keys of maps whose values are records, and single records beside them: rm1, rm2, tm. */
+/** Each key of a map of records is a process (rm1, rm2), and so is each record variable (tm). */
 export const findProcesses = (
   state: TraceStep["state"],
   shapes: Readonly<Record<string, Shape>>,
@@ -58,15 +60,15 @@ export const getValueAtPath = (
 export const isSameJson = (one: unknown, other: unknown): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
 
-/** Values of the one that the other lacks, each as often as it does. */
+/** Multiset difference: each element of `others` removes one equal element of `values`. */
 export const subtractValues = (
   values: readonly Json[],
   others: readonly Json[],
 ): readonly Json[] => {
-  const left = others.map((other) => JSON.stringify(other));
+  const remaining = others.map((other) => JSON.stringify(other));
   return values.filter((value) => {
-    const at = left.indexOf(JSON.stringify(value));
-    if (at >= 0) left.splice(at, 1);
-    return at < 0;
+    const index = remaining.indexOf(JSON.stringify(value));
+    if (index >= 0) remaining.splice(index, 1);
+    return index < 0;
   });
 };

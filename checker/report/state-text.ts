@@ -1,3 +1,4 @@
+// Formats a state, and the changes between two states, as lines of text.
 import type { Fields } from "../../specs/language/type.ts";
 import { asSchema, type Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
@@ -13,13 +14,13 @@ import {
 
 export type JsonState = { readonly [variable: string]: Json };
 
-/** A whole state, a line or few a variable: what all processes have in common is said once. */
+/** Formats a full state. A value that all keys of a map share is printed once, as `name[each]`. */
 export const formatState = (state: JsonState, fields: Fields | undefined): string[] =>
   Object.entries(state).flatMap(([variable, value]) =>
     formatVariable(variable, value, getVariableSchema(fields, variable)),
   );
 
-/** The type of a variable, where the spec is at hand. */
+/** Returns the type of a variable, if the spec is available. */
 export const getVariableSchema = (
   fields: Fields | undefined,
   variable: string,
@@ -30,20 +31,23 @@ const formatVariable = (path: string, value: Json, schema: Schema | undefined): 
   if (schema?.kind === "map" && isObject(value)) {
     const shared = findCommonValue(Object.values(value));
     if (shared !== undefined) return formatVariable(`${path}[each]`, shared, schema.values);
-    return Object.entries(value).flatMap(([key, held]) =>
-      formatVariable(`${path}[${key}]`, held, schema.values),
+    return Object.entries(value).flatMap(([key, child]) =>
+      formatVariable(`${path}[${key}]`, child, schema.values),
     );
   }
   if ((schema?.kind === "record" || schema?.kind === "ghost") && isObject(value)) {
     const line = Object.entries(value).map(
-      ([name, held]) => `${name}=${formatValue(held, schema.fields[name])}`,
+      ([name, child]) => `${name}=${formatValue(child, schema.fields[name])}`,
     );
     return [`${path}: ${line.join(" ")}`];
   }
   return [`${path}: ${formatValue(value, schema)}`];
 };
 
-/** Only what differs between two states, each by its path: `rm[rm1].state: working -> prepared`, `messages: + Prepared(rm1)`. */
+/**
+ * Formats only the changes, by path: `rm[rm1].state: working -> prepared` or `messages: +
+ * Prepared(rm1)`.
+ */
 export const formatStateChanges = (
   before: JsonState,
   after: JsonState,
@@ -73,7 +77,10 @@ const formatChanges = (
 const formatOptionalValue = (value: Json | undefined, schema: Schema | undefined) =>
   value === undefined ? "absent" : formatValue(value, schema);
 
-/** Whether the value is followed into its parts. Without a type whatever is not a message is taken for a record. */
+/**
+ * Whether to compare a value field by field. Without a type, any object but a message counts as a
+ * record.
+ */
 const isNested = (schema: Schema | undefined, value: JsonState): boolean =>
   schema === undefined
     ? typeof value.type !== "string"
@@ -99,11 +106,11 @@ const formatCollectionChanges = (
 ): string[] => {
   if (schema?.kind === "set" || schema?.kind === "network") {
     const element = getElementSchema(schema);
-    const gone = subtractMultiset(before, after).map(
+    const removed = subtractMultiset(before, after).map(
       (value) => `${path}: - ${formatValue(value, element)}`,
     );
     return [
-      ...gone,
+      ...removed,
       ...subtractMultiset(after, before).map(
         (value) => `${path}: + ${formatValue(value, element)}`,
       ),
@@ -115,19 +122,19 @@ const formatCollectionChanges = (
     : formatListChanges(path, before, after, schema.of);
 };
 
-/** The values of the one that the other lacks, each as often as it is lacking. */
+/** Each element of `others` removes one equal element of `values`. */
 const subtractMultiset = (values: readonly Json[], others: readonly Json[]): Json[] => {
-  const left = new Map<string, number>();
+  const counts = new Map<string, number>();
   for (const other of others)
-    left.set(JSON.stringify(other), (left.get(JSON.stringify(other)) ?? 0) + 1);
+    counts.set(JSON.stringify(other), (counts.get(JSON.stringify(other)) ?? 0) + 1);
   return values.filter((value) => {
-    const copies = left.get(JSON.stringify(value)) ?? 0;
-    left.set(JSON.stringify(value), copies - 1);
+    const copies = counts.get(JSON.stringify(value)) ?? 0;
+    counts.set(JSON.stringify(value), copies - 1);
     return copies <= 0;
   });
 };
 
-/** A long list by index, as an engineer would look it up. */
+/** Formats the changes of a long list index by index. */
 const formatListChanges = (
   path: string,
   before: readonly Json[],

@@ -1,4 +1,6 @@
-// What a saved run does not say of its steps, found by taking each again: who acted, and which messages a step sent, received or lost.
+// Reconstructs what a trace does not record: which process acted in each step, and which messages
+// each step sent, received or lost. Diagrams and exports use this. The results appear in `--format
+// json`, so their field names must not change.
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import type { NetworkSchema } from "../model/schema/schema.ts";
 import { argumentsFromJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
@@ -6,26 +8,27 @@ import { applyAction, enabled } from "../model/semantics/step.ts";
 import type { Json, Trace, TraceStep } from "../result.ts";
 import { getValueAtPath, isSameJson, type Process, subtractValues } from "./state-shape.ts";
 
-/** A message from its sending to whatever became of it. */
+/** The life of one message. */
 export interface TracedMessage {
   readonly value: Json;
-  /** The variable that holds it. */
+  /** The name of the network variable that holds it. */
   readonly in: string;
-  /** The step that sent it, 0 where it was there from the start. */
+  /** The step that sent it, or 0 if it is in the initial state. */
   readonly sent: number;
   readonly from?: string;
   readonly to?: string;
-  /** Each step that received it, and who did: several, where a network keeps what was sent. */
+  /** The steps that received it. There may be several if the network keeps every sent message. */
   readonly received: { readonly step: number; readonly by?: string }[];
+  /** The step that lost it. */
   lost?: number;
-  /** The network keeps it for good, so that not to be received is no loss. */
+  /** True if the network keeps it permanently, so that it is normal for nobody to receive it. */
   readonly kept?: true;
 }
 
 export interface StepEvent {
-  /** The process that acts; absent where none does. */
+  /** The process that acted, if any. */
   readonly by?: string;
-  /** Others whose state the same step changed. */
+  /** The other processes whose state the step changed. */
   readonly also?: readonly string[];
   readonly environment?: true;
   readonly fault?: string;
@@ -39,10 +42,10 @@ const getMessages = (state: State, { name }: Network): readonly Json[] =>
 export class TraceEvents {
   readonly steps: StepEvent[] = [{}];
   readonly messages: TracedMessage[] = [];
-  #flying: TracedMessage[] = [];
-  readonly #down = new Set<string>();
-  /** By action: who acted where the state told it, for steps that change nothing. */
-  readonly #usual = new Map<string, string>();
+  #inFlight: TracedMessage[] = [];
+  readonly #crashed = new Set<string>();
+  /** The process that last ran each action. It is assumed for steps that change no process. */
+  readonly #lastActorByAction = new Map<string, string>();
   readonly #model: Model;
   readonly #processes: readonly Process[];
   readonly #networks: readonly Network[];
@@ -55,11 +58,11 @@ export class TraceEvents {
     );
     for (const network of this.#networks)
       for (const value of getMessages(steps[0].state, network))
-        this.#send(network, value, 0, undefined);
-    for (let i = 1; i < steps.length; i++) this.#tell(i, steps[i - 1].state, steps[i]);
+        this.#recordSend(network, value, 0, undefined);
+    for (let i = 1; i < steps.length; i++) this.#analyzeStep(i, steps[i - 1].state, steps[i]);
   }
 
-  #tell(at: number, before: State, step: TraceStep): void {
+  #analyzeStep(at: number, before: State, step: TraceStep): void {
     const action = this.#model.actions.find(({ name }) => name === step.action);
     if (action === undefined) return void this.steps.push({});
     const args = argumentsFromJson(action, step.args);
@@ -72,51 +75,54 @@ export class TraceEvents {
     const names = changed.map(({ name }) => name);
     const isLoss =
       declared === "loses" ||
-      (action.environment && names.length === 0 && this.#onlyLost(before, step.state));
+      (action.environment && names.length === 0 && this.#onlyRemovesMessages(before, step.state));
     const fault = isLoss ? "loses" : declared;
     const by =
-      isLoss || fault === "duplicates" ? undefined : this.#actor(action, args, step.args, names);
-    this.steps.push(this.#happened(by, names, action, fault));
+      isLoss || fault === "duplicates" ? undefined : this.#findActor(action, args, step.args, names);
+    this.steps.push(this.#buildEvent(by, names, action, fault));
     for (const network of this.#networks) {
-      const gone = subtractValues(getMessages(before, network), getMessages(step.state, network));
-      const read = fault === undefined ? this.#read(network, action, before, step) : [];
-      this.#end([...read, ...subtractValues(gone, read)], gone, network, at, isLoss, by);
+      const removed = subtractValues(getMessages(before, network), getMessages(step.state, network));
+      const read = fault === undefined ? this.#findReceived(network, action, before, step) : [];
+      this.#recordDelivery([...read, ...subtractValues(removed, read)], removed, network, at, isLoss, by);
       for (const value of subtractValues(
         getMessages(step.state, network),
         getMessages(before, network),
       ))
-        this.#send(network, value, at, by);
+        this.#recordSend(network, value, at, by);
     }
   }
 
-  #happened(
+  #buildEvent(
     by: string | undefined,
     changed: readonly string[],
     action: ModelAction,
     fault: string | undefined,
   ): StepEvent {
-    const recovers = by !== undefined && this.#down.has(by) && changed.includes(by);
-    if (fault === "crashes" && by !== undefined) this.#down.add(by);
-    else if (recovers) this.#down.delete(by);
+    const recovers = by !== undefined && this.#crashed.has(by) && changed.includes(by);
+    if (fault === "crashes" && by !== undefined) this.#crashed.add(by);
+    else if (recovers) this.#crashed.delete(by);
     const also = changed.filter((other) => other !== by);
-    const what = fault ?? (recovers ? "recovers" : undefined);
+    const faultName = fault ?? (recovers ? "recovers" : undefined);
     return {
       ...(by !== undefined && { by }),
       ...(also.length > 0 && { also }),
       ...(action.environment && { environment: true as const }),
-      ...(what !== undefined && { fault: what }),
+      ...(faultName !== undefined && { fault: faultName }),
     };
   }
 
-  #onlyLost(before: State, after: State): boolean {
+  #onlyRemovesMessages(before: State, after: State): boolean {
     return this.#networks.some((network) => {
-      const [was, is] = [getMessages(before, network), getMessages(after, network)];
-      return subtractValues(was, is).length > 0 && subtractValues(is, was).length === 0;
+      const [previous, current] = [getMessages(before, network), getMessages(after, network)];
+      return subtractValues(previous, current).length > 0 && subtractValues(current, previous).length === 0;
     });
   }
 
-  /** Who the spec says acts; else whom a message is for, whose state alone changed, or who is named. */
-  #actor(
+  /**
+   * Guesses the acting process. In order of preference: the action's `by`, the recipient of a
+   * message argument, the only process that changed, and a process among the arguments.
+   */
+  #findActor(
     action: ModelAction,
     args: Arguments,
     json: TraceStep["args"],
@@ -126,14 +132,17 @@ export class TraceEvents {
       this.#processes.some(({ name }) => name === value);
     const named = Object.values(json).filter(isProcess);
     const addressed = Object.values(json).map((arg) => (arg as { readonly to?: Json } | null)?.to);
-    const alone = changed.length === 1 ? changed[0] : undefined;
-    if (alone !== undefined && !named.includes(alone)) this.#usual.set(action.name, alone);
-    const told = changed.length === 0 ? this.#usual.get(action.name) : alone;
-    return [this.#declared(action, args, json), ...addressed, told, ...named].find(isProcess);
+    const onlyChanged = changed.length === 1 ? changed[0] : undefined;
+    if (onlyChanged !== undefined && !named.includes(onlyChanged)) this.#lastActorByAction.set(action.name, onlyChanged);
+    const inferred = changed.length === 0 ? this.#lastActorByAction.get(action.name) : onlyChanged;
+    return [this.#findDeclaredActor(action, args, json), ...addressed, inferred, ...named].find(isProcess);
   }
 
-  /** `by` gives a value, and the JSON has names: that of the argument, or of its field, which is this very value. */
-  #declared({ by }: ModelAction, args: Arguments, json: TraceStep["args"]): Json | undefined {
+  /**
+   * `by` returns a value, but a name is needed. This finds the argument or field that holds the
+   * value, and returns its JSON form.
+   */
+  #findDeclaredActor({ by }: ModelAction, args: Arguments, json: TraceStep["args"]): Json | undefined {
     if (typeof by === "string") return json[by];
     const acting = by?.(args);
     if (acting === undefined) return undefined;
@@ -145,33 +154,36 @@ export class TraceEvents {
     return undefined;
   }
 
-  /** What the step received: without these messages it could not be taken, or would do something else. */
-  #read(
+  /**
+   * Finds the messages that a step received: its message arguments, and those without which it
+   * would be disabled or have another effect.
+   */
+  #findReceived(
     { name, schema }: Network,
     action: ModelAction,
     before: State,
     step: TraceStep,
   ): readonly Json[] {
-    const drawn = action.parameters.flatMap(({ name: parameter, source }) =>
+    const messageArgs = action.parameters.flatMap(({ name: parameter, source }) =>
       source.kind === "drawn" && source.variable === name ? [step.args[parameter]] : [],
     );
-    if (schema.discipline !== "sent") return drawn;
-    let kept = before[name] as readonly Json[];
-    if (!this.#does(name, kept, action, before, step)) return drawn;
-    // Of several that would do, those that were sent first.
-    for (const { value } of this.#flying.filter((one) => one.in === name).reverse()) {
-      const fewer = subtractValues(kept, [value]);
+    if (schema.discipline !== "sent") return messageArgs;
+    let needed = before[name] as readonly Json[];
+    if (!this.#hasSameEffect(name, needed, action, before, step)) return messageArgs;
+    // Drop the newest messages first, so that the oldest sufficient ones remain.
+    for (const { value } of this.#inFlight.filter((one) => one.in === name).reverse()) {
+      const fewer = subtractValues(needed, [value]);
       if (
-        !drawn.some((one) => isSameJson(one, value)) &&
-        this.#does(name, fewer, action, before, step)
+        !messageArgs.some((one) => isSameJson(one, value)) &&
+        this.#hasSameEffect(name, fewer, action, before, step)
       )
-        kept = fewer;
+        needed = fewer;
     }
-    return [...drawn, ...subtractValues(kept, drawn)];
+    return [...messageArgs, ...subtractValues(needed, messageArgs)];
   }
 
-  /** Whether the step could be taken with these messages alone, and would do the same. */
-  #does(
+  /** Whether the step is enabled and has the same effect if the network holds only `messages`. */
+  #hasSameEffect(
     network: string,
     messages: readonly Json[],
     action: ModelAction,
@@ -185,9 +197,9 @@ export class TraceEvents {
       if (!enabled(this.#model, action, state, args)) return false;
       const after = stateToJson(variables, applyAction(this.#model, action, state, args));
       const sent = subtractValues(after[network] as readonly Json[], messages);
-      const rest = (all: State) => ({ ...all, [network]: null });
+      const withoutNetwork = (all: State) => ({ ...all, [network]: null });
       return (
-        isSameJson(rest(after), rest(step.state)) &&
+        isSameJson(withoutNetwork(after), withoutNetwork(step.state)) &&
         isSameJson(
           sent,
           subtractValues(
@@ -201,37 +213,41 @@ export class TraceEvents {
     }
   }
 
-  #end(
+  /** Marks messages as received or lost. Those in `removed` are no longer in flight. */
+  #recordDelivery(
     values: readonly Json[],
-    gone: readonly Json[],
+    removed: readonly Json[],
     { name }: Network,
     step: number,
     isLoss: boolean,
     by?: string,
   ): void {
     for (const value of values) {
-      const one = this.#flying.find(
+      const one = this.#inFlight.find(
         (message) => message.in === name && isSameJson(message.value, value),
       );
       if (one === undefined) continue;
       if (isLoss) one.lost = step;
       else one.received.push({ step, ...(by !== undefined && { by }) });
-      if (gone.some((each) => isSameJson(each, value)))
-        this.#flying = this.#flying.filter((other) => other !== one);
+      if (removed.some((each) => isSameJson(each, value)))
+        this.#inFlight = this.#inFlight.filter((other) => other !== one);
     }
   }
 
-  #send({ name, schema }: Network, value: Json, step: number, by: string | undefined): void {
+  #recordSend({ name, schema }: Network, value: Json, step: number, by: string | undefined): void {
     const { from, to } = value as { readonly from?: Json; readonly to?: Json };
     const isAddressed = schema.discipline !== "sent";
     const sender = isAddressed && typeof from === "string" ? from : by;
     const message: TracedMessage = {
-      ...{ value, in: name, sent: step, received: [] },
+      value,
+      in: name,
+      sent: step,
+      received: [],
       ...(sender !== undefined && { from: sender }),
       ...(isAddressed && typeof to === "string" && { to }),
       ...(!isAddressed && { kept: true as const }),
     };
-    this.#flying.push(message);
+    this.#inFlight.push(message);
     this.messages.push(message);
   }
 }

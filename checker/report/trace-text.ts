@@ -1,4 +1,4 @@
-// What a step received of a network that keeps what was sent: no change of the state tells it.
+// Formats a trace as numbered steps, and implements `--hide`.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -10,7 +10,7 @@ import { escapeControlCharacters, indent } from "./text-layout.ts";
 import { type TracedMessage, TraceEvents } from "./trace-events.ts";
 import { formatAction, formatValue, isObject } from "./value-text.ts";
 
-/** A run as numbered steps: the initial state in full, then of each action only what it changed. */
+/** Prints the initial state in full, and for each later step only what it changed. */
 export const formatTrace = (
   trace: Trace,
   spec: AnySpec | undefined,
@@ -25,7 +25,7 @@ export const formatTrace = (
         ? formatState(step.state, spec?.state)
         : formatStateChanges(before, step.state, spec?.state);
     const shown = [...received(i), ...(lines.length > 0 ? lines : ["(changes nothing)"])];
-    // The keys of maps are names that users give.
+    // Map keys come from users, so they are escaped.
     return [`  ${String(i).padStart(width)}  ${title}`, ...indent(shown, 6 + width)].map(
       escapeControlCharacters,
     );
@@ -36,9 +36,9 @@ export const formatTrace = (
 };
 
 const formatLoop = (loop: number, last: number): string =>
-  loop === last ? "and so it stays for ever" : `and from there as after ${loop} again, for ever`;
+  loop === last ? "the system stays in this state forever" : `back to the state after step ${loop}; this loop repeats forever`;
 
-/** The run without these variables, or fields of them: `network`, `node.log`. Keys of maps are left out of such a path. */
+/** Removes variables or fields, such as `network` or `node.log`. These paths omit map keys. */
 export const omitHiddenVariables = (trace: Trace, hidden: readonly string[] = []): Trace => {
   if (hidden.length === 0) return trace;
   const paths = hidden.map((path) => path.split("."));
@@ -53,51 +53,58 @@ const omitPath = (value: Json, path: readonly string[]): Json => {
   if (!isObject(value)) return value;
   const [name, ...rest] = path;
   if (!Object.hasOwn(value, name))
-    // A map has its keys in between.
+    // This may be a map, so apply the path to each of its values.
     return Object.fromEntries(
-      Object.entries(value).map(([key, held]) => [key, omitPath(held, path)]),
+      Object.entries(value).map(([key, child]) => [key, omitPath(child, path)]),
     );
   const { [name]: found, ...others } = value;
   return rest.length === 0 ? others : { ...value, [name]: omitPath(found, rest) };
 };
 
-/** A misspelt name would hide nothing, in silence. */
+/** Rejects unknown names, because a misspelled one would silently hide nothing. */
 export const validateHiddenVariables = (
   { name, state }: AnySpec,
   hidden: readonly string[],
 ): void => {
-  const stranger = hidden
+  const unknownName = hidden
     .map((path) => path.split(".")[0])
     .find((variable) => !Object.hasOwn(state, variable));
-  if (stranger === undefined) return;
+  if (unknownName === undefined) return;
   throw new SpecError(
-    `--hide: unknown variable "${stranger}" of ${name}; ${suggestion(stranger, Object.keys(state), "variables")}`,
+    `--hide: unknown variable "${unknownName}" of ${name}; ${suggestion(unknownName, Object.keys(state), "variables")}`,
   );
 };
 
-/** The lines for a step of a run. */
+/** Returns a line for each message that a step received. */
 export type ReceivedLines = (step: number) => readonly string[];
 
-/** To find out takes as many trials as there are messages, for each step: nobody waits for that in a long run. */
+/**
+ * Finding the received messages reruns each step once per message, which is too slow for a long
+ * trace.
+ */
 const MAX_ANALYZED_STEPS = 200;
 
+/**
+ * If a network keeps every sent message, receiving one does not change the state, so the state
+ * changes do not show it. This reports those messages separately.
+ */
 export const createReceivedFormatter =
   (instance: Instance<AnySpec>) =>
   (trace: Trace, hidden: readonly string[] = []): ReceivedLines => {
-    const kept =
+    const retained =
       trace.steps.length > MAX_ANALYZED_STEPS
         ? []
         : traceMessages(trace, instance).filter((message) => message.kept);
-    // What the action names anyway is not said twice.
-    const isNamed = (step: number, message: TracedMessage) =>
+    // Skip a message that already appears among the action's arguments.
+    const isArgument = (step: number, message: TracedMessage) =>
       Object.values(trace.steps[step].args).some((arg) => isSameJson(arg, message.value));
     return (step) =>
-      kept
+      retained
         .filter(
           (message) =>
             !hidden.includes(message.in) && message.received.some((one) => one.step === step),
         )
-        .filter((message) => !isNamed(step, message))
+        .filter((message) => !isArgument(step, message))
         .map(({ value, from, sent }) => {
           const sender = from === undefined ? "" : ` from ${from}`;
           return `received ${formatValue(value)}${sender}${sent === 0 ? "" : `, sent in step ${sent}`}`;
@@ -119,7 +126,7 @@ const traceMessages = (trace: Trace, instance: Instance<AnySpec>): readonly Trac
       trace,
     ).messages;
   } catch {
-    // A run that the spec does not take is shown all the same.
+    // The trace is still printed if the spec no longer allows it.
     return [];
   }
 };

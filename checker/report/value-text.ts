@@ -1,3 +1,4 @@
+// Formats the values of a spec (sets, maps, records and messages) and calls of its actions.
 import type { Schema } from "../model/schema/schema.ts";
 import type { Json } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
@@ -8,11 +9,11 @@ export const isObject = (value: Json | undefined): value is JsonObject =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 export const isList = (value: Json | undefined): value is readonly Json[] => Array.isArray(value);
 
-/** Whether two values are the same: they are canonical, so their texts are. */
+/** Values in traces are canonical, so equal values have equal JSON. */
 export const isSameValue = (one: Json | undefined, other: Json | undefined): boolean =>
   JSON.stringify(one) === JSON.stringify(other);
 
-/** A value as a person reads it: `{rm1, rm2}`, `Prepared(rm1)`, `{state: working, prepared: {}}`. */
+/** For example: `{rm1, rm2}`, `Prepared(rm1)` or `{state: working, prepared: {}}`. */
 export const formatValue = (value: Json, schema?: Schema): string => {
   if (isList(value)) return formatCollection(value, schema);
   if (!isObject(value)) return escapeControlCharacters(String(value));
@@ -21,11 +22,11 @@ export const formatValue = (value: Json, schema?: Schema): string => {
     if (typeof value.type === "string") return formatMessage(value.type, value, schema);
   }
   return `{${Object.entries(value)
-    .map(([name, held]) => `${name}: ${formatValue(held, getFieldSchema(schema, name))}`)
+    .map(([name, child]) => `${name}: ${formatValue(child, getFieldSchema(schema, name))}`)
     .join(", ")}}`;
 };
 
-/** The type of one field of a record, or of a message of whatever type. */
+/** Returns the type of a field of a record, or of a message with the given `type`. */
 export const getFieldSchema = (
   schema: Schema | undefined,
   name: string,
@@ -37,13 +38,16 @@ export const getFieldSchema = (
   return undefined;
 };
 
-/** The type of what a collection holds; of a network its messages', which the network's own stands for. */
+/** Returns the type of a collection's elements. A network's own schema describes its messages. */
 export const getElementSchema = (schema: Schema | undefined): Schema | undefined => {
   if (schema?.kind === "list" || schema?.kind === "set") return schema.of;
   return schema?.kind === "network" ? schema : undefined;
 };
 
-/** Sets and networks in braces; lists, and the subsets that a domain enumerates, in brackets, as specs have them. */
+/**
+ * Sets and networks get braces. Lists get brackets, and so do enumerated subsets, which specs see
+ * as arrays.
+ */
 const formatCollection = (values: readonly Json[], schema: Schema | undefined): string => {
   if (schema?.kind === "tuple")
     return `(${values.map((value, i) => formatValue(value, schema.items[i])).join(", ")})`;
@@ -51,21 +55,21 @@ const formatCollection = (values: readonly Json[], schema: Schema | undefined): 
   return schema?.kind === "set" || schema?.kind === "network" ? `{${text}}` : `[${text}]`;
 };
 
-/** What every key maps to is said once. */
+/** If all keys have the same value, it is printed once. */
 const formatMap = (value: JsonObject, of: Schema): string => {
   const entries = Object.entries(value);
-  const shared = findCommonValue(entries.map(([, held]) => held));
+  const shared = findCommonValue(entries.map(([, child]) => child));
   if (shared !== undefined) return `{each: ${formatValue(shared, of)}}`;
-  return `{${entries.map(([key, held]) => `${key}: ${formatValue(held, of)}`).join(", ")}}`;
+  return `{${entries.map(([key, child]) => `${key}: ${formatValue(child, of)}`).join(", ")}}`;
 };
 
-/** The one value that all of several are. */
+/** Returns the common value if there are at least two values and all are equal. */
 export const findCommonValue = (values: readonly Json[]): Json | undefined =>
   values.length > 1 && values.every((value) => isSameValue(value, values[0]))
     ? values[0]
     : undefined;
 
-/** `Commit`, `Prepared(rm1)`, `Vote(server1 -> server2, term=1, granted=true)`. */
+/** For example: `Commit`, `Prepared(rm1)` or `Vote(server1 -> server2, term=1, granted=true)`. */
 const formatMessage = (type: string, message: JsonObject, schema: Schema | undefined): string => {
   const { type: _tag, ...fields } = message;
   const text = (name: string, value: Json) =>
@@ -78,20 +82,20 @@ const formatMessage = (type: string, message: JsonObject, schema: Schema | undef
   return formatCall(type, fields, text);
 };
 
-/** A name with its arguments; a single one needs no name of its own. */
+/** Formats a name with its arguments. A single argument is printed without its name. */
 const formatCall = (
   name: string,
   args: JsonObject,
   text: (name: string, value: Json) => string,
 ): string => {
-  const given = Object.entries(args);
-  if (given.length === 0) return name;
-  if (given.length === 1)
-    return `${name}(${given.map(([argument, value]) => text(argument, value)).join()})`;
-  return `${name}(${given.map(([argument, value]) => `${argument}=${text(argument, value)}`).join(", ")})`;
+  const entries = Object.entries(args);
+  if (entries.length === 0) return name;
+  if (entries.length === 1)
+    return `${name}(${entries.map(([argument, value]) => text(argument, value)).join()})`;
+  return `${name}(${entries.map(([argument, value]) => `${argument}=${text(argument, value)}`).join(", ")})`;
 };
 
-/** An action as it was taken: `rmPrepare(rm1)`, `tmCommit()`, `phase1b(acc=acceptor1, m=1a(0))`. */
+/** For example: `rmPrepare(rm1)`, `tmCommit()` or `phase1b(acc=acceptor1, m=1a(0))`. */
 export const formatAction = (action: string, args: JsonObject): string => {
   const text = formatCall(action, args, (_, value) => formatValue(value));
   return text === action ? `${action}()` : text;

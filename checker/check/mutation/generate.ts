@@ -1,4 +1,5 @@
-// Turns sites into mutants, with the help of what the original spec was observed to do.
+// Generates mutants for the sites that instrument.ts found, using the values that each site had
+// while the original spec was checked.
 import type { ComparisonSite, Site, ValueSite } from "./instrument.ts";
 import { BOUNDARY, type Change, OBSERVED, type Observations } from "./probes.ts";
 
@@ -12,13 +13,13 @@ export interface GeneratedMutant {
   readonly site: Site;
   readonly change: Change;
   readonly operator: MutationOperator;
-  /** Source that can stand in place of the site's text. */
+  /** Source text to put in place of the site's text. */
   readonly replacement: string;
 }
 
 /**
- * The mutants of all functions that ran as part of an action, and of the sites in `declared`, which stand in guards and effects whether
- * or not those ran. They are in source order.
+ * Generates mutants, in source order, for every function that ran as part of an action. `declared`
+ * adds the sites that are written directly in guards and effects, whether or not those ran.
  */
 export const generateMutants = (
   sites: readonly Site[],
@@ -68,13 +69,16 @@ const inferRole = (
   { position }: ValueSite,
   observed: number | undefined,
 ): "condition" | "statement" | undefined => {
-  // Code that never ran should show up among the survivors, so it is taken for a condition.
+  // Code that never ran should appear among the survivors, so it is treated as a condition.
   if (observed === undefined) return "condition";
   if (!(observed & OBSERVED.notBoolean)) return "condition";
   return position === "result" && !(observed & OBSERVED.notUndefined) ? "statement" : undefined;
 };
 
-/** The constants that take a condition out of play. A chain is not replaced by the constant that its members are replaced by. */
+/**
+ * Lists the constants that neutralize a condition. A chain of `&&` or `||` does not get the
+ * constant that its members already get.
+ */
 const listNeutralConstants = ({ position, chain }: ValueSite): ("true" | "false")[] => {
   if (position === "&&") return ["true"];
   if (position === "||" || position === "loop") return ["false"];
@@ -99,7 +103,8 @@ const mutateComparison = (
   if (BOUNDARY[operator] === undefined) return comparesNumbers ? [plusOne] : [];
   const boundary = move("boundary", `${left} ${BOUNDARY[operator]} ${right}`);
   if (!comparesNumbers) return [boundary];
-  // The boundary moves a comparison of integers one way: `a < b` to `a < b + 1`. The second mutant moves it the other way.
+  // Changing the boundary shifts an integer comparison one way: `a < b` becomes `a < b + 1`. The
+  // second mutant shifts it the other way.
   const otherWay =
     operator === "<" || operator === ">="
       ? move("minusOne", `${left} ${operator} ${right} - 1`)

@@ -1,4 +1,5 @@
-// Finds the expressions of a source file that can be mutated, and rewrites each so that it goes through a probe.
+// Finds the expressions of a source file that can be mutated (its "sites"), and rewrites each one
+// so that it is evaluated through a probe.
 import { pathToFileURL } from "node:url";
 import { parse } from "@babel/parser";
 import type { BinaryExpression, Node } from "@babel/types";
@@ -19,16 +20,22 @@ interface SiteLocation extends Span {
   readonly line: number;
   readonly column: number;
   readonly text: string;
-  /** The innermost function around it. */
+  /** The innermost enclosing function. */
   readonly owner: Span;
 }
 
-/** Where a condition stands: in `if` or `?:`, in a loop's head, beside `&&` or `||`, or as the result of a function. */
+/**
+ * Where a condition appears: in `if` or `?:`, in a loop's head, as an operand of `&&` or `||`, or
+ * as the result of a function.
+ */
 export type Position = "branch" | "loop" | "&&" | "||" | "result";
 
 export interface ValueSite extends SiteLocation {
   readonly kind: "value";
-  /** Without types, only a run can tell whether `(s) => f(s)` is a condition, a statement or neither. Then this is `unknown`. */
+  /**
+   * Without types, only running `(s) => f(s)` shows whether it is a condition, a statement or
+   * neither. Such a site is `unknown`.
+   */
   readonly role: "condition" | "statement" | "unknown";
   readonly position: Position;
   /** Set if the expression is itself a chain of `&&` or `||`. */
@@ -44,7 +51,7 @@ export interface ComparisonSite extends SiteLocation {
 
 export type Site = ValueSite | ComparisonSite;
 
-/** What the parent of an expression uses it for. */
+/** How the parent of an expression uses it. */
 type Use = Pick<ValueSite, "role" | "position">;
 
 const STATEMENTS = new Set(["AssignmentExpression", "UpdateExpression"]);
@@ -79,7 +86,7 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     createParenthesizedExpressions: true,
     attachComment: false,
   });
-  const textOf = (node: Node) => source.slice(node.start!, node.end!);
+  const getText = (node: Node) => source.slice(node.start!, node.end!);
   const locate = (node: Node, owner: Span): SiteLocation => ({
     id: sites.length,
     file,
@@ -87,12 +94,12 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
     end: node.end!,
     line: node.loc!.start.line,
     column: node.loc!.start.column + 1,
-    text: textOf(node),
+    text: getText(node),
     owner,
   });
 
   const rewrite = (node: Node, owner: Span | undefined, use: Use | undefined): string => {
-    // The code will run from another file, and must still find what lies beside this one.
+    // The code will run from a bundle, but `import.meta` must still refer to the original file.
     if (node.type === "MetaProperty" && node.meta.name === "import")
       return generateImportMeta(file);
     const role = owner && use && getSiteRole(node, use);
@@ -115,9 +122,9 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
       sites.push({
         ...site,
         kind: "comparison",
-        left: textOf(node.left),
+        left: getText(node.left),
         operator,
-        right: textOf(node.right),
+        right: getText(node.right),
       });
       const [left, right] = [node.left, node.right].map((operand) =>
         rewrite(operand, owner, undefined),
@@ -152,7 +159,7 @@ const generateImportMeta = (file: string): string =>
 
 const isNode = (value: unknown): value is Node => typeof (value as Node | null)?.type === "string";
 
-/** In source order; of two that start together, the longer one comes first. */
+/** Lists children in source order. If two start at the same offset, the longer one comes first. */
 const listChildren = (node: Node): Node[] =>
   Object.values(node)
     .flat()
@@ -202,7 +209,7 @@ const isBoolean = (node: Node): boolean => {
   return node.type === "UnaryExpression" && node.operator === "!";
 };
 
-/** Undefined if the expression is not a site. */
+/** Returns undefined if the expression is not a site. */
 const getSiteRole = (node: Node, { role, position }: Use): ValueSite["role"] | undefined => {
   if (node.type === "ParenthesizedExpression" || node.type === "ConditionalExpression")
     return undefined;
@@ -224,7 +231,10 @@ const getSiteRole = (node: Node, { role, position }: Use): ValueSite["role"] | u
 const isSuperCall = (node: Node): boolean =>
   node.type === "CallExpression" && node.callee.type === "Super";
 
-/** An equality is moved only where the source shows that it compares numbers, because ids may be numbers too. */
+/**
+ * Whether a comparison can be shifted by one. An equality qualifies only if the source shows that
+ * it compares numbers, because ids may be numbers too.
+ */
 const isMovable = (node: Node): node is BinaryExpression => {
   if (node.type !== "BinaryExpression") return false;
   if (node.operator in BOUNDARY) return true;

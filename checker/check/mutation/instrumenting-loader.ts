@@ -1,5 +1,5 @@
-// Loads a spec with its source instrumented. The spec and the project files that it imports become one bundle; packages and Quorate
-// itself stay outside it.
+// Loads a spec with its source instrumented for mutation. The spec and the project files that it
+// imports become one bundle. Packages and Quorate itself stay outside it.
 import { existsSync } from "node:fs";
 import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
@@ -20,26 +20,29 @@ const SOURCE_ROOT = IS_BUILT ? dirname(CODE_ROOT) : CODE_ROOT;
 const toRelativePath = (root: string, file: string): string =>
   relative(root, file).split(sep).join("/");
 
-/** Decides which file stands for an import, and whether it is bundled. The catalogue is bundled from its TypeScript, for its lines. */
+/**
+ * Decides which file an import resolves to, and whether it is bundled. The catalogue is bundled
+ * from its TypeScript source, so that line numbers refer to that.
+ */
 const route = (file: string): { readonly path: string; readonly external: boolean } => {
-  const own = toRelativePath(SOURCE_ROOT, file).replace(/^dist\//, "");
-  if (/^(checker|impl|specs\/language)\//.test(own)) {
+  const pathInPackage = toRelativePath(SOURCE_ROOT, file).replace(/^dist\//, "");
+  if (/^(checker|impl|specs\/language)\//.test(pathInPackage)) {
     return {
-      path: join(CODE_ROOT, own.replace(/\.[jt]s$/, IS_BUILT ? ".js" : ".ts")),
+      path: join(CODE_ROOT, pathInPackage.replace(/\.[jt]s$/, IS_BUILT ? ".js" : ".ts")),
       external: true,
     };
   }
-  if (own.startsWith("specs/")) {
-    const source = join(SOURCE_ROOT, own.replace(/\.js$/, ".ts"));
+  if (pathInPackage.startsWith("specs/")) {
+    const source = join(SOURCE_ROOT, pathInPackage.replace(/\.js$/, ".ts"));
     return { path: existsSync(source) ? source : file, external: false };
   }
   return { path: file, external: file.split(sep).includes("node_modules") };
 };
 
-/** The path to show for a source file: the catalogue's from the package, and all others from `cwd`. */
+/** Formats a path for output: relative to the package for the catalogue, and otherwise to `cwd`. */
 export const formatSourcePath = (file: string, cwd: string): string => {
-  const own = toRelativePath(SOURCE_ROOT, file);
-  return own.startsWith("specs/") ? own : toRelativePath(cwd, file);
+  const pathInPackage = toRelativePath(SOURCE_ROOT, file);
+  return pathInPackage.startsWith("specs/") ? pathInPackage : toRelativePath(cwd, file);
 };
 
 export class InstrumentingLoader {

@@ -1,11 +1,12 @@
-// The run-time half of an instrumented spec. Its code contains every mutant at once, and asks these probes which one is switched on.
+// The run-time half of an instrumented spec. The instrumented code contains every mutant at once,
+// and asks these probes which one is active.
 
 export type ComparisonOperator = "<" | "<=" | ">" | ">=" | "===" | "!==";
 
-/** What a mutant does to its expression. */
+/** The change that a mutant makes to its expression. */
 export type Change = "true" | "false" | "negate" | "skip" | "boundary" | "plusOne" | "minusOne";
 
-/** One bit for each change, and two for the types that an expression had. */
+/** One bit for each change, and three for the types of value that an expression had. */
 export const OBSERVED = {
   true: 1,
   false: 2,
@@ -19,10 +20,13 @@ export const OBSERVED = {
   numbers: 512,
 } as const;
 
-/** A mutant can turn a loop into an endless one. One call of a guard or effect may evaluate this many instrumented expressions. */
+/**
+ * A mutant can make a loop endless, so one call of a guard or effect may evaluate at most this many
+ * instrumented expressions.
+ */
 export const MAX_EVALUATIONS = 1_000_000;
 
-/** The same comparison with the case of equal operands decided the other way. */
+/** Maps each comparison to the one that differs only for equal operands. */
 export const BOUNDARY: Partial<Record<ComparisonOperator, ComparisonOperator>> = {
   "<": "<=",
   "<=": "<",
@@ -35,7 +39,7 @@ const compare = (
   operator: ComparisonOperator,
   rightOperand: unknown,
 ): boolean => {
-  // The casts are for the compiler only. Strings and other values are compared as in the original code.
+  // The casts are only for the compiler. Other values are compared as in the original code.
   const left = leftOperand as number;
   const right = rightOperand as number;
   switch (operator) {
@@ -65,7 +69,10 @@ const compareChanged = (
   return compare(left, operator, change === "plusOne" ? right + 1 : right - 1);
 };
 
-/** For each site that was evaluated: the bits of `OBSERVED`. The bit of a change is set if it would have made a difference. */
+/**
+ * The `OBSERVED` bits of each site that was evaluated. The bit of a change is set if that change
+ * would have made a difference.
+ */
 export type Observations = Map<number, number>;
 
 export class Probes {
@@ -74,7 +81,10 @@ export class Probes {
   #site = -1;
   #change: Change = "skip";
   #observations: Observations | undefined;
-  /** Properties and bounds may share helpers with actions. They must see the original code, or a mutant would change its own test. */
+  /**
+   * Mutants apply only inside actions. Properties and bounds may share helpers with actions, and
+   * must see the original code, or a mutant would change its own test.
+   */
   #inAction = false;
   #evaluations = 0;
 
@@ -107,7 +117,7 @@ export class Probes {
     return Object.assign(wrapped, original);
   }
 
-  /** An expression `e` becomes `value(site, skips(site) || (e))`. This says whether `e` is left unevaluated. */
+  /** An expression `e` becomes `value(site, skips(site) || (e))`. Returns true to skip `e`. */
   skips(site: number): boolean {
     if (!this.#inAction) return false;
     this.#countEvaluation();

@@ -3,8 +3,11 @@ import type { Verdict } from "../../result.ts";
 import type { MutationOperator } from "./generate.ts";
 
 /**
- * How a survivor's searches compare with the original's. `never-run`: no instance reaches the code. `same-counts`: equally many states
- * and steps. `fewer`: fewer of them somewhere, and nowhere more. `more`: more of them somewhere.
+ * How the searches of a surviving mutant compare with those of the original:
+ * - `never-run`: no instance reaches the mutated code.
+ * - `same-counts`: every instance has the same number of states and steps.
+ * - `fewer`: some instance has fewer states or steps, and none has more.
+ * - `more`: some instance has more states or steps.
  */
 export type SurvivorKind = "never-run" | "same-counts" | "fewer" | "more";
 
@@ -36,7 +39,7 @@ export interface AutoMutantSummary {
   readonly schema: 1;
   readonly type: "summary";
   readonly spec: string;
-  /** All that were generated. After Ctrl-C this is more than the three counts below add up to. */
+  /** The number generated. After Ctrl-C it exceeds the sum of the three counts below. */
   readonly mutants: number;
   readonly killed: number;
   readonly survived: number;

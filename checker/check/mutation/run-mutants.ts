@@ -1,4 +1,7 @@
-// Checks the generated mutants of one spec against its instances.
+// Mutation testing for `quorate mutants --auto`. instrumenting-loader.ts loads a spec whose
+// expressions go through probes (instrument.ts, probes.ts). `planMutants` checks the unchanged
+// instances while the probes observe, and derives mutants from that (generate.ts). `runMutant` then
+// activates one mutant at a time, and checks whether any verdict changes.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
@@ -16,10 +19,11 @@ type Callback = (...args: unknown[]) => unknown;
 export const DEFAULT_MAX_STATES = 200_000;
 
 /**
- * A search starts by comparing its steps with the reference engine, which is half the cost of a small one. The original has had the
- * full comparison, so mutants get a short one. Each new behavior of an action is still compared, and each counterexample replayed.
+ * A search first cross-checks its steps against the reference engine, which is half the cost of a
+ * small search. The original has had the full cross-check, so mutants get a short one. Each new
+ * behavior of an action is still compared, and each counterexample is still replayed.
  */
-const MUTANT_PACE = { comparedSteps: 100 };
+const MUTANT_TUNING = { comparedSteps: 100 };
 
 /** The check of an instance without any mutant. */
 interface Baseline {
@@ -86,7 +90,10 @@ const mergeObservations = (baselines: readonly Baseline[]): Observations => {
 const mapValues = (object: object, map: (value: Untyped) => unknown): Record<string, unknown> =>
   Object.fromEntries(Object.entries(object).map(([name, value]) => [name, map(value)]));
 
-/** Replaces every guard, effect and `from` of the instance. Anything malformed is kept, for `check` to report. */
+/**
+ * Replaces every guard, effect and `from` of the instance. Anything malformed is kept for `check`
+ * to report.
+ */
 const mapActionCallbacks = (
   instance: AnyInstance,
   replace: (callback: Callback) => Callback,
@@ -107,7 +114,7 @@ const mapActionCallbacks = (
       ...(params && { params: mapValues(params, mapParam) }),
     };
   });
-  // With an address, a worker thread could load the original module in place of the instrumented one.
+  // Drop the address, or a worker thread could load the original module instead of this copy.
   const { address: _address, ...local } = instance;
   return { ...local, spec: { ...instance.spec, actions } as AnySpec };
 };
@@ -119,13 +126,13 @@ export const runMutant = async (
   probes: Probes,
   options: CheckOptions,
 ): Promise<MutantOutcome> => {
-  const mutantOptions: EngineOptions = { ...options, [PACE_OPTION]: MUTANT_PACE };
+  const mutantOptions: EngineOptions = { ...options, [PACE_OPTION]: MUTANT_TUNING };
   let kind: SurvivorKind = baselines.some(({ observations }) => observations.has(site.id))
     ? "same-counts"
     : "never-run";
   let undecided: MutantOutcome | undefined;
   for (const { instance, result: original, observations } of baselines) {
-    // If the change would not have altered any value in the original search, the mutant's search is the same search.
+    // If the change would not have altered any value in the original search, skip the search.
     if (!((observations.get(site.id) ?? 0) & OBSERVED[change])) continue;
     probes.activate(site.id, change);
     const result = await check(instance, mutantOptions);

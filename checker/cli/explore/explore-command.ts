@@ -1,3 +1,5 @@
+// `quorate explore`: steps through a spec by hand, in the browser (explore-server.ts) or, with
+// `--text`, in the terminal (explore-in-terminal.ts).
 import { spawn } from "node:child_process";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
@@ -15,26 +17,25 @@ const OPENERS: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> 
   win32: ["cmd", "/c", "start", ""],
 };
 
-/** Opens an address in the user's browser. Where there is none, the address has been printed. */
+/** Opens a URL in the user's browser. A failure is not fatal, because the URL was printed. */
 export const openBrowser = (address: string): void => {
   const [command, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
   const child = spawn(command, [...args, address], { stdio: "ignore", detached: true });
   child.on("error", (error) =>
-    process.stderr.write(`no browser could be opened: ${error.message}\n`),
+    process.stderr.write(`cannot open a browser: ${error.message}\n`),
   );
   child.unref();
 };
 
-/** The usual port, so that an address can be sent to a colleague; another one if that is taken. */
+/** A fixed port makes URLs shareable. If it is in use, any free port is used instead. */
 const DEFAULT_PORT = 4680;
 
-/** Steps through a spec by hand: in the browser, or in the terminal. */
 export const exploreCommand = async (
-  [given]: readonly string[],
+  [argument]: readonly string[],
   flags: ExploreFlags,
 ): Promise<number> => {
   const cwd = process.cwd();
-  const { instances, route } = await findStartingPoint(given, flags, cwd);
+  const { instances, route } = await findStartingPoint(argument, flags, cwd);
   if (flags.text)
     return exploreInTerminal(instances[0], route, { input: process.stdin, output: process.stdout });
   const server = await startExploreServer(instances, flags.port ?? DEFAULT_PORT, cwd).catch(
@@ -45,7 +46,7 @@ export const exploreCommand = async (
     },
   );
   const address = `http://localhost:${getPort(server)}${getInstancePath(instances[0])}${formatRouteQuery(route)}`;
-  process.stdout.write(`${instances[0].target} is explored at ${address}\nCtrl-C ends it.\n`);
+  process.stdout.write(`Exploring ${instances[0].target} at ${address}\nPress Ctrl-C to stop.\n`);
   if (flags.open) openBrowser(address);
   await new Promise<void>((done) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => done());
@@ -67,26 +68,26 @@ const formatRouteQuery = ({ from, run }: Route): string => {
   return parts.length === 0 ? "" : `?${parts.join("&")}`;
 };
 
-/** A target, or a saved run, whose steps are taken first. */
+/** The argument is a target, or a saved trace whose steps are taken first. */
 const findStartingPoint = async (
-  given: string,
+  argument: string,
   { constants, mutant }: ExploreFlags,
   cwd: string,
 ): Promise<StartingPoint> => {
-  const places = createTargetSources(cwd);
-  if (!given.endsWith(".json")) {
-    const wanted = {
-      targets: [given],
+  const sources = createTargetSources(cwd);
+  if (!argument.endsWith(".json")) {
+    const query = {
+      targets: [argument],
       ...(constants === undefined ? {} : { constants }),
       ...(mutant === undefined ? {} : { mutant }),
     };
-    return { instances: await findTargets(wanted, places), route: EMPTY_ROUTE };
+    return { instances: await findTargets(query, sources), route: EMPTY_ROUTE };
   }
   if (constants !== undefined || mutant !== undefined)
     throw new SpecError(
-      "a saved run names its constants and its mutant itself: leave --constants and --mutant out",
+      "a saved trace already records its constants and its mutant. Remove --constants and --mutant.",
     );
-  const { trace, instance } = await loadTrace(given, undefined, places);
+  const { trace, instance } = await loadTrace(argument, undefined, sources);
   return {
     instances: [instance],
     route: buildRoute(buildModel(instance, undefined, false), trace.steps),

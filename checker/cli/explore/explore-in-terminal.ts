@@ -1,4 +1,5 @@
-// The same walk where there is no browser: a numbered list of what is possible, and a line that says what to do.
+// `quorate explore --text`: prints the enabled steps as a numbered list, and reads the user's
+// choice.
 import { createInterface } from "node:readline";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { formatState, formatStateChanges } from "../../report/state-text.ts";
@@ -13,7 +14,7 @@ interface Terminal {
 }
 
 const HELP =
-  "number: take that step; b: back; r: what is not possible, and why; s: whole state; q: quit";
+  "number: take that step; b: back; r: list disabled steps; s: full state; q: quit";
 
 export const exploreInTerminal = async (
   instance: AnyInstance,
@@ -22,41 +23,41 @@ export const exploreInTerminal = async (
 ): Promise<number> => {
   const walker = new Walker(buildModel(instance, undefined, false), route.from);
   followRoute(walker, route.run);
-  const say = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
+  const print = (...lines: readonly string[]) => output.write(`${lines.join("\n")}\n`);
   const lines = createInterface({ input, terminal: false });
-  const ask = () => output.write("> ");
-  say(instance.target, HELP, "", ...formatPosition(walker, instance));
-  ask();
+  const prompt = () => output.write("> ");
+  print(instance.target, HELP, "", ...formatPosition(walker, instance));
+  prompt();
   for await (const line of lines) {
-    const word = line.trim();
-    if (word === "q") break;
-    say(...handleInput(walker, instance, word));
-    ask();
+    const command = line.trim();
+    if (command === "q") break;
+    print(...handleInput(walker, instance, command));
+    prompt();
   }
   lines.close();
   output.write("\n");
   return 0;
 };
 
-const handleInput = (walker: Walker, instance: AnyInstance, word: string): readonly string[] => {
+const handleInput = (walker: Walker, instance: AnyInstance, command: string): readonly string[] => {
   const { possible } = walker.choices();
-  if (word === "s") return formatState(walker.trace().steps.at(-1)!.state, instance.spec.state);
-  if (word === "r") return formatDisabledSteps(walker);
-  if (word === "b") {
-    if (walker.path.length === 0) return ["This is the beginning."];
+  if (command === "s") return formatState(walker.trace().steps.at(-1)!.state, instance.spec.state);
+  if (command === "r") return formatDisabledSteps(walker);
+  if (command === "b") {
+    if (walker.path.length === 0) return ["Already at the initial state."];
     return formatPosition(walker.back(), instance);
   }
-  const choice = /^\d+$/.test(word) ? possible[Number(word) - 1] : undefined;
+  const choice = /^\d+$/.test(command) ? possible[Number(command) - 1] : undefined;
   if (choice === undefined)
     return [
       possible.length === 0
-        ? `Nothing is possible here. ${HELP}`
-        : `Expected 1 to ${possible.length}, or a letter. ${HELP}`,
+        ? `No step is enabled. ${HELP}`
+        : `Enter a number from 1 to ${possible.length}, or a command. ${HELP}`,
     ];
   return formatPosition(walker.choose(choice), instance);
 };
 
-/** The last step with what it changed, what it broke, and what is possible now. */
+/** Formats the last step with its changes, the violated properties, and the enabled steps. */
 const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[] => {
   const trace = walker.trace();
   const violated = walker.violated();
@@ -65,11 +66,11 @@ const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[
     ...(last === undefined
       ? ["initially", ...formatState(before.state, spec.state).map((text) => `  ${text}`)]
       : [
-          `after ${trace.steps.length - 1} ${formatAction(last.action, last.args)}`,
+          `step ${trace.steps.length - 1}: ${formatAction(last.action, last.args)}`,
           ...formatStateChanges(before.state, last.state, spec.state).map((text) => `  ${text}`),
         ]),
-    ...(violated.length > 0 ? [`broken: ${violated.join(", ")}`] : []),
-    ...(trace.kind === "deadlock" ? ["deadlock: the protocol can do nothing more"] : []),
+    ...(violated.length > 0 ? [`violated: ${violated.join(", ")}`] : []),
+    ...(trace.kind === "deadlock" ? ["deadlock: no action of the protocol is enabled"] : []),
     ...walker
       .enabled()
       .map(({ action, args }, i) => `${String(i + 1).padStart(3)}  ${formatAction(action, args)}`),
@@ -78,7 +79,7 @@ const formatPosition = (walker: Walker, { spec }: AnyInstance): readonly string[
 
 const formatDisabledSteps = (walker: Walker): readonly string[] =>
   walker.refused().map(({ action, args, reason, condition, text }) => {
-    // A condition's name says enough.
+    // The source text is shown only for a condition without a name.
     const guard =
       condition === undefined && text !== undefined ? `: ${text.replace(/\s+/g, " ")}` : "";
     return `  ${args === undefined ? action : formatAction(action, args)}: ${reason}${guard}`;

@@ -1,4 +1,5 @@
-// The page of a walk, served to the browser of this machine. The address holds the whole path, so the server remembers nothing.
+// The HTTP server of `quorate explore`. The URL contains every step taken, so the server is
+// stateless.
 import { createServer, type IncomingMessage, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -9,7 +10,7 @@ import { followRoute } from "../../trace/route.ts";
 import { Walker } from "../../trace/walker.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 
-/** Where an instance is served: `/two-phase-commit/3`, of a mutant with its mistake behind it. */
+/** The URL path of an instance, such as `/two-phase-commit/3`. A mutant's name is appended. */
 export const getInstancePath = (instance: AnyInstance & { readonly mutant?: string }): string =>
   [...instance.target.split("/"), ...(instance.mutant === undefined ? [] : [instance.mutant])]
     .map((part) => `/${encodeURIComponent(part)}`)
@@ -22,10 +23,10 @@ interface HttpResponse {
   readonly body: string;
 }
 
-/** Closes the connection of a client that neither asks nor reads. */
+/** A connection that sends and reads nothing for this long is closed. */
 const IDLE_TIMEOUT_MS = 60_000;
 
-/** Listens on loopback alone. */
+/** Starts the server on the loopback interface only. */
 export const startExploreServer = async (
   instances: readonly AnyInstance[],
   port: number,
@@ -57,18 +58,18 @@ const handleRequest = (
   request: IncomingMessage,
   cwd: string,
 ): HttpResponse => {
-  // A name that somebody else has pointed at this machine gets no answer.
+  // Reject other host names, to prevent DNS rebinding.
   if (!LOCAL_HOST.test(request.headers.host ?? ""))
     return { status: 403, body: "Open this page as http://localhost.\n" };
   if (request.method !== "GET" && request.method !== "HEAD")
-    return { status: 405, body: "Only GET is answered.\n" };
+    return { status: 405, body: "Only GET and HEAD are supported.\n" };
   const [path, query = ""] = (request.url ?? "/").split("?");
   if (path === "/") return { status: 302, location: getInstancePath(instances[0]), body: "" };
-  const instance = instances.find((one) => getInstancePath(one) === path);
+  const instance = instances.find((other) => getInstancePath(other) === path);
   if (instance === undefined)
     return {
       status: 404,
-      body: `There is no such page; there are:\n${instances.map(getInstancePath).join("\n")}\n`,
+      body: `Page not found. Available pages:\n${instances.map(getInstancePath).join("\n")}\n`,
     };
   try {
     return { status: 200, type: "text/html", body: renderPage(instance, query, instances, cwd) };
@@ -87,17 +88,18 @@ const renderPage = (
   instances: readonly AnyInstance[],
   cwd: string,
 ): string => {
-  // Not by URLSearchParams: it would decode the points of names along with those between them.
-  const given = new Map(
+  // URLSearchParams would decode escaped dots in names, which must stay distinct from the dots that
+  // separate steps.
+  const params = new Map(
     query.split("&").map((part) => [part.split("=")[0], part.split("=")[1] ?? ""]),
   );
-  const from = Number(given.get("from") ?? 0);
+  const from = Number(params.get("from") ?? 0);
   const walker = new Walker(buildModel(instance, undefined, false), from);
-  const { taken, error: wrong } = followRoute(walker, given.get("run") ?? "");
+  const { taken, error } = followRoute(walker, params.get("run") ?? "");
   const base = getInstancePath(instance);
   const others = instances
-    .filter((one) => one !== instance)
-    .map((one) => ({ name: one.target, href: getInstancePath(one) }));
-  const place = { base, taken, from, others, ...(wrong === undefined ? {} : { wrong }) };
-  return renderExplorePage(walker, place, createPageSources(instance, cwd));
+    .filter((other) => other !== instance)
+    .map((other) => ({ name: other.target, href: getInstancePath(other) }));
+  const position = { base, taken, from, others, ...(error === undefined ? {} : { error }) };
+  return renderExplorePage(walker, position, createPageSources(instance, cwd));
 };

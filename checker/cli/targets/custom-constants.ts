@@ -1,3 +1,5 @@
+// Implements `--constants`: creates a new instance of a target's spec, and rejects misspelled
+// constants.
 import { type AnySpec, instancesOf } from "../../../specs/language/index.ts";
 import { findNearestNames, suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -6,52 +8,57 @@ import { type AnyInstance, isSpec } from "./module-exports.ts";
 import { matchesName, type ResolvedTarget } from "./resolve-targets.ts";
 
 /**
- * The spec at a place with other constants. Named with an instance, it keeps that instance's bounds, and never what is
- * recorded of it: that was counted with its own constants. Named as a protocol, it gets the `bounds` that its instances share.
- * The constants replace all of the target's own, and `notify` is told which of those are left out.
+ * Instantiates the target's spec with other constants. If the target names an instance, the new one
+ * keeps its bounds, but not its `expect`, which was measured with the old constants. If it names a
+ * protocol, the new instance gets the bounds that the protocol's instances share.
+ *
+ * The constants replace all of the target's own. `notify` reports those that are dropped.
  */
 export const instantiateWithConstants = (
-  place: ResolvedTarget,
+  resolved: ResolvedTarget,
   constants: unknown,
   notify?: (message: string) => void,
 ): AnyInstance => {
-  const { exports, name } = place;
-  const like =
+  const { exports, name } = resolved;
+  const template =
     name === undefined
       ? undefined
       : [...exports.instances].find(([exported, instance]) =>
           matchesName(name, exported, instance),
         )?.[1];
-  const only = name !== undefined && like === undefined ? name : undefined;
-  const specOf = findSpecFunction(place, constants, like?.spec.name, only);
-  const spec = specOf(constants) as AnySpec;
-  // Whoever names the function itself may well give what no instance does: an optional constant.
-  if (only === undefined) rejectUnknownConstants(place, constants, spec);
-  else rejectMisspelledConstants(place, constants, specOf);
-  const ofSpec = [...exports.instances.values()].filter(
-    (instance) => only === undefined && instance.spec.name === spec.name,
+  const functionName = name !== undefined && template === undefined ? name : undefined;
+  const createSpec = findSpecFunction(resolved, constants, template?.spec.name, functionName);
+  const spec = createSpec(constants) as AnySpec;
+  // A user who names the spec function may pass an optional constant that no instance uses.
+  if (functionName === undefined) rejectUnknownConstants(resolved, constants, spec);
+  else rejectMisspelledConstants(resolved, constants, createSpec);
+  const specInstances = [...exports.instances.values()].filter(
+    (instance) => functionName === undefined && instance.spec.name === spec.name,
   );
   const replaced =
-    like === undefined
-      ? ofSpec.filter(({ options }) => place.isFile || options.default !== false)
-      : [like];
+    template === undefined
+      ? specInstances.filter(({ options }) => resolved.isFile || options.default !== false)
+      : [template];
   const dropped = describeDroppedConstants(replaced, constants);
   if (dropped.length > 0) {
     notify?.(
-      `note: --constants replaces all constants of ${like?.target ?? place.text}. Dropped: ${dropped.join(", ")}. Add them to --constants to keep them.`,
+      `note: --constants replaces all constants of ${template?.target ?? resolved.text}. Dropped: ${dropped.join(", ")}. Add them to --constants to keep them.`,
     );
   }
   const options: AnyInstance["options"] =
-    like === undefined ? findSharedBounds(ofSpec) : getDeclaredOptions(like);
-  const { name: _itsOwn, expect: _ofItsConstants, ...bounds } = options;
-  return instancesOf(like?.address?.module ?? exports.module)(
-    specOf as (constants: object) => AnySpec,
+    template === undefined ? findSharedBounds(specInstances) : getDeclaredOptions(template);
+  const { name: _name, expect: _expect, ...bounds } = options;
+  return instancesOf(template?.address?.module ?? exports.module)(
+    createSpec as (constants: object) => AnySpec,
     constants as object,
     bounds,
   );
 };
 
-/** The constants that the instances set and `given` does not, as `name=value`, or as `name` if the instances disagree. */
+/**
+ * Lists the constants that the instances set and `given` does not: as `name=value`, or as `name` if
+ * the instances disagree.
+ */
 const describeDroppedConstants = (instances: readonly AnyInstance[], given: unknown): string[] => {
   const all = instances.map(({ constants }) => (constants ?? {}) as Record<string, unknown>);
   const names = new Set(
@@ -67,42 +74,45 @@ const describeDroppedConstants = (instances: readonly AnyInstance[], given: unkn
     });
 };
 
-/** The one function of the module that makes a spec of these constants; of several, the one whose spec has the name. */
+/**
+ * Finds the one exported function that returns a spec for these constants. `specName` and
+ * `functionName` narrow the choice.
+ */
 const findSpecFunction = (
-  place: ResolvedTarget,
+  resolved: ResolvedTarget,
   constants: unknown,
-  spec: string | undefined,
-  only: string | undefined,
+  specName: string | undefined,
+  functionName: string | undefined,
 ) => {
-  const { text, exports } = place;
-  const tried = [...exports.functions].filter(
-    ([exported]) => only === undefined || exported === only,
+  const { text, exports } = resolved;
+  const candidates = [...exports.functions].filter(
+    ([exported]) => functionName === undefined || exported === functionName,
   );
-  const made = tried.map(([exported, specOf]) => ({
+  const attempts = candidates.map(([exported, createSpec]) => ({
     exported,
-    specOf,
-    ...attempt(() => specOf(constants)),
+    specOf: createSpec,
+    ...attempt(() => createSpec(constants)),
   }));
-  const specs = made.filter(
-    ({ value }) => isSpec(value) && (spec === undefined || value.name === spec),
+  const specs = attempts.filter(
+    ({ value }) => isSpec(value) && (specName === undefined || value.name === specName),
   );
   const [first] = specs;
   if (specs.length === 1) return first.specOf;
   const given = JSON.stringify(constants);
   if (specs.length > 1) {
     throw new SpecError(
-      `${text} has several specs: give --constants to one of ${specs.map(({ exported }) => `${text}#${exported}`).join(", ")}`,
+      `${text} has several specs. Use --constants with one of ${specs.map(({ exported }) => `${text}#${exported}`).join(", ")}`,
     );
   }
-  const failed = made.find(({ error }) => error !== undefined);
+  const failed = attempts.find(({ error }) => error !== undefined);
   if (failed !== undefined) {
     throw new SpecError(
-      `${text}#${failed.exported} cannot make a spec with the constants ${given}: ${failed.error}. ${describeExampleConstants(place)}`,
+      `${text}#${failed.exported} failed with the constants ${given}: ${failed.error}. ${describeExampleConstants(resolved)}`,
       { cause: failed.cause },
     );
   }
   throw new SpecError(
-    `${text} exports no ${only === undefined ? "spec function" : `spec function "${only}"`} for the constants ${given}. Export the function that returns the spec beside its instances, or name its file: path/to/spec.ts#export`,
+    `${text} exports no ${functionName === undefined ? "spec function" : `spec function "${functionName}"`} for the constants ${given}. Export the spec function from the same file as its instances, or name it directly: path/to/spec.ts#export`,
   );
 };
 
@@ -116,7 +126,7 @@ const attempt = (
   }
 };
 
-/** A misspelt constant would be ignored, and another model verified than the one asked for. */
+/** A misspelled constant would be ignored, and the wrong model would be verified. */
 const rejectUnknownConstants = (
   { text, exports }: ResolvedTarget,
   constants: unknown,
@@ -125,20 +135,23 @@ const rejectUnknownConstants = (
   const known = [...exports.instances.values()]
     .filter((instance) => instance.spec.name === spec.name)
     .flatMap((instance) => Object.keys(instance.constants ?? {}));
-  const stranger = Object.keys(constants ?? {}).find(
+  const unknownName = Object.keys(constants ?? {}).find(
     (name) => known.length > 0 && !known.includes(name),
   );
-  if (stranger === undefined) return;
+  if (unknownName === undefined) return;
   throw new SpecError(
-    `${text}: unknown constant "${stranger}"; ${suggestion(stranger, known, "constants")} A constant that no instance uses can be given to the spec function itself: path/to/spec.ts#export`,
+    `${text}: unknown constant "${unknownName}"; ${suggestion(unknownName, known, "constants")} To pass a constant that no instance uses, name the spec function directly: path/to/spec.ts#export`,
   );
 };
 
-/** The same where no instance says what there is: one that is not read, and much like one that is read and not given. */
+/**
+ * Detects a misspelling when no instance shows the valid names: the spec function ignores a
+ * constant, and reads a missing one with a similar name.
+ */
 const rejectMisspelledConstants = (
   { text, name }: ResolvedTarget,
   constants: unknown,
-  specOf: (constants: unknown) => unknown,
+  createSpec: (constants: unknown) => unknown,
 ): void => {
   if (typeof constants !== "object" || constants === null) return;
   const read = new Set<PropertyKey>();
@@ -152,22 +165,22 @@ const rejectMisspelledConstants = (
       return Reflect.ownKeys(target);
     },
   });
-  specOf(watched);
-  const missed = [...read].filter(
+  createSpec(watched);
+  const missing = [...read].filter(
     (name) => typeof name === "string" && !Object.hasOwn(constants, name),
   ) as string[];
-  const misspelt = Object.keys(constants).find(
-    (name) => !read.has(name) && findNearestNames(name, missed).length > 0,
+  const misspelled = Object.keys(constants).find(
+    (name) => !read.has(name) && findNearestNames(name, missing).length > 0,
   );
-  if (misspelt === undefined) return;
+  if (misspelled === undefined) return;
   throw new SpecError(
-    `${text}#${name} does not use the constant "${misspelt}"; did you mean ${findNearestNames(misspelt, missed).join(" or ")}?`,
+    `${text}#${name} does not use the constant "${misspelled}"; did you mean ${findNearestNames(misspelled, missing).join(" or ")}?`,
   );
 };
 
 const describeExampleConstants = ({ exports }: ResolvedTarget): string => {
-  const [some] = exports.instances.values();
-  return some === undefined
+  const [example] = exports.instances.values();
+  return example === undefined
     ? ""
-    : `${some.target} has the constants ${JSON.stringify(some.constants)}`;
+    : `For comparison, ${example.target} has the constants ${JSON.stringify(example.constants)}`;
 };

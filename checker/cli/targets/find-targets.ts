@@ -1,3 +1,6 @@
+// Turns the targets on the command line into instances or mutants. parse-target.ts classifies each
+// argument, resolve-targets.ts loads its module from a file or the catalogue (target-sources.ts),
+// and this file selects among the module's exports (module-exports.ts).
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { quoteForShell } from "../paths.ts";
@@ -7,20 +10,23 @@ import { matchesName, type ResolvedTarget, resolveTargets } from "./resolve-targ
 import type { TargetSources } from "./target-sources.ts";
 
 export interface TargetQuery {
-  /** None: all of the catalogue. */
+  /** If empty, the project's own specs are used, or the catalogue if there are none. */
   readonly targets: readonly string[];
   readonly constants?: unknown;
   readonly mutant?: string;
 }
 
-/** What a check is asked to take: instances, or the mutants of a name in their place. Each stands once, in the order asked for. */
+/**
+ * Returns the instances that the query selects, or their mutants if it names one. They come in the
+ * order of the targets, without duplicates.
+ */
 export const findTargets = async (
   { targets, constants, mutant }: TargetQuery,
-  places: TargetSources,
+  sources: TargetSources,
 ): Promise<AnyInstance[]> => {
   if (constants !== undefined && mutant !== undefined) {
     throw new SpecError(
-      "--constants and --mutant cannot be combined: a mutant has the constants of its base instance. Make a mutant of an instance with these constants",
+      "--constants and --mutant cannot be combined: a mutant has the constants of its base instance. Define a mutant of an instance that has these constants.",
     );
   }
   if (constants !== undefined && targets.length === 0) {
@@ -28,95 +34,97 @@ export const findTargets = async (
       "--constants needs a target: a protocol, protocol/instance or path/to/spec.ts#export",
     );
   }
-  const found = await resolveTargets(targets, places);
+  const found = await resolveTargets(targets, sources);
   if (mutant !== undefined) return selectMutantsByName(mutant, found);
   if (constants !== undefined)
-    return found.map((place) => instantiateWithConstants(place, constants, places.notify));
+    return found.map((resolved) => instantiateWithConstants(resolved, constants, sources.notify));
   const instances = [...new Set(found.flatMap(selectInstances))];
   if (instances.length === 0) {
     throw new SpecError(
-      `there is no default instance in ${found.map(({ text }) => text).join(", ")}. Name a file to take all of its instances`,
+      `there is no default instance in ${found.map(({ text }) => text).join(", ")}. Name a file to use all of its instances.`,
     );
   }
   return instances;
 };
 
-/** The mutants of the targets: of a module all, of an instance those that were made from it. */
+/** Returns all mutants of a module, or, if a target names an instance, the mutants of that one. */
 export const findMutants = async (
   targets: readonly string[],
-  places: TargetSources,
+  sources: TargetSources,
 ): Promise<AnyMutant[]> => [
-  ...new Set((await resolveTargets(targets, places)).flatMap(selectMutants)),
+  ...new Set((await resolveTargets(targets, sources)).flatMap(selectMutants)),
 ];
 
-const selectInstances = (place: ResolvedTarget): AnyInstance[] => {
-  const { text, exports, name, isFile: everything } = place;
-  if (name !== undefined) return selectInstancesByName(place, name);
+const selectInstances = (resolved: ResolvedTarget): AnyInstance[] => {
+  const { text, exports, name, isFile } = resolved;
+  if (name !== undefined) return selectInstancesByName(resolved, name);
   const all = [...exports.instances.values()];
-  const taken = everything ? all : all.filter((instance) => instance.options.default !== false);
-  if (taken.length > 0) return requireUniqueNames(place, taken);
-  if (place.isDiscovered) return [];
+  const selected = isFile ? all : all.filter((instance) => instance.options.default !== false);
+  if (selected.length > 0) return requireUniqueNames(resolved, selected);
+  if (resolved.isDiscovered) return [];
   if (all.length > 0)
-    throw new SpecError(`${text} has no default instance; name one of ${formatTargetNames(place)}`);
+    throw new SpecError(`${text} has no default instance; name one of ${formatTargetNames(resolved)}`);
   const specs = [...exports.functions.keys()].map(
     (exported) => `${quoteForShell(`${text}#${exported}`)} --constants '{...}'`,
   );
   throw new SpecError(
-    `${text} exports no instance; ${specs.length > 0 ? `give a spec its constants: ${specs.join(", or ")}` : "make one with instance(spec, constants)"}`,
+    `${text} exports no instance; ${specs.length > 0 ? `pass constants to a spec function: ${specs.join(", or ")}` : "create one with instance(spec, constants)"}`,
   );
 };
 
-/** Two that go by one name would be told apart by nobody, and the one's run be saved over the other's. */
+/**
+ * Two instances with one name would look the same in the output, and overwrite each other's traces.
+ */
 const requireUniqueNames = (
   { text, exports }: ResolvedTarget,
-  taken: readonly AnyInstance[],
+  selected: readonly AnyInstance[],
 ): AnyInstance[] => {
-  const twice = taken.find(
-    ({ target }, i) => taken.findIndex((other) => other.target === target) !== i,
+  const duplicate = selected.find(
+    ({ target }, i) => selected.findIndex((other) => other.target === target) !== i,
   );
-  if (twice === undefined) return [...taken];
+  if (duplicate === undefined) return [...selected];
   const names = [...exports.instances]
-    .filter(([, { target }]) => target === twice.target)
+    .filter(([, { target }]) => target === duplicate.target)
     .map(([exported]) => exported);
   throw new SpecError(
-    `${text} exports ${names.length} instances with the same name ${twice.target}: ${names.join(", ")}. Give each its own: instance(spec, constants, { name: "..." })`,
+    `${text} exports ${names.length} instances with the same name ${duplicate.target}: ${names.join(", ")}. Give each a unique name: instance(spec, constants, { name: "..." })`,
   );
 };
 
-/** One instance, or all that are in the exported array or object of this name. */
-const selectInstancesByName = (place: ResolvedTarget, name: string): AnyInstance[] => {
-  const { text, exports } = place;
+/** Selects the instance with this name, or all instances in the exported array or object. */
+const selectInstancesByName = (resolved: ResolvedTarget, name: string): AnyInstance[] => {
+  const { text, exports } = resolved;
   const found = [...exports.instances].find(([exported, instance]) =>
     matchesName(name, exported, instance),
   );
-  // A mutant is meant only by whoever writes down the very export.
+  // A mutant is selected only by its exact export name.
   // `#0` is short for `#default[0]`, in a module whose default export is an array.
   const instance = found?.[1] ?? exports.names.get(name) ?? exports.names.get(`default[${name}]`);
   if (instance !== undefined) return [instance];
   const members = listExportMembers(exports, name);
   const instances = members.filter((member) => !isMutant(member));
   if (members.length > 0)
-    return instances.length > 0 ? requireUniqueNames(place, instances) : members;
+    return instances.length > 0 ? requireUniqueNames(resolved, instances) : members;
   if (exports.functions.has(name))
     throw new SpecError(
       `${text}#${name} is a spec function and needs constants: --constants '{...}'`,
     );
-  const known = place.isFile
+  const known = resolved.isFile
     ? [...exports.instances.keys(), ...exports.mutants.keys(), ...exports.functions.keys()]
     : [...exports.instances.values()].map((each) => each.name);
   throw new SpecError(
-    `${text} has no "${name}"; ${suggestion(name, known, place.isFile ? "exports" : "instances")}`,
+    `${text} has no "${name}"; ${suggestion(name, known, resolved.isFile ? "exports" : "instances")}`,
   );
 };
 
-const selectMutants = (place: ResolvedTarget): AnyMutant[] => {
-  const { exports, name } = place;
+const selectMutants = (resolved: ResolvedTarget): AnyMutant[] => {
+  const { exports, name } = resolved;
   if (name === undefined) return [...exports.mutants.values()];
   const named = [...exports.mutants]
     .filter(([exported, mutant]) => matchesName(name, exported, mutant))
     .map(([, mutant]) => mutant);
   if (named.length > 0) return named;
-  const bases = selectInstancesByName(place, name);
+  const bases = selectInstancesByName(resolved, name);
   const contained = [...bases, ...listExportMembers(exports, name)];
   const targets = bases.filter((base) => !isMutant(base)).map(({ target }) => target);
   return [...exports.mutants.values()].filter(
@@ -124,11 +132,11 @@ const selectMutants = (place: ResolvedTarget): AnyMutant[] => {
   );
 };
 
-/** By their mistake, or else by the name under which they are exported. */
+/** Selects mutants by their description, or else by their export name. */
 const selectMutantsByName = (name: string, found: readonly ResolvedTarget[]): AnyMutant[] => {
   const all = [...new Set(found.flatMap(selectMutants))];
-  const taken = all.filter(({ mutant }) => mutant === name);
-  if (taken.length > 0) return taken;
+  const selected = all.filter(({ mutant }) => mutant === name);
+  if (selected.length > 0) return selected;
   const exported = all.filter((mutant) =>
     found.some(({ exports }) => exports.mutants.get(name) === mutant),
   );

@@ -1,3 +1,4 @@
+// Classifies the exports of a spec module as instances, mutants and functions.
 import { pathToFileURL } from "node:url";
 import type { AnySpec, Instance, Mutant } from "../../../specs/language/index.ts";
 import { findExportedInstances } from "../../loader/exported-instances.ts";
@@ -8,21 +9,24 @@ export type AnyInstance = Instance<AnySpec>;
 export type AnyMutant = Mutant<AnySpec>;
 type SpecFunction = (constants: unknown) => unknown;
 
-/** What a module offers to the command line, by the names it exports. */
+/** The exports of a module, keyed by export name. */
 export interface ModuleExports {
-  /** The module's URL, as far as it is known. */
+  /** The module's URL, if it is known. */
   readonly module: string | undefined;
   readonly instances: ReadonlyMap<string, AnyInstance>;
   readonly mutants: ReadonlyMap<string, AnyMutant>;
-  /** Some of these are specs; which of them, only a call can tell. */
+  /** All exported functions. Only calling one shows whether it returns a spec. */
   readonly functions: ReadonlyMap<string, SpecFunction>;
-  /** Every name under which an instance or mutant is exported. The maps above have only the shortest name of each. */
+  /**
+   * Every name under which an instance or mutant is exported. The maps above have only the shortest
+   * name of each.
+   */
   readonly names: ReadonlyMap<string, AnyInstance>;
 }
 
 /**
- * Sorts a module's exports by what they are. Only their data tells: a spec may have been made with another copy of the
- * language. An instance without an address is given the file's, so that its traces can be replayed.
+ * Classifies exports by their shape, not by identity, because a spec may use another copy of the
+ * package. An instance without an address gets that of `file`, so that its traces can be replayed.
  */
 export const classifyExports = (
   module: Readonly<Record<string, unknown>>,
@@ -56,7 +60,7 @@ export const classifyExports = (
   };
 };
 
-/** By target, numbers as numbers: a module's namespace has lost the order in which its exports are written. */
+/** Sorts in natural order, because a module namespace does not keep the order of its exports. */
 const sortByTarget = <I extends AnyInstance>(
   instances: ReadonlyMap<string, I>,
 ): ReadonlyMap<string, I> =>
@@ -66,7 +70,7 @@ const sortByTarget = <I extends AnyInstance>(
     ),
   );
 
-/** The loader of TypeScript marks its modules' URLs, so that a file may not know itself by its own. */
+/** The TypeScript loader appends a query to `import.meta.url`. This restores the plain URL. */
 const withAddress = <I extends AnyInstance>(instance: I, module: string | undefined): I => {
   const own = instance.address?.module;
   if (module === undefined || own === module) return instance;
@@ -78,7 +82,7 @@ const withAddress = <I extends AnyInstance>(instance: I, module: string | undefi
 export const isMutant = (instance: AnyInstance): instance is AnyMutant =>
   typeof (instance as Partial<AnyMutant>).mutant === "string";
 
-/** The instances and mutants inside the exported array or object of this name. */
+/** Lists the instances and mutants inside the exported array or object with this name. */
 export const listExportMembers = ({ names }: ModuleExports, container: string): AnyInstance[] => [
   ...new Set(
     [...names]

@@ -1,6 +1,6 @@
+// Parses the syntax of a target argument, without touching the file system.
 import nodePath, { type PlatformPath } from "node:path";
 
-/** What a target on the command line names. */
 export type ParsedTarget =
   | {
       readonly kind: "protocol";
@@ -18,8 +18,10 @@ export type ParsedTarget =
   | { readonly kind: "catalogue"; readonly text: string };
 
 /**
- * `protocol`, `protocol/instance`, `path/to/spec.ts` or `path/to/spec.ts#export`; a path is told by
- * a module's extension, or by its beginning or end where it is a folder's: `./specs`, `specs/`. On Windows, a backslash or a drive also marks a path.
+ * An argument is a file if it has a module's extension: `spec.ts` or `spec.ts#export`. It is a
+ * folder if it starts or ends like a path: `./specs` or `specs/`. On Windows, a backslash or a
+ * drive letter also marks a folder. Anything else is `catalogue`, `protocol` or
+ * `protocol/instance`.
  */
 export const parseTarget = (
   text: string,

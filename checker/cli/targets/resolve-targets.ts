@@ -1,3 +1,5 @@
+// Finds and loads the module that each target refers to: a file, the spec files in a folder, or a
+// protocol of the catalogue.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { match } from "ts-pattern";
@@ -9,50 +11,55 @@ import { type ParsedTarget, parseTarget } from "./parse-target.ts";
 import { findSpecFiles } from "./spec-files.ts";
 import type { CatalogueEntry, TargetSources } from "./target-sources.ts";
 
-/** Where a target was found: a module's exports, and the one of them that is meant, if one is. */
+/** A loaded module, and the name that the target selects in it, if any. */
 export interface ResolvedTarget {
-  /** The target as a person gave it, or would. */
+  /** The module's name as a user would type it. */
   readonly text: string;
   readonly exports: ModuleExports;
   readonly name: string | undefined;
-  /** Of a file: what is exported there is all meant. Of a protocol: only its default instances are. */
+  /**
+   * True if the user named the file, which selects all its instances and not only the default ones.
+   */
   readonly isFile: boolean;
-  /** Of one found among others: it need not have any instance that is meant. */
+  /** True if the file was found by scanning a folder. It may then have no default instance. */
   readonly isDiscovered?: true;
-  /** Of the catalogue: under what it stands there. */
+  /** The family of a catalogue protocol, such as `consensus`. */
   readonly family?: string;
 }
 
-/** Finds the modules that targets stand for; without any, those of the project at hand, or else of the whole catalogue. */
+/**
+ * Loads the targets' modules. Without targets, it loads the project's spec files, or the whole
+ * catalogue if there are none.
+ */
 export const resolveTargets = async (
   targets: readonly string[],
-  places: TargetSources,
+  sources: TargetSources,
 ): Promise<ResolvedTarget[]> => {
   if (targets.length > 0)
     return (
-      await Promise.all(targets.map((text) => resolveTarget(parseTarget(text, places.cwd), places)))
+      await Promise.all(targets.map((text) => resolveTarget(parseTarget(text, sources.cwd), sources)))
     ).flat();
-  const own = (await places.findProjectFiles?.()) ?? [];
-  return own.length > 0 ? resolveDiscoveredFiles(own, places) : resolveCatalogue(places);
+  const projectFiles = (await sources.findProjectFiles?.()) ?? [];
+  return projectFiles.length > 0 ? resolveDiscoveredFiles(projectFiles, sources) : resolveCatalogue(sources);
 };
 
-const resolveCatalogue = async (places: TargetSources): Promise<ResolvedTarget[]> =>
+const resolveCatalogue = async (sources: TargetSources): Promise<ResolvedTarget[]> =>
   Promise.all(
-    (await places.catalogue()).map((entry) =>
+    (await sources.catalogue()).map((entry) =>
       resolveCatalogueEntry(entry, entry.protocol, undefined),
     ),
   );
 
 const resolveDiscoveredFiles = (
   files: readonly string[],
-  places: TargetSources,
+  sources: TargetSources,
 ): Promise<ResolvedTarget[]> =>
   Promise.all(
     files.map(async (path) => {
-      const text = toPortablePath(places.cwd, path);
+      const text = toPortablePath(sources.cwd, path);
       return {
         text,
-        exports: await places.load(path),
+        exports: await sources.load(path),
         name: undefined,
         isFile: false,
         isDiscovered: true,
@@ -61,37 +68,37 @@ const resolveDiscoveredFiles = (
   );
 
 const resolveTarget = async (
-  wanted: ParsedTarget,
-  places: TargetSources,
+  parsed: ParsedTarget,
+  sources: TargetSources,
 ): Promise<ResolvedTarget[]> => {
-  if (wanted.kind === "catalogue") return resolveCatalogue(places);
-  if (wanted.kind !== "folder") return [await resolveModule(wanted, places)];
-  if (!existsSync(wanted.path))
-    throw new SpecError(`there is no folder ${wanted.text}; a path is taken from ${places.cwd}`);
-  const files = findSpecFiles(wanted.path);
+  if (parsed.kind === "catalogue") return resolveCatalogue(sources);
+  if (parsed.kind !== "folder") return [await resolveModule(parsed, sources)];
+  if (!existsSync(parsed.path))
+    throw new SpecError(`no such folder: ${parsed.text} (in ${sources.cwd})`);
+  const files = findSpecFiles(parsed.path);
   if (files.length === 0)
     throw new SpecError(
-      `no file in ${wanted.text} exports an instance: export const small = instance(spec, constants)`,
+      `no file in ${parsed.text} exports an instance. Add one, for example: export const small = instance(spec, constants)`,
     );
-  return resolveDiscoveredFiles(files, places);
+  return resolveDiscoveredFiles(files, sources);
 };
 
 const resolveModule = (
-  wanted: Exclude<ParsedTarget, { kind: "folder" | "catalogue" }>,
-  places: TargetSources,
+  parsed: Exclude<ParsedTarget, { kind: "folder" | "catalogue" }>,
+  sources: TargetSources,
 ): Promise<ResolvedTarget> =>
-  match(wanted)
+  match(parsed)
     .with({ kind: "file" }, async ({ path, name }) => {
-      const near = toPortablePath(places.cwd, path) || path;
-      return { text: near, exports: await places.load(path), name, isFile: true };
+      const displayPath = toPortablePath(sources.cwd, path) || path;
+      return { text: displayPath, exports: await sources.load(path), name, isFile: true };
     })
     .with({ kind: "protocol" }, async ({ text, protocol, instance }) => {
-      const entries = await places.catalogue();
+      const entries = await sources.catalogue();
       const entry = entries.find((known) => known.protocol === protocol);
       if (entry !== undefined) return resolveCatalogueEntry(entry, protocol, instance);
       return (
         (await resolveBySpecName(text, entries)) ??
-        throwUnknownProtocol(text, protocol, entries, places.cwd)
+        throwUnknownProtocol(text, protocol, entries, sources.cwd)
       );
     })
     .exhaustive();
@@ -117,15 +124,18 @@ const resolveCatalogueEntry = async (
   }
 };
 
-/** A protocol may hold several specs, and each target bears its spec's name. */
+/**
+ * A protocol may contain several specs, and a target starts with the spec's name, not the
+ * protocol's.
+ */
 const resolveBySpecName = async (
   text: string,
   entries: readonly CatalogueEntry[],
 ): Promise<ResolvedTarget | undefined> => {
   for (const entry of entries) {
-    const place = await resolveCatalogueEntry(entry, entry.protocol, text);
-    if ([...place.exports.instances.values()].some((instance) => instance.target === text))
-      return place;
+    const resolved = await resolveCatalogueEntry(entry, entry.protocol, text);
+    if ([...resolved.exports.instances.values()].some((instance) => instance.target === text))
+      return resolved;
   }
   return undefined;
 };
@@ -139,7 +149,7 @@ const throwUnknownProtocol = (
   const files = [".ts", ".js"]
     .map((extension) => `./${text}${extension}`)
     .filter((file) => existsSync(resolve(cwd, file)));
-  const close = [
+  const suggestions = [
     ...files,
     ...findNearestNames(
       protocol,
@@ -147,10 +157,10 @@ const throwUnknownProtocol = (
     ),
   ];
   throw new SpecError(
-    `unknown protocol "${protocol}"${text === protocol ? "" : ` (of "${text}")`}${close.length > 0 ? `; did you mean ${close.join(" or ")}?` : "."} \`quorate list catalogue\` lists all protocols. A file is given by its path: ./path/to/spec.ts`,
+    `unknown protocol "${protocol}"${text === protocol ? "" : ` (of "${text}")`}${suggestions.length > 0 ? `; did you mean ${suggestions.join(" or ")}?` : "."} \`quorate list catalogue\` lists all protocols. To use a file, give its path: ./path/to/spec.ts`,
   );
 };
 
-/** Whether a name means this instance: its own, its whole target, or the one under which it is exported. */
+/** Whether `name` is the instance's export name, its own name, or its full target name. */
 export const matchesName = (name: string, exported: string, instance: AnyInstance): boolean =>
   name === exported || name === instance.name || name === instance.target;

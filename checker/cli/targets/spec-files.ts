@@ -1,15 +1,15 @@
+// Finds the spec files of a user's project by looking for exported instances in their text.
+// Importing a file would run it, so no other file is imported.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseTarget } from "./parse-target.ts";
-
-// The specs of somebody's own project: files whose text exports instances. No other file is imported, since that runs it.
 
 const SKIPPED_FOLDERS = new Set(["node_modules", "dist", "build", "coverage"]);
 const MODULE_FILE = /(?<!\.d|\.test)\.[cm]?[jt]s$/;
 const EXPORTS_INSTANCE = /^export\b.*\binstance\s*\(/m;
 const IMPORTS_INSTANCE = /^import\s*\{[^}]*\binstance(sOf)?\b/m;
 
-/** The files in a folder, and in those below it, that export instances; sorted by path. */
+/** Finds the files under a folder that export instances, sorted by path. */
 export const findSpecFiles = (folder: string): string[] =>
   readdirSync(folder, { withFileTypes: true })
     .sort((one, other) => (one.name < other.name ? -1 : 1))
@@ -27,12 +27,18 @@ export const isSpecFile = (path: string): boolean =>
   existsSync(path) &&
   mayExportInstances(readFileSync(path, "utf8").trimStart());
 
-/** An exported array or object may get its instances anywhere in the file, so a call and an export need not share a line. */
+/**
+ * An exported array or object may be filled anywhere in the file, so the call and the export need
+ * not be on one line.
+ */
 const mayExportInstances = (text: string): boolean =>
   EXPORTS_INSTANCE.test(text) ||
   (IMPORTS_INSTANCE.test(text) && /\binstance\s*\(/.test(text) && /^export\b/m.test(text));
 
-/** Those of the project that a folder belongs to; none in a clone of Quorate, whose specs are the catalogue, or outside of all projects. */
+/**
+ * Finds the spec files of the project that contains `folder`. There are none outside a project, or
+ * in a clone of Quorate, whose specs are the catalogue.
+ */
 export const findProjectSpecFiles = (folder: string): string[] => {
   const manifest = join(folder, "package.json");
   if (existsSync(manifest))
@@ -48,7 +54,7 @@ const readPackageName = (manifest: string): unknown => {
   }
 };
 
-/** The spec files that the targets name, directly or by their folder. */
+/** Lists the spec files that the targets name, directly or through a folder. */
 export const listNamedFiles = (targets: readonly string[], cwd: string): readonly string[] => {
   if (targets.length === 0) return findProjectSpecFiles(cwd);
   return targets.flatMap((text) => {

@@ -1,3 +1,5 @@
+// Implements `replay --emit-test`: works out how a test can import a trace's instance, and which
+// test runner the project uses.
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,7 +14,7 @@ import type { TestRunner } from "../flags.ts";
 import { toImportSpecifier } from "../paths.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 
-/** A run as a test file for the folder in which the command runs. */
+/** Returns the source of a test that repeats the trace. Its imports are relative to `cwd`. */
 export const generateTest = async (
   trace: Trace,
   instance: AnyInstance,
@@ -21,28 +23,21 @@ export const generateTest = async (
 ): Promise<string> => {
   if (trace.property === undefined)
     throw new SpecError(
-      "--emit-test needs a run that breaks a property; this one ends without breaking any.",
+      "--emit-test needs a trace that violates a property, but this trace violates none.",
     );
   const initial = buildRoute(buildModel(instance, undefined, false), trace.steps.slice(0, 1)).from;
   const isExpected =
     "mutant" in instance || (instance.options.expect?.verdict ?? "verified") !== "verified";
-  const chosen =
-    runner === "auto"
-      ? usesVitest(cwd)
-        ? "vitest"
-        : "node:test"
-      : runner === "node"
-        ? "node:test"
-        : "vitest";
+  const isVitest = runner === "vitest" || (runner === "auto" && usesVitest(cwd));
   return formatTestFile(
     trace,
     await findInstanceImport(instance, initial, cwd),
-    chosen,
+    isVitest ? "vitest" : "node:test",
     isExpected,
   );
 };
 
-/** How a test imports the instance. */
+/** Finds the export through which a test can import the instance. */
 const findInstanceImport = async (
   instance: AnyInstance,
   initial: number,
@@ -74,7 +69,7 @@ const findInstanceImport = async (
   );
 };
 
-/** A module of the catalogue goes by the package, any other by its place. */
+/** A catalogue module is imported from the package, and any other by its relative path. */
 const getModuleSpecifier = (module: string, cwd: string): string => {
   const catalogue = new URL("../../../specs/", import.meta.url).href;
   if (module.startsWith(catalogue))

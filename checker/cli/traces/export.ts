@@ -1,3 +1,4 @@
+// Implements `--format` and `--html`: prints a trace for another tool, or writes an HTML page.
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -8,37 +9,37 @@ import { createPageSources, renderTracePage } from "../../report/page/trace-page
 import type { Trace } from "../../result.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 
-/** Prints a run for another tool, and nothing else on stdout. */
+/** Prints a trace to stdout in the given format. */
 export const printTrace = (format: TraceFormat, trace: Trace, instance: AnyInstance): void => {
   const text = exportTrace(format, trace, instance);
   if (format === "mermaid" && text.length > MAX_MERMAID_LENGTH)
     process.stderr.write(
-      `The diagram has ${text.length} characters. Mermaid draws at most ${MAX_MERMAID_LENGTH}, unless maxTextSize is raised; --html draws runs of any length.\n`,
+      `The diagram has ${text.length} characters. Mermaid renders at most ${MAX_MERMAID_LENGTH} unless you raise its maxTextSize. Use --html for traces of any length.\n`,
     );
   process.stdout.write(text);
 };
 
-/** Writes a run as a page that opens from disk, and says so on stderr. `again` is the command that replays it. */
+/** Writes a trace as a self-contained HTML page, and prints the file's name to stderr. */
 export const saveTracePage = (
   file: string,
   trace: Trace,
   instance: AnyInstance,
   cwd: string,
-  again: string,
+  replayCommand: string,
 ): void => {
-  writePage(file, renderTracePage(trace, instance, createPageSources(instance, cwd), again), cwd);
-  process.stderr.write(`${trace.target}: the run is drawn in ${file}\n`);
+  writePage(file, renderTracePage(trace, instance, createPageSources(instance, cwd), replayCommand), cwd);
+  process.stderr.write(`${trace.target}: wrote the trace to ${file}\n`);
 };
 
-/** The same of results that have no run to show. What draws graphs is loaded only here. */
+/** Writes a page for results without a counterexample. The graph library is loaded only here. */
 export const saveResultsPage = async (
   file: string,
-  found: readonly CheckedInstance[],
+  results: readonly CheckedInstance[],
   cwd: string,
 ): Promise<void> => {
-  const { renderResultsPage: resultsPage } = await import("../../report/page/results-page.ts");
-  writePage(file, resultsPage(found, cwd), cwd);
-  process.stderr.write(`the results are drawn in ${file}\n`);
+  const { renderResultsPage } = await import("../../report/page/results-page.ts");
+  writePage(file, renderResultsPage(results, cwd), cwd);
+  process.stderr.write(`wrote the results to ${file}\n`);
 };
 
 const writePage = (file: string, page: string, cwd: string): void => {

@@ -1,3 +1,4 @@
+// Finds the instance that a saved trace belongs to, even if the spec or the trace has moved.
 import { existsSync } from "node:fs";
 import { dirname, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -17,60 +18,66 @@ import { parseTarget } from "../targets/parse-target.ts";
 import { resolveTargets } from "../targets/resolve-targets.ts";
 import type { TargetSources } from "../targets/target-sources.ts";
 
-/** Where a trace was found, and where its instance now stands, if someone says so. */
+/** The trace's file, and the target that the user gave for it, if any. */
 interface TraceOrigin {
   readonly file: string;
   readonly target?: string;
 }
 
-/** The instance that a trace is of: where it is said to stand, in the module that the trace names, or in the catalogue. */
+/**
+ * Looks in the user's target if there is one. Otherwise it looks in the module that the trace
+ * names, and then in the catalogue.
+ */
 export const findTraceInstance = async (
   trace: Trace,
-  given: TraceOrigin,
-  places: TargetSources,
+  origin: TraceOrigin,
+  sources: TargetSources,
 ): Promise<AnyInstance> => {
-  const text = given.target;
-  if (text !== undefined && namesAnExport(text, places)) {
+  const text = origin.target;
+  if (text !== undefined && namesAnExport(text, sources)) {
     // The export may be an array or object of several instances.
-    const found = await findTargets({ targets: [text] }, places);
-    const mutantOf = (instance: AnyInstance) => (isMutant(instance) ? instance.mutant : undefined);
+    const found = await findTargets({ targets: [text] }, sources);
+    const getMutantName = (instance: AnyInstance) => (isMutant(instance) ? instance.mutant : undefined);
     return (
       found.find(
-        (instance) => instance.target === trace.target && mutantOf(instance) === trace.mutant,
+        (instance) => instance.target === trace.target && getMutantName(instance) === trace.mutant,
       ) ?? found[0]
     );
   }
   for await (const exports of text === undefined
-    ? loadCandidateModules(trace, given, places)
-    : loadTargetModules(text, places)) {
+    ? loadCandidateModules(trace, origin, sources)
+    : loadTargetModules(text, sources)) {
     const found = findExportedInstance(trace, exports) ?? recreateInstance(trace, exports);
     if (found !== undefined) return found;
   }
-  const mutant = trace.mutant === undefined ? "" : ` with the mistake "${trace.mutant}"`;
+  const mutant = trace.mutant === undefined ? "" : ` (mutant "${trace.mutant}")`;
   throw new SpecError(
-    `cannot find ${trace.target}${mutant} ${text === undefined ? describeSearchedLocations(trace, given, places) : `in ${text}`}. Say where it is now: quorate replay ${quoteForShell(toPortablePath(places.cwd, given.file))} path/to/spec.ts#export`,
+    `cannot find ${trace.target}${mutant} ${text === undefined ? describeSearchedLocations(trace, origin, sources) : `in ${text}`}. Pass its current location: quorate replay ${quoteForShell(toPortablePath(sources.cwd, origin.file))} path/to/spec.ts#export`,
   );
 };
 
 const namesAnExport = (text: string, { cwd }: TargetSources): boolean => {
-  const where = parseTarget(text, cwd);
-  return where.kind === "file" && where.name !== undefined;
+  const parsed = parseTarget(text, cwd);
+  return parsed.kind === "file" && parsed.name !== undefined;
 };
 
 async function* loadTargetModules(
   text: string,
-  places: TargetSources,
+  sources: TargetSources,
 ): AsyncIterable<ModuleExports> {
-  for (const { exports } of await resolveTargets([text], places)) yield exports;
+  for (const { exports } of await resolveTargets([text], sources)) yield exports;
 }
 
-/** The files that a trace may be of: the one it names, and the one as far from it as when it was saved. */
+/**
+ * Lists where the spec may be: at the absolute path in the trace, or at the same path relative to
+ * the trace file as when that was saved.
+ */
 const listCandidateFiles = ({ module, path }: Trace, { file }: TraceOrigin): string[] => [
   ...(module?.startsWith("file:") ? toLocalPath(module) : []),
   ...(path === undefined ? [] : [resolve(dirname(file), path)]),
 ];
 
-/** None of a share on another system. */
+/** Returns no path for a URL that is invalid on this system, such as that of a Windows share. */
 const toLocalPath = (url: string): string[] => {
   try {
     return [fileURLToPath(url)];
@@ -81,25 +88,25 @@ const toLocalPath = (url: string): string[] => {
 
 const describeSearchedLocations = (
   trace: Trace,
-  given: TraceOrigin,
+  origin: TraceOrigin,
   { cwd }: TargetSources,
 ): string => {
-  const files = listCandidateFiles(trace, given);
-  const there = files.filter((file) => existsSync(file));
+  const files = listCandidateFiles(trace, origin);
+  const existing = files.filter((file) => existsSync(file));
   if (files.length === 0) return "in the catalogue, and the trace names no file";
-  return there.length > 0
-    ? `any more, neither in ${relative(cwd, there[0])} nor in the catalogue`
+  return existing.length > 0
+    ? `in ${relative(cwd, existing[0])} or in the catalogue`
     : `in the catalogue, and there is no file ${relative(cwd, files[0])}`;
 };
 
 async function* loadCandidateModules(
   trace: Trace,
-  given: TraceOrigin,
-  places: TargetSources,
+  origin: TraceOrigin,
+  sources: TargetSources,
 ): AsyncIterable<ModuleExports> {
-  for (const path of new Set(listCandidateFiles(trace, given)))
-    if (existsSync(path)) yield await places.load(path);
-  const entries = await places.catalogue();
+  for (const path of new Set(listCandidateFiles(trace, origin)))
+    if (existsSync(path)) yield await sources.load(path);
+  const entries = await sources.catalogue();
   const first = entries.filter(({ protocol }) => trace.target.startsWith(`${protocol}/`));
   for (const entry of [...first, ...entries.filter((other) => !first.includes(other))])
     yield classifyExports(await entry.load());
@@ -116,7 +123,7 @@ const findExportedInstance = (
       JSON.stringify(instance.constants ?? null) === JSON.stringify(constants),
   );
 
-/** An instance that the command line had made with constants of its own. */
+/** Rebuilds an instance that was created with `--constants`, and so is not exported. */
 const recreateInstance = (
   { target, mutant, constants }: Trace,
   exports: ModuleExports,
@@ -126,17 +133,17 @@ const recreateInstance = (
     target.slice(0, target.indexOf("/")),
     target.slice(target.indexOf("/") + 1),
   ];
-  for (const specOf of exports.functions.values()) {
+  for (const createSpec of exports.functions.values()) {
     try {
-      const made = specOf(constants);
-      if (!isSpec(made) || made.name !== spec) continue;
+      const candidate = createSpec(constants);
+      if (!isSpec(candidate) || candidate.name !== spec) continue;
       return instancesOf(exports.module)(
-        specOf as (constants: object) => AnySpec,
+        createSpec as (constants: object) => AnySpec,
         constants as object,
         { name },
       );
     } catch {
-      // Not a spec function, or not one of these constants.
+      // This function does not return a spec, or not for these constants.
     }
   }
   return undefined;

@@ -1,3 +1,6 @@
+// Reads a trace file for `replay` and `explore`, and finds its instance (find-instance.ts). The
+// rest of the folder writes traces: save-trace.ts saves counterexamples, export.ts converts them to
+// other formats, and emit-test.ts turns one into a test.
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
@@ -13,7 +16,7 @@ import type { AnyInstance } from "../targets/module-exports.ts";
 import type { TargetSources } from "../targets/target-sources.ts";
 import { findTraceInstance } from "./find-instance.ts";
 
-/** A trace from a file: one that was saved, or the first in what `check --json` or `simulate --json` printed. */
+/** Reads a saved trace, or the first trace in the output of `check --json` or `simulate --json`. */
 export const readTrace = (file: string, cwd: string): Trace => {
   const text = readText(file, cwd);
   const traces = parseJsonOrJsonLines(text).flatMap((value) => [
@@ -24,11 +27,11 @@ export const readTrace = (file: string, cwd: string): Trace => {
   const trace = traces.find(isTrace);
   if (trace !== undefined) return validateTrace(trace, file);
   throw new SpecError(
-    `${file} is not a trace; expected a file saved by quorate check, the output of check --json with a violation, or a run in the Informal Trace Format${describeSyntaxError(text)}`,
+    `${file} is not a trace; expected a file saved by quorate check, the output of check --json with a violation, or a trace in the Informal Trace Format${describeSyntaxError(text)}`,
   );
 };
 
-/** Says why the text is neither one JSON value nor one value per line, or nothing if it is. */
+/** Explains why the text is neither JSON nor JSON lines. Returns "" if it is one of them. */
 const describeSyntaxError = (text: string): string => {
   if (text.trim() === "") return ". The file is empty";
   if (splitLines(text).every((line) => line.trim() === "" || tryParseJson(line) !== undefined))
@@ -43,7 +46,7 @@ const describeSyntaxError = (text: string): string => {
 
 const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 
-/** What a file in the Informal Trace Format holds; undefined of any other. */
+/** Reads a file in the Informal Trace Format (ITF). Returns undefined for any other format. */
 export const readItf = (file: string, cwd: string): Itf | undefined => {
   const value = tryParseJson(readText(file, cwd));
   return isItf(value) ? value : undefined;
@@ -109,35 +112,35 @@ interface LoadedTrace {
   readonly instance: AnyInstance;
 }
 
-/** A run from a file, with the instance that it is of. */
+/** Loads a trace in any supported format, together with its instance. */
 export const loadTrace = async (
   file: string,
   target: string | undefined,
-  places: TargetSources,
+  sources: TargetSources,
 ): Promise<LoadedTrace> => {
-  const itf = readItf(file, places.cwd);
+  const itf = readItf(file, sources.cwd);
   if (itf === undefined) {
-    const trace = readTrace(file, places.cwd);
+    const trace = readTrace(file, sources.cwd);
     return {
       trace,
       instance: await findTraceInstance(
         trace,
-        { file: resolve(places.cwd, file), ...(target && { target }) },
-        places,
+        { file: resolve(sources.cwd, file), ...(target && { target }) },
+        sources,
       ),
     };
   }
-  const head = itf["#meta"]?.quorate as Trace | undefined;
-  if (target === undefined && typeof head?.target !== "string")
+  const metadata = itf["#meta"]?.quorate as Trace | undefined;
+  if (target === undefined && typeof metadata?.target !== "string")
     throw new SpecError(
-      `${file} does not say of which spec it is. Name it: quorate replay ${quoteForShell(file)} path/to/spec.ts#export`,
+      `${file} does not name its spec. Pass it as the target: quorate replay ${quoteForShell(file)} path/to/spec.ts#export`,
     );
   const instances =
     target === undefined
-      ? [await findTraceInstance(head!, { file: resolve(places.cwd, file) }, places)]
-      : await findTargets({ targets: [target] }, places);
-  // A run has no constants: of several instances, the first that can take it.
-  const refusals: SpecError[] = [];
+      ? [await findTraceInstance(metadata!, { file: resolve(sources.cwd, file) }, sources)]
+      : await findTargets({ targets: [target] }, sources);
+  // An ITF trace has no constants, so use the first instance that can take its steps.
+  const errors: SpecError[] = [];
   for (const instance of instances) {
     try {
       return {
@@ -146,10 +149,10 @@ export const loadTrace = async (
       };
     } catch (error) {
       if (!(error instanceof SpecError)) throw error;
-      refusals.push(error);
+      errors.push(error);
     }
   }
   throw new SpecError(
-    `${file}: ${[...new Set(refusals.map(({ message }) => message))].join("\n")}`,
+    `${file}: ${[...new Set(errors.map(({ message }) => message))].join("\n")}`,
   );
 };

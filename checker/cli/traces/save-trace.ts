@@ -1,3 +1,4 @@
+// Saves counterexamples to the `.quorate` folder, so that `quorate replay` can repeat them.
 import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,15 +8,18 @@ import type { Trace } from "../../result.ts";
 import { toPortablePath } from "../paths.ts";
 import type { AnyInstance } from "../targets/module-exports.ts";
 
-/** Where counterexamples are kept, below the working directory. */
+/** The folder for counterexamples, relative to the working directory. */
 const TRACE_FOLDER = ".quorate";
 
-/** Saves a trace and gives the command that replays it; where nothing can be written, another way to the same end. */
+/**
+ * Saves a trace and returns the command that replays it. If the file cannot be written, it returns
+ * advice on another way to replay it.
+ */
 export const saveTrace = (trace: Trace, cwd: string, name = formatTraceFileName(trace)): string => {
   const file = `${TRACE_FOLDER}/${name}.trace.json`;
   try {
     mkdirSync(join(cwd, TRACE_FOLDER), { recursive: true });
-    // The folder keeps itself out of the user's repository.
+    // Keep the folder out of the user's repository.
     if (!existsSync(join(cwd, TRACE_FOLDER, ".gitignore")))
       writeFileSync(join(cwd, TRACE_FOLDER, ".gitignore"), "*\n");
     writeFileSync(
@@ -24,15 +28,18 @@ export const saveTrace = (trace: Trace, cwd: string, name = formatTraceFileName(
     );
     return `quorate replay ${file}`;
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    return `the trace could not be saved (${why}); add --json > run.json to this check, then: quorate replay run.json`;
+    const reason = error instanceof Error ? error.message : String(error);
+    return `the trace could not be saved (${reason}); add --json > run.json to this check, then: quorate replay run.json`;
   }
 };
 
 const getRelativeModulePath = ({ module }: Trace, folder: string): Pick<Trace, "path"> =>
   module?.startsWith("file:") ? { path: toPortablePath(folder, fileURLToPath(module)) } : {};
 
-/** Letters of every alphabet stay as they are; what a shell or a file system could take for something else does not. */
+/**
+ * Keeps letters of any alphabet, and replaces characters that are special to a shell or file
+ * system.
+ */
 export const formatTraceFileName = ({ target, mutant, property, verdict }: Trace): string => {
   const parts = [target, mutant, property ?? verdict]
     .filter((part) => part !== undefined)
@@ -41,7 +48,7 @@ export const formatTraceFileName = ({ target, mutant, property, verdict }: Trace
   return Buffer.byteLength(name) <= MAX_NAME_BYTES ? name : parts.map(truncateNamePart).join(".");
 };
 
-/** A file's name has at most 255 bytes on most systems, of which the extension and a number need some. */
+/** Most systems allow 255 bytes in a file name. This leaves room for a number and the extension. */
 const MAX_NAME_BYTES = 235;
 
 const truncateNamePart = (part: string): string =>
@@ -51,27 +58,27 @@ const truncateNamePart = (part: string): string =>
     .replace(/\uFFFD$/, "");
 
 export interface SavedTraces {
-  /** How to see each run again, or why it could not be saved. */
+  /** For each trace, the command that replays it, or the reason why it could not be saved. */
   readonly commands: ReadonlyMap<Trace, string>;
   readonly files: readonly string[];
 }
 
-/** Saves runs, each under a name of its own. */
+/** Saves each trace under a unique name. */
 export const saveTraces = (violations: readonly Trace[], cwd: string): SavedTraces => {
   const names = violations.map(formatTraceFileName);
-  // Properties that differ in signs alone would be saved one over the other.
-  const named = (i: number) => {
+  // Property names that differ only in punctuation give the same file name, so number them.
+  const getUniqueName = (i: number) => {
     const before = names.slice(0, i).filter((name) => name === names[i]).length;
     return before === 0 ? names[i] : `${names[i]}.${before + 1}`;
   };
-  const commands = new Map(violations.map((trace, i) => [trace, saveTrace(trace, cwd, named(i))]));
+  const commands = new Map(violations.map((trace, i) => [trace, saveTrace(trace, cwd, getUniqueName(i))]));
   const files = [...commands.values()].flatMap(
     (command) => /^quorate replay (.+)$/.exec(command)?.[1] ?? [],
   );
   return { commands, files };
 };
 
-/** What a report on stdout is given beside what it reports, so that it can say how to see its runs again. */
+/** Creates the context for a report on stdout that shows how to replay each saved trace. */
 export const createStdoutContext = (
   { commands }: SavedTraces,
   instance: AnyInstance,

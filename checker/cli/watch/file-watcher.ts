@@ -1,29 +1,33 @@
-// Tells of files that were saved or deleted. Folders are watched, since many editors replace a file when they save it.
+// Reports files that were changed or deleted. It watches their folders, because many editors save a
+// file by replacing it.
 import { existsSync, type FSWatcher, readFileSync, statSync, watch } from "node:fs";
 import { dirname, join } from "node:path";
 
-/** Milliseconds in which several events are one save. */
+/** Events within this interval count as one save. */
 const DEBOUNCE_MS = 40;
 
 export class FileWatcher {
   readonly #folders = new Map<string, FSWatcher>();
   readonly #texts = new Map<string, string | undefined>();
-  readonly #saved = new Set<string>();
-  readonly #isWanted: (path: string) => boolean;
-  readonly #tell: (files: readonly string[]) => void;
+  readonly #changed = new Set<string>();
+  readonly #isRelevant: (path: string) => boolean;
+  readonly #onChange: (files: readonly string[]) => void;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `isWanted` says which files matter beside those that are added. */
-  constructor(isWanted: (path: string) => boolean, tell: (files: readonly string[]) => void) {
-    this.#isWanted = isWanted;
-    this.#tell = tell;
+  /** `isRelevant` selects the files that are reported in addition to those passed to `add`. */
+  constructor(isRelevant: (path: string) => boolean, onChange: (files: readonly string[]) => void) {
+    this.#isRelevant = isRelevant;
+    this.#onChange = onChange;
   }
 
   get size(): number {
     return this.#texts.size;
   }
 
-  /** A new file that has changed since `loadedAtMs` counts as saved, because it was not watched when that happened. */
+  /**
+   * Starts watching files. A new one that changed after `loadedAtMs` is reported, because it was
+   * not yet watched when that happened.
+   */
   add(files: readonly string[], loadedAtMs = Number.POSITIVE_INFINITY): void {
     for (const file of files) {
       this.addFolder(dirname(file));
@@ -37,9 +41,9 @@ export class FileWatcher {
   addFolder(folder: string): void {
     if (this.#folders.has(folder) || !existsSync(folder)) return;
     const watcher = watch(folder, (_, name) => {
-      if (name !== null) this.#seen(join(folder, name));
+      if (name !== null) this.#handleEvent(join(folder, name));
     });
-    // A folder that was removed is watched no longer.
+    // This happens if the folder is removed.
     watcher.on("error", () => this.#folders.delete(folder));
     this.#folders.set(folder, watcher);
   }
@@ -49,22 +53,22 @@ export class FileWatcher {
     for (const watcher of this.#folders.values()) watcher.close();
   }
 
-  #seen(file: string): void {
-    if (!this.#texts.has(file) && !this.#isWanted(file)) return;
+  #handleEvent(file: string): void {
+    if (!this.#texts.has(file) && !this.#isRelevant(file)) return;
     const text = tryReadText(file);
-    // An editor may write what was there, and a save is several events.
+    // Compare the contents: one save causes several events, and may not change anything.
     if (text === this.#texts.get(file)) return;
     this.#texts.set(file, text);
     this.#report(file);
   }
 
   #report(file: string): void {
-    this.#saved.add(file);
+    this.#changed.add(file);
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
-      const saved = [...this.#saved];
-      this.#saved.clear();
-      this.#tell(saved);
+      const changed = [...this.#changed];
+      this.#changed.clear();
+      this.#onChange(changed);
     }, DEBOUNCE_MS);
   }
 }

@@ -7,8 +7,8 @@ export type ImportEdge = readonly [importer: string, imported: string];
 
 let port: MessagePort;
 
-export const initialize: InitializeHook<MessagePort> = (given) => {
-  port = given;
+export const initialize: InitializeHook<MessagePort> = (messagePort) => {
+  port = messagePort;
 };
 
 export const resolve: ResolveHook = async (specifier, context, nextResolve) => {

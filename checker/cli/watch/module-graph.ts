@@ -1,4 +1,5 @@
-// Records which file imports which, as Node's loaders resolve them: relative paths, `#imports`, tsconfig `paths` and linked packages.
+// Records which file imports which, as Node's loaders resolve them: relative paths, `#imports`,
+// tsconfig `paths` and linked packages.
 import { realpathSync } from "node:fs";
 import Module, { createRequire, register } from "node:module";
 import { isAbsolute, join } from "node:path";
@@ -36,7 +37,10 @@ export class ModuleGraph {
     };
   }
 
-  /** The modules, given as paths or URLs, and all that they have imported so far. Installed packages and the checker are left out. */
+  /**
+   * Lists the modules, given as paths or URLs, and everything that they have imported so far.
+   * Installed packages and the checker are left out.
+   */
   listFiles(modules: readonly string[]): string[] {
     this.#update();
     const files = new Set(modules.flatMap((module) => toPath(module) ?? []).map(resolveLinks));

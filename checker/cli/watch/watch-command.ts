@@ -1,5 +1,6 @@
-// `quorate check --watch`: checks, and then again whatever a saved file is part of. Each check has a process of its own, which was
-// begun beforehand.
+// `quorate check --watch`: checks the targets, and rechecks those affected whenever a file changes.
+// Each check runs in a fresh child process (watched-check.ts), which records the files that its
+// targets import (module-graph.ts). This process watches those files (file-watcher.ts).
 
 import { type ChildProcess, fork } from "node:child_process";
 import { existsSync } from "node:fs";
@@ -10,16 +11,15 @@ import { parseTarget } from "../targets/parse-target.ts";
 import { isSpecFile, listNamedFiles } from "../targets/spec-files.ts";
 import { FileWatcher } from "./file-watcher.ts";
 
-// What the process that watches and those that check tell each other.
-
+/** The message that starts a check in the child process. */
 export interface CheckRequest {
   readonly targets: readonly string[];
   readonly flags: CheckFlags;
-  /** The files that were saved; absent at first, when everything is checked. */
+  /** The files that changed. If absent, every target is checked. */
   readonly changed?: readonly string[];
 }
 
-/** The files of which the targets are made. */
+/** The child's reply: the files that the targets depend on. */
 export interface DependencyReport {
   readonly files: readonly string[];
   /** False if a target could not be loaded, so that nothing was checked. */
@@ -38,30 +38,31 @@ export const watchCommand = async (
   flags: CheckFlags,
   cwd: string,
 ): Promise<number> => {
-  const say = (line: string) => process.stderr.write(`${line}\n`);
-  const begin = () => fork(CHECK_PROCESS_ENTRY, { stdio: "inherit" });
-  /** What is still to be checked: all at first, and then what these files are part of. */
-  let left: ReadonlySet<string> | "everything" = "everything";
+  const log = (line: string) => process.stderr.write(`${line}\n`);
+  const startProcess = () => fork(CHECK_PROCESS_ENTRY, { stdio: "inherit" });
+  /** The changed files whose targets still have to be checked. */
+  let pending: ReadonlySet<string> | "everything" = "everything";
   let running: ChildProcess | undefined;
-  let next = begin();
+  // The next process is started ahead of time, so that a check does not wait for it to load.
+  let spare = startProcess();
   let isOutdated = false;
   let hasFailedToLoad = false;
 
   const isFolder =
     targets.length === 0 || targets.some((text) => parseTarget(text, cwd).kind === "folder");
-  const saved = new FileWatcher(
+  const watcher = new FileWatcher(
     // After a failure, a new file may be the one that an import was missing.
     (path) =>
       isConfigFile(path) ||
       (hasFailedToLoad && /\.([cm]?[jt]sx?)$/.test(path)) ||
       (isFolder && isSpecFile(path)),
     (files) => {
-      say(`\n${files.map((file) => relative(cwd, file)).join(", ")} saved`);
-      left =
-        left === "everything" || files.some(isConfigFile)
+      log(`\n${files.map((file) => relative(cwd, file)).join(", ")} saved`);
+      pending =
+        pending === "everything" || files.some(isConfigFile)
           ? "everything"
-          : new Set([...left, ...files]);
-      // What is being checked is outdated.
+          : new Set([...pending, ...files]);
+      // The running check, if any, is now out of date.
       isOutdated = true;
       if (running === undefined) check();
       else running.kill("SIGKILL");
@@ -69,43 +70,43 @@ export const watchCommand = async (
   );
 
   const check = () => {
-    const child = next;
+    const child = spare;
     running = child;
     isOutdated = false;
     let isLoaded = false;
     const startedAtMs = Date.now();
-    child.on("message", (found: DependencyReport) => {
-      isLoaded = found.isLoaded;
-      saved.add(found.files, startedAtMs);
+    child.on("message", (report: DependencyReport) => {
+      isLoaded = report.isLoaded;
+      watcher.add(report.files, startedAtMs);
     });
     // Unlike "exit", "close" comes after the last message.
     child.once("close", (_, signal) => {
       running = undefined;
-      next = begin();
+      spare = startProcess();
       if (signal === "SIGKILL" || isOutdated) return check();
-      // Where a module did not load, nothing was checked.
-      left = isLoaded ? new Set() : "everything";
+      // If a module did not load, nothing was checked.
+      pending = isLoaded ? new Set() : "everything";
       hasFailedToLoad = !isLoaded;
-      say(`watching ${saved.size} ${saved.size === 1 ? "file" : "files"}; Ctrl-C ends it`);
+      log(`watching ${watcher.size} ${watcher.size === 1 ? "file" : "files"}; press Ctrl-C to stop`);
     });
-    const { watch: _, ...given } = flags;
+    const { watch: _, ...checkFlags } = flags;
     child.send({
       targets,
-      flags: given,
-      ...(left !== "everything" && { changed: [...left] }),
+      flags: checkFlags,
+      ...(pending !== "everything" && { changed: [...pending] }),
     } satisfies CheckRequest);
   };
 
-  // What is named is watched even where it does not load.
-  saved.add(listNamedFiles(targets, cwd));
-  saved.addFolder(cwd);
-  saved.addFolder(findProjectFolder(cwd) ?? cwd);
+  // Watch the named files even if they fail to load.
+  watcher.add(listNamedFiles(targets, cwd));
+  watcher.addFolder(cwd);
+  watcher.addFolder(findProjectFolder(cwd) ?? cwd);
   check();
   await new Promise<void>((end) => {
     for (const signal of ["SIGINT", "SIGTERM"] as const) process.once(signal, () => end());
   });
-  saved.close();
-  for (const child of [running, next]) {
+  watcher.close();
+  for (const child of [running, spare]) {
     child?.removeAllListeners("close");
     child?.kill("SIGKILL");
   }

@@ -1,5 +1,5 @@
-// A process that checks once. It is begun before there is anything to check, so that loading the checker costs no time then; and it ends
-// afterwards, since a module that was imported cannot be imported anew.
+// The child process of watch mode, which runs one check. It loads the checker while it waits for
+// the request. It exits afterwards, because Node cannot reload a module that has changed.
 import "tsx/cjs/api";
 import "tsx/esm/api";
 import "../../engines/compiled/compiled-search.ts";
@@ -55,5 +55,5 @@ process.once("message", async ({ targets, flags, changed }: CheckRequest) => {
   await Promise.all([flush(process.stdout), flush(process.stderr)]);
   process.exit(status);
 });
-// Whoever watches has gone.
+// Exit if the parent process is gone.
 process.once("disconnect", () => process.exit());

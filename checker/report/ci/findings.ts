@@ -1,4 +1,5 @@
-// What a CI service is told of a result: everything that is not as recorded, with its place in the source.
+// Extracts the findings of a result for CI services: everything that is not as expected, with its
+// location in the source. github.ts, job-summary.ts, junit.ts and sarif.ts format them.
 import { isAbsolute, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
@@ -14,18 +15,18 @@ import { formatTrace } from "../trace-text.ts";
 import { formatAction } from "../value-text.ts";
 
 export interface FileLocation {
-  /** Relative to the root of the repository, with slashes. */
+  /** Relative to the root of the repository, with forward slashes. */
   readonly file: string;
   readonly line: number;
 }
 
 export interface CiFinding {
   readonly target: string;
-  /** The property, or what else is wrong: `error`, `incomplete`, `expectation`. */
+  /** The name of the failed property, or else `error`, `incomplete` or `expectation`. */
   readonly rule: string;
   readonly isProperty: boolean;
   readonly type: "violated" | "deadlocked" | "unwitnessed" | "error" | "incomplete" | "expectation";
-  /** One line. */
+  /** A one-line description. */
   readonly message: string;
   /** The counterexample as the command line prints it. */
   readonly traceLines: readonly string[];
@@ -33,7 +34,7 @@ export interface CiFinding {
   readonly at?: FileLocation;
 }
 
-/** `root` is the folder to which places are relative. */
+/** Returns no findings if the result is as expected. Locations are relative to `root`. */
 export const collectFindings = (
   result: Result,
   instance: Instance<AnySpec>,
@@ -43,38 +44,41 @@ export const collectFindings = (
   const { target, verdict, expected, properties, violations, mismatches } = result;
   const { spec, options } = instance;
   const module = findInstanceModule(instance);
-  const source = createDefinitionFinder(module, spec, root);
-  const action = createDefinitionFinder(module, spec, root, ["actions"]);
+  const findProperty = createDefinitionFinder(module, spec, root);
+  const findAction = createDefinitionFinder(module, spec, root, ["actions"]);
   const specAt = locateSpec(spec, root) ?? locateModuleStart(module, root);
 
-  const finding = (
+  const createFinding = (
     rule: string,
     type: CiFinding["type"],
     message: string,
     at = specAt,
     trace?: Trace,
   ): CiFinding => ({
-    ...{ target, rule, type, message },
+    target,
+    rule,
+    type,
+    message,
     isProperty: Object.hasOwn(properties, rule),
     traceLines: trace === undefined ? [] : formatTrace(trace, spec),
     steps: (trace?.steps ?? []).map((step, i) => {
-      const place = i === 0 ? specAt : (parseLocation(action(step.action)?.at) ?? specAt);
+      const location = i === 0 ? specAt : (parseLocation(findAction(step.action)?.at) ?? specAt);
       return {
         text: i === 0 ? "initially" : formatAction(step.action, step.args),
-        ...(place && { at: place }),
+        ...(location && { at: location }),
       };
     }),
     ...(at && { at }),
   });
 
   if (verdict === "error") {
-    const message = result.message ?? "the spec or the call is wrong";
+    const message = result.message ?? "an error in the spec or in the arguments";
     const { stack } = result as { readonly stack?: string };
     const at = parseLocation(createErrorLocator(instance, module, root)(message, stack));
-    return [finding("error", "error", message, at, violations[0])];
+    return [createFinding("error", "error", message, at, violations[0])];
   }
   if (verdict === "incomplete")
-    return [finding("incomplete", "incomplete", result.message ?? "the search ended early")];
+    return [createFinding("incomplete", "incomplete", result.message ?? "the search ended early")];
   const broken = Object.entries(properties).filter(
     ([name, property]) =>
       verdict !== expected &&
@@ -83,22 +87,22 @@ export const collectFindings = (
   );
   const found = broken.map(([name, property]) => {
     const trace = violations.find((violation) => violation.property === name);
-    return finding(
+    return createFinding(
       name,
       property.verdict as CiFinding["type"],
       describeFailure(name, property, trace),
-      parseLocation(source(name)?.at),
+      parseLocation(findProperty(name)?.at),
       trace,
     );
   });
-  const differs = mismatches.map(
-    (one) => `${one.what}: expected ${one.expected}, found ${one.found}`,
+  const differences = mismatches.map(
+    (mismatch) => `${mismatch.what}: expected ${mismatch.expected}, found ${mismatch.found}`,
   );
   if (found.length === 0 && verdict !== expected)
-    differs.unshift(`the verdict is ${verdict}, and ${expected} is expected`);
-  return differs.length === 0
+    differences.unshift(`verdict: expected ${expected}, found ${verdict}`);
+  return differences.length === 0
     ? found
-    : [...found, finding("expectation", "expectation", differs.join("; "))];
+    : [...found, createFinding("expectation", "expectation", differences.join("; "))];
 };
 
 const describeFailure = (
@@ -116,7 +120,10 @@ const describeFailure = (
     : `${name} is violated${after}`;
 };
 
-/** A file outside the repository is no place that a CI service could show. */
+/**
+ * Parses `file:line`. A CI service cannot show a file outside the repository, so that gives
+ * undefined.
+ */
 const parseLocation = (at: string | undefined): FileLocation | undefined => {
   const [, file, line] = /^(.+):(\d+)$/.exec(at ?? "") ?? [];
   return file === undefined || isAbsolute(file)
@@ -131,7 +138,10 @@ const locateModuleStart = (module: string | undefined, root: string): FileLocati
   return /^\.\.[/\\]/.test(file) ? undefined : parseLocation(`${file}:1`);
 };
 
-/** Where `spec` was called. A clone of the repository may have that function twice, as source and as built. */
+/**
+ * Finds the call of `spec`. In a clone of Quorate that function may exist twice, as source and as
+ * built code, so the frames of both are skipped.
+ */
 const locateSpec = (spec: AnySpec, root: string): FileLocation | undefined => {
   const { [DECLARED]: declared } = spec as { readonly [DECLARED]?: Error };
   const frames = declared?.stack

@@ -1,10 +1,10 @@
+// Formats findings as workflow commands, which GitHub Actions shows as annotations.
 import type { CiFinding } from "./findings.ts";
 
-/** GitHub shows this many errors of a step, and as many warnings, and drops the rest. */
+/** GitHub shows at most this many errors and this many warnings per step, and drops the rest. */
 const MAX_ANNOTATIONS = 10;
 const MAX_MESSAGE_LENGTH = 4000;
 
-/** Workflow commands that GitHub Actions shows as annotations, one a line. */
 export const formatGithubAnnotations = (findings: readonly CiFinding[]): readonly string[] => {
   const isWarning = ({ type }: CiFinding) => type === "incomplete";
   return [
@@ -16,6 +16,7 @@ export const formatGithubAnnotations = (findings: readonly CiFinding[]): readonl
   ];
 };
 
+/** If there are too many findings, the last annotation lists the remaining ones by name. */
 const formatWithinLimit = (
   level: "error" | "warning",
   findings: readonly CiFinding[],
@@ -32,10 +33,10 @@ const formatWithinLimit = (
 
 const formatAnnotation = (
   level: string,
-  { target, rule, message, traceLines: run, at }: CiFinding,
+  { target, rule, message, traceLines, at }: CiFinding,
 ): string => {
-  const place = at === undefined ? "" : `file=${escapeProperty(at.file)},line=${at.line},`;
-  return `::${level} ${place}title=${escapeProperty(`${target}: ${rule}`)}::${escapeData(truncate([message, ...run].join("\n")))}`;
+  const location = at === undefined ? "" : `file=${escapeProperty(at.file)},line=${at.line},`;
+  return `::${level} ${location}title=${escapeProperty(`${target}: ${rule}`)}::${escapeData(truncate([message, ...traceLines].join("\n")))}`;
 };
 
 const truncate = (text: string): string =>

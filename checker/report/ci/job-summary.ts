@@ -1,4 +1,5 @@
-// What GitHub Actions shows on the page of a job: a table of the targets, and each counterexample with its diagram.
+// Formats the Markdown summary of a GitHub Actions job: a table of the targets, and each
+// counterexample with its sequence diagram.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Result } from "../../result.ts";
 import { formatSequenceDiagram, MAX_MERMAID_LENGTH } from "../formats/mermaid.ts";
@@ -6,7 +7,7 @@ import { formatSummaryLine, isAsExpected } from "../last-line.ts";
 import type { CiFinding } from "./findings.ts";
 import type { ReportedResult } from "./junit.ts";
 
-/** A step of a job has room for one MiB. */
+/** GitHub allows 1 MiB per step. */
 const MAX_SUMMARY_BYTES = 1_000_000;
 const MAX_FINDINGS = 10;
 
@@ -16,7 +17,7 @@ export interface SummaryEntry extends ReportedResult {
 
 export const formatJobSummary = (reported: readonly SummaryEntry[]): string => {
   const results = reported.map(({ result }) => result);
-  const found = reported.flatMap((one) => one.findings.map((finding) => ({ ...one, finding })));
+  const found = reported.flatMap((entry) => entry.findings.map((finding) => ({ ...entry, finding })));
   const head = [
     `### quorate check: ${formatSummaryLine(results, results.length)}`,
     "",
@@ -30,7 +31,7 @@ export const formatJobSummary = (reported: readonly SummaryEntry[]): string => {
     .map(({ finding, result, instance }) => formatDetails(finding, result, instance));
   if (found.length > MAX_FINDINGS)
     parts.push(`${found.length - MAX_FINDINGS} more are in the log.\n`);
-  // Whole parts alone, or a diagram would end in the middle.
+  // Add only whole sections, so that no diagram is cut off.
   let text = head.join("\n");
   for (const part of parts) if (Buffer.byteLength(text + part) <= MAX_SUMMARY_BYTES) text += part;
   return Buffer.byteLength(text) <= MAX_SUMMARY_BYTES ? text : `${head[0]}\n`;
@@ -39,13 +40,13 @@ export const formatJobSummary = (reported: readonly SummaryEntry[]): string => {
 const formatTableRow = (result: Result): string => {
   const { target, mutant, verdict, expected, states } = result;
   const isGood = isAsExpected(result);
-  const name = mutant === undefined ? target : `${target}, with the mistake “${mutant}”`;
-  const said = verdict === expected ? verdict : `${verdict}, not ${expected}`;
-  return `| ${isGood ? "✓" : "✗"} | ${escapeMarkdown(name)} | ${said} | ${states.toLocaleString("en")} |`;
+  const name = mutant === undefined ? target : `${target} (mutant “${mutant}”)`;
+  const verdictText = verdict === expected ? verdict : `${verdict}, expected ${expected}`;
+  return `| ${isGood ? "✓" : "✗"} | ${escapeMarkdown(name)} | ${verdictText} | ${states.toLocaleString("en")} |`;
 };
 
 const formatDetails = (
-  { target, rule, message, traceLines: run, at }: CiFinding,
+  { target, rule, message, traceLines, at }: CiFinding,
   { violations }: Result,
   instance: Instance<AnySpec>,
 ): string => {
@@ -58,7 +59,7 @@ const formatDetails = (
     ...(diagram === "" || diagram.length > MAX_MERMAID_LENGTH
       ? []
       : ["```mermaid", diagram.trimEnd(), "```", ""]),
-    ...(run.length === 0 ? [] : [`<pre>${run.map(escapeHtml).join("\n")}</pre>`, ""]),
+    ...(traceLines.length === 0 ? [] : [`<pre>${traceLines.map(escapeHtml).join("\n")}</pre>`, ""]),
     "</details>",
     "",
     "",
@@ -66,8 +67,8 @@ const formatDetails = (
 };
 
 const escapeHtml = (text: string): string =>
-  text.replace(/[&<>]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  text.replace(/[&<>]/g, (char) => `&#${char.charCodeAt(0)};`);
 
-/** Signs that mean something in Markdown or HTML, as numbers, which mean nothing. */
+/** Replaces characters that are special in Markdown or HTML with numeric character references. */
 const escapeMarkdown = (text: string): string =>
-  text.replace(/[&<>|`*_~[\]\\$@#:]/g, (sign) => `&#${sign.charCodeAt(0)};`).replace(/\s+/g, " ");
+  text.replace(/[&<>|`*_~[\]\\$@#:]/g, (char) => `&#${char.charCodeAt(0)};`).replace(/\s+/g, " ");

@@ -1,3 +1,4 @@
+// Formats results as a JUnit XML report.
 import type { Result } from "../../result.ts";
 import type { CiFinding } from "./findings.ts";
 
@@ -13,7 +14,7 @@ interface TestCase {
   readonly body: string;
 }
 
-/** A JUnit report: a suite for each target, with a case for each property and one for the result as a whole. */
+/** Each target is a test suite, with one case per property and one for the overall result. */
 export const formatJunitReport = (reported: readonly ReportedResult[]): string => {
   const suites = reported.map(({ result, findings }) => ({
     result,
@@ -27,8 +28,8 @@ export const formatJunitReport = (reported: readonly ReportedResult[]): string =
     ...suites.flatMap(({ result, cases }) => [
       `  <testsuite name="${escapeXml(formatSuiteName(result))}" ${formatCounts(cases)} skipped="${countOutcome(cases, "skipped")}" time="${result.seconds.toFixed(3)}">`,
       ...cases.map(
-        (one) =>
-          `    <testcase classname="${escapeXml(formatSuiteName(result))}" name="${escapeXml(one.name)}" time="${one.seconds.toFixed(3)}"${one.body === "" ? "/>" : `>${one.body}</testcase>`}`,
+        (testCase) =>
+          `    <testcase classname="${escapeXml(formatSuiteName(result))}" name="${escapeXml(testCase.name)}" time="${testCase.seconds.toFixed(3)}"${testCase.body === "" ? "/>" : `>${testCase.body}</testcase>`}`,
       ),
       "  </testsuite>",
     ]),
@@ -49,7 +50,7 @@ const buildTestCases = (result: Result, findings: readonly CiFinding[]): readonl
       name,
       seconds: 0,
       outcome: "skipped",
-      body: '<skipped message="not decided: the search ended before"/>',
+      body: '<skipped message="not decided, because the search ended early"/>',
     };
   }),
   buildOverallCase(result, findings),
@@ -66,21 +67,21 @@ const buildOverallCase = ({ seconds }: Result, findings: readonly CiFinding[]): 
 const describeFailure = ({
   type,
   message,
-  traceLines: run,
+  traceLines,
 }: CiFinding): Pick<TestCase, "outcome" | "body"> => {
   const outcome = type === "error" || type === "incomplete" ? "error" : "failure";
   return {
     outcome,
-    body: `<${outcome} message="${escapeXml(message).replaceAll("\n", "&#10;")}" type="${type}">${escapeXml([message, ...run].join("\n"))}</${outcome}>`,
+    body: `<${outcome} message="${escapeXml(message).replaceAll("\n", "&#10;")}" type="${type}">${escapeXml([message, ...traceLines].join("\n"))}</${outcome}>`,
   };
 };
 
 const countOutcome = (cases: readonly TestCase[], outcome: TestCase["outcome"]): number =>
-  cases.filter((one) => one.outcome === outcome).length;
+  cases.filter((testCase) => testCase.outcome === outcome).length;
 const formatCounts = (cases: readonly TestCase[]): string =>
   `tests="${cases.length}" failures="${countOutcome(cases, "failure")}" errors="${countOutcome(cases, "error")}"`;
 
-/** Signs that XML 1.0 cannot hold, not even escaped. */
+/** Characters that XML 1.0 cannot contain, even when escaped. */
 const FORBIDDEN = /[^\t\n\r\u{20}-\u{D7FF}\u{E000}-\u{FFFD}\u{10000}-\u{10FFFF}]/gu;
 const escapeXml = (text: string): string =>
-  text.replace(FORBIDDEN, "\u{FFFD}").replace(/[&<>"'\r]/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  text.replace(FORBIDDEN, "\u{FFFD}").replace(/[&<>"'\r]/g, (char) => `&#${char.charCodeAt(0)};`);

@@ -1,12 +1,16 @@
+// Formats findings as a SARIF 2.1.0 log, which GitHub code scanning and other tools read.
 import type { CiFinding, FileLocation } from "./findings.ts";
 
-/** GitHub shows this many steps of a run. */
+/** GitHub shows at most this many steps of a code flow. */
 const MAX_STEPS = 1000;
 
-/** GitHub rejects the whole file if one result has no location. This one is for specs outside the repository. */
+/**
+ * GitHub rejects the whole file if a result has no location. Specs outside the repository get this
+ * one.
+ */
 const FALLBACK_LOCATION: FileLocation = { file: "package.json", line: 1 };
 
-/** A SARIF 2.1.0 log: a result for each finding, with the counterexample as its code flow. */
+/** Each finding becomes a result, with its counterexample as the code flow. */
 export const formatSarifReport = (findings: readonly CiFinding[], version: string): string => {
   const rules = new Map(findings.map((finding) => [getRuleId(finding), finding.rule]));
   const log = {
@@ -29,18 +33,18 @@ export const formatSarifReport = (findings: readonly CiFinding[], version: strin
   return `${JSON.stringify(log, null, 2)}\n`;
 };
 
-/** The same for every instance of a spec: alerts are followed by it. */
+/** Alerts are tracked by rule id, so all instances of a spec share it. */
 const getRuleId = ({ target, rule }: CiFinding): string => `${target.split("/")[0]}/${rule}`;
 
 const toSarifResult = (finding: CiFinding) => {
-  const { target, type, message, traceLines: run, steps, at = FALLBACK_LOCATION } = finding;
+  const { target, type, message, traceLines, steps, at = FALLBACK_LOCATION } = finding;
   const flow = steps.slice(-MAX_STEPS).map((step) => ({
     location: { message: toMessage(step.text), ...toPhysicalLocation(step.at ?? at) },
   }));
   return {
     ruleId: getRuleId(finding),
     level: type === "incomplete" ? "warning" : "error",
-    message: toMessage([`${target}: ${message}`, ...run].join("\n")),
+    message: toMessage([`${target}: ${message}`, ...traceLines].join("\n")),
     locations: [toPhysicalLocation(at)],
     ...(flow.length > 0 && { codeFlows: [{ threadFlows: [{ locations: flow }] }] }),
   };

@@ -1,4 +1,4 @@
-// A run as a graph in the language of Graphviz: a state a node, with what the step before it changed.
+// Exports a trace as a Graphviz graph. Each state is a node that shows what its step changed.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Trace } from "../../result.ts";
 import { formatState, formatStateChanges } from "../state-text.ts";
@@ -7,14 +7,14 @@ import { formatAction } from "../value-text.ts";
 
 export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => {
   const { steps, loop, verdict, property } = trace;
-  const isWrong = verdict !== "incomplete" && loop === undefined;
+  const endsInViolation = verdict !== "incomplete" && loop === undefined;
   const nodes = steps.map(({ state }, i) => {
     const lines =
       i === 0
         ? formatState(state, spec.state)
         : formatStateChanges(steps[i - 1].state, state, spec.state);
     const end =
-      isWrong && i === steps.length - 1
+      endsInViolation && i === steps.length - 1
         ? [property === undefined ? verdict : `${verdict}: ${property}`]
         : [];
     return `  s${i} [label=${quoteLabel([`${i}`, ...lines, ...end])}${end.length > 0 ? ", color=red" : ""}];`;
@@ -25,21 +25,21 @@ export const formatDot = (trace: Trace, { spec }: Instance<AnySpec>): string => 
       ({ action, args }, i) =>
         `  s${i} -> s${i + 1} [label=${quoteLabel([formatAction(action, args)])}];`,
     );
-  const round =
-    loop === undefined ? [] : [`  s${steps.length - 1} -> s${loop} [label="for ever", color=red];`];
+  const loopEdge =
+    loop === undefined ? [] : [`  s${steps.length - 1} -> s${loop} [label="forever", color=red];`];
   return [
     `digraph ${quoteLabel([trace.target], "")} {`,
     '  node [shape=box, fontname="monospace", fontsize=10];',
     '  edge [fontname="monospace", fontsize=10];',
     ...nodes,
     ...edges,
-    ...round,
+    ...loopEdge,
     "}",
     "",
   ].join("\n");
 };
 
-/** A quoted text whose lines stand at the left. Graphviz reads HTML's entities in labels, too. */
+/** Quotes a label with left-aligned lines. `&` is escaped, because Graphviz reads HTML entities. */
 export const quoteLabel = (lines: readonly string[], end = "\\l"): string => {
   const texts = lines.map((line) =>
     escapeControlCharacters(line).replace(/["\\]/g, "\\$&").replaceAll("&", "&amp;"),

@@ -1,3 +1,5 @@
+// Exports a trace for other tools (`--format`). Each format has its own file in this folder, except
+// JSON, which is the trace with its events added.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
@@ -10,7 +12,7 @@ import { formatSequenceDiagram } from "./mermaid.ts";
 import { formatShiviz } from "./shiviz.ts";
 import { formatTla } from "./tla.ts";
 
-/** A run with what its states alone do not say: who acted in each step, and what became of each message. */
+/** A trace that also says which process acted in each step, and what happened to each message. */
 export interface AnnotatedTrace extends Trace {
   readonly steps: readonly (Trace["steps"][number] & StepEvent)[];
   readonly messages: readonly TracedMessage[];
@@ -25,10 +27,8 @@ export const annotateTrace = (trace: Trace, model: Model): AnnotatedTrace => {
   return { ...trace, steps: trace.steps.map((step, i) => ({ ...step, ...steps[i] })), messages };
 };
 
-/** What a run can be written as, beside the text for people. */
 export type TraceFormat = "json" | "mermaid" | "dot" | "itf" | "shiviz" | "tla";
 
-/** A run as a document for another tool. */
 export const exportTrace = (
   format: TraceFormat,
   trace: Trace,

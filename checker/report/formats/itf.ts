@@ -1,4 +1,4 @@
-// A run in the Informal Trace Format, which Apalache, Quint and the viewers and libraries made for them read.
+// Exports a trace in the Informal Trace Format (ITF), which Apalache, Quint and their tools read.
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { formatAction } from "../value-text.ts";
@@ -12,17 +12,17 @@ export const formatItf = (trace: Trace, { variables }: Model): string => {
     ),
   }));
   const { target, module, mutant, constants, verdict, property, loop } = trace;
-  const about = {
+  const meta = {
     format: "ITF",
     "format-description": "https://apalache-mc.org/docs/adr/015adr-trace.html",
     source: target,
     status: property === undefined ? verdict : `${verdict}: ${property}`,
-    // So that the run can be read again.
+    // `quorate replay` uses this to find the instance.
     quorate: { target, module, mutant, constants },
   };
-  // A state a line, for people who look into the file.
+  // One state per line keeps the file readable.
   return [
-    `{ "#meta": ${JSON.stringify(about)},`,
+    `{ "#meta": ${JSON.stringify(meta)},`,
     `  "vars": ${JSON.stringify(variables.map(({ name }) => name))},`,
     ...(loop === undefined ? [] : [`  "loop": ${loop},`]),
     '  "states": [',
@@ -41,8 +41,8 @@ const toItfValue = (value: TlaValue): unknown => {
     case "sequence":
       return value.of.map(toItfValue);
     case "function":
-      return { "#map": value.of.map(([key, held]) => [toItfValue(key), toItfValue(held)]) };
+      return { "#map": value.of.map(([key, child]) => [toItfValue(key), toItfValue(child)]) };
     case "record":
-      return Object.fromEntries(value.of.map(([name, held]) => [name, toItfValue(held)]));
+      return Object.fromEntries(value.of.map(([name, child]) => [name, toItfValue(child)]));
   }
 };

@@ -1,16 +1,20 @@
+// Formats a trace as the source of a regression test, for `replay --emit-test`.
 import type { Json, Trace } from "../../result.ts";
 
 export interface InstanceImport {
-  /** Which initial state the run begins in. */
+  /** The index of the initial state in which the trace starts. */
   readonly initial: number;
-  /** What stands between the braces of the import. */
+  /** The text between the braces of the import statement. */
   readonly name: string;
   /** Evaluates to the instance, which may be inside the imported value. */
   readonly expression: string;
   readonly from: string;
 }
 
-/** A run as a test for vitest or for Node's own runner. What is expected to be broken must stay so, and the rest must be mended. */
+/**
+ * If the violation is expected, the test asserts that it still happens. Otherwise it asserts that
+ * it no longer does, and so fails until the spec is fixed.
+ */
 export const formatTestFile = (
   trace: Trace,
   instance: InstanceImport,
@@ -18,25 +22,25 @@ export const formatTestFile = (
   isExpected: boolean,
 ): string => {
   const { target, property, steps, loop } = trace;
-  const [assertion, says] = isExpected
-    ? ["assertBreaks", "is still broken by"]
-    : ["assertAvoids", "is not broken by"];
-  const text = (value: unknown) => JSON.stringify(value);
-  const written = steps.slice(1).map(({ action, args }) => {
-    const given = Object.keys(args).length === 0 ? "" : `, ${formatLiteral(args)}`;
-    return `      [${text(action)}${given}],`;
+  const [assertion, claim] = isExpected
+    ? ["assertBreaks", "is still violated by"]
+    : ["assertAvoids", "is not violated by"];
+  const quote = (value: unknown) => JSON.stringify(value);
+  const stepLines = steps.slice(1).map(({ action, args }) => {
+    const argsText = Object.keys(args).length === 0 ? "" : `, ${formatLiteral(args)}`;
+    return `      [${quote(action)}${argsText}],`;
   });
   return [
     `import { ${assertion} } from "quorate";`,
-    `import { test } from ${text(runner)};`,
-    `import { ${instance.name} } from ${text(instance.from)};`,
+    `import { test } from ${quote(runner)};`,
+    `import { ${instance.name} } from ${quote(instance.from)};`,
     "",
-    `test(${text(`${target}: ${property} ${says} this run`)}, () => {`,
+    `test(${quote(`${target}: ${property} ${claim} this trace`)}, () => {`,
     `  ${assertion}(${instance.expression}, {`,
-    `    property: ${text(property)},`,
+    `    property: ${quote(property)},`,
     ...(instance.initial === 0 ? [] : [`    initial: ${instance.initial},`]),
     "    steps: [",
-    ...written,
+    ...stepLines,
     "    ],",
     ...(loop === undefined ? [] : [`    loop: ${loop},`]),
     "  });",
@@ -45,13 +49,13 @@ export const formatTestFile = (
   ].join("\n");
 };
 
-/** As people write it: names without quotes where they need none. */
+/** Formats JSON as a JavaScript literal, quoting keys only where necessary. */
 const formatLiteral = (value: Json): string => {
   if (Array.isArray(value)) return `[${value.map(formatLiteral).join(", ")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const fields = Object.entries(value).map(
-    ([name, held]) =>
-      `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${formatLiteral(held)}`,
+    ([name, child]) =>
+      `${/^[A-Za-z_$][\w$]*$/.test(name) ? name : JSON.stringify(name)}: ${formatLiteral(child)}`,
   );
   return fields.length === 0 ? "{}" : `{ ${fields.join(", ")} }`;
 };

@@ -1,4 +1,5 @@
-// Values of a state as TLA+ has them, which is what its tools read: sets, sequences, functions and records.
+// Converts state values to the data model of TLA+ (sets, sequences, functions and records), for the
+// TLA+ and ITF exports.
 
 import { formatScalar } from "../../model/schema/format.ts";
 import type { ScalarSchema, Schema } from "../../model/schema/schema.ts";
@@ -11,10 +12,13 @@ export type TlaValue =
   | { readonly kind: "function"; readonly of: readonly (readonly [TlaValue, TlaValue])[] }
   | { readonly kind: "record"; readonly of: readonly (readonly [string, TlaValue])[] };
 
-/** TLA+ has no null: it is written as this string. */
+/** TLA+ has no null, so it is written as this string. */
 export const NULL = "null";
 
-/** A network that keeps what was sent is a set; any other is a sequence, since it may hold a message twice. */
+/**
+ * A network that keeps every sent message becomes a set. Any other becomes a sequence, because it
+ * may hold duplicates.
+ */
 export const toTlaValue = (value: Json, schema?: Schema): TlaValue => {
   if (schema?.kind === "optional" && schema.of !== undefined)
     return toTlaValue(value, value === null ? undefined : schema.of);
@@ -27,17 +31,17 @@ export const toTlaValue = (value: Json, schema?: Schema): TlaValue => {
   if (schema?.kind === "map")
     return {
       kind: "function",
-      of: Object.entries(value).map(([key, held]) => [
+      of: Object.entries(value).map(([key, child]) => [
         parseMapKey(key, schema.keys),
-        toTlaValue(held, schema.values),
+        toTlaValue(child, schema.values),
       ]),
     };
   const type = typeof value.type === "string" ? value.type : undefined;
   return {
     kind: "record",
-    of: Object.entries(value).map(([name, held]) => [
+    of: Object.entries(value).map(([name, child]) => [
       name,
-      toTlaValue(held, getFieldSchema(schema, name, type)),
+      toTlaValue(child, getFieldSchema(schema, name, type)),
     ]),
   };
 };
@@ -53,7 +57,7 @@ const getItemSchema = (schema: Schema | undefined, at: number): Schema | undefin
   return schema?.kind === "network" ? schema : undefined;
 };
 
-/** JSON has the keys of a map as texts, whatever they are; ids go by their names. */
+/** JSON turns all map keys into strings. This restores numbers and booleans; ids stay names. */
 const parseMapKey = (text: string, keys: ScalarSchema): TlaValue => {
   const key =
     keys.kind === "ids" ? undefined : keys.values.find((one) => formatScalar(keys, one) === text);

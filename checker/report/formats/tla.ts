@@ -1,4 +1,5 @@
-// A run as a TLA+ module that TLC plays, so that definitions of another module can be tried on its states.
+// Exports a trace as a TLA+ module that TLC can run, so that definitions from another module can be
+// evaluated on its states.
 import type { Model } from "../../model/definition/model.ts";
 import type { Trace } from "../../result.ts";
 import { formatAction } from "../value-text.ts";
@@ -6,22 +7,22 @@ import { type TlaValue, toTlaValue } from "./tla-value.ts";
 
 export const formatTla = (trace: Trace, { variables, target }: Model): string => {
   const module = toModuleName(target);
-  const taken = new Set<string>([...RESERVED_NAMES, module]);
+  const used = new Set<string>([...RESERVED_NAMES, module]);
   const named = variables.map(({ name, schema }) => ({
     name,
     schema,
-    as: allocateName(name, taken),
+    as: allocateName(name, used),
   }));
-  const step = allocateName("step", taken);
+  const step = allocateName("step", used);
   const states = trace.steps.flatMap(({ action, args, state }, i) => [
     `  \\* ${i} ${i === 0 ? "initially" : toAscii(formatAction(action, args))}`,
     `  [ ${named.map(({ name, schema, as }) => `${as} |-> ${formatTlaValue(toTlaValue(state[name], schema))}`).join(",\n    ")} ]${i < trace.steps.length - 1 ? "," : ""}`,
   ]);
-  const is = (prime: string) =>
+  const formatAssignments = (prime: string) =>
     named.map(({ as }) => `        /\\ ${as}${prime} = Trace[${step}${prime}].${as}`);
   const last = trace.loop === undefined ? step : String(trace.loop + 1);
   return [
-    `Save this as ${module}.tla. With INIT Init and NEXT Next, TLC plays the run of ${toAscii(target)}.`,
+    `Save this as ${module}.tla. With INIT Init and NEXT Next, TLC replays the trace of ${toAscii(target)}.`,
     `---- MODULE ${module} ----`,
     "EXTENDS Integers, Sequences, TLC",
     `VARIABLES ${[step, ...named.map(({ as }) => as)].join(", ")}`,
@@ -31,9 +32,9 @@ export const formatTla = (trace: Trace, { variables, target }: Model): string =>
     ">>",
     "",
     `Init == /\\ ${step} = 1`,
-    ...is(""),
+    ...formatAssignments(""),
     `Next == /\\ ${step}' = IF ${step} < Len(Trace) THEN ${step} + 1 ELSE ${last}`,
-    ...is("'"),
+    ...formatAssignments("'"),
     "====",
     "",
   ].join("\n");
@@ -50,28 +51,28 @@ const formatTlaValue = (value: TlaValue): string => {
       return `<<${value.of.map(formatTlaValue).join(", ")}>>`;
     case "function":
       return formatFunction(
-        value.of.map(([key, held]) => [formatTlaValue(key), formatTlaValue(held)]),
+        value.of.map(([key, child]) => [formatTlaValue(key), formatTlaValue(child)]),
       );
     case "record": {
       if (value.of.length > 0 && value.of.every(([name]) => isIdentifier(name)))
-        return `[${value.of.map(([name, held]) => `${name} |-> ${formatTlaValue(held)}`).join(", ")}]`;
-      // A record is a function of its fields' names.
+        return `[${value.of.map(([name, child]) => `${name} |-> ${formatTlaValue(child)}`).join(", ")}]`;
+      // If the field names are not valid identifiers, write the record as a function.
       return formatFunction(
-        value.of.map(([name, held]) => [quoteString(name), formatTlaValue(held)]),
+        value.of.map(([name, child]) => [quoteString(name), formatTlaValue(child)]),
       );
     }
   }
 };
 
 const formatFunction = (pairs: readonly (readonly [string, string])[]): string =>
-  pairs.length === 0 ? "<<>>" : `(${pairs.map(([key, held]) => `${key} :> ${held}`).join(" @@ ")})`;
+  pairs.length === 0 ? "<<>>" : `(${pairs.map(([key, child]) => `${key} :> ${child}`).join(" @@ ")})`;
 
-/** Strings of TLA+ hold ASCII alone. */
+/** TLA+ strings may contain only ASCII. */
 const toAscii = (text: string): string =>
-  text.replace(/[^ -~]/g, (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  text.replace(/[^ -~]/g, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
 const quoteString = (text: string): string => `"${toAscii(text).replace(/["\\]/g, "\\$&")}"`;
 
-/** Reserved words, and what the extended modules and this one define. */
+/** Keywords, and the names defined by the extended modules and by the generated one. */
 const RESERVED_NAMES: readonly string[] =
   `ACTION ASSUME ASSUMPTION AXIOM BY CASE CHOOSE CONSTANT CONSTANTS COROLLARY DEF DEFINE DEFS DOMAIN ELSE ENABLED EXCEPT EXTENDS
   FALSE HAVE HIDE IF IN INSTANCE LAMBDA LEMMA LET LOCAL MODULE NEW OBVIOUS OMITTED OTHER PICK PROOF PROPOSITION PROVE QED RECURSIVE
@@ -82,10 +83,11 @@ const RESERVED_NAMES: readonly string[] =
 const isIdentifier = (name: string): boolean =>
   /^\w*[A-Za-z]\w*$/.test(name) && !/^(WF_|SF_)/.test(name) && !RESERVED_NAMES.includes(name);
 
-const allocateName = (name: string, taken: Set<string>): string => {
+/** Turns a name into a valid identifier that is not in `used`, and adds it there. */
+const allocateName = (name: string, used: Set<string>): string => {
   const word = name.replace(/\W/g, "_").replace(/^(WF_|SF_|(?=[\d_]*$))/, "v$1");
-  const free = taken.has(word) ? allocateName(`${word}_`, taken) : word;
-  taken.add(free);
+  const free = used.has(word) ? allocateName(`${word}_`, used) : word;
+  used.add(free);
   return free;
 };
 

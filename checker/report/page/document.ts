@@ -1,8 +1,12 @@
-// One HTML file that needs nothing else: it opens from disk, and loads nothing.
+// Builds the HTML pages of `--html` and `quorate explore`. A page is one self-contained file: it
+// embeds its data as JSON, page.css, and the scripts that render the data in the browser.
+//
+// trace-page.ts prepares the data for page.js, explore-page.ts for page.js and explore.js, and
+// results-page.ts for results.js and graph.js. parts.js has the helpers that all scripts share.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 
-/** A page whose data the named scripts beside this file draw, in this order. */
+/** `scripts` names files in this folder, which are concatenated in that order. */
 export const renderDocument = (data: object, title: string, scripts: readonly string[]): string => {
   const [style, script] = [readAsset("page.css"), scripts.map(readAsset).join("\n")];
   const policy = `default-src 'none'; style-src ${formatCspHash(style)}; script-src ${formatCspHash(script)}; base-uri 'none'; form-action 'none'`;
@@ -15,7 +19,7 @@ export const renderDocument = (data: object, title: string, scripts: readonly st
 <title>${escapeHtml(title)}</title>
 <style>${style}</style>
 <body>
-<noscript>This page is drawn by a script. The command line shows the same as text.</noscript>
+<noscript>This page needs JavaScript. The command line prints the same information as text.</noscript>
 <script type="application/json" id="data">${toEmbeddedJson(data)}</script>
 <script>${script}</script>
 </body>
@@ -27,11 +31,11 @@ const readAsset = (name: string): string => readFileSync(new URL(name, import.me
 const formatCspHash = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 const escapeHtml = (text: string): string =>
-  text.replace(/[&<>"']/g, (sign) => `&#${sign.charCodeAt(0)};`);
+  text.replace(/[&<>"']/g, (char) => `&#${char.charCodeAt(0)};`);
 
-/** JSON that can stand in a script element, whatever the names in it. */
+/** Serializes JSON so that no string in it can end the enclosing script element. */
 const toEmbeddedJson = (data: object): string =>
   JSON.stringify(data).replace(
     /[<>&\u2028\u2029]/g,
-    (sign) => `\\u${sign.charCodeAt(0).toString(16).padStart(4, "0")}`,
+    (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );

@@ -1,4 +1,4 @@
-// The page of a walk: the run so far, and below it what can be done next.
+// The page of `quorate explore`: the trace so far, followed by links to the enabled steps.
 
 import { stateToJson } from "../../model/semantics/json.ts";
 import { buildState } from "../../model/state/build-state.ts";
@@ -11,44 +11,45 @@ import type { PageSources } from "./trace-page.ts";
 import { buildTraceData, diffJson } from "./trace-page.ts";
 
 export interface ExplorePosition {
-  /** The address of the instance, to which `run` and `from` are added. */
+  /** The URL path of the instance, to which the `run` and `from` parameters are added. */
   readonly base: string;
-  /** The parts of the route that led here. */
+  /** The URL segments of the steps taken so far. */
   readonly taken: readonly string[];
-  /** Which initial state the walk began in. */
+  /** The index of the initial state. */
   readonly from: number;
-  /** What was wrong with the address. */
-  readonly wrong?: string;
-  /** Other instances that can be explored at this server. */
+  /** Why the steps in the URL could not all be taken. */
+  readonly error?: string;
+  /** The other instances that this server offers. */
   readonly others: readonly { readonly name: string; readonly href: string }[];
 }
 
-/** More initial states are not offered one by one. */
+/** The page lists at most this many initial states. */
 const MAX_INITIAL_STATES = 60;
 
 export const renderExplorePage = (
   walker: Walker,
-  place: ExplorePosition,
+  position: ExplorePosition,
   sources: PageSources,
 ): string => {
   const { model, state } = walker;
   const { possible } = walker.choices();
-  const now = stateToJson(model.variables, state);
+  const current = stateToJson(model.variables, state);
   const choices = listRouteSegments(possible).map(({ turn, choice }) => ({
-    ...{ turn, ...toNamedStep(choice) },
+    turn,
+    ...toNamedStep(choice),
     ...(choice.action.environment && { environment: true }),
-    patch: diffJson(now, stateToJson(model.variables, choice.after)),
+    patch: diffJson(current, stateToJson(model.variables, choice.after)),
   }));
   const trace = walker.trace();
   const explore = {
-    ...place,
+    ...position,
     choices,
     refused: groupDisabledSteps(walker.refused()),
-    starts: place.taken.length > 0 ? [] : listInitialStates(walker, now),
+    starts: position.taken.length > 0 ? [] : listInitialStates(walker, current),
     violated: walker.violated(),
     isTerminal: walker.isTerminal,
   };
-  const title = `${place.taken.length === 0 ? "explore" : `step ${place.taken.length}`} – ${trace.target}`;
+  const title = `${position.taken.length === 0 ? "explore" : `step ${position.taken.length}`} – ${trace.target}`;
   return renderDocument({ ...buildTraceData(trace, model, sources), explore }, title, [
     "parts.js",
     "explore.js",
@@ -63,7 +64,7 @@ interface DisabledStep {
   readonly text?: string;
 }
 
-/** One line for each reason of an action, with the choices that it refuses. */
+/** Groups disabled steps by action and reason, so that each reason takes one row. */
 const groupDisabledSteps = (refused: readonly DisabledStep[]) => {
   const groups = new Map<
     string,
@@ -84,12 +85,12 @@ const groupDisabledSteps = (refused: readonly DisabledStep[]) => {
   return [...groups.values()];
 };
 
-const listInitialStates = ({ model }: Walker, now: Json) =>
+const listInitialStates = ({ model }: Walker, current: Json) =>
   model.initials.length === 1
     ? []
     : model.initials.slice(0, MAX_INITIAL_STATES).map((initial) => ({
         patch: diffJson(
-          now,
+          current,
           stateToJson(
             model.variables,
             buildState(model.variables, initial, `${model.spec.name}: init`),

@@ -1,25 +1,26 @@
-// What can be done next, below the run so far. Each choice is a link: the address names the whole path.
-// biome-ignore lint/correctness/noUnusedVariables: the script of the run uses it.
-const choosing = ({ explore, facts }, states) => {
+// Renders the panel of enabled and disabled steps on the page of `quorate explore`. Each step is a
+// link, because the URL contains the whole path.
+// biome-ignore lint/correctness/noUnusedVariables: page.js uses it.
+const createExplorePanel = ({ explore, facts }, states) => {
   const { el, code, show, callText, changes, put } = parts;
-  const { base, taken, from, choices, refused, starts, others, wrong, violated, isTerminal } =
+  const { base, taken, from, choices, refused, starts, others, error, violated, isTerminal } =
     explore;
-  const addressOf = (turns, start = from) => {
+  const buildUrl = (segments, start = from) => {
     const query = [
       ...(start === 0 ? [] : [`from=${start}`]),
-      ...(turns.length === 0 ? [] : [`run=${turns.join(".")}`]),
+      ...(segments.length === 0 ? [] : [`run=${segments.join(".")}`]),
     ];
     return query.length === 0 ? base : `${base}?${query.join("&")}`;
   };
-  const now = states.at(-1);
+  const current = states.at(-1);
 
-  /** What a step would change, in a few words. */
-  const effect = (patch) => {
-    const after = patch.reduce((state, [path, value]) => put(state, path, value), now);
-    const found = Object.keys(now).flatMap((name) =>
-      changes(name, now[name], after[name], facts.shapes[name]),
+  /** Summarizes the changes that a step would make. */
+  const describeChanges = (patch) => {
+    const after = patch.reduce((state, [path, value]) => put(state, path, value), current);
+    const found = Object.keys(current).flatMap((name) =>
+      changes(name, current[name], after[name], facts.shapes[name]),
     );
-    // A process is named once: `server2.role = candidate, .votedFor = server2`.
+    // Consecutive fields of one process name it only once: `server2.role = candidate, term = 2`.
     let owner;
     const texts = found.map(([whole, old, value, shape]) => {
       const [, process, field] = /^[^.[]+\[([^\]]+)\](\..+)$/s.exec(whole) ?? [];
@@ -28,10 +29,10 @@ const choosing = ({ explore, facts }, states) => {
       owner = process;
       if (!Array.isArray(old) || !Array.isArray(value) || shape?.kind === "list")
         return `${path} = ${show(value, shape)}`;
-      const [gone, added] = [parts.without(old, value), parts.without(value, old)];
+      const [removed, added] = [parts.without(old, value), parts.without(value, old)];
       return [
         path,
-        ...gone.map((one) => `− ${show(one, shape.of)}`),
+        ...removed.map((one) => `− ${show(one, shape.of)}`),
         ...added.map((one) => `+ ${show(one, shape.of)}`),
       ].join(" ");
     });
@@ -41,39 +42,39 @@ const choosing = ({ explore, facts }, states) => {
       : texts.join(", ");
   };
 
-  const choice = ({ turn, action, args, environment, patch }, i) =>
+  const renderChoice = ({ turn, action, args, environment, patch }, i) =>
     el(
       "li",
       {},
       el(
         "a",
-        { href: addressOf([...taken, turn]) },
+        { href: buildUrl([...taken, turn]) },
         el("kbd", {}, i < 9 && i + 1),
         code(callText({ action, args })),
-        el("small", {}, environment && "environment: ", effect(patch)),
+        el("small", {}, environment && "environment: ", describeChanges(patch)),
       ),
     );
 
-  const nothing = isTerminal ? "The protocol has come to its end." : "Nothing is possible here.";
+  const emptyText = isTerminal ? "The protocol has terminated." : "No step is enabled.";
   const panel = el(
     "section",
-    { class: "next", "aria-label": "What can be done next" },
-    wrong !== undefined && el("p", { class: "wrong", role: "alert" }, wrong),
+    { class: "next", "aria-label": "Enabled steps" },
+    error !== undefined && el("p", { class: "wrong", role: "alert" }, error),
     violated.length > 1 &&
-      el("p", { class: "wrong" }, `Also broken: ${violated.slice(1).join(", ")}`),
+      el("p", { class: "wrong" }, `Also violated: ${violated.slice(1).join(", ")}`),
     el(
       "div",
       { class: "turn" },
       el("h2", {}, "Next"),
       taken.length > 0 &&
-        el("a", { href: addressOf(taken.slice(0, -1)) }, `Take back step ${taken.length}`),
+        el("a", { href: buildUrl(taken.slice(0, -1)) }, `Undo step ${taken.length}`),
     ),
-    choices.length === 0 ? el("p", {}, nothing) : el("ul", {}, choices.map(choice)),
+    choices.length === 0 ? el("p", {}, emptyText) : el("ul", {}, choices.map(renderChoice)),
     refused.length > 0 &&
       el(
         "details",
         { open: choices.length === 0 },
-        el("summary", {}, "Not possible now"),
+        el("summary", {}, "Disabled steps"),
         el(
           "table",
           {},
@@ -104,8 +105,8 @@ const choosing = ({ explore, facts }, states) => {
               "li",
               {},
               i === from
-                ? "this one"
-                : el("a", { href: addressOf([], i) }, el("small", {}, effect(patch))),
+                ? "current"
+                : el("a", { href: buildUrl([], i) }, el("small", {}, describeChanges(patch))),
             ),
           ),
         ),
@@ -125,14 +126,14 @@ const choosing = ({ explore, facts }, states) => {
 
   return {
     panel,
-    /** The address after some of the steps. */
-    upTo: (steps) => addressOf(taken.slice(0, steps)),
-    /** The address that a key leads to, if it is one of ours. */
-    keyed: (key) => {
+    /** Returns the URL of the state after the given number of steps. */
+    urlAfter: (steps) => buildUrl(taken.slice(0, steps)),
+    /** Returns the URL that a key navigates to, or undefined if the key is not a shortcut. */
+    urlForKey: (key) => {
       if (key === "Backspace" || key === "b")
-        return taken.length === 0 ? undefined : addressOf(taken.slice(0, -1));
+        return taken.length === 0 ? undefined : buildUrl(taken.slice(0, -1));
       const chosen = /^[1-9]$/.test(key) ? choices[Number(key) - 1] : undefined;
-      return chosen === undefined ? undefined : addressOf([...taken, chosen.turn]);
+      return chosen === undefined ? undefined : buildUrl([...taken, chosen.turn]);
     },
   };
 };

@@ -1,11 +1,12 @@
-// All states of a small instance: numbered, from top to bottom, with a line for each step.
-// biome-ignore lint/correctness/noUnusedVariables: the script of the results uses it.
-const stateGraph = ({ graph, shapes, target }, detail) => {
+// Renders the state graph of a small instance on the results page, and the selected state's
+// details.
+// biome-ignore lint/correctness/noUnusedVariables: results.js uses it.
+const renderStateGraph = ({ graph, shapes, target }, detail) => {
   const { el, svg, stateTable } = parts;
-  const { states, places, lines, width, height } = graph;
-  /** The shortest way to a state, which each state knows the last part of. */
-  const wayTo = (at) =>
-    states[at].before === undefined ? [at] : [...wayTo(states[at].before), at];
+  const { states, places: positions, lines, width, height } = graph;
+  /** Returns a shortest path to a state, by following each state's predecessor. */
+  const getPathTo = (index) =>
+    states[index].before === undefined ? [index] : [...getPathTo(states[index].before), index];
   const curve = (points) => {
     const [[x, y], ...rest] = points;
     const middle = ([x1, y1], [x2, y2]) => `${(x1 + x2) / 2} ${(y1 + y2) / 2}`;
@@ -15,22 +16,22 @@ const stateGraph = ({ graph, shapes, target }, detail) => {
     return `M${x} ${y}${bends.join("")}L${rest.at(-1).join(" ")}`;
   };
   const drawnLines = lines.map(({ points }) => svg("path", { class: "way", d: curve(points) }));
-  const nodes = states.map(({ before, steps, witnesses }, at) => {
-    const [x, y] = places[at];
+  const nodes = states.map(({ before, steps, witnesses }, index) => {
+    const [x, y] = positions[index];
     return svg(
       "g",
       {
         class: before === undefined ? "state initial" : steps.length === 0 ? "state last" : "state",
-        click: () => select(at),
+        click: () => select(index),
       },
-      svg("title", {}, `state ${at}${witnesses.length > 0 ? `: ${witnesses.join(", ")}` : ""}`),
+      svg("title", {}, `state ${index}${witnesses.length > 0 ? `: ${witnesses.join(", ")}` : ""}`),
       svg("circle", { cx: x, cy: y, r: 11 }),
-      svg("text", { x, y: y + 4, "text-anchor": "middle" }, at),
+      svg("text", { x, y: y + 4, "text-anchor": "middle" }, index),
       witnesses.length > 0 &&
         svg("text", { class: "value", x: x + 15, y: y + 4 }, witnesses.join(", ")),
     );
   });
-  // Room for the name of a witness at the right edge.
+  // The extra width leaves room for the name of a witness.
   const canvas = svg("svg", {
     class: "graph",
     width: width + 120,
@@ -41,26 +42,26 @@ const stateGraph = ({ graph, shapes, target }, detail) => {
   canvas.append(...drawnLines, ...nodes);
   const frame = el("div", { class: "scroll" }, canvas);
 
-  let chosen = 0;
-  const callTo = (from, to) => states[from].steps.find((step) => step.to === to)?.call;
-  const button = (at, text) =>
-    el("button", { type: "button", class: "link", click: () => select(at) }, text);
-  const select = (at) => {
-    chosen = at;
-    const way = wayTo(at);
+  let selected = 0;
+  const getStepLabel = (from, to) => states[from].steps.find((step) => step.to === to)?.call;
+  const button = (index, text) =>
+    el("button", { type: "button", class: "link", click: () => select(index) }, text);
+  const select = (index) => {
+    selected = index;
+    const path = getPathTo(index);
     nodes.forEach((node, i) => {
-      node.classList.toggle("near", way.includes(i));
-      node.classList.toggle("chosen", i === at);
+      node.classList.toggle("near", path.includes(i));
+      node.classList.toggle("chosen", i === index);
     });
     drawnLines.forEach((line, i) => {
       const { from, to } = lines[i];
       line.classList.toggle(
         "near",
-        way.some((one, step) => one === from && way[step + 1] === to),
+        path.some((one, step) => one === from && path[step + 1] === to),
       );
-      line.classList.toggle("out", from === at);
+      line.classList.toggle("out", from === index);
     });
-    const { state, steps, witnesses, before } = states[at];
+    const { state, steps, witnesses, before } = states[index];
     detail.replaceChildren(
       el(
         "nav",
@@ -72,23 +73,23 @@ const stateGraph = ({ graph, shapes, target }, detail) => {
           "Back",
         ),
       ),
-      el("h2", {}, `State ${at}`),
+      el("h2", {}, `State ${index}`),
       el(
         "p",
         {},
         witnesses.length > 0 && `The first state in which ${witnesses.join(", ")} is reached`,
       ),
-      el("h3", {}, "A shortest way here"),
+      el("h3", {}, "Shortest path"),
       el(
         "ol",
         { class: "path" },
-        way.map((one, i) =>
-          el("li", {}, button(one, i === 0 ? "initially" : callTo(way[i - 1], one))),
+        path.map((one, i) =>
+          el("li", {}, button(one, i === 0 ? "initially" : getStepLabel(path[i - 1], one))),
         ),
       ),
-      el("h3", {}, "What can happen next"),
+      el("h3", {}, "Enabled steps"),
       steps.length === 0
-        ? el("p", {}, "nothing")
+        ? el("p", {}, "none")
         : el(
             "ul",
             { class: "path" },
@@ -98,16 +99,16 @@ const stateGraph = ({ graph, shapes, target }, detail) => {
                 {},
                 el("kbd", {}, i < 9 && i + 1),
                 button(to, call),
-                to === at ? " changes nothing" : ` → ${to}`,
+                to === index ? " changes nothing" : ` → ${to}`,
               ),
             ),
           ),
-      el("h3", {}, "Whole state"),
+      el("h3", {}, "Full state"),
       ...Object.keys(state).map((name) =>
-        stateTable(name, state, states[before ?? at].state, shapes[name]),
+        stateTable(name, state, states[before ?? index].state, shapes[name]),
       ),
     );
-    const [x, y] = places[at];
+    const [x, y] = positions[index];
     if (x < frame.scrollLeft || x > frame.scrollLeft + frame.clientWidth)
       frame.scrollLeft = x - frame.clientWidth / 2;
     return y;
@@ -115,9 +116,11 @@ const stateGraph = ({ graph, shapes, target }, detail) => {
   return {
     frame,
     select,
-    /** Takes the step of a number, or the last one back. */
-    keyed: (key) => {
-      const { steps, before } = states[chosen];
+    /**
+     * A digit takes that step, and Backspace or b goes back. Returns whether the key was handled.
+     */
+    handleKey: (key) => {
+      const { steps, before } = states[selected];
       const to =
         key === "Backspace" || key === "b"
           ? before

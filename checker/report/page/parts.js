@@ -1,10 +1,10 @@
-// What every page is made of: nodes, and values in the notation of the command line. Whatever comes from the data reaches the
-// page as text nodes and attributes, never as markup.
-// biome-ignore lint/correctness/noUnusedVariables: the scripts that follow in the same page use it.
+// Helpers for all page scripts: creating DOM nodes, and formatting values as the command line does.
+// Data reaches the page only as text nodes and attributes, never as markup.
+// biome-ignore lint/correctness/noUnusedVariables: later scripts in the page use it.
 const parts = (() => {
-  // Nodes
+  // DOM nodes
 
-  const fill = (node, attributes, children) => {
+  const populate = (node, attributes, children) => {
     for (const [name, value] of Object.entries(attributes ?? {})) {
       if (typeof value === "function") node.addEventListener(name, value);
       else if (value !== undefined && value !== false)
@@ -14,27 +14,27 @@ const parts = (() => {
     return node;
   };
   const el = (name, attributes, ...children) =>
-    fill(document.createElement(name), attributes, children);
+    populate(document.createElement(name), attributes, children);
   const svg = (name, attributes, ...children) =>
-    fill(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
+    populate(document.createElementNS("http://www.w3.org/2000/svg", name), attributes, children);
   const code = (text) => el("code", {}, text);
 
   // Values, in the notation of the command line
 
   const isObject = (value) => typeof value === "object" && value !== null && !Array.isArray(value);
   const same = (one, other) => one === other || JSON.stringify(one) === JSON.stringify(other);
-  /** Text that runs from right to left, or turns others round, is kept from doing so to what stands beside it. */
-  const isolated = (text) =>
+  /** Isolates right-to-left text and direction marks, so that they do not reorder nearby text. */
+  const isolateDirection = (text) =>
     /[\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/.test(text)
       ? `\u2068${text}\u2069`
       : text;
-  const given = (fields) => Object.entries(fields).map(([name, value]) => `${name}=${show(value)}`);
+  const formatFields = (fields) => Object.entries(fields).map(([name, value]) => `${name}=${show(value)}`);
   const show = (value, shape) => {
     if (Array.isArray(value)) {
       const inner = value.map((each) => show(each, shape?.of)).join(", ");
       return shape?.kind === "set" || shape?.kind === "network" ? `{${inner}}` : `[${inner}]`;
     }
-    if (!isObject(value)) return isolated(String(value));
+    if (!isObject(value)) return isolateDirection(String(value));
     if (typeof value.type === "string" && shape?.kind !== "record") return messageText(value);
     const all = Object.values(value);
     if (shape?.kind === "map" && all.length > 1 && all.every((each) => same(each, all[0])))
@@ -48,11 +48,11 @@ const parts = (() => {
     const ends =
       from !== undefined && to !== undefined
         ? [`${show(from)} → ${show(to)}`]
-        : given({ ...(from !== undefined && { from }), ...(to !== undefined && { to }) });
-    const inner = [...ends, ...given(rest)].join(", ");
+        : formatFields({ ...(from !== undefined && { from }), ...(to !== undefined && { to }) });
+    const inner = [...ends, ...formatFields(rest)].join(", ");
     return inner === "" ? type : `${type}(${inner})`;
   };
-  /** With `short`, of a message its type alone, since the rest stands beside. */
+  /** Formats an action. With `short`, a message argument is reduced to its type. */
   const callText = ({ action, args }, short = false) => {
     const inner = Object.entries(args).map(([name, value]) => [
       name,
@@ -67,9 +67,10 @@ const parts = (() => {
       ? Object.entries(message.value).filter(([name]) => !["type", "from", "to"].includes(name))
       : [];
 
-  const put = (value, [name, ...rest], now) =>
-    name === undefined ? now : { ...value, [name]: put(value[name], rest, now) };
-  /** What differs, down to single fields: [path, old, new, shape]. */
+  /** Returns a copy of `value` in which the given path is set to `newValue`. */
+  const put = (value, [name, ...rest], newValue) =>
+    name === undefined ? newValue : { ...value, [name]: put(value[name], rest, newValue) };
+  /** Lists the changed fields, each as [path, old value, new value, shape]. */
   const changes = (path, before, after, shape) => {
     if (same(before, after)) return [];
     const isMap = shape?.kind === "map";
@@ -88,26 +89,27 @@ const parts = (() => {
       );
     return [[path, before, after, shape]];
   };
+  /** Multiset difference: each element of `others` removes one equal element of `values`. */
   const without = (values, others) => {
-    const left = others.map((each) => JSON.stringify(each));
+    const remaining = others.map((each) => JSON.stringify(each));
     return values.filter((value) => {
-      const found = left.indexOf(JSON.stringify(value));
-      if (found >= 0) left.splice(found, 1);
+      const found = remaining.indexOf(JSON.stringify(value));
+      if (found >= 0) remaining.splice(found, 1);
       return found < 0;
     });
   };
 
-  const cell = (value, old, shape) =>
+  const createCell = (value, old, shape) =>
     el("td", {}, same(value, old) ? show(value, shape) : el("mark", {}, show(value, shape)));
-  const titled = (name, ...rows) =>
+  const createTable = (name, ...rows) =>
     el("div", { class: "scroll" }, el("table", {}, el("caption", {}, name), ...rows));
-  /** Maps of records are tables, a process a column, so that processes can be compared. */
+  /** Renders one variable and marks its changes. A map of records gets one column per process. */
   const stateTable = (name, state, before, shape) => {
     const [value, old] = [state[name], before[name]];
     const isMap = shape?.kind === "map" && shape.of?.kind === "record";
     if (isMap) {
       const keys = Object.keys(value);
-      return titled(
+      return createTable(
         name,
         el(
           "tr",
@@ -120,21 +122,21 @@ const parts = (() => {
             "tr",
             {},
             el("th", { scope: "row" }, field),
-            keys.map((key) => cell(value[key][field], old[key][field], shape.of.fields?.[field])),
+            keys.map((key) => createCell(value[key][field], old[key][field], shape.of.fields?.[field])),
           ),
         ),
       );
     }
-    const isParts = isObject(value) && (shape?.kind === "record" || shape?.kind === "ghost");
-    return titled(
+    const isRecord = isObject(value) && (shape?.kind === "record" || shape?.kind === "ghost");
+    return createTable(
       name,
-      isParts
+      isRecord
         ? Object.keys(value).map((field) =>
             el(
               "tr",
               {},
               el("th", { scope: "row" }, field),
-              cell(value[field], old[field], shape.fields?.[field]),
+              createCell(value[field], old[field], shape.fields?.[field]),
             ),
           )
         : Array.isArray(value) && value.length > 0
@@ -149,7 +151,7 @@ const parts = (() => {
                 ),
               ),
             )
-          : el("tr", {}, cell(value, old, shape)),
+          : el("tr", {}, createCell(value, old, shape)),
     );
   };
 

@@ -1,51 +1,53 @@
-// Why a property does not hold, as a sentence can say it: the condition with the deciding values put in.
+// Builds the "because …" part of a page's headline: the failing condition, with the values that
+// decided it substituted in.
 import type { Because, Json, Trace, TraceStep } from "../../result.ts";
 import { formatValue } from "../value-text.ts";
 
 export interface Reason {
   readonly text: string;
+  /** True if `text` is a condition that is false, and not a complete phrase. */
   readonly isFalse?: boolean;
-  /** The text names only for which values the property fails: its condition is too long for a sentence. */
+  /** True if `text` only names the failing values, because the condition is too long to quote. */
   readonly isFor?: boolean;
-  /** Values that the diagram marks. */
+  /** The values to highlight in the diagram. */
   readonly names: readonly string[];
-  /** What the condition read of the last state. */
+  /** The values that the condition read from the last state. */
   readonly reads?: readonly { readonly path: string; readonly value: Json }[];
 }
 
 export const buildReasons = (
   { why, steps }: Trace,
-  original: (predicate: string) => string | undefined,
+  findOriginal: (predicate: string) => string | undefined,
 ): readonly Reason[] => [
   ...(why?.explanations ?? []).map((text): Reason => ({ text, names: [] })),
   ...(why?.because ?? []).map((because) =>
-    buildQuantifierReason(because, steps[steps.length - 1].state, original),
+    buildQuantifierReason(because, steps[steps.length - 1].state, findOriginal),
   ),
 ];
 
 const buildQuantifierReason = (
   because: Because,
   state: TraceStep["state"],
-  original: (predicate: string) => string | undefined,
+  findOriginal: (predicate: string) => string | undefined,
 ): Reason => {
   const { over, quantifier, predicate, result, values } = because;
   const parameter = /^\(?\s*([A-Za-z_$][\w$]*)\s*\)?\s*=>/.exec(predicate)?.[1];
-  const body = (original(predicate) ?? predicate.replace(/^.*?=>\s*/, "")).replace(/\s+/g, " ");
+  const body = (findOriginal(predicate) ?? predicate.replace(/^.*?=>\s*/, "")).replace(/\s+/g, " ");
   const names = values.map((value) => formatValue(value));
-  const filled = names.length === 1 ? substituteParameter(body, parameter, names[0]) : undefined;
-  const reads = filled === undefined ? [] : findReadValues(filled, state);
+  const condition = names.length === 1 ? substituteParameter(body, parameter, names[0]) : undefined;
+  const reads = condition === undefined ? [] : findReadValues(condition, state);
   const members = reads
     .flatMap(({ value }) => (Array.isArray(value) ? value : []))
     .filter((one) => typeof one === "string");
   const all = [...names, ...members];
   const one = `${parameter === undefined ? "" : `${parameter} = `}${names.join(", ")}`;
   if (quantifier === "some" && result)
-    return { text: filled ?? `${one} satisfies ${body}`, names: all, reads };
+    return { text: condition ?? `${one} satisfies ${body}`, names: all, reads };
   if (quantifier === "every" && !result) {
-    if (filled === undefined && body.startsWith("{")) return { text: one, isFor: true, names };
+    if (condition === undefined && body.startsWith("{")) return { text: one, isFor: true, names };
     return {
-      text: filled ?? `${one} fails ${body}`,
-      isFalse: filled !== undefined,
+      text: condition ?? `${one} fails ${body}`,
+      isFalse: condition !== undefined,
       names: all,
       reads,
     };
@@ -58,7 +60,10 @@ const buildQuantifierReason = (
   };
 };
 
-/** `rm[rm2].state === "aborted"`; nothing where the predicate is no plain expression. */
+/**
+ * Returns for example `rm[rm2].state === "aborted"`, or undefined if the predicate is not a simple
+ * expression.
+ */
 const substituteParameter = (
   body: string,
   parameter: string | undefined,
@@ -66,7 +71,7 @@ const substituteParameter = (
 ): string | undefined => {
   if (parameter === undefined || /[{};`]|=>/.test(body)) return undefined;
   const name = new RegExp(`(?<![.\\w$])${parameter.replace(/\$/g, "\\$&")}(?![\\w$])`, "g");
-  // What stands in quotes stays.
+  // Leave string literals unchanged.
   const parts = body.split(/("[^"]*"|'[^']*')/);
   return parts
     .map((part, i) =>
@@ -75,12 +80,15 @@ const substituteParameter = (
     .join("");
 };
 
-/** The parts of a state that a condition names, as far as a path can be followed: `history.leaders[1]`. */
+/**
+ * Looks up the paths in a condition, such as `history.leaders[1]`, as far as they exist in the
+ * state.
+ */
 const findReadValues = (
-  filled: string,
+  condition: string,
   state: TraceStep["state"],
 ): { path: string; value: Json }[] =>
-  [...filled.matchAll(/(?<![.\w$"'])[A-Za-z_$][\w$]*(?:\.[\w$]+|\[[^\][]+\])+/g)].flatMap(
+  [...condition.matchAll(/(?<![.\w$"'])[A-Za-z_$][\w$]*(?:\.[\w$]+|\[[^\][]+\])+/g)].flatMap(
     ([text]) => {
       let value: Json = state;
       let path = "";

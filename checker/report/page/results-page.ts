@@ -1,5 +1,5 @@
-// The page of results without a counterexample: what was checked, how much of the spec that exercised, and of small instances every
-// state.
+// The page for results without a counterexample: the properties that were checked, the coverage of
+// the spec, and the state graph of small instances.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
@@ -15,13 +15,13 @@ export interface CheckedInstance {
   readonly instance: Instance<AnySpec>;
 }
 
-/** Nobody reads a larger graph; and not more than these on one page. */
+/** A larger graph is unreadable. */
 const MAX_GRAPH_STATES = 300;
 const MAX_GRAPHS = 10;
 
-export const renderResultsPage = (found: readonly CheckedInstance[], cwd: string): string => {
+export const renderResultsPage = (checked: readonly CheckedInstance[], cwd: string): string => {
   let graphs = 0;
-  const results = found.map(({ result, instance }) => {
+  const results = checked.map(({ result, instance }) => {
     const model = buildModel(instance, undefined, false);
     const isSmall =
       result.states <= MAX_GRAPH_STATES && result.verdict !== "error" && graphs < MAX_GRAPHS;
@@ -43,16 +43,22 @@ const buildResultData = (
   cwd: string,
 ) => {
   const { target, mutant, verdict, expected, states, depth, message, properties } = result;
-  const source = createDefinitionFinder(model.instance.address?.module, model.spec, cwd);
+  const findDefinition = createDefinitionFinder(model.instance.address?.module, model.spec, cwd);
   return {
-    ...{ target, mutant, verdict, expected, states, depth, message },
+    target,
+    mutant,
+    verdict,
+    expected,
+    states,
+    depth,
+    message,
     isAsExpected: verdict === expected && result.mismatches.length === 0,
-    properties: Object.entries(properties).map(([name, { kind, verdict: said, depth: after }]) => {
-      const { at, says } = source(name) ?? {};
+    properties: Object.entries(properties).map(([name, { kind, verdict: propertyVerdict, depth: after }]) => {
+      const { at, says } = findDefinition(name) ?? {};
       return {
         name,
         kind,
-        verdict: said,
+        verdict: propertyVerdict,
         ...(kind === "witness" && after !== undefined && { after: after - 1 }),
         at,
         says,
@@ -74,7 +80,7 @@ const buildResultData = (
   };
 };
 
-/** Whether a condition ever refused a step, and of small instances how often. */
+/** Says whether a guard's condition was ever false and, if there is a graph, how often. */
 const describeCondition = (
   name: string | undefined,
   action: string,

@@ -1,8 +1,8 @@
-// Draws the results in #data: what was checked, what that exercised, and the states of small instances.
+// Renders the results in #data: the properties, the coverage, and the graphs of small instances.
 (() => {
   const { el, code } = parts;
   const { results } = JSON.parse(document.getElementById("data").textContent);
-  const count = (n, noun) => `${n.toLocaleString("en")} ${noun}${n === 1 ? "" : "s"}`;
+  const formatCount = (n, noun) => `${n.toLocaleString("en")} ${noun}${n === 1 ? "" : "s"}`;
   const detail = el("section", { class: "step", tabindex: 0, "aria-label": "The selected state" });
   const table = (heads, rows) =>
     el(
@@ -20,9 +20,9 @@
       el("tbody", {}, rows),
     );
 
-  const said = ({ verdict, kind, after }) => {
+  const formatVerdict = ({ verdict, kind, after }) => {
     if (kind !== "witness" || verdict !== "verified") return verdict;
-    return after === 0 ? "reached at first" : `reached after ${count(after, "step")}`;
+    return after === 0 ? "reached initially" : `reached after ${formatCount(after, "step")}`;
   };
   const propertyRow =
     (isAsExpected) =>
@@ -34,7 +34,7 @@
         el(
           "td",
           { class: !isAsExpected && property.verdict !== "verified" && "wrong" },
-          said(property),
+          formatVerdict(property),
         ),
         el("td", {}, says, at !== undefined && el("small", {}, code(at))),
       );
@@ -45,8 +45,8 @@
       { class: neverFalse && "fault" },
       code(name),
       neverFalse
-        ? " never refused a step"
-        : refused !== undefined && ` refused ${count(refused, "step")}`,
+        ? " was never false"
+        : refused !== undefined && ` disabled ${formatCount(refused, "step")}`,
     );
   const actionRow = ({ name, environment, taken, conditions }) =>
     el(
@@ -77,24 +77,24 @@
       notes,
     } = result;
     const steps = actions.reduce((sum, { taken }) => sum + taken, 0);
-    const graph = result.graph && stateGraph(result, detail);
+    const graph = result.graph && renderStateGraph(result, detail);
     if (graph) graphs.push(graph);
     return el(
       "section",
       { class: "result", "aria-label": target },
       results.length > 1 && el("h2", { class: !isAsExpected && "wrong" }, `${target}: ${verdict}`),
-      mutant !== undefined && el("p", {}, `with the mistake “${mutant}”`),
+      mutant !== undefined && el("p", {}, `Mutant “${mutant}”`),
       el(
         "p",
         {},
-        `${count(states, "state")}, ${count(steps, "step")} taken, at most ${count(Math.max(0, depth - 1), "step")} from the start. `,
+        `${formatCount(states, "state")}, ${formatCount(steps, "step")} taken, at most ${formatCount(Math.max(0, depth - 1), "step")} from the start. `,
         !isAsExpected && `Expected: ${expected}. `,
         message,
       ),
       el("h3", {}, "Properties"),
       table(["property", "verdict", ""], properties.map(propertyRow(isAsExpected))),
       el("h3", {}, "Actions"),
-      table(["action", "taken", "its conditions"], actions.map(actionRow)),
+      table(["action", "taken", "guard conditions"], actions.map(actionRow)),
       notes.length > 0 && [
         el("h3", {}, "What the check did not exercise"),
         el(
@@ -110,7 +110,7 @@
         el(
           "p",
           {},
-          "A line is a step, downwards unless it is bent. Choose a state to see it, and how it is reached.",
+          "Each line is a step. Steps lead downward unless the line is bent. Select a state to see its values and a path to it.",
         ),
         graph.frame,
       ],
@@ -146,6 +146,6 @@
   current.select(0);
   document.addEventListener("keydown", (event) => {
     if (event.ctrlKey || event.metaKey || event.altKey) return;
-    if (current.keyed(event.key)) event.preventDefault();
+    if (current.handleKey(event.key)) event.preventDefault();
   });
 })();

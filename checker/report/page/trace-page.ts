@@ -1,4 +1,5 @@
-// What a page shows of the spec's own text.
+// The page of a trace: the verdict, a space-time diagram of the steps, and the details of each
+// step.
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Model } from "../../model/definition/model.ts";
@@ -12,14 +13,11 @@ import { TraceEvents } from "../trace-events.ts";
 import { renderDocument } from "./document.ts";
 import { buildReasons } from "./reasons.ts";
 
-// A run as a page: the verdict, the steps as a space-time diagram, and what each did.
-
-/** The page of a trace. `again` is the command that replays it. */
 export const renderTracePage = (
   trace: Trace,
   instance: Instance<AnySpec>,
   sources: PageSources,
-  again: string,
+  replayCommand: string,
 ): string => {
   const model = buildModel(
     instance,
@@ -27,39 +25,46 @@ export const renderTracePage = (
     false,
   );
   const title = `${trace.property ?? trace.verdict} – ${trace.target}`;
-  return renderDocument({ ...buildTraceData(trace, model, sources), command: again }, title, [
+  return renderDocument({ ...buildTraceData(trace, model, sources), command: replayCommand }, title, [
     "parts.js",
     "page.js",
   ]);
 };
 
-/** What the page is given of a run. */
+/** Builds the data that page.js renders. */
 export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): object => {
   const [{ state: initial }] = trace.steps;
   const shapes = getVariableShapes(model);
   const processes = findProcesses(initial, shapes);
-  const { steps: happened, messages } = new TraceEvents(model, processes, trace);
-  const found = trace.property === undefined ? undefined : sources.property(trace.property);
-  const taken = new Set(trace.steps.slice(1).map(({ action }) => action));
-  const actions = [...taken].flatMap((name) => {
+  const { steps: events, messages } = new TraceEvents(model, processes, trace);
+  const definition = trace.property === undefined ? undefined : sources.property(trace.property);
+  const actionNames = new Set(trace.steps.slice(1).map(({ action }) => action));
+  const actions = [...actionNames].flatMap((name) => {
     const { at, text } = sources.action(name) ?? {};
     return text === undefined ? [] : [[name, { at, text }] as const];
   });
   const facts = {
-    ...{ processes, shapes, messages, steps: happened },
-    ...(found && { source: { at: found.at, text: found.text, says: found.says } }),
+    processes,
+    shapes,
+    messages,
+    steps: events,
+    ...(definition && { source: { at: definition.at, text: definition.text, says: definition.says } }),
     actions: Object.fromEntries(actions),
     why: sources.why(trace),
-    because: buildReasons(trace, found?.original ?? (() => undefined)),
+    because: buildReasons(trace, definition?.original ?? (() => undefined)),
   };
   const steps = trace.steps.map(({ action, args, state }, i) => ({
-    ...{ action, args },
+    action,
+    args,
     patch: i === 0 ? [] : diffJson(trace.steps[i - 1].state, state),
   }));
   return { ...trace, facts, initial, steps };
 };
 
-/** What differs between two states, as paths with their new values: a run of 700 steps is not 700 whole states. */
+/**
+ * Lists the changed paths with their new values. The page stores these patches, because a full
+ * state for each step would make long traces huge.
+ */
 export const diffJson = (
   before: Json,
   after: Json,
@@ -80,10 +85,11 @@ const listKeys = (value: Json): string[] | undefined =>
     ? Object.keys(value)
     : undefined;
 
+/** Looks up the parts of the spec's source that a page quotes. */
 export interface PageSources {
   readonly property: DefinitionFinder;
   readonly action: DefinitionFinder;
-  /** Why a run breaks its property, as the command line says it below the complaint. */
+  /** Explains a violation with the lines that the command line prints below its headline. */
   readonly why: (trace: Trace) => readonly string[];
 }
 
@@ -93,16 +99,16 @@ export const NO_SOURCES: PageSources = {
   why: () => [],
 };
 
-/** Places are relative to `cwd`. */
+/** Source locations are relative to `cwd`. */
 export const createPageSources = (instance: Instance<AnySpec>, cwd: string): PageSources => {
-  const known = { ...createReportContext(instance, cwd, NO_COLORS), getReplayCommand: () => undefined };
+  const context = { ...createReportContext(instance, cwd, NO_COLORS), getReplayCommand: () => undefined };
   return {
-    property: known.findDefinition,
+    property: context.findDefinition,
     action: createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd, ["actions"]),
     why: (trace) =>
       trace.kind === undefined
         ? []
-        : explainViolation(trace, known)
+        : explainViolation(trace, context)
             .slice(1)
             .map((line) => line.replace(/^ {4}/, "")),
   };

@@ -1,10 +1,11 @@
+// Finds where a property or action is written, so that reports can quote it with its file and line.
+// original-text.ts recovers the source of a compiled expression, and error-location.ts finds where
+// an error was thrown.
 import { basename, relative } from "node:path";
 import { DECLARED } from "../../../specs/language/spec.ts";
 import { readModuleSources, type SourceText } from "../../loader/source-text.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import { findOriginalText, sliceDedentedEntry, sliceEntry } from "./original-text.ts";
-
-// Tells apart the specs that one file declares.
 
 /** A call of `spec({ ... })` in a source text. */
 export interface SpecCall {
@@ -14,7 +15,7 @@ export interface SpecCall {
   readonly name: string | undefined;
 }
 
-/** The part of a spec by which its declaration is found. */
+/** The fields of a spec that identify its declaration. */
 export interface DeclaredSpec {
   readonly name: string;
   readonly [DECLARED]?: Error;
@@ -30,7 +31,10 @@ export const findSpecCalls = (text: string): SpecCall[] =>
     return { start: index, end: index + opening.length + literal.length, name };
   });
 
-/** The call that made this spec: the one on the line of its stack trace, or else the only one with its name. */
+/**
+ * One file may declare several specs. This finds the call that created `spec`: the one on the line
+ * in its stack trace, or else the only one with its name.
+ */
 export const findOwnCall = (
   spec: DeclaredSpec,
   source: SourceText,
@@ -49,13 +53,13 @@ export const findOwnCall = (
   return named.length === 1 ? named[0] : undefined;
 };
 
-/** The innermost call around a place. */
+/** Finds the innermost call that contains an offset. */
 export const findEnclosingCall = (
   calls: readonly SpecCall[],
   index: number,
 ): SpecCall | undefined => calls.filter(({ start, end }) => start <= index && index < end).at(-1);
 
-/** A mutant has an `actions` section too, but what it lists there is a deliberate mistake. */
+/** A mutant has an `actions` section too, whose deliberate bugs must not be quoted as the spec. */
 export const isInMutant = (text: string, index: number): boolean =>
   [...text.slice(0, index).matchAll(/\bmutant\s*\(/g)].some(
     (call) => call.index + sliceEntry(text, call.index).length > index,
@@ -63,14 +67,14 @@ export const isInMutant = (text: string, index: number): boolean =>
 
 export const escapeRegExp = (text: string): string => text.replace(/[.*+?^${}()|[\]\\]/g, "\\$&");
 
-/** A property as its author wrote it. */
+/** The source of a property or action. */
 export interface Definition {
-  /** `specs/commit/two-phase-commit.ts:97`. */
+  /** The location, such as `specs/commit/two-phase-commit.ts:97`. */
   readonly at: string;
   readonly text: string;
-  /** The comment above it. */
+  /** The comment above the definition. */
   readonly says?: string;
-  /** The body of a predicate as it was written, since what runs has been through a compiler. */
+  /** Finds the source text of a compiled predicate's body. */
   readonly original: (predicate: string) => string | undefined;
 }
 
@@ -85,8 +89,8 @@ const PROPERTY_SECTIONS: readonly string[] = [
 ];
 
 /**
- * Finds a spec's properties in the text of the module that exports it and of what that imports. It is a search, not a
- * parser: it may find nothing, it never fails, and no verdict rests on it.
+ * Looks for definitions in the text of the spec's module and its imports. This is a text search and
+ * not a parser: it may find nothing, it never throws, and no verdict depends on it.
  */
 export const createDefinitionFinder = (
   module: string | undefined,
@@ -105,12 +109,12 @@ export const createDefinitionFinder = (
     const entry = entries.find(({ isOwn }) => isOwn) ?? chooseInherited(entries, running);
     if (entry === undefined) return undefined;
     const { source, start, text } = entry;
-    const near = relative(cwd, source.path);
+    const relativePath = relative(cwd, source.path);
     const says = findCommentAbove(source.text, start);
-    // A quantifier may stand in a helper that the property calls.
+    // A quantifier may be in a helper that the property calls, so search the whole files too.
     const texts = [text, ...sources.map(({ text }) => text)];
     return {
-      at: `${near.startsWith("..") ? source.path : near}:${getLineNumber(source.text, start)}`,
+      at: `${relativePath.startsWith("..") ? source.path : relativePath}:${getLineNumber(source.text, start)}`,
       text,
       ...(says === undefined ? {} : { says }),
       original: (predicate) => findFirstResult(texts, (text) => findOriginalText(predicate, text)),
@@ -118,36 +122,38 @@ export const createDefinitionFinder = (
   };
 };
 
-/** The file that names the spec comes first: two specs may promise something of the same name. */
+/**
+ * Searches the file that names the spec first, because two specs may use the same property name.
+ */
 const putSpecFileFirst = (spec: string, sources: SourceText[]): SourceText[] => {
-  const names = (source: SourceText) =>
+  const declaresSpec = (source: SourceText) =>
     new RegExp(`\\bname:\\s*["'\`]${escapeRegExp(spec)}["'\`]`).test(source.text);
-  return [...sources.filter(names), ...sources.filter((source) => !names(source))];
+  return [...sources.filter(declaresSpec), ...sources.filter((source) => !declaresSpec(source))];
 };
 
 const findFirstResult = <T, R>(
   all: readonly T[],
-  find: (one: T) => R | undefined,
+  find: (item: T) => R | undefined,
 ): R | undefined => {
-  for (const one of all) {
-    const found = find(one);
+  for (const item of all) {
+    const found = find(item);
     if (found !== undefined) return found;
   }
   return undefined;
 };
 
-/** A place where the name stands as an entry of a section. */
+/** An occurrence of the name as a key in a section such as `invariants`. */
 interface Entry {
   readonly source: SourceText;
   readonly start: number;
   readonly text: string;
-  /** Whether it is written in the call that made the spec. */
+  /** Whether it is inside the call that created this spec. */
   readonly isOwn: boolean;
-  /** Whether it is written in any call of `spec`. */
+  /** Whether it is inside any call of `spec`. */
   readonly isInSpec: boolean;
 }
 
-/** At most one entry for each section in the text, best one on a line of its own. */
+/** Finds at most one entry per section, and prefers one that starts a line. */
 const findEntries = (
   source: SourceText,
   spec: DeclaredSpec,
@@ -187,8 +193,9 @@ const findEntries = (
 const INLINE_FUNCTION = /^[^:(]+:\s*(\([^)]*\)|[\w$]+)\s*(:[^=]+)?=>/;
 
 /**
- * An entry outside the spec's own call may be inherited, or may be another spec's. The function that runs decides where it can.
- * If several in one file remain, none is chosen: no quote is better than a wrong one.
+ * An entry outside the spec's own call may be inherited, or may belong to another spec. This
+ * prefers the entry that matches the running function. If several in one file remain, it chooses
+ * none, because a wrong quote is worse than no quote.
  */
 const chooseInherited = (entries: readonly Entry[], running: Untyped): Entry | undefined => {
   const code = running?.conclusion ?? running?.mapping ?? running?.effect ?? running;
@@ -208,9 +215,9 @@ const findCommentAbove = (text: string, start: number): string | undefined => {
   const comment =
     /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\s*$/.exec(before)?.[1] ??
     /(?:^|\n)((?:[ \t]*\/\/.*\n)+)$/.exec(before)?.[1];
-  const said = comment
+  const cleaned = comment
     ?.replace(/^[ \t]*(\/\/|\*)/gm, "")
     .replace(/\s+/g, " ")
     .trim();
-  return said || undefined;
+  return cleaned || undefined;
 };

@@ -1,3 +1,4 @@
+// Finds the line of the user's code that an error came from, using its stack trace or its message.
 import { join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { AnySpec, Instance, Mutant } from "../../../specs/language/index.ts";
@@ -8,48 +9,54 @@ const isInternal = (path: string): boolean =>
   path.startsWith(join(PACKAGE_ROOT, "checker/")) ||
   path.startsWith(join(PACKAGE_ROOT, "specs/language/")) ||
   path.startsWith("node:");
-/** Behind these stands no recipe, but whoever asked for the check. */
+/**
+ * The files that call into a spec. Frames below them belong to the caller of the check, not to the
+ * spec.
+ */
 const CHECKER_ENTRY_FILES =
   /[/\\]checker[/\\](model[/\\]call-spec|check[/\\]check|simulate[/\\]simulate)\.[jt]s$/;
 
-/** Where an error came from, as a person would look it up: `lease.ts:29`; undefined where nothing tells. */
+/** Returns a location such as `lease.ts:29`, or undefined if it is unknown. */
 export type ErrorLocator = (message: string, stack: string | undefined) => string | undefined;
 
-/** The author's own line in which it was thrown; of what an effect wrote, and was refused later, the action. */
+/**
+ * Uses the innermost frame of the user's code. If there is none, as when a value that an effect
+ * wrote is rejected later, it uses the definition of the action that the message names.
+ */
 export const createErrorLocator = (
   instance: Instance<AnySpec>,
   module: string | undefined,
   cwd: string,
 ): ErrorLocator => {
-  const actions = createDefinitionFinder(module, instance.spec, cwd, ["actions"]);
+  const findAction = createDefinitionFinder(module, instance.spec, cwd, ["actions"]);
   return (message, stack) => {
     const thrown = findThrowLocation(stack, cwd);
     if (thrown !== undefined) return thrown;
     const action = findActionInMessage(message, instance);
-    return action === undefined ? undefined : actions(action)?.at;
+    return action === undefined ? undefined : findAction(action)?.at;
   };
 };
 
-/** The line in which it was thrown, as far as that is not ours. */
+/** Returns `file:line` of the innermost frame in the user's code. */
 export const findThrowLocation = (stack: string | undefined, cwd: string): string | undefined => {
   const frame = findUserFrame(stack);
   return frame && `${shortenPath(frame.path, cwd)}:${frame.line}`;
 };
 
-/** The author's file from which a function of the language was called. */
+/** Returns the user's file that called a function of the spec language. */
 export const findCallerFile = (stack: string | undefined): string | undefined =>
   findUserFrame(stack)?.path;
 
-/** A line of a stack trace. Its path may contain parentheses, as `C:\Program Files (x86)` does. */
+/** A line of a stack trace. The path may contain parentheses: `C:\Program Files (x86)`. */
 const STACK_FRAME =
   /^\s+at (?!.*\(eval at )(?:.*? \()??((?:file:\/\/|[/\\]|[A-Za-z]:\\|node:).*?):(\d+):\d+\)?$/gm;
 
-/** The innermost call of a recipe. */
+/** Finds the innermost frame outside Quorate, Node and installed packages. */
 const findUserFrame = (
   stack = "",
 ): { readonly path: string; readonly line: string } | undefined => {
-  for (const [, place, line] of stack.matchAll(STACK_FRAME)) {
-    const file = place.replace(/[?#].*$/, "");
+  for (const [, url, line] of stack.matchAll(STACK_FRAME)) {
+    const file = url.replace(/[?#].*$/, "");
     const path = file.startsWith("file:") ? fileURLToPath(file) : file;
     if (CHECKER_ENTRY_FILES.test(path)) return undefined;
     if (!isInternal(path) && !/[/\\]node_modules[/\\]/.test(path.replace(PACKAGE_ROOT, "")))
@@ -58,7 +65,10 @@ const findUserFrame = (
   return undefined;
 };
 
-/** The action that the message begins with; of a mutant only one that the mistake leaves alone, since its text is found. */
+/**
+ * Returns the action that the message starts with. An action that a mutant replaces is ignored,
+ * because its definition would be that of the original.
+ */
 const findActionInMessage = (
   message: string,
   { spec, ...instance }: Instance<AnySpec>,
@@ -74,6 +84,6 @@ const findActionInMessage = (
 };
 
 const shortenPath = (path: string, cwd: string): string => {
-  const from = relative(cwd, path);
-  return from.startsWith("..") ? path : from;
+  const relativePath = relative(cwd, path);
+  return relativePath.startsWith("..") ? path : relativePath;
 };

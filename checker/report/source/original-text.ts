@@ -1,13 +1,15 @@
+// Recovers source text as its author wrote it. The text of a running function has been through a
+// compiler, which changes spacing, quotes and names.
 import { readModuleSources } from "../../loader/source-text.ts";
 
 const OPENING = "([{";
 const CLOSING = ")]}";
 
-/** An entry of a literal, from its name to the comma or bracket that ends it. */
+/** Returns an entry of an object literal, from its key to the comma or bracket that ends it. */
 export const sliceEntry = (text: string, start: number): string =>
   text.slice(start, findEntryEnd(text, start));
 
-/** The same without the indentation of its place. */
+/** Like `sliceEntry`, but removes the indentation of the entry's first line from the others. */
 export const sliceDedentedEntry = (text: string, start: number): string => {
   const line = text.slice(text.lastIndexOf("\n", start) + 1);
   return dedent(sliceEntry(text, start), line.length - line.trimStart().length);
@@ -25,7 +27,10 @@ const findEntryEnd = (text: string, start: number): number => {
   return text.length;
 };
 
-/** The end of the string or comment that begins here, or the same place. Regular expressions are not told apart. */
+/**
+ * Returns the end of the string or comment that starts at `i`, or `i` if there is none. Regular
+ * expression literals are not recognized.
+ */
 const skipStringOrComment = (text: string, i: number): number => {
   const end = (mark: string, from: number) => {
     const found = text.indexOf(mark, from);
@@ -47,13 +52,13 @@ const dedent = (text: string, indent: number): string =>
     .join("\n");
 
 /**
- * The body of a compiled arrow function as the source has it. The two are compared without what a compiler changes: blanks,
- * parentheses, the kind of quotes and commas at the end.
+ * Finds the body of a compiled arrow function in the source. The comparison ignores what a compiler
+ * changes: whitespace, parentheses, the kind of quotes, and trailing commas.
  */
 export const findOriginalText = (predicate: string, source: string): string | undefined =>
   findBody(predicate, source) ?? findBody(undoRenaming(predicate, source), source);
 
-/** A compiler calls a parameter `n2` if another `n` is in sight. */
+/** A compiler renames a parameter `n` to `n2` if another `n` is in scope. */
 const undoRenaming = (predicate: string, source: string): string =>
   predicate.replace(/\b([A-Za-z_]+)\d+\b/g, (name, written) =>
     new RegExp(`\\b${name}\\b`).test(source) ? name : written,
@@ -64,26 +69,27 @@ const findBody = (predicate: string, source: string): string | undefined => {
   const whole = normalize(source);
   const at = body === "" ? -1 : whole.text.indexOf(body);
   if (at < 0) return undefined;
-  return sliceBalanced(source, whole.places[at], whole.places[at + body.length - 1] + 1);
+  return sliceBalanced(source, whole.offsets[at], whole.offsets[at + body.length - 1] + 1);
 };
 
+/** Strips what a compiler may change. `offsets` maps each remaining character back to `text`. */
 const normalize = (text: string) => {
-  const places: number[] = [];
-  let kept = "";
+  const offsets: number[] = [];
+  let normalized = "";
   for (let i = 0; i < text.length; i++) {
     if (/[\s();]/.test(text[i]) || isNonNullAssertion(text, i)) continue;
     if (text[i] === "," && /^[\s)]*[)\]}]/.test(text.slice(i + 1))) continue;
-    // 1_000 is 1000 when it runs.
+    // The compiler turns 1_000 into 1000.
     if (text[i] === "_" && /\d/.test(text[i - 1] ?? "") && /\d/.test(text[i + 1] ?? "")) continue;
     const escape = text[i] === "\\" ? ESCAPE.exec(text.slice(i, i + 10)) : null;
     const letters = escape === null ? text[i] : decodeEscape(escape[0]);
     for (const letter of letters.split("")) {
-      kept += /['`]/.test(letter) ? '"' : letter;
-      places.push(i);
+      normalized += /['`]/.test(letter) ? '"' : letter;
+      offsets.push(i);
     }
     if (escape !== null) i += escape[0].length - 1;
   }
-  return { text: kept, places };
+  return { text: normalized, offsets };
 };
 
 const ESCAPE = /^\\(?:x([0-9a-f]{2})|u([0-9a-f]{4})|u\{([0-9a-f]{1,6})\})/i;
@@ -91,21 +97,21 @@ const ESCAPE = /^\\(?:x([0-9a-f]{2})|u([0-9a-f]{4})|u\{([0-9a-f]{1,6})\})/i;
 const decodeEscape = (escape: string): string => {
   const [, byte, unit, point] = ESCAPE.exec(escape) ?? [];
   const code = Number.parseInt(byte ?? unit ?? point, 16);
-  // Control characters are better left as they are written.
+  // Control characters stay escaped.
   return code < 0x20 || (code >= 0x7f && code < 0xa0) || code > 0x10ffff
     ? escape
     : String.fromCodePoint(code);
 };
 
-/** A text with letters in place of a compiler's escapes: `"gr\xFCn"` was written `"grün"`. */
+/** Undoes a compiler's escapes: `"gr\xFCn"` becomes `"grün"`. */
 export const decodeEscapes = (text: string): string =>
   text.replace(new RegExp(ESCAPE.source.slice(1), "gi"), decodeEscape);
 
-/** TypeScript's `value!`, of which nothing is left when it runs; a negation stands before what it negates. */
+/** Detects TypeScript's postfix `!`, which the compiler removes. A negation is a prefix. */
 const isNonNullAssertion = (text: string, i: number): boolean =>
   text[i] === "!" && /[\w)\]]/.test(text[i - 1] ?? "") && /[\s.,;)\]]/.test(text[i + 1] ?? " ");
 
-/** The slice, grown by the parentheses that it lacks on either side. */
+/** Extends a slice on either side until its parentheses are balanced. */
 const sliceBalanced = (text: string, start: number, end: number): string => {
   let [from, to] = [start, end];
   const count = (mark: string) => text.slice(from, to).split(mark).length - 1;
@@ -116,10 +122,10 @@ const sliceBalanced = (text: string, start: number, end: number): string => {
   return text.slice(from, to).replace(/\s+/g, " ").trim();
 };
 
-/** A condition as its author wrote it, since what runs has been through a compiler. */
+/** Returns the source text of a compiled condition, or undefined if it is not found. */
 export type OriginalTextFinder = (condition: string) => string | undefined;
 
-/** Looks for conditions in the text of the module that exports the spec, and of what that imports. */
+/** Searches the text of the spec's module and its imports. */
 export const createOriginalTextFinder = (module: string | undefined): OriginalTextFinder => {
   if (module === undefined) return () => undefined;
   let texts: readonly string[] | undefined;
