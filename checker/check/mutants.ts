@@ -186,8 +186,8 @@ const describeAlsoMismatch = (
   if (unexpected.length === 0 && missing.length === 0) return undefined;
   return [
     ...(unexpected.length > 0
-      ? [`also breaks ${unexpected.join(", ")}, which "also" does not list`]
+      ? [`also breaks ${unexpected.join(", ")}, which the mutant does not declare`]
       : []),
-    ...(missing.length > 0 ? [`does not break ${missing.join(", ")}, which "also" lists`] : []),
+    ...(missing.length > 0 ? [`does not break ${missing.join(", ")}, which the mutant declares`] : []),
   ].join("; ");
 };

@@ -95,7 +95,7 @@ describe("an error", () => {
         verdict: "error",
         states: 0,
         message:
-          "counter/3: no initial state is within the bounds (none cuts off 1), so that there was nothing to check. Bounds must hold in some initial state.",
+          "counter/3: no initial state is within the bounds (none cuts off 1), so nothing was checked. Relax the bounds so that an initial state satisfies them.",
       });
     },
   );

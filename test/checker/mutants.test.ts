@@ -94,7 +94,7 @@ test.each([
     "goes unnoticed",
     { ...tooHigh, breaks: "free" },
     [false, false],
-    "the mistake goes unnoticed: the property still holds",
+    "the property still holds, so it does not detect this mutation",
   ],
   [
     "is broken elsewhere",
@@ -106,7 +106,7 @@ test.each([
     "breaks more than it lists",
     { ...tooHigh, breaks: "low" },
     [true, false],
-    "also breaks deadlock, which it does not list",
+    "also breaks deadlock, which the mutant does not declare",
   ],
   [
     "breaks less than it lists",
@@ -132,7 +132,7 @@ test("one whose base is not clean is not killed", async () => {
   expect(result).toMatchObject({
     killed: false,
     base: "violated",
-    message: "without the mistake it is not clean: violated",
+    message: "the base instance is not verified: violated",
   });
 });
 

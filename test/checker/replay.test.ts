@@ -42,7 +42,7 @@ describe("a trace is confirmed", () => {
       ["upwards"],
       "2 actions again, and then: upwards of counter does not hold",
     ],
-    ["a deadlock", counting(3), ["deadlock"], "2 actions again, and then: nothing more can happen"],
+    ["a deadlock", counting(3), ["deadlock"], "2 actions again, and then: no action is enabled"],
     [
       "a refinement",
       instance(squares, {}),

@@ -40,7 +40,7 @@ test("check prints the first counterexample for another tool, and the report on 
   const both = await called(cwd, "check", `${counters}#violated`, "--format", "dot", "--json");
   expect(both).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining("both print to stdout: choose one"),
+    stderr: expect.stringContaining("both print to stdout. Use only one of them."),
   });
 });
 
@@ -54,5 +54,5 @@ test("with --json the run is saved, too, and the line says where", async () => {
 test("where nothing is broken there is no run to print", async () => {
   const { stdout, stderr } = await called(cwd, "check", `${counters}#good`, "--format", "dot");
   expect(stdout).toBe("");
-  expect(stderr).toContain("no property is broken, so there is no run to print as dot\n");
+  expect(stderr).toContain("no property is violated, so there is no trace to print as dot\n");
 });

@@ -108,7 +108,7 @@ test("two instances of one name are refused, and found by their exports", async 
 describe("what does not exist is told beside what does", () => {
   test("a protocol", async () => {
     expect(await refused("lump")).toBe(
-      'unknown protocol "lump"; did you mean lamp? `quorate list catalogue` lists all protocols. A file is given by its path: ./path/to/spec.ts',
+      'unknown protocol "lump"; did you mean lamp? `quorate list catalogue` lists all protocols. To use a file, give its path: ./path/to/spec.ts',
     );
     expect(await refused("lump/3")).toContain('(of "lump/3")');
   });
@@ -138,9 +138,9 @@ describe("what does not exist is told beside what does", () => {
   });
   test("instances in a file", async () => {
     expect(await refused("bare.ts")).toContain(
-      "give a spec its constants: bare.ts#lamp --constants '{...}'",
+      "pass constants to a spec function: bare.ts#lamp --constants '{...}'",
     );
-    expect(await refused("empty.ts")).toContain("make one with instance(spec, constants)");
+    expect(await refused("empty.ts")).toContain("create one with instance(spec, constants)");
   });
   test("a mutant", async () => {
     expect(await complaint(findTargets({ targets: ["lamp"], mutant: "flicker" }, places))).toBe(
@@ -212,7 +212,7 @@ describe("--constants", () => {
       "lantern exports no spec function",
     );
     expect(await complaint(withConstants({ lamps: 0 }, "lamp"))).toBe(
-      'lamp#lamp cannot make a spec with the constants {"lamps":0}: lamps must be some. lamp/1 has the constants {"lamps":1}',
+      'lamp#lamp failed with the constants {"lamps":0}: lamps must be some. lamp/1 has the constants {"lamps":1}',
     );
     expect(await complaint(withConstants({ lamps: 2, lumps: 1 }, "lamp"))).toContain(
       'unknown constant "lumps"; did you mean lamps?',

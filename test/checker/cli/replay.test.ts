@@ -44,7 +44,7 @@ describe("replay", () => {
     expect(await called(cwd, "replay", "far.json")).toMatchObject({
       status: 2,
       stderr:
-        "quorate: cannot find light/1 in the catalogue, and there is no file gone/light.ts. Say where it is now: quorate replay far.json path/to/spec.ts#export\n",
+        "quorate: cannot find light/1 in the catalogue, and there is no file gone/light.ts. Pass its current location: quorate replay far.json path/to/spec.ts#export\n",
     });
   });
 

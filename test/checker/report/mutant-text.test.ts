@@ -47,7 +47,7 @@ const cases: [MutantStatus, MutantResult][] = [
     {
       ...killed,
       asPromised: false,
-      message: "also breaks ownersAreLogged, which it does not list",
+      message: "also breaks ownersAreLogged, which the mutant does not declare",
     },
   ],
   [
@@ -62,7 +62,7 @@ const cases: [MutantStatus, MutantResult][] = [
   ["incomplete", { ...survived, verdict: "incomplete", message: "the limit on states came first" }],
   [
     "incomplete",
-    { ...survived, base: "incomplete", message: "without the mistake it is not clean: incomplete" },
+    { ...survived, base: "incomplete", message: "the base instance is not verified: incomplete" },
   ],
   [
     "error",
@@ -73,7 +73,7 @@ const cases: [MutantStatus, MutantResult][] = [
       message: "relay has no actions.\nGive it one.",
     },
   ],
-  ["error", { ...survived, base: "error", message: "without the mistake it is not clean: error" }],
+  ["error", { ...survived, base: "error", message: "the base instance is not verified: error" }],
 ];
 
 test("a row for each, and below it what is not as promised", () => {

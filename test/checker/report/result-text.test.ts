@@ -52,8 +52,8 @@ test("a spec that promises nothing, or in which nothing must happen, is green wi
   const { invariants: _i, witnesses: _w, refines: _r, ...promisesNothing } = two.spec;
   expect(formatResult(bare, { ...around, spec: promisesNothing }).slice(1, -1)).toEqual([
     "  holds        no deadlock",
-    "  no property  nothing is promised but that it goes on",
-    "  no witness   nothing says that anything must happen",
+    "  no property  only deadlock freedom was checked; add an invariant",
+    "  no witness   add one, or a spec that does nothing also passes",
   ]);
 });
 
@@ -64,7 +64,7 @@ test("of a deadlock it is told what the environment still can", () => {
     ...results.deadlocked,
     violations: [{ ...trace, why: { because: [], environment } }],
   };
-  expect(formatResult(stuck, around)).toContain("    the environment still could: restart(node1)");
+  expect(formatResult(stuck, around)).toContain("    only environment actions are enabled: restart(node1)");
 });
 
 describe("the last line", () => {

@@ -25,6 +25,6 @@ test("of a run that no line of JSON can hold, that it is too long, and what to d
     target: "counters/good",
     verdict: "error",
     message:
-      "counters/good: the run of 3 actions is too long for a line of JSON. Show fewer of them: --depth 100000",
+      "counters/good: the run of 3 actions is too long for a line of JSON. Use a smaller depth, such as --depth 100000.",
   });
 });

@@ -42,7 +42,7 @@ test("each property has its verdict where the search went on after a violation",
   const text = resultText(await check(eight, { keepGoing: true, properties: safety }));
   expect(text).toContain(
     [
-      "  also           smaller (--all shows a run to each)",
+      "  also           smaller (--all prints a trace for each)",
       "  holds          fits",
       "  reached        seven after 7 actions",
       "  never reached  nine",
@@ -57,7 +57,7 @@ test("each property has its verdict where the search went on after a violation",
 test("a spec with liveness does say that something must happen", async () => {
   const text = resultText(await check(instance(counting, { to: 9 }), { properties: ["ends"] }));
   expect(text).toMatch(/^ {2}holds +ends$/m);
-  expect(text).not.toContain("nothing says that anything must happen");
+  expect(text).not.toContain("add one, or a spec that does nothing also passes");
 });
 
 test("a run that is refuted does not go on for ever", async () => {

@@ -81,7 +81,7 @@ test("the source stands beside the run, with what refuses each action in a deadl
   });
   expect(facts.why).toEqual(
     expect.arrayContaining([
-      "each action is refused",
+      "each action is disabled by",
       expect.stringMatching(/^ {2}up +s\.n < most$/),
     ]),
   );

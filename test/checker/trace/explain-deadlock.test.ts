@@ -71,14 +71,14 @@ test.each(["compiled", "reference"] as const)(
       ],
     });
     const lines = resultText(result, one).split("\n");
-    const at = lines.indexOf("    each action is refused");
+    const at = lines.indexOf("    each action is disabled by");
     expect(lines.slice(at - 1, at + 5)).toEqual([
-      "    the environment still could: crash(node1)",
-      "    each action is refused",
+      "    only environment actions are enabled: crash(node1)",
+      "    each action is disabled by",
       '      take     idle: s.node[n] === "idle"',
       "      take     free: s.owner === null",
       '      rest     s.node[n] === "down" (2 times)',
-      "      receive  has nothing to be done with",
+      "      receive  no arguments are available",
     ]);
   },
 );

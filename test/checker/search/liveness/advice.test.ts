@@ -40,6 +40,6 @@ test("no run is ruled out by a fault that must happen", async () => {
   const result = await check(instance(server, {}));
   expect(result.violations[0].why).toEqual({ because: [], sufficient: [] });
   expect(resultText(result)).toContain(
-    "no fairness of the protocol's own actions would rule it out",
+    "no fairness assumption on the protocol's actions would rule out the trace",
   );
 });

@@ -61,7 +61,7 @@ describe("a run that breaks a promise", () => {
 
   test("ends with what goes on for ever", async () => {
     expect(formatTrace(await lasso("someoneEnters"), undefined).at(-1)).toBe(
-      "     and so it stays for ever",
+      "     stays in this state forever",
     );
     expect(formatTrace(await lasso("firstEnters", each), undefined).at(-1)).toBe(
       "     and from there as after 1 again, for ever",
