@@ -136,7 +136,9 @@ const searchLocally = async (
     ...(options.seconds !== undefined && { seconds: options.seconds - proofCost.seconds }),
     ...(options.memory !== undefined && { memory: options.memory - proofCost.memory }),
   };
-  const safety = await runSearch(search, remainingLimits, WATCHDOG_MS, () => checkpointer?.saveIfDue());
+  const safety = await runSearch(search, remainingLimits, WATCHDOG_MS, () =>
+    checkpointer?.saveIfDue(),
+  );
   checkpointer?.close(safety.ending);
   const isExhausted = safety.ending === "exhausted";
   const liveness = isExhausted

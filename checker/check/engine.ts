@@ -59,15 +59,16 @@ const createWorkerPool = async (
   { properties, symmetry }: CheckOptions,
   workers: number,
 ): Promise<WorkerPool | SingleThreadReason> => {
-  const { isCloneable, createLocator } = await import(
-    "../loader/instance-locator.ts"
-  );
+  const { isCloneable, createLocator } = await import("../loader/instance-locator.ts");
   const locator = createLocator(model.instance);
   if (locator === undefined) return { why: "unaddressed" };
   if (!isCloneable(locator)) return { why: "uncloneable" };
-  const { ThreadPool } = await import(
-    "../engines/compiled/threads/workers/thread-pool.ts"
-  );
+  const { ThreadPool } = await import("../engines/compiled/threads/workers/thread-pool.ts");
   const { stampSpec } = await import("../loader/digest/spec-digest.ts");
-  return new ThreadPool(workers - 1, { where: locator, properties, symmetry, stamp: stampSpec(model) });
+  return new ThreadPool(workers - 1, {
+    where: locator,
+    properties,
+    symmetry,
+    stamp: stampSpec(model),
+  });
 };

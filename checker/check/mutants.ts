@@ -172,7 +172,8 @@ const explainWhyNotKilled = (
 ): string | undefined => {
   if (base.verdict !== "verified")
     return `the base instance is not verified: ${base.verdict}${base.message ? ` (${base.message})` : ""}`;
-  if (!isBroken) return primary.message ?? "the property still holds, so it does not detect this mutation";
+  if (!isBroken)
+    return primary.message ?? "the property still holds, so it does not detect this mutation";
   if (expectedAfter === undefined || expectedAfter === foundAfter) return undefined;
   return `expected a counterexample of length ${expectedAfter}, found ${foundAfter ?? "none"}`;
 };
@@ -188,6 +189,8 @@ const describeAlsoMismatch = (
     ...(unexpected.length > 0
       ? [`also breaks ${unexpected.join(", ")}, which the mutant does not declare`]
       : []),
-    ...(missing.length > 0 ? [`does not break ${missing.join(", ")}, which the mutant declares`] : []),
+    ...(missing.length > 0
+      ? [`does not break ${missing.join(", ")}, which the mutant declares`]
+      : []),
   ].join("; ");
 };

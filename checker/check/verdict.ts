@@ -167,14 +167,16 @@ const compareWithExpectation = (
   const hasCustomOptions = [states, memory, seconds, properties, symmetry, keepGoing].some(
     (option) => option !== undefined,
   );
-  if (hasCustomOptions || options.partialOrder || (ending !== "exhausted" && ending !== "violated")) return {};
+  if (hasCustomOptions || options.partialOrder || (ending !== "exhausted" && ending !== "violated"))
+    return {};
   const expect = instance.options.expect ?? {};
   const counts = (["states", "generated", "depth"] as const).flatMap((what) => {
     const [expected, found] = [expect[what], search[what]];
     return expected === undefined || expected === found ? [] : [{ what, expected, found }];
   });
   // If no property is broken, the verdict already shows the difference.
-  const breaksOther = expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
+  const breaksOther =
+    expect.breaks !== undefined && broken !== undefined && expect.breaks !== broken;
   return {
     mismatches: breaksOther
       ? [{ what: "breaks", expected: expect.breaks, found: broken }, ...counts]
@@ -200,7 +202,10 @@ export const buildPropertyResults = (
   liveness: LivenessOutcome,
 ): Record<string, PropertyResult> => {
   const findings = new Map(
-    [...(search?.findings ?? []), ...liveness.findings].map((finding) => [finding.property, finding]),
+    [...(search?.findings ?? []), ...liveness.findings].map((finding) => [
+      finding.property,
+      finding,
+    ]),
   );
   const buildEntry = (
     kind: PropertyKind,
@@ -228,7 +233,9 @@ export const buildPropertyResults = (
     ...model.steps.map(({ name }) => buildEntry("step", "violated", name)),
     ...model.witnesses.map(({ name }) => witness(name)),
     ...model.refinements.map(({ name }) => refinement(name)),
-    ...model.liveness.map(({ name }) => buildEntry("liveness", "violated", name, liveness.isComplete)),
+    ...model.liveness.map(({ name }) =>
+      buildEntry("liveness", "violated", name, liveness.isComplete),
+    ),
     ...(model.deadlock ? [buildEntry("deadlock", "deadlocked", DEADLOCK)] : []),
   ]);
 };

@@ -97,10 +97,15 @@ export const checkCommand = async (
         status.show((columns) => formatProgress(instances[index].target, progress, columns));
     };
     const checkInMainThread = (instance: AnyInstance, index: number) =>
-      check(instance, { ...options, signal, onProgress: (progress) => onProgress(index, progress) });
+      check(instance, {
+        ...options,
+        signal,
+        onProgress: (progress) => onProgress(index, progress),
+      });
     const onResult = ({ result, printed }: CheckedTarget, instance: AnyInstance) => {
       status.clear();
-      for (const [stream, formatText] of printed) (stream === "stdout" ? out : process.stderr).write(formatText);
+      for (const [stream, formatText] of printed)
+        (stream === "stdout" ? out : process.stderr).write(formatText);
       printResult(result, instance);
     };
     return checkInParallel(

@@ -35,8 +35,7 @@ const TARGETS_HELP = `Targets:
 
 export const list: CommandRow<ListFlags> = {
   usage: "list [target...]",
-  description:
-    "list protocols, or the instances, properties and mutants of a target",
+  description: "list protocols, or the instances, properties and mutants of a target",
   helpText: `${TARGETS_HELP}
 
 Without a target, it lists your project's specs, or the catalogue if there are none.

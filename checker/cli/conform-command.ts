@@ -95,11 +95,11 @@ const printResult = (
 };
 
 const createLogContext = (instance: AnyInstance, cwd: string): ConformanceContext => {
-  const {
-    colors,
-    spec,
-    findOriginal,
-  } = createReportContext(instance, cwd, chooseColors(process.stdout, process.env));
+  const { colors, spec, findOriginal } = createReportContext(
+    instance,
+    cwd,
+    chooseColors(process.stdout, process.env),
+  );
   return {
     colors,
     findOriginal: findOriginal ?? (() => undefined),

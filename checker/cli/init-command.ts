@@ -121,9 +121,13 @@ export const initCommand = async (
 ): Promise<number> => {
   const cwd = process.cwd();
   if (!/^[\w./-]+$/.test(folder))
-    throw new SpecError(`init: ${JSON.stringify(folder)} is not a valid folder name. Use only letters, digits and the characters _ . / -`);
+    throw new SpecError(
+      `init: ${JSON.stringify(folder)} is not a valid folder name. Use only letters, digits and the characters _ . / -`,
+    );
   if (!existsSync(join(cwd, "package.json")))
-    throw new SpecError("init: there is no package.json here. Run it in the root folder of a project.");
+    throw new SpecError(
+      "init: there is no package.json here. Run it in the root folder of a project.",
+    );
   const hasVitest = /"vitest"\s*:/.test(readFileSync(join(cwd, "package.json"), "utf8"));
   const manager = PACKAGE_MANAGERS.find(({ lockFile }) => existsSync(join(cwd, lockFile))) ?? NPM;
   const files = {

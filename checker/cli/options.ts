@@ -210,7 +210,8 @@ export const workerOptions: OptionTable<WorkerFlags> = {
   store: checkOptions.store,
   memory: {
     flags: "--memory <MiB>",
-    description: "memory for comparing states (default: 1024); beyond that, temporary files are used",
+    description:
+      "memory for comparing states (default: 1024); beyond that, temporary files are used",
     parse: positiveNumberParser("a number of MiB above 0"),
   },
   ...commonOptions,
@@ -397,8 +398,7 @@ export const conformOptions: OptionTable<ConformFlags> = {
   },
   eager: {
     flags: "--eager",
-    description:
-      "try hidden actions wherever they are enabled, not only where they are needed",
+    description: "try hidden actions wherever they are enabled, not only where they are needed",
   },
   candidates: {
     flags: "--candidates <n>",

@@ -74,7 +74,10 @@ export const checkInParallel = async (
     return undefined;
   };
   const checkHere = async (index: number) =>
-    recordResult(index, { result: await job.checkInMainThread(instances[index], index), printed: [] });
+    recordResult(index, {
+      result: await job.checkInMainThread(instances[index], index),
+      printed: [],
+    });
 
   const workers: Promise<void>[] = [];
   const startWorkers = () => {
@@ -85,7 +88,11 @@ export const checkInParallel = async (
   const runWorker = async () => {
     const thread = new TargetThread(job);
     try {
-      for (let index = claimNext(canSendToThread); index !== undefined; index = claimNext(canSendToThread)) {
+      for (
+        let index = claimNext(canSendToThread);
+        index !== undefined;
+        index = claimNext(canSendToThread)
+      ) {
         const one = await thread.check(index);
         if (one !== undefined) recordResult(index, one);
         else failed.push(index);
@@ -101,7 +108,8 @@ export const checkInParallel = async (
   };
 
   const timer = setTimeout(startWorkers, startDelayMs);
-  for (let index = claimNext(() => true); index !== undefined; index = claimNext(() => true)) await checkHere(index);
+  for (let index = claimNext(() => true); index !== undefined; index = claimNext(() => true))
+    await checkHere(index);
   clearTimeout(timer);
   await Promise.all(workers);
   // If a thread could not load a target or crashed on it, check it here to report the result.

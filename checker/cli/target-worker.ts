@@ -1,8 +1,9 @@
 // The entry point of a worker thread of parallel-targets.ts. It checks one whole target at a time.
-import type { Progress } from "../result.ts";
+
 import { parentPort } from "node:worker_threads";
 import { check } from "../check/check.ts";
 import { type InstanceLocator, loadInstance } from "../loader/instance-locator.ts";
+import type { Progress } from "../result.ts";
 import type {
   CapturedOutput,
   CloneableOptions,

@@ -112,7 +112,9 @@ const formatPercent = (part: number, whole: number): string =>
   `${Math.floor((100 * part) / whole)} %`;
 
 const colorVerdict = (verdict: ConformResult["verdict"], colors: Colors): string => {
-  const color = { conforms: colors.good, diverges: colors.bad, inconclusive: colors.unsure }[verdict];
+  const color = { conforms: colors.good, diverges: colors.bad, inconclusive: colors.unsure }[
+    verdict
+  ];
   return color(verdict);
 };
 
@@ -159,7 +161,9 @@ export const formatToursResult = (result: ToursResult, context: ConformanceConte
       [
         [
           "not offered",
-          notOffered > 0 ? `${notOffered} edges; ${unreached} more are reachable only through them` : undefined,
+          notOffered > 0
+            ? `${notOffered} edges; ${unreached} more are reachable only through them`
+            : undefined,
         ],
         ["", refusals.map(formatRefusal).join("\n")],
         ["never offered", neverOffered.join(", ")],

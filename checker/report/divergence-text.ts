@@ -96,7 +96,10 @@ export const formatDivergence = (divergence: Divergence, context: ConformanceCon
   );
   let before = start;
   const matched = run.flatMap((matchedStep, i) => {
-    const lines = [formatMatches(matchedStep), ...formatFieldChanges(before, matchedStep.seen, context.spec)];
+    const lines = [
+      formatMatches(matchedStep),
+      ...formatFieldChanges(before, matchedStep.seen, context.spec),
+    ];
     before = { ...before, ...matchedStep.seen };
     return numbered(omitted + i + 1, formatObservedStep(matchedStep), lines);
   });
@@ -149,7 +152,9 @@ const explainDivergence = (divergence: Divergence, context: ConformanceContext):
   }
   const fits =
     fitting.length > 0
-      ? [`steps that would match, but are not mapped to this one: ${formatStepList(fitting.map(formatSpecStep))}`]
+      ? [
+          `steps that would match, but are not mapped to this one: ${formatStepList(fitting.map(formatSpecStep))}`,
+        ]
       : [];
   if (broken)
     return [
@@ -157,7 +162,9 @@ const explainDivergence = (divergence: Divergence, context: ConformanceContext):
       ...indent(formatState(broken.state, context.spec?.state), 2),
     ];
   if (cap !== undefined)
-    return [`there are more than ${cap} candidate states. Observe more of the state, or raise the candidates option`];
+    return [
+      `there are more than ${cap} candidate states. Observe more of the state, or raise the candidates option`,
+    ];
   const shown = closest.length < candidates ? `; showing the ${closest.length} closest` : "";
   return [
     ...(divergence.narrowed

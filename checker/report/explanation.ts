@@ -17,7 +17,8 @@ import { formatAction, formatValue, getFieldSchema, isObject } from "./value-tex
 export const explainViolation = (trace: Trace, context: ReportContext): string[] => {
   if (trace.kind === undefined && trace.why?.error !== undefined)
     return formatErrorLines(trace.why.error, context.getReplayCommand(trace));
-  const definition = trace.property === undefined ? undefined : context.findDefinition(trace.property);
+  const definition =
+    trace.property === undefined ? undefined : context.findDefinition(trace.property);
   const replayCommand = context.getReplayCommand(trace);
   return [
     `  × ${formatHeadline(trace)}`,
@@ -27,7 +28,10 @@ export const explainViolation = (trace: Trace, context: ReportContext): string[]
         : [...(definition.says ? [definition.says] : []), ...definition.text.split("\n")],
       4,
     ),
-    ...indent(trace.why === undefined ? [] : formatReasons(trace, trace.why, definition, context), 4),
+    ...indent(
+      trace.why === undefined ? [] : formatReasons(trace, trace.why, definition, context),
+      4,
+    ),
     ...(definition === undefined ? [] : [`    at ${definition.at}`]),
     ...(replayCommand === undefined ? [] : [`    ${replayCommand}`]),
   ];
@@ -35,7 +39,10 @@ export const explainViolation = (trace: Trace, context: ReportContext): string[]
 
 const formatErrorLines = (error: string, replayCommand: string | undefined): string[] => {
   const [first, ...rest] = error.split("\n");
-  return [`  × ${first}`, ...indent([...rest, ...(replayCommand === undefined ? [] : [replayCommand])], 4)];
+  return [
+    `  × ${first}`,
+    ...indent([...rest, ...(replayCommand === undefined ? [] : [replayCommand])], 4),
+  ];
 };
 
 const formatHeadline = ({ property = "(unnamed)", kind, why }: Trace): string => {
@@ -101,9 +108,14 @@ const formatReasons = (
   ...formatCauses(why, definition, context),
   ...formatFairnessHints(
     why.sufficient,
-    why.sufficient?.length === 1 ? "this fairness assumption would rule out the trace" : "any of these fairness assumptions would rule out the trace",
+    why.sufficient?.length === 1
+      ? "this fairness assumption would rule out the trace"
+      : "any of these fairness assumptions would rule out the trace",
   ),
-  ...formatFairnessHints(why.together, "these fairness assumptions together would rule out the trace"),
+  ...formatFairnessHints(
+    why.together,
+    "these fairness assumptions together would rule out the trace",
+  ),
   ...(why.sufficient?.length === 0 && why.together === undefined
     ? ["no fairness assumption on the protocol's actions would rule out the trace"]
     : []),
@@ -136,9 +148,12 @@ const formatCauses = (
           `${toSourceText(text)} is ${formatValue(value, findSchemaOfExpression(text, spec))}`,
       )
       .join(", ");
-  const formatWhere = (one: Part) => (one.values.length === 0 ? [] : [`  where ${formatValues(one)}`]);
+  const formatWhere = (one: Part) =>
+    one.values.length === 0 ? [] : [`  where ${formatValues(one)}`];
   const explainPart = (one: Part) =>
-    one.text === undefined ? [formatValues(one)] : [`${toSourceText(one.text)} is false`, ...formatWhere(one)];
+    one.text === undefined
+      ? [formatValues(one)]
+      : [`${toSourceText(one.text)} is false`, ...formatWhere(one)];
   const explainQuantifier = (one: Because) =>
     one.part === undefined
       ? [formatQuantifier(one, definition)]
@@ -231,7 +246,8 @@ const formatAbstractStep = (
   const fields = (refined as { readonly of?: { readonly spec: AnySpec } } | undefined)?.of?.spec
     .state;
   if (!isObject(after)) return [`mapped to ${of}, the state is ${formatValue(after)}`];
-  if (!isObject(before)) return [`mapped to ${of}, the state is`, ...indent(formatState(after, fields), 2)];
+  if (!isObject(before))
+    return [`mapped to ${of}, the state is`, ...indent(formatState(after, fields), 2)];
   return [
     `mapped to ${of}, the step starts in`,
     ...indent(formatState(before, fields), 2),

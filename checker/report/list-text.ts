@@ -34,7 +34,9 @@ export const formatOverview = (protocols: readonly ListedProtocol[], colors: Col
   const widths = COLUMNS.map((column, i) =>
     Math.max(column.length, ...[...cellsByProtocol.values()].map((cells) => cells[i].length)),
   );
-  const lastColumnIndent = " ".repeat(2 + widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 0));
+  const lastColumnIndent = " ".repeat(
+    2 + widths.slice(0, -1).reduce((sum, width) => sum + width + 2, 0),
+  );
   const formatLine = (cells: readonly string[]) =>
     `  ${cells.map((cell, i) => cell.padEnd(widths[i])).join("  ")}`
       .trimEnd()

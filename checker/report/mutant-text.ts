@@ -108,7 +108,10 @@ export const formatAutoMutant = (result: AutoMutantResult, colors: Colors): stri
   const [label, note] =
     result.outcome === "survived"
       ? [colors.bad("survived"), SURVIVOR_NOTES[result.kind]]
-      : [colors.unsure("undecided"), escapeControlCharacters(`${result.target}: ${result.message}`)];
+      : [
+          colors.unsure("undecided"),
+          escapeControlCharacters(`${result.target}: ${result.message}`),
+        ];
   return [
     `${label}  ${escapeControlCharacters(file)}:${line}:${column}  ${operator}  ${colors.dim(`(${note})`)}`,
     `  - ${toOneLine(original)}`,

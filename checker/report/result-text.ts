@@ -202,7 +202,10 @@ const buildReductionRow = ({ partialOrder }: Result): Row => {
   if (partialOrder === undefined) return ["partial order", ""];
   const { skipped, unused } = partialOrder;
   if (skipped > 0)
-    return ["partial order", `${formatCount(skipped, "step")} skipped; traces may not be the shortest`];
+    return [
+      "partial order",
+      `${formatCount(skipped, "step")} skipped; traces may not be the shortest`,
+    ];
   return [
     "partial order",
     unused === undefined ? "no step could be skipped" : `not used: ${unused}`,
@@ -325,7 +328,9 @@ export const formatCounterexample = (
   const last = steps[steps.length - 1];
   return [
     ...formatTrace(trace, spec, formatReceived?.(fullTrace, hidden)),
-    ...(showsFinalState ? ["  final state", ...indent(formatState(last.state, spec?.state), 7)] : []),
+    ...(showsFinalState
+      ? ["  final state", ...indent(formatState(last.state, spec?.state), 7)]
+      : []),
   ];
 };
 
@@ -374,7 +379,11 @@ const formatUnreachedWitnesses = (result: Result, context: ReportContext): strin
       ...indent(
         definition === undefined
           ? []
-          : [...(definition.says ? [definition.says] : []), ...definition.text.split("\n"), `at ${definition.at}`],
+          : [
+              ...(definition.says ? [definition.says] : []),
+              ...definition.text.split("\n"),
+              `at ${definition.at}`,
+            ],
         4,
       ),
     ];

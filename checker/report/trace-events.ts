@@ -78,12 +78,24 @@ export class TraceEvents {
       (action.environment && names.length === 0 && this.#onlyRemovesMessages(before, step.state));
     const fault = isLoss ? "loses" : declared;
     const by =
-      isLoss || fault === "duplicates" ? undefined : this.#findActor(action, args, step.args, names);
+      isLoss || fault === "duplicates"
+        ? undefined
+        : this.#findActor(action, args, step.args, names);
     this.steps.push(this.#buildEvent(by, names, action, fault));
     for (const network of this.#networks) {
-      const removed = subtractValues(getMessages(before, network), getMessages(step.state, network));
+      const removed = subtractValues(
+        getMessages(before, network),
+        getMessages(step.state, network),
+      );
       const read = fault === undefined ? this.#findReceived(network, action, before, step) : [];
-      this.#recordDelivery([...read, ...subtractValues(removed, read)], removed, network, at, isLoss, by);
+      this.#recordDelivery(
+        [...read, ...subtractValues(removed, read)],
+        removed,
+        network,
+        at,
+        isLoss,
+        by,
+      );
       for (const value of subtractValues(
         getMessages(step.state, network),
         getMessages(before, network),
@@ -114,7 +126,10 @@ export class TraceEvents {
   #onlyRemovesMessages(before: State, after: State): boolean {
     return this.#networks.some((network) => {
       const [previous, current] = [getMessages(before, network), getMessages(after, network)];
-      return subtractValues(previous, current).length > 0 && subtractValues(current, previous).length === 0;
+      return (
+        subtractValues(previous, current).length > 0 &&
+        subtractValues(current, previous).length === 0
+      );
     });
   }
 
@@ -133,16 +148,23 @@ export class TraceEvents {
     const named = Object.values(json).filter(isProcess);
     const addressed = Object.values(json).map((arg) => (arg as { readonly to?: Json } | null)?.to);
     const onlyChanged = changed.length === 1 ? changed[0] : undefined;
-    if (onlyChanged !== undefined && !named.includes(onlyChanged)) this.#lastActorByAction.set(action.name, onlyChanged);
+    if (onlyChanged !== undefined && !named.includes(onlyChanged))
+      this.#lastActorByAction.set(action.name, onlyChanged);
     const inferred = changed.length === 0 ? this.#lastActorByAction.get(action.name) : onlyChanged;
-    return [this.#findDeclaredActor(action, args, json), ...addressed, inferred, ...named].find(isProcess);
+    return [this.#findDeclaredActor(action, args, json), ...addressed, inferred, ...named].find(
+      isProcess,
+    );
   }
 
   /**
    * `by` returns a value, but a name is needed. This finds the argument or field that holds the
    * value, and returns its JSON form.
    */
-  #findDeclaredActor({ by }: ModelAction, args: Arguments, json: TraceStep["args"]): Json | undefined {
+  #findDeclaredActor(
+    { by }: ModelAction,
+    args: Arguments,
+    json: TraceStep["args"],
+  ): Json | undefined {
     if (typeof by === "string") return json[by];
     const acting = by?.(args);
     if (acting === undefined) return undefined;

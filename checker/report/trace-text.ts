@@ -36,7 +36,9 @@ export const formatTrace = (
 };
 
 const formatLoop = (loop: number, last: number): string =>
-  loop === last ? "the system stays in this state forever" : `back to the state after step ${loop}; this loop repeats forever`;
+  loop === last
+    ? "the system stays in this state forever"
+    : `back to the state after step ${loop}; this loop repeats forever`;
 
 /** Removes variables or fields, such as `network` or `node.log`. These paths omit map keys. */
 export const omitHiddenVariables = (trace: Trace, hidden: readonly string[] = []): Trace => {

@@ -21,9 +21,7 @@ const OPENERS: Partial<Record<NodeJS.Platform, readonly [string, ...string[]]>> 
 export const openBrowser = (address: string): void => {
   const [command, ...args] = OPENERS[process.platform] ?? ["xdg-open"];
   const child = spawn(command, [...args, address], { stdio: "ignore", detached: true });
-  child.on("error", (error) =>
-    process.stderr.write(`cannot open a browser: ${error.message}\n`),
-  );
+  child.on("error", (error) => process.stderr.write(`cannot open a browser: ${error.message}\n`));
   child.unref();
 };
 

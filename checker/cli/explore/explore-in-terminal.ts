@@ -13,8 +13,7 @@ interface Terminal {
   readonly output: NodeJS.WritableStream;
 }
 
-const HELP =
-  "number: take that step; b: back; r: list disabled steps; s: full state; q: quit";
+const HELP = "number: take that step; b: back; r: list disabled steps; s: full state; q: quit";
 
 export const exploreInTerminal = async (
   instance: AnyInstance,

@@ -63,7 +63,9 @@ const selectInstances = (resolved: ResolvedTarget): AnyInstance[] => {
   if (selected.length > 0) return requireUniqueNames(resolved, selected);
   if (resolved.isDiscovered) return [];
   if (all.length > 0)
-    throw new SpecError(`${text} has no default instance; name one of ${formatTargetNames(resolved)}`);
+    throw new SpecError(
+      `${text} has no default instance; name one of ${formatTargetNames(resolved)}`,
+    );
   const specs = [...exports.functions.keys()].map(
     (exported) => `${quoteForShell(`${text}#${exported}`)} --constants '{...}'`,
   );

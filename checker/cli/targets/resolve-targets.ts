@@ -37,10 +37,14 @@ export const resolveTargets = async (
 ): Promise<ResolvedTarget[]> => {
   if (targets.length > 0)
     return (
-      await Promise.all(targets.map((text) => resolveTarget(parseTarget(text, sources.cwd), sources)))
+      await Promise.all(
+        targets.map((text) => resolveTarget(parseTarget(text, sources.cwd), sources)),
+      )
     ).flat();
   const projectFiles = (await sources.findProjectFiles?.()) ?? [];
-  return projectFiles.length > 0 ? resolveDiscoveredFiles(projectFiles, sources) : resolveCatalogue(sources);
+  return projectFiles.length > 0
+    ? resolveDiscoveredFiles(projectFiles, sources)
+    : resolveCatalogue(sources);
 };
 
 const resolveCatalogue = async (sources: TargetSources): Promise<ResolvedTarget[]> =>

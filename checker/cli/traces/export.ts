@@ -27,7 +27,11 @@ export const saveTracePage = (
   cwd: string,
   replayCommand: string,
 ): void => {
-  writePage(file, renderTracePage(trace, instance, createPageSources(instance, cwd), replayCommand), cwd);
+  writePage(
+    file,
+    renderTracePage(trace, instance, createPageSources(instance, cwd), replayCommand),
+    cwd,
+  );
   process.stderr.write(`${trace.target}: wrote the trace to ${file}\n`);
 };
 

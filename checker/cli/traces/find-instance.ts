@@ -37,7 +37,8 @@ export const findTraceInstance = async (
   if (text !== undefined && namesAnExport(text, sources)) {
     // The export may be an array or object of several instances.
     const found = await findTargets({ targets: [text] }, sources);
-    const getMutantName = (instance: AnyInstance) => (isMutant(instance) ? instance.mutant : undefined);
+    const getMutantName = (instance: AnyInstance) =>
+      isMutant(instance) ? instance.mutant : undefined;
     return (
       found.find(
         (instance) => instance.target === trace.target && getMutantName(instance) === trace.mutant,

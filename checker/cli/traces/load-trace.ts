@@ -152,7 +152,5 @@ export const loadTrace = async (
       errors.push(error);
     }
   }
-  throw new SpecError(
-    `${file}: ${[...new Set(errors.map(({ message }) => message))].join("\n")}`,
-  );
+  throw new SpecError(`${file}: ${[...new Set(errors.map(({ message }) => message))].join("\n")}`);
 };

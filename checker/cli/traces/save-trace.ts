@@ -71,7 +71,9 @@ export const saveTraces = (violations: readonly Trace[], cwd: string): SavedTrac
     const before = names.slice(0, i).filter((name) => name === names[i]).length;
     return before === 0 ? names[i] : `${names[i]}.${before + 1}`;
   };
-  const commands = new Map(violations.map((trace, i) => [trace, saveTrace(trace, cwd, getUniqueName(i))]));
+  const commands = new Map(
+    violations.map((trace, i) => [trace, saveTrace(trace, cwd, getUniqueName(i))]),
+  );
   const files = [...commands.values()].flatMap(
     (command) => /^quorate replay (.+)$/.exec(command)?.[1] ?? [],
   );

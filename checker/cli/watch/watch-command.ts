@@ -87,7 +87,9 @@ export const watchCommand = async (
       // If a module did not load, nothing was checked.
       pending = isLoaded ? new Set() : "everything";
       hasFailedToLoad = !isLoaded;
-      log(`watching ${watcher.size} ${watcher.size === 1 ? "file" : "files"}; press Ctrl-C to stop`);
+      log(
+        `watching ${watcher.size} ${watcher.size === 1 ? "file" : "files"}; press Ctrl-C to stop`,
+      );
     });
     const { watch: _, ...checkFlags } = flags;
     child.send({

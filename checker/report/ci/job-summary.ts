@@ -17,7 +17,9 @@ export interface SummaryEntry extends ReportedResult {
 
 export const formatJobSummary = (reported: readonly SummaryEntry[]): string => {
   const results = reported.map(({ result }) => result);
-  const found = reported.flatMap((entry) => entry.findings.map((finding) => ({ ...entry, finding })));
+  const found = reported.flatMap((entry) =>
+    entry.findings.map((finding) => ({ ...entry, finding })),
+  );
   const head = [
     `### quorate check: ${formatSummaryLine(results, results.length)}`,
     "",

@@ -45,7 +45,9 @@ export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>)
   const arrows = (index: number): string[] =>
     messages.flatMap((message) => {
       const sent =
-        message.sent === index - 1 || message.sent === index ? "" : ` (sent in step ${message.sent})`;
+        message.sent === index - 1 || message.sent === index
+          ? ""
+          : ` (sent in step ${message.sent})`;
       const received = message.received
         .filter(({ step }) => step === index)
         .flatMap(({ by }) => arrow(message, "->>", by, sent));
@@ -60,7 +62,8 @@ export const formatSequenceDiagram = (trace: Trace, instance: Instance<AnySpec>)
     });
 
   const stepLines = trace.steps.flatMap(({ action, args }, i) => {
-    const actionNote = i === 0 ? [] : [note(getParticipant(steps[i].by), `${i} ${formatAction(action, args)}`)];
+    const actionNote =
+      i === 0 ? [] : [note(getParticipant(steps[i].by), `${i} ${formatAction(action, args)}`)];
     // Draw received messages before the action, and sent messages after it.
     const drawn = arrows(i);
     const isSent = (line: string) => line.includes("--)");

@@ -65,7 +65,9 @@ const formatTlaValue = (value: TlaValue): string => {
 };
 
 const formatFunction = (pairs: readonly (readonly [string, string])[]): string =>
-  pairs.length === 0 ? "<<>>" : `(${pairs.map(([key, child]) => `${key} :> ${child}`).join(" @@ ")})`;
+  pairs.length === 0
+    ? "<<>>"
+    : `(${pairs.map(([key, child]) => `${key} :> ${child}`).join(" @@ ")})`;
 
 /** TLA+ strings may contain only ASCII. */
 const toAscii = (text: string): string =>

@@ -28,7 +28,8 @@ const parts = (() => {
     /[\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/.test(text)
       ? `\u2068${text}\u2069`
       : text;
-  const formatFields = (fields) => Object.entries(fields).map(([name, value]) => `${name}=${show(value)}`);
+  const formatFields = (fields) =>
+    Object.entries(fields).map(([name, value]) => `${name}=${show(value)}`);
   const show = (value, shape) => {
     if (Array.isArray(value)) {
       const inner = value.map((each) => show(each, shape?.of)).join(", ");
@@ -122,7 +123,9 @@ const parts = (() => {
             "tr",
             {},
             el("th", { scope: "row" }, field),
-            keys.map((key) => createCell(value[key][field], old[key][field], shape.of.fields?.[field])),
+            keys.map((key) =>
+              createCell(value[key][field], old[key][field], shape.of.fields?.[field]),
+            ),
           ),
         ),
       );

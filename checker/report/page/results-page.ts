@@ -53,17 +53,19 @@ const buildResultData = (
     depth,
     message,
     isAsExpected: verdict === expected && result.mismatches.length === 0,
-    properties: Object.entries(properties).map(([name, { kind, verdict: propertyVerdict, depth: after }]) => {
-      const { at, says } = findDefinition(name) ?? {};
-      return {
-        name,
-        kind,
-        verdict: propertyVerdict,
-        ...(kind === "witness" && after !== undefined && { after: after - 1 }),
-        at,
-        says,
-      };
-    }),
+    properties: Object.entries(properties).map(
+      ([name, { kind, verdict: propertyVerdict, depth: after }]) => {
+        const { at, says } = findDefinition(name) ?? {};
+        return {
+          name,
+          kind,
+          verdict: propertyVerdict,
+          ...(kind === "witness" && after !== undefined && { after: after - 1 }),
+          at,
+          says,
+        };
+      },
+    ),
     actions: model.actions.map((action) => ({
       name: action.name,
       environment: action.environment,

@@ -106,7 +106,9 @@ export const layOutGraph = ({ states }: StateGraph): GraphLayout => {
   return {
     width: Math.ceil(width),
     height: Math.ceil(height),
-    places: states.map((_, index) => toPoint(graph.node(String(index)) as { x: number; y: number })),
+    places: states.map((_, index) =>
+      toPoint(graph.node(String(index)) as { x: number; y: number }),
+    ),
     lines: graph.edges().map((edge: { readonly v: string; readonly w: string }) => {
       const { points } = graph.edge(edge) as {
         readonly points: readonly { x: number; y: number }[];

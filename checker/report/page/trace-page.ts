@@ -25,10 +25,11 @@ export const renderTracePage = (
     false,
   );
   const title = `${trace.property ?? trace.verdict} – ${trace.target}`;
-  return renderDocument({ ...buildTraceData(trace, model, sources), command: replayCommand }, title, [
-    "parts.js",
-    "page.js",
-  ]);
+  return renderDocument(
+    { ...buildTraceData(trace, model, sources), command: replayCommand },
+    title,
+    ["parts.js", "page.js"],
+  );
 };
 
 /** Builds the data that page.js renders. */
@@ -48,7 +49,9 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
     shapes,
     messages,
     steps: events,
-    ...(definition && { source: { at: definition.at, text: definition.text, says: definition.says } }),
+    ...(definition && {
+      source: { at: definition.at, text: definition.text, says: definition.says },
+    }),
     actions: Object.fromEntries(actions),
     why: sources.why(trace),
     because: buildReasons(trace, definition?.original ?? (() => undefined)),
@@ -101,7 +104,10 @@ export const NO_SOURCES: PageSources = {
 
 /** Source locations are relative to `cwd`. */
 export const createPageSources = (instance: Instance<AnySpec>, cwd: string): PageSources => {
-  const context = { ...createReportContext(instance, cwd, NO_COLORS), getReplayCommand: () => undefined };
+  const context = {
+    ...createReportContext(instance, cwd, NO_COLORS),
+    getReplayCommand: () => undefined,
+  };
   return {
     property: context.findDefinition,
     action: createDefinitionFinder(findInstanceModule(instance), instance.spec, cwd, ["actions"]),

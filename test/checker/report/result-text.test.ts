@@ -64,7 +64,9 @@ test("of a deadlock it is told what the environment still can", () => {
     ...results.deadlocked,
     violations: [{ ...trace, why: { because: [], environment } }],
   };
-  expect(formatResult(stuck, around)).toContain("    only environment actions are enabled: restart(node1)");
+  expect(formatResult(stuck, around)).toContain(
+    "    only environment actions are enabled: restart(node1)",
+  );
 });
 
 describe("the last line", () => {

@@ -146,9 +146,7 @@ test("an unfinished checkpoint survives a restart that ends early, and resumes w
   await check(gauge(), { checkpoint, states: 550, symmetry: true });
   const edited = await check(gauge({ limit: 400 }), { checkpoint, symmetry: true });
   expect(edited).toMatchObject({ verdict: "violated", checkpoint: { staleStates: 550 } });
-  expect(resultText(edited)).toContain(
-    "not used, so the search restarted: the invariant limited",
-  );
+  expect(resultText(edited)).toContain("not used, so the search restarted: the invariant limited");
   expect(await check(gauge(), { checkpoint, symmetry: true })).toMatchObject({
     verdict: "verified",
     checkpoint: { from: 550 },
