@@ -108,7 +108,7 @@ describe("a verdict", () => {
     const result = await reference(counting(6, { outOfReach: ["top"] }), { properties: right });
     expect(outcome(result)).toEqual([
       "error",
-      "counter/6 declares the witness top out of reach, and 3 actions reach it. Take it off outOfReach.",
+      "counter/6 lists the witness top in outOfReach, but it is reached at step 3. Remove it from outOfReach.",
       ["top"],
     ]);
     expect(result.violations[0]).toMatchObject({ kind: "witness", verdict: "error" });
@@ -121,7 +121,7 @@ describe("a verdict", () => {
         options,
       );
       expect(properties.consistent).toEqual({ kind: "invariant", verdict: "incomplete" });
-      expect(message).toMatch(/came first|interrupted/);
+      expect(message).toMatch(/limit was reached|interrupted/);
       return [verdict, stoppedBy, states <= 1_000];
     };
     expect(await stopped({ states: 1_000 })).toEqual(["incomplete", "states", true]);

@@ -100,7 +100,7 @@ test.each([
     "is broken elsewhere",
     { ...tooHigh, breaks: "low", after: 3, also: ["deadlock"] },
     [false, false],
-    "it is broken after 4 actions, and 3 were promised",
+    "expected a counterexample of length 3, found 4",
   ],
   [
     "breaks more than it lists",

@@ -31,7 +31,7 @@ test("a profile says what makes a state wide", async () => {
   const result = await check(queues, { profile: true, states: 10 });
   // 36 queues, each with a bit for its length and four for a job; sender and receiver are not stored.
   expect(result.width).toEqual({ bytes: 24, variables: { network: 24 } });
-  expect(resultText(result)).toMatch(/state +24 bytes, .*: network 24/);
+  expect(resultText(result)).toMatch(/state size +24 bytes, .*: network 24/);
 });
 
 test("a profile names the action that reads everything", async () => {
@@ -41,5 +41,5 @@ test("a profile names the action that reads everything", async () => {
   expect(first).toMatchObject({ of: "mix", remembered: true });
   expect(first.ways).toBeGreaterThan(100);
   expect(result.profile!.find(({ of }) => of === "tick")).toMatchObject({ ways: 2 });
-  expect(resultText(result)).toMatch(/cost +\d+\.\d\d s {2}mix: learnt in \d+ ways/);
+  expect(resultText(result)).toMatch(/cost +\d+\.\d\d s {2}mix: memoized \(\d+ paths\)/);
 });

@@ -30,48 +30,38 @@ const squares = () =>
 
 describe("a trace is confirmed", () => {
   test.each<[string, Instance<AnySpec>, readonly string[] | undefined, string]>([
-    [
-      "an invariant",
-      counting(6),
-      ["small"],
-      "2 actions again, and then: small of counter does not hold",
-    ],
-    [
-      "a step",
-      counting(6),
-      ["upwards"],
-      "2 actions again, and then: upwards of counter does not hold",
-    ],
-    ["a deadlock", counting(3), ["deadlock"], "2 actions again, and then: no action is enabled"],
+    ["an invariant", counting(6), ["small"], "replayed 2 actions: small of counter does not hold"],
+    ["a step", counting(6), ["upwards"], "replayed 2 actions: upwards of counter does not hold"],
+    ["a deadlock", counting(3), ["deadlock"], "replayed 2 actions: no action is enabled"],
     [
       "a refinement",
       instance(squares, {}),
       ["counter"],
-      "2 actions again, and then: counter of squares does not hold",
+      "replayed 2 actions: counter of squares does not hold",
     ],
     [
       "a violation in an initial state",
       counting(9, { init: { n: 5 } }),
       ["small"],
-      "0 actions again, and then: small of counter does not hold",
+      "replayed 0 actions: small of counter does not hold",
     ],
     [
       "a mutant's",
       twoPhaseCommit.commitsEarly,
       ["consistent"],
-      "5 actions again, and then: consistent of two-phase-commit does not hold",
+      "replayed 5 actions: consistent of two-phase-commit does not hold",
     ],
     [
       "a witness out of reach",
       counting(3, { outOfReach: ["three"] }),
       ["three"],
-      "2 actions again, and then: three is reached",
+      "replayed 2 actions: three is reached",
     ],
     [
       "an error",
       counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) }),
       [],
-      "1 action again, and then: counter: within within returned nothing.",
+      "replayed 1 action: counter: within within returned nothing.",
     ],
   ])("of %s", async (_name, of, properties, message) => {
     const result = replay(await found(of, properties), of);
@@ -88,9 +78,7 @@ test("an error is told as it is now, whatever it was", async () => {
   };
   expect(replay(trace, of)).toEqual({
     confirmed: true,
-    message: expect.stringMatching(
-      /^1 action again, and then: counter: within within returned nothing\./,
-    ),
+    message: expect.stringMatching(/^replayed 1 action: counter: within within returned nothing\./),
   });
 });
 
@@ -122,7 +110,7 @@ describe("a trace is not confirmed", () => {
       "of a mutant",
       (t) => void (t.mutant = "it jumps"),
       undefined,
-      'the trace is of counter/6 with the mistake "it jumps", and this is counter/6.',
+      'the trace belongs to counter/6 (mutant "it jumps"), not to counter/6.',
     ],
     ["of no steps", (t) => void (t.steps = []), undefined, "the trace has no steps."],
     [

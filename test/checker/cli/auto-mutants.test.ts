@@ -237,7 +237,7 @@ test.each([
   [["--auto", "./failing.ts"], 'counter/only has the verdict "violated" without any mutant'],
   [["--auto", "./missing.ts"], "no such file"],
   [["--auto", "consensus", "--at", "nowhere.ts"], "--at selects no mutant"],
-  [["--auto", "consensus", "--workers", "2"], "Leave out --workers"],
+  [["--auto", "consensus", "--workers", "2"], "Remove --workers"],
   [["consensus", "--at", "consensus.ts"], "Add --auto"],
 ])("mutants %j is an error", async (args, message) => {
   write(

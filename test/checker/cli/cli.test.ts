@@ -163,13 +163,13 @@ describe("a module that ends the process is an error, whatever it ends it with",
     [
       "exits.mjs",
       "process.exit(0);",
-      /^quorate: the process ended .* called process\.exit\(0\), which it must not do\.\n$/,
+      /^quorate: the process exited .* called process\.exit\(0\)\. Remove that call\.\n$/,
     ],
     ["fails.mjs", "process.exit(1);", /process\.exit\(1\), which/],
     [
       "waits.mjs",
       "await new Promise(() => {});",
-      /quorate: .* awaits something at its top level that never happens\.\n$/,
+      /quorate: .* has a top-level await that never resolves\.\n$/,
     ],
     [
       "late.mjs",

@@ -55,7 +55,7 @@ test("one that it cannot is status 1: the line, the run up to there, the state, 
   const { status, stdout } = await called(folder, "conform", "two-phase-commit/2", path);
   expect(status).toBe(1);
   expect(stdout).toContain(
-    "tmCommit() is refused: everyonePrepared: RM.every((rm) => s.tm.prepared.has(rm))",
+    "tmCommit() is disabled: everyonePrepared: RM.every((rm) => s.tm.prepared.has(rm))",
   );
   expect(stdout).toContain(`${path}:4: ${COMMIT}`);
   expect(stdout).toMatch(
@@ -142,6 +142,8 @@ test("a protocol with several instances is not enough", async () => {
     await called(folder, "conform", "two-phase-commit", saved("run.ndjson", RUN)),
   ).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining("instances. Give one: two-phase-commit/"),
+    stderr: expect.stringContaining(
+      "instances, but conform needs exactly one. Choose one of: two-phase-commit/",
+    ),
   });
 });

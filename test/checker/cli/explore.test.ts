@@ -138,5 +138,5 @@ test("in the terminal, numbers take steps", async () => {
   expect(lines).toContain("> after 1 rmPrepare(rm1)");
   expect(lines).toContain("  tmCommit(): everyonePrepared does not hold");
   expect(lines.filter((line) => line === "> initially")).toHaveLength(1);
-  expect(await said).toContain("> Expected 1 to 5, or a letter.");
+  expect(await said).toContain("> Enter a number from 1 to 5, or a command.");
 });

@@ -100,7 +100,7 @@ test("two instances of one name are refused, and found by their exports", async 
     load: async (path) => classifyExports({ two, other: instance(lamp, { lamps: 2 }) }, path),
   };
   expect(await complaint(findTargets({ targets: ["twins.ts"] }, twins))).toBe(
-    'twins.ts exports 2 instances with the same name lamp/2: two, other. Give each its own: instance(spec, constants, { name: "..." })',
+    'twins.ts exports 2 instances with the same name lamp/2: two, other. Give each a unique name: instance(spec, constants, { name: "..." })',
   );
   expect(await findTargets({ targets: ["twins.ts#other"] }, twins)).toHaveLength(1);
 });
@@ -212,7 +212,7 @@ describe("--constants", () => {
       "lantern exports no spec function",
     );
     expect(await complaint(withConstants({ lamps: 0 }, "lamp"))).toBe(
-      'lamp#lamp failed with the constants {"lamps":0}: lamps must be some. lamp/1 has the constants {"lamps":1}',
+      'lamp#lamp failed with the constants {"lamps":0}: lamps must be some. For comparison, lamp/1 has the constants {"lamps":1}',
     );
     expect(await complaint(withConstants({ lamps: 2, lumps: 1 }, "lamp"))).toContain(
       'unknown constant "lumps"; did you mean lamps?',

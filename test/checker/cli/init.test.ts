@@ -26,7 +26,7 @@ test("init writes what is not there, for the package manager in use, and keeps t
   writeFileSync(join(cwd, "pnpm-workspace.yaml"), "packages: []\n");
   const second = await called(cwd, "init");
   expect(second.stdout.match(/^kept/gm)).toHaveLength(5);
-  expect(second.stdout).toContain("add to pnpm-workspace.yaml");
+  expect(second.stdout).toContain("add this to pnpm-workspace.yaml");
   expect(readFileSync(join(cwd, "specs/lock.ts"), "utf8")).toBe("mine");
 });
 

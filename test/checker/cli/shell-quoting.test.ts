@@ -59,7 +59,7 @@ export const worse = mutant(mine, 'it\\'s "$WORSE"', { actions: { up: { effect: 
   );
   const again = async (...args: string[]) => {
     const first = await called(cwd, "simulate", ...args);
-    const line = /again +(quorate .*)/.exec(first.stdout)![1];
+    const line = /rerun +(quorate .*)/.exec(first.stdout)![1];
     const second = await called(cwd, ...wordsOf(line).slice(1));
     expect(normalised(second.stdout)).toBe(normalised(first.stdout));
   };

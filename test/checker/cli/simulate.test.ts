@@ -38,7 +38,7 @@ describe("what is printed, and the exit status", () => {
 
 test("the command that it names runs to the same end", async () => {
   const first = await called(cwd, "simulate", `${counters}#violated`, "--property", "someoneLags");
-  const [, command] = /again +quorate (.*)/.exec(first.stdout)!;
+  const [, command] = /rerun +quorate (.*)/.exec(first.stdout)!;
   expect(normalised((await called(cwd, ...command.split(" "))).stdout)).toBe(
     normalised(first.stdout),
   );

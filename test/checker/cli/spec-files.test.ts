@@ -42,7 +42,7 @@ test("files that export instances are found, and no others", () => {
 test("a folder stands for the default instances in it", async () => {
   expect(await named("..")).toEqual(["lamp/one"]);
   await expect(named("../empty/")).rejects.toThrow("no file in ../empty/ exports an instance");
-  await expect(named("./none")).rejects.toThrow("there is no folder ./none");
+  await expect(named("./none")).rejects.toThrow("no such folder: ./none");
 });
 
 test("without a target the project's own specs are meant, and the catalogue goes by its name", async () => {

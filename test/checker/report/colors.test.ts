@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { chooseColors, NO_COLORS } from "../../../checker/report/colors.ts";
 import { formatProgress } from "../../../checker/report/progress-text.ts";
-import { splitIntoWords } from "../../../checker/report/text-layout.ts";
 
 test("only a terminal that has not declined them sees colours", () => {
   expect(chooseColors({ isTTY: true }, {}).good("verified")).toBe("\u001b[32mverified\u001b[39m");
@@ -31,10 +30,4 @@ test("progress fits the terminal", () => {
   expect(formatProgress("raft/3", { ...progress, states: 0, seconds: 0 }, 80)).toContain(
     "0 states, 0/s",
   );
-});
-
-test("a name reads as words", () => {
-  expect(splitIntoWords("commitNeedsAll")).toBe("commit needs all");
-  expect(splitIntoWords("consistent")).toBe("consistent");
-  expect(splitIntoWords("of-words")).toBe("of words");
 });

@@ -28,7 +28,7 @@ const textOf = async (of: Parameters<typeof check>[0], given?: Parameters<typeof
 test("what code of the author's throws is told with its line", async () => {
   const throws = instance(wrong, { how: "throws" });
   expect(await textOf(throws, throws)).toContain(
-    "    at test/checker/report/error-location.test.ts:21 (--stack says more)",
+    "    at test/checker/report/error-location.test.ts:21 (use --stack for the stack trace)",
   );
 });
 

@@ -44,11 +44,11 @@ const runOf = async (top: number, hidden: readonly string[] = []) => {
 };
 
 test("a long run ends with the whole state", async () => {
-  const end = `  in the end
+  const end = `  final state
        x: 12
        node[each]: turn=0 log=[0, 1, 2]`;
   expect((await runOf(12)).endsWith(end)).toBe(true);
-  expect(await runOf(3)).not.toContain("in the end");
+  expect(await runOf(3)).not.toContain("final state");
 });
 
 test("variables and fields can be left out", async () => {

@@ -56,10 +56,10 @@ const cases: [MutantStatus, MutantResult][] = [
       ...killed,
       killed: false,
       asPromised: false,
-      message: "it is broken after 4 actions, and 3 were promised",
+      message: "expected a counterexample of length 3, found 4",
     },
   ],
-  ["incomplete", { ...survived, verdict: "incomplete", message: "the limit on states came first" }],
+  ["incomplete", { ...survived, verdict: "incomplete", message: "the state limit was reached" }],
   [
     "incomplete",
     { ...survived, base: "incomplete", message: "the base instance is not verified: incomplete" },

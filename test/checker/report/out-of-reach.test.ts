@@ -23,6 +23,6 @@ const counter = () =>
 test("a witness that is declared out of reach is not reported with the missing ones", async () => {
   const one = instance(counter, {}, { outOfReach: ["three"] });
   const text = resultText(await check(one), one);
-  expect(text).toContain("× above two: reached in none of the 3 states");
+  expect(text).toContain("× the witness aboveTwo holds in none of the 3 reachable states");
   expect(text).not.toContain("three");
 });

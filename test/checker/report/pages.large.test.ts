@@ -151,7 +151,7 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     expect(await pressed("1")).toBe("run=rmPrepare");
     expect(await pressed("1")).toBe("run=rmPrepare.rmPrepare");
     expect(await pressed("Backspace")).toBe("run=rmPrepare");
-    await page.locator("summary", { hasText: "Not possible now" }).press("Enter");
+    await page.locator("summary", { hasText: "Disabled steps" }).press("Enter");
     expect(await page.locator(".next table").innerText()).toContain(
       "everyonePrepared does not hold",
     );

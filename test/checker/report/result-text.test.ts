@@ -37,8 +37,8 @@ test("nothing but the result is needed", () => {
 test("what is recorded as broken is told in brief, without its run", () => {
   expect(formatBriefResult(results.violatedAsRecorded, around)).toEqual([
     "relay/2",
-    "  broken    oneOwner",
-    "  recorded  violated, as it is; quorate check relay/2 shows the run",
+    "  property  oneOwner",
+    "  expected  violated; quorate check relay/2 shows the trace",
     formatLastLine(results.violatedAsRecorded, NO_COLORS),
   ]);
   expect(formatBriefResult(results.verified, around)).toEqual(
@@ -161,6 +161,6 @@ describe("a line of JSON", () => {
   test("is one line, and says counts that differ", () => {
     const line = formatResultJson({ ...results.miscounted, message: "two\nlines" });
     expect(line).not.toContain("\n");
-    expect(JSON.parse(line).message).toBe("two\nlines; states=289 is recorded, found 288");
+    expect(JSON.parse(line).message).toBe("two\nlines; expected states=289, found 288");
   });
 });

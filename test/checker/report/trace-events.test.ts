@@ -42,7 +42,7 @@ test("each property has its verdict where the search went on after a violation",
   const text = resultText(await check(eight, { keepGoing: true, properties: safety }));
   expect(text).toContain(
     [
-      "  also           smaller (--all prints a trace for each)",
+      "  also violated  smaller (--all prints a trace for each)",
       "  holds          fits",
       "  reached        seven after 7 actions",
       "  never reached  nine",
@@ -70,7 +70,7 @@ test("a run that is refuted does not go on for ever", async () => {
     EMPTY_CONTEXT,
   ).join("\n");
   expect(lines).toContain("× at step 1: up leads to a different state");
-  expect(lines).not.toContain("for ever");
+  expect(lines).not.toContain("forever");
 });
 
 test("a set inside an element is named by its field", async () => {

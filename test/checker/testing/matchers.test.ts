@@ -10,7 +10,7 @@ test("expect says of an instance whether it holds, and what it breaks", async ()
   await expect(commitsEarly).toBreak("consistent");
   await expect(sticks).toBreak("deadlock");
   await expect(expect(nine).toHold()).rejects.toThrow(
-    /n: 3 -> 4\n {2}× low: [\s\S]*^violated lamp\/9 /m,
+    /n: 3 -> 4\n {2}× the invariant low does not hold [\s\S]*^violated lamp\/9 /m,
   );
   await expect(expect(two).toBreak("consistent")).rejects.toThrow(
     /^verified two-phase-commit\/2 /m,

@@ -20,7 +20,7 @@ test("a run that a mistake allows is avoided without it", () => {
   assertAvoids(two, run);
   assertBreaks(commitsUnasked, run);
   expect(() => assertAvoids(commitsUnasked, run)).toThrow(
-    /3 {2}rmReceiveCommit\(rm2\)\n[\s\S]*× consistent: /,
+    /3 {2}rmReceiveCommit\(rm2\)\n[\s\S]*× the invariant consistent does not hold /,
   );
   expect(() => assertBreaks(two, run)).toThrow(
     "two-phase-commit/2: step 2: tmCommit({}) is not enabled: everyonePrepared does not hold.",

@@ -76,7 +76,7 @@ test("fails", () => expect(commitsEarly).toHold());
   });
   expect(status, text).toBe(1);
   expect(text).toContain("1 failed, 3 passed, 4 total");
-  expect(text).toContain("× commit needs all:");
+  expect(text).toContain("× the invariant commitNeedsAll does not hold");
 }, 120_000);
 
 test.each([
@@ -98,7 +98,7 @@ test.each([
     writeFileSync(join(cwd, "run.test.ts"), stdout);
     const broken = run(command);
     expect(broken.status).toBe(1);
-    expect(broken.text).toContain("× low: ");
+    expect(broken.text).toContain("× the invariant low does not hold ");
     const lamp = readFileSync(join(cwd, "lamp.ts"), "utf8");
     writeFileSync(
       join(cwd, "lamp.ts"),

@@ -33,7 +33,7 @@ test("each instance and each mutant is a test", async () => {
     "lamp/5 has the expected result": "passes",
     'lamp/3 notices the mistake "it does not go off"': "passes",
     'lamp/3 notices the mistake "nothing differs"': expect.stringContaining(
-      "the mistake goes unnoticed",
+      "does not detect this mutation",
     ),
   });
 });
@@ -46,8 +46,12 @@ test("each property is a test, and fails with a run of its own", async () => {
     "lamp/2 lit": "passes",
     "lamp/2 deadlock": "passes",
     "lamp/2 has the expected result": "passes",
-    "lamp/9 low": expect.stringMatching(/n: 3 -> 4\n {2}× low: [\s\S]*^violated lamp\/9 /m),
-    "lamp/9 lower": expect.stringMatching(/n: 4 -> 5\n {2}× lower: [\s\S]*^violated lamp\/9 /m),
+    "lamp/9 low": expect.stringMatching(
+      /n: 3 -> 4\n {2}× the invariant low does not hold [\s\S]*^violated lamp\/9 /m,
+    ),
+    "lamp/9 lower": expect.stringMatching(
+      /n: 4 -> 5\n {2}× the invariant lower does not hold [\s\S]*^violated lamp\/9 /m,
+    ),
     "lamp/9 lit": "passes",
     "lamp/9 bright": "passes",
     "lamp/9 deadlock": "passes",
@@ -88,6 +92,6 @@ test("the assertions throw what the command line prints", async () => {
   await assertKilled(sticks);
   await expect(assertHolds(nine)).rejects.toThrow(/^violated lamp\/9 /m);
   await expect(assertHolds(three, { states: 2 })).rejects.toThrow(/^incomplete lamp\/3 /m);
-  await expect(assertKilled(harmless)).rejects.toThrow("the mistake goes unnoticed");
+  await expect(assertKilled(harmless)).rejects.toThrow("does not detect this mutation");
   await expect(assertKilled(two as never)).rejects.toThrow("is not a mutant");
 });

@@ -193,7 +193,7 @@ test("an action that was seen to treat ids alike on samples only is named beside
     symmetric: { ids: ["node"], sampled: ["send"] },
   });
   expect(resultText(result)).toMatch(
-    /sampled +send: tested, not proved, to treat every node alike/,
+    /sampled +send: symmetry in node was tested on samples, not proved/,
   );
   expect(resultText(result)).toContain("symmetry=node sampled=send");
 });

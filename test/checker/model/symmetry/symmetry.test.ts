@@ -235,7 +235,7 @@ describe("what is not sound with symmetry is refused", () => {
       "a hash of states",
       twoPhase.three,
       { properties: ["consistent"], hash: true },
-      "is not told with symmetry",
+      "is not available with symmetry",
     ],
     [
       "a spec that says nothing of it",

@@ -28,7 +28,7 @@ test("format 1 resumes, and every result that builds on it says what could not b
     checkpoint: { from: 51, uncheckedStates: 51 },
   });
   const again = await check();
-  expect(again).toContain("went on from 108 states");
+  expect(again).toContain("resumed from 108 states");
   expect(again).toContain(
     "51 states come from format 1, which could not be checked for edits to helpers, constants",
   );

@@ -61,10 +61,10 @@ describe("a run that breaks a promise", () => {
 
   test("ends with what goes on for ever", async () => {
     expect(formatTrace(await lasso("someoneEnters"), undefined).at(-1)).toBe(
-      "     stays in this state forever",
+      "     the system stays in this state forever",
     );
     expect(formatTrace(await lasso("firstEnters", each), undefined).at(-1)).toBe(
-      "     and from there as after 1 again, for ever",
+      "     back to the state after step 1; this loop repeats forever",
     );
   });
 

@@ -96,7 +96,7 @@ describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) 
     expect(trace).toMatchObject({ kind: "refinement", property: "jobs", loop: 0 });
     expect(trace.why?.sufficient).toEqual([{ action: "save", fairness: "strong", by: ["w"] }]);
     expect(resultText(result)).toContain(
-      "breaks the weak fairness of jobs: work(worker1) stays possible, but is never taken",
+      "violates the weak fairness of jobs: work(worker1) stays enabled, but is never taken",
     );
     expect(replay(JSON.parse(JSON.stringify(trace)), one).confirmed).toBe(true);
     const against = (other: typeof one) =>

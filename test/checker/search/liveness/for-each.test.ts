@@ -84,7 +84,7 @@ describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) =
     ]);
     expect(replay(result.violations[0], some)).toMatchObject({ confirmed: true });
     expect(resultText(result)).toContain(
-      "× served, for node2: this run is fair, and goes on for ever without it",
+      "× the liveness property served does not hold for node2: this infinite trace is fair, but never satisfies it",
     );
   });
 });
