@@ -55,7 +55,7 @@ test("what a saved file is part of is checked again, and nothing else", async ()
 
   const { child, ended } = start(cwd, "check", "./lamp.ts#three", "./other.ts", "--watch");
   const until = listen(child);
-  const READY = /^watching 2 files; Ctrl-C ends it$/m;
+  const READY = /^watching 2 files; press Ctrl-C to stop$/m;
   expect(await until(READY)).toMatch(/^verified lamp\/3 [\s\S]*^verified lamp\/2 /m);
 
   writeFileSync(join(cwd, "other.ts"), `${readFileSync(join(cwd, "other.ts"), "utf8")}// saved\n`);
