@@ -112,7 +112,7 @@ test.each([
     "breaks less than it lists",
     { ...tooHigh, breaks: "low", also: ["deadlock", "free"] },
     [true, false],
-    "does not break free, which it lists",
+    "does not break free, which the mutant declares",
   ],
   [
     "breaks another than it says",

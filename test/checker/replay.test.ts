@@ -104,7 +104,7 @@ describe("a trace is not confirmed", () => {
       "of another target",
       (t) => void (t.target = "counter/7"),
       undefined,
-      "the trace is of counter/7, and this is counter/6.",
+      "the trace belongs to counter/7, not to counter/6.",
     ],
     [
       "of a mutant",

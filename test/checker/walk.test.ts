@@ -75,6 +75,6 @@ test("a walk says what it breaks, and can be replayed", () => {
   expect(run.take("rmReceiveCommit", { rm: "rm1" }).violated()).toContain("consistent");
   expect(replay(run.trace(), commitsEarly)).toMatchObject({
     confirmed: true,
-    message: expect.stringMatching(/^5 actions .*consistent/),
+    message: expect.stringMatching(/^replayed 5 actions: .*consistent/),
   });
 });

@@ -66,6 +66,6 @@ test("another reporter, and two documents at once, are refused", async () => {
   });
   expect(await check({}, "--reporter", "junit", "--json")).toMatchObject({
     status: 2,
-    stderr: expect.stringContaining("choose one"),
+    stderr: expect.stringContaining("Use only one of them"),
   });
 });

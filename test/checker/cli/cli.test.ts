@@ -165,7 +165,7 @@ describe("a module that ends the process is an error, whatever it ends it with",
       "process.exit(0);",
       /^quorate: the process exited .* called process\.exit\(0\)\. Remove that call\.\n$/,
     ],
-    ["fails.mjs", "process.exit(1);", /process\.exit\(1\), which/],
+    ["fails.mjs", "process.exit(1);", /process\.exit\(1\)\. Remove/],
     [
       "waits.mjs",
       "await new Promise(() => {});",

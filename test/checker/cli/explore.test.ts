@@ -29,7 +29,7 @@ interface Page {
   readonly steps: readonly { readonly action: string; readonly args: object }[];
   readonly property?: string;
   readonly explore: {
-    readonly wrong?: string;
+    readonly error?: string;
     readonly taken: readonly string[];
     readonly choices: readonly {
       readonly turn: string;
@@ -74,13 +74,13 @@ test("each choice has an address, which takes it", async () => {
 test("an address is followed as far as the spec allows, and the page says why no further", async () => {
   const { explore } = await pageAt(`${getInstancePath(two)}?run=rmPrepare.tmCommit.rmPrepare`);
   expect(explore.taken).toEqual(["rmPrepare"]);
-  expect(explore.wrong).toBe(
+  expect(explore.error).toBe(
     "Step 2 of the URL, tmCommit, cannot be taken: everyonePrepared does not hold.",
   );
-  expect((await pageAt(`${getInstancePath(two)}?run=rmPrepare~3`)).explore.wrong).toContain(
+  expect((await pageAt(`${getInstancePath(two)}?run=rmPrepare~3`)).explore.error).toContain(
     "the action has only 2 enabled steps there.",
   );
-  expect((await pageAt(`${getInstancePath(two)}?run=nothing%ZZ`)).explore.wrong).toContain(
+  expect((await pageAt(`${getInstancePath(two)}?run=nothing%ZZ`)).explore.error).toContain(
     'has no action "nothing%ZZ"',
   );
   expect((await get(`${getInstancePath(two)}?from=7`)).status).toBe(400);
@@ -89,7 +89,7 @@ test("an address is followed as far as the spec allows, and the page says why no
 test("a property that the walk breaks is named, in a mutant, too", async () => {
   const run = "rmPrepare.rmChooseToAbort~1.tmReceivePrepared.tmCommit.rmReceiveCommit";
   const { property, explore } = await pageAt(`${getInstancePath(commitsEarly)}?run=${run}`);
-  expect(explore.wrong).toBeUndefined();
+  expect(explore.error).toBeUndefined();
   expect(property).toBe("consistent");
 });
 
@@ -135,7 +135,7 @@ test("in the terminal, numbers take steps", async () => {
   output.end();
   const lines = (await said).split("\n");
   expect(lines).toContain("  1  rmPrepare(rm1)");
-  expect(lines).toContain("> after 1 rmPrepare(rm1)");
+  expect(lines).toContain("> step 1: rmPrepare(rm1)");
   expect(lines).toContain("  tmCommit(): everyonePrepared does not hold");
   expect(lines.filter((line) => line === "> initially")).toHaveLength(1);
   expect(await said).toContain("> Enter a number from 1 to 5, or a command.");

@@ -140,7 +140,7 @@ test("what is not offered is counted by action and reason, and so is what lies b
     { action: "tmAbort", why: "it never gives up", edges: result.notOffered },
   ]);
   expect(formatToursResult(result, EMPTY_CONFORMANCE_CONTEXT)).toContain(
-    `           ${result.notOffered} tmAbort: it never gives up`,
+    `                 ${result.notOffered} tmAbort: it never gives up`,
   );
 });
 

@@ -30,7 +30,7 @@ test("in a program, with file and line, without being given the instance", async
   );
   expect(text).toContain('one: (s) => Node.count((n) => s.light[n] === "grün") <= 1');
   expect(text).toContain('2 of node satisfy s.light[n] === "grün": node1, node2');
-  expect(text).toContain('go       s.light[n] !== "grün" (2 times)');
+  expect(text).toContain('go       s.light[n] !== "grün" (for 2 choices of arguments)');
   expect(text).toMatch(/at test\/checker\/report\/as-written\.test\.ts:23$/m);
 });
 

@@ -61,7 +61,7 @@ test("a saved run becomes a test file", async () => {
 import { test } from "vitest";
 import { commitsUnasked } from "./commit.ts";
 
-test("two-phase-commit/2: consistent is still broken by this run", () => {
+test("two-phase-commit/2: consistent is still violated by this trace", () => {
   assertBreaks(commitsUnasked, {
     property: "consistent",
     steps: [

@@ -77,7 +77,7 @@ test.each(["compiled", "reference"] as const)(
       "    each action is disabled by",
       '      take     idle: s.node[n] === "idle"',
       "      take     free: s.owner === null",
-      '      rest     s.node[n] === "down" (2 times)',
+      '      rest     s.node[n] === "down" (for 2 choices of arguments)',
       "      receive  no arguments are available",
     ]);
   },
