@@ -36,7 +36,7 @@ export const getCheckExitStatus = (results: readonly Result[], interrupted: bool
 };
 
 /**
- * Checks the targets and prints their results in order, each as soon as it is known. Watch mode
+ * Checks the targets and prints their results in order, without waiting for the rest. Watch mode
  * passes `filterInstances` to skip those that a change does not affect.
  */
 export const checkCommand = async (

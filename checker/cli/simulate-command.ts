@@ -19,7 +19,7 @@ import { createStdoutContext, saveTraces } from "./traces/save-trace.ts";
 
 const SEED_RANGE = 2 ** 32;
 
-/** Simulates one target at a time, and prints each result as soon as it is known. */
+/** Simulates one target at a time, and prints each result immediately. */
 export const simulateCommand = async (
   targets: readonly string[],
   flags: SimulateFlags,

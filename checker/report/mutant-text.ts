@@ -34,7 +34,7 @@ export interface ColumnWidths {
   readonly breaks: number;
 }
 
-/** Measures the columns in advance, so that each row can be printed as soon as it is known. */
+/** Measures the columns in advance, so that rows can be printed one at a time. */
 export const measureColumns = (mutants: readonly MutantNames[]): ColumnWidths => {
   const widest = (name: keyof MutantNames) =>
     Math.max(0, ...mutants.map((mutant) => mutant[name].length));
