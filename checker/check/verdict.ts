@@ -131,7 +131,7 @@ const reportReachedWitness = (
   const run = search.witnessed.get(property)?.run() ?? [];
   return {
     verdict: "error",
-    message: `${model.target} lists the witness ${property} in outOfReach, but it is reached at step ${run.length - 1}. Remove it from outOfReach.`,
+    message: `${model.target} lists the witness ${property} in outOfReach, but it is reached after ${run.length - 1} actions. Remove it from outOfReach.`,
     violations: [buildTrace(model, run, { verdict: "error", kind: "witness", property })],
   };
 };

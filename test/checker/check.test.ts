@@ -108,7 +108,7 @@ describe("a verdict", () => {
     const result = await reference(counting(6, { outOfReach: ["top"] }), { properties: right });
     expect(outcome(result)).toEqual([
       "error",
-      "counter/6 lists the witness top in outOfReach, but it is reached at step 3. Remove it from outOfReach.",
+      "counter/6 lists the witness top in outOfReach, but it is reached after 3 actions. Remove it from outOfReach.",
       ["top"],
     ]);
     expect(result.violations[0]).toMatchObject({ kind: "witness", verdict: "error" });

@@ -125,7 +125,7 @@ test("a hidden step that was possible only before it was needed is looked for in
       spec: light.spec,
     });
     // Whether the window is the reason is told.
-    expect(lines.some((line) => line.includes("with eager: true, or a larger window"))).toBe(
+    expect(lines.some((line) => line.includes("with eager: true or a larger window"))).toBe(
       report.outcome.verdict === "diverges" && report.outcome.divergence.narrowed === true,
     );
     return report.outcome.verdict === "diverges" && report.outcome.divergence.narrowed

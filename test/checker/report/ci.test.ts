@@ -104,7 +104,9 @@ test("a SARIF log has the counterexample as its code flow", async () => {
 test("the page of a job has a table, and each counterexample with its diagram", async () => {
   const text = formatJobSummary([await reportOn(three), await reportOn(nine)]);
   expect(text).toMatch(/^### quorate check: 1 of 2 as recorded\n/);
-  expect(text).toContain("| ✓ | lamp/3 | verified | 4 |\n| ✗ | lamp/9 | violated, expected verified | ");
+  expect(text).toContain(
+    "| ✓ | lamp/3 | verified | 4 |\n| ✗ | lamp/9 | violated, expected verified | ",
+  );
   expect(text).toContain("```mermaid\nsequenceDiagram\n");
   expect(text).toContain(
     `<summary>lamp/9&#58; low is violated after 4 actions</summary>\n\n${lamp}&#58;12\n`,
