@@ -123,7 +123,7 @@ describe("a trace is not confirmed", () => {
       "that starts elsewhere",
       (t) => void (t.steps = [step("init", {}, 1)]),
       0,
-      "step 0: the state is no initial state.",
+      "step 0: the state is not an initial state.",
     ],
     [
       "with a state of another type",
@@ -135,7 +135,7 @@ describe("a trace is not confirmed", () => {
       "with an unknown action",
       (t) => void (t.steps = [t.steps[0], step("jump", {}, 4)]),
       1,
-      "step 1: there is no action jump; there are up, down.",
+      "step 1: unknown action jump. The actions are up, down.",
     ],
     [
       "with arguments of another type",
@@ -153,25 +153,25 @@ describe("a trace is not confirmed", () => {
       "that leads elsewhere",
       (t) => void (t.steps = [t.steps[0], step("up", { by: 1 }, 2)]),
       1,
-      "step 1: up leads to another state: n is 1, and was 2.",
+      "step 1: up leads to a different state: n is 1, but the trace has 2.",
     ],
     [
       "where the property holds",
       (t) => void (t.steps = t.steps.slice(0, 2)),
       1,
-      "step 1: small is as it should be there.",
+      "step 1: the recorded result for small no longer occurs.",
     ],
     [
       "of a deadlock that is none",
       (t) => void Object.assign(t, { kind: "deadlock", property: "deadlock" }),
       2,
-      "step 2: it is no deadlock: the protocol can go on.",
+      "step 2: the state is not a deadlock.",
     ],
     [
       "of an error that is none",
       (t) => void (t.why = { because: [], error: "it broke" }),
       2,
-      "step 2: nothing goes wrong there any more.",
+      "step 2: the recorded error no longer occurs.",
     ],
   ])("%s", async (_name, change, at, message) => {
     const result = await changed(change);
@@ -187,12 +187,12 @@ describe("a trace is not confirmed", () => {
     expect(bounded({ within: (s) => s.n < 2 })).toMatchObject({
       confirmed: false,
       step: 1,
-      message: "step 1: the state is outside within, where nothing is explored.",
+      message: "step 1: the state exceeds the bound within, so it is not explored.",
     });
     expect(bounded({ allow: { small: (_b, after) => after.n < 4 } })).toMatchObject({
       confirmed: false,
       step: 2,
-      message: "step 2: counter.up(by=2) is cut by small.",
+      message: "step 2: counter.up(by=2) is cut off by the bound small.",
     });
   });
 
@@ -207,7 +207,7 @@ describe("a trace is not confirmed", () => {
     const outside = {
       confirmed: false,
       step: 2,
-      message: "step 2: the state is outside within, where nothing is explored.",
+      message: "step 2: the state exceeds the bound within, so it is not explored.",
     };
     expect(shows("deadlock", "deadlock")).toEqual(outside);
     expect(shows("witness", "top")).toEqual(outside);
@@ -257,7 +257,7 @@ describe("a trace is not confirmed", () => {
     expect(replay(trace, of)).toMatchObject({
       confirmed: false,
       step: 0,
-      message: "step 0: the run is not fair: add is put off for ever.",
+      message: "step 0: the run is not fair: the loop never takes add.",
     });
   });
 

@@ -47,10 +47,10 @@ test("what is refused names its condition", () => {
 test("a step that is not possible is refused with the reason", () => {
   const run = walk(two);
   expect(() => run.take("tmCommit")).toThrow(
-    "tmCommit() is not possible now: everyonePrepared does not hold.",
+    "tmCommit() is not enabled: everyonePrepared does not hold.",
   );
   expect(() => run.take("rmPrepare")).toThrow(
-    'rmPrepare is possible with several arguments; choose one of {"rm":"rm1"}, {"rm":"rm2"}.',
+    'rmPrepare is enabled with several arguments; choose one of {"rm":"rm1"}, {"rm":"rm2"}.',
   );
   expect(() => run.take("rmPrepare", { rm: "rm3" })).toThrow(
     'possible are {"rm":"rm1"}, {"rm":"rm2"}.',

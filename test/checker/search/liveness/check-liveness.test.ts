@@ -118,23 +118,19 @@ describe("replay does not confirm", () => {
     [
       "a run that does not come back",
       (trace) => ({ ...trace, loop: 2 }),
-      "does not come back to the state of step 2",
+      "does not return to the state of step 2",
     ],
     [
       "a run without an end",
       ({ loop: _, ...trace }) => trace,
-      "does not say where it goes back to",
+      "does not say at which step its loop starts",
     ],
     [
       "a run that stays although something fair could be done",
       (trace) => ({ ...trace, loop: 3, steps: trace.steps.slice(0, 4) }),
-      "leave is put off for ever",
+      "the loop never takes leave",
     ],
-    [
-      "another property",
-      (trace) => ({ ...trace, property: "vacant" }),
-      "vacant is as it should be",
-    ],
+    ["another property", (trace) => ({ ...trace, property: "vacant" }), "vacant is not violated"],
   ])("%s", async (_what, changed, message) => {
     const trace = await lasso("firstEnters", each);
     expect(replay(changed(trace), each)).toMatchObject({

@@ -101,7 +101,7 @@ describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) 
     expect(replay(JSON.parse(JSON.stringify(trace)), one).confirmed).toBe(true);
     const against = (other: typeof one) =>
       replay({ ...trace, target: other.target }, other).message;
-    expect(against(asked(false, "strong"))).toContain("jobs is as it should be.");
+    expect(against(asked(false, "strong"))).toContain("jobs is not violated.");
     expect(against(asked(true, "strongForEach"))).toContain("the run is not fair");
   });
 });
