@@ -22,18 +22,22 @@ describe("an error", () => {
     [
       "a limit that is none",
       { states: 0 },
-      "the limit states is 0. Give a positive number, or leave it out.",
+      "the limit states must be a positive number, but it is 0.",
     ],
-    ["a limit that is no number", { seconds: Number.NaN }, "the limit seconds is NaN."],
+    [
+      "a limit that is no number",
+      { seconds: Number.NaN },
+      "the limit seconds must be a positive number, but it is NaN.",
+    ],
     [
       "no workers",
       { workers: 0 },
-      "workers is 0. Give a whole number from 1 to 16, or leave it out.",
+      "the option workers must be an integer from 1 to 16, but it is 0.",
     ],
     [
       "more workers than there can be",
       { workers: 17 },
-      "workers is 17. Give a whole number from 1 to 16, or leave it out.",
+      "the option workers must be an integer from 1 to 16, but it is 17.",
     ],
     [
       "an unknown option",
@@ -43,12 +47,12 @@ describe("an error", () => {
     [
       "a name for a list of names",
       { properties: "tall" as never },
-      'properties is "tall". Give a list of names,',
+      'the option properties must be an array of names, but it is "tall".',
     ],
     [
       "an unknown engine",
       { engine: "steam" as "compiled" },
-      'there is no engine "steam"; there are compiled and reference.',
+      'unknown engine "steam". Use "compiled" or "reference".',
     ],
   ])("of the call: %s", async (_name, options, message) => {
     const result = await check(counting(6), options);

@@ -341,7 +341,7 @@ describe("a call that means nothing", () => {
     [{ depth: 1.5 }, "depth is 1.5. Use a whole number of at least 1, or omit it."],
     [{ run: -1 }, "run is -1. Use a whole number of at least 1, or omit it."],
     [{ seed: -1 }, "the seed is -1. Use a whole number from 0 to 2^53 - 1, or omit it."],
-    [{ seconds: 0 }, "the limit seconds is 0. Give a positive number, or leave it out."],
+    [{ seconds: 0 }, "the limit seconds must be a positive number, but it is 0."],
     [
       { guide: "odd" as never },
       'unknown guide "odd". Use one of mixed, uniform, rare, swarm, fresh.',
