@@ -39,7 +39,9 @@ export const createSchemaBinder = (scope: InternScope): (<S extends Schema>(sche
     if (!copies.has(schema)) {
       const members = bindMembers(schema);
       // `standsFor` lets `findVariable` recognize the copy.
-      const copy = members ? ({ ...schema, ...members, standsFor: schema } as Schema) : schema;
+      const copy: Schema = members
+        ? Object.assign({ ...schema }, members, { standsFor: schema })
+        : schema;
       if (members) scopes.set("shapes" in copy ? copy.shapes : copy, scope);
       copies.set(schema, copy);
     }

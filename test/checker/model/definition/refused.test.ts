@@ -259,7 +259,7 @@ describe("what is wrong is told with its place and what was allowed", () => {
       "a refinement that is none",
       { more: { refines: { other: () => ({}) } } },
       {},
-      "sample.refines.other is no refinement.",
+      "sample.refines.other is not a refinement.",
     ],
     [
       "fairness of no action",
