@@ -78,7 +78,7 @@ describe("an error", () => {
       states: 3,
       generated: 4,
       message:
-        "grows.grow(): n was set to 3, outside range(0, 2). Write a value of the domain, or bound it in the guard or in within.",
+        "grows.grow(): n was set to 3, outside range(0, 2). Widen the domain, or limit the value in the guard or with the within option.",
       violations: [
         {
           verdict: "error",
@@ -88,7 +88,7 @@ describe("an error", () => {
       ],
     });
     expect(Object.keys(result)).not.toContain("stack");
-    expect((result as { stack?: string }).stack).toContain("conform");
+    expect((result as { stack?: string }).stack).toContain("next-state");
   });
 
   test.each(["compiled", "reference"] as const)(

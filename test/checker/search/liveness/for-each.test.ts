@@ -106,7 +106,7 @@ test.each<[string, (state: never) => unknown, string]>([
   [
     "no property",
     forEach(Node, () => true as never),
-    "bell.liveness.wrong: the function given to forEach returned no property.",
+    "bell.liveness.wrong: the function given to forEach did not return a property.",
   ],
 ])("%s is refused", async (_what, wrong, message) => {
   const { spec: sound } = all;
