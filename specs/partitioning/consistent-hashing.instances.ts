@@ -1,4 +1,4 @@
-// Consistent hashing on small rings, and the mistakes that its properties exclude.
+// Instances of consistent hashing on small rings, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { consistentHashing } from "./consistent-hashing.ts";
 import { ringOf, tokenOf } from "./ring.ts";
@@ -7,7 +7,7 @@ export { consistentHashing };
 
 const instance = instancesOf(import.meta.url);
 
-/** The key 70 is past the last node, so it belongs to the first. */
+/** Each node has one position. Key 70 is past the last node, so it wraps around to the first. */
 const once = { A: [10], B: [30], C: [50] };
 export const joinAndLeave = instance(
   consistentHashing,
@@ -15,7 +15,7 @@ export const joinAndLeave = instance(
   { name: "join-leave", expect: { states: 24, generated: 79, depth: 10 } },
 );
 
-/** Two virtual nodes of A are next to each other. */
+/** Each node has two virtual nodes. Those of A are adjacent. */
 const twice = { A: [10, 20], B: [30, 60], C: [40, 50] };
 const everybody = ["A", "B", "C"];
 export const virtualNodes = instance(

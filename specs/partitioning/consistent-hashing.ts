@@ -3,15 +3,15 @@
  * replicas to the nodes after that. When a node joins or leaves, only keys next to it move.
  *
  * Before the ring changes, each node copies the keys that it will be responsible for, and writes already reach these copies.
- * Then clients switch to the new ring, and nodes delete the keys that are no longer theirs. Such a key would miss later
- * writes, and a failure could make its node responsible for it again. A node that fails leaves the ring at once. The next
- * node clockwise has a replica and answers, while a new replica is made.
+ * Then clients switch to the new ring, and nodes delete the keys that they no longer own. A leftover key would miss later
+ * writes, and a failure could make its node responsible for it again. A node that fails leaves the ring immediately. The next
+ * node clockwise has a replica and serves requests while a new replica is created.
  *
  * Source:     Karger et al., "Consistent Hashing and Random Trees", STOC 1997; DeCandia et al., "Dynamo: Amazon's Highly
  *             Available Key-value Store", SOSP 2007, sections 4.2 and 4.3, for virtual nodes and replicas on distinct nodes.
- * Simplified: All nodes agree on the members of the ring and notice a failure at once. A write reaches all replicas in one
- *             step. No node fails before the previous failure is repaired. A node that failed has lost its data, and joins
- *             like a new one.
+ * Simplified: All nodes agree on the members of the ring and detect a failure immediately. A write reaches all replicas in one
+ *             step. No node fails before the previous failure is repaired. A failed node loses its data, and rejoins as a new
+ *             node.
  */
 import { boolean, mapOf, oneOf, type Read, record, setOf, spec, when } from "../language/index.ts";
 import { isInArc, ownerOf, replicasOf, ringOf } from "./ring.ts";
@@ -22,7 +22,7 @@ export interface ConsistentHashing {
   readonly keys: readonly number[];
   /** The number of replicas of each key. */
   readonly copies: number;
-  /** The nodes that are on the ring at the start, and those that may join, leave or fail. */
+  /** The initial members of the ring, and the nodes that may join, leave or fail. */
   readonly members: readonly string[];
   readonly joining?: readonly string[];
   readonly leaving?: readonly string[];
@@ -45,7 +45,7 @@ export const consistentHashing = (constants: ConsistentHashing) => {
       Node,
       record({
         holds: setOf(Key),
-        /** The keys whose latest write it has missed. */
+        /** The keys whose latest write this node has missed. */
         stale: setOf(Key),
       }),
     ),
@@ -107,7 +107,7 @@ export const consistentHashing = (constants: ConsistentHashing) => {
         },
       },
 
-      /** Clients switch to the new ring, and nodes delete the keys that are no longer theirs. */
+      /** Clients switch to the new ring, and nodes delete the keys that they are no longer responsible for. */
       settle: {
         guard: {
           changing: isChanging,
@@ -164,7 +164,7 @@ export const consistentHashing = (constants: ConsistentHashing) => {
     },
 
     steps: {
-      /** When a node joins, only keys between its predecessor and itself move, and only to it. */
+      /** When a node joins, only the keys between its predecessor and itself move, and they move only to the new node. */
       onlyNeighboursMove: when(copies === 1 && joining.length > 0, (before, _after, { name, args }) => {
         if (name !== "copy" || before.next.size <= before.ring.size) return true;
         const ring = ringOf(positions, before.next);

@@ -1,4 +1,4 @@
-// The same query with each strategy, and mistakes that lose or add rows.
+// Instances that run the same query with each join strategy, and mutants that lose or add rows.
 import { instancesOf, mutant } from "../language/index.ts";
 import { distributedQuery } from "./distributed-query.ts";
 

@@ -2,15 +2,15 @@
  * A distributed query: customers are joined with their orders, and the rows of both relations are spread over several sites.
  * The answer is the same as at a single site, for every fragmentation and every order of messages.
  *
- * The coordinator sends a subquery to each site. In most strategies, the sites first tell each other about the selected
- * customers, so that fewer orders have to travel. A site answers when it has heard from all other sites. The coordinator
- * joins the results when all sites have answered.
+ * The coordinator sends a subquery to each site. In most strategies, the sites first exchange the selected customers, so that
+ * fewer orders have to be transferred. A site returns its result once it has received a message from every other site. The
+ * coordinator joins the results once all sites have responded.
  *
  * Source:     Özsu and Valduriez, "Principles of Distributed Database Systems", chapters on query decomposition, localisation
  *             and optimisation; Bernstein and Chiu, "Using Semi-Joins to Solve Relational Queries", JACM 28(1), 1981; Bloom,
  *             "Space/Time Trade-offs in Hash Coding with Allowable Errors", CACM 13(7), 1970.
  * Simplified: All sites already have their subquery. Messages may arrive twice, but are not lost. Rows do not change during
- *             the query, and sites do not fail. Relations are divided by rows; fragmented-query.ts also divides columns.
+ *             the query, and sites do not fail. Fragmentation is horizontal; fragmented-query.ts also covers vertical.
  */
 import {
   boolean,
@@ -33,9 +33,9 @@ export interface DistributedQuery {
   readonly customers: number;
   /** The customer of each order. */
   readonly orders: readonly number[];
-  /** The customers whose orders are wanted. */
+  /** The customers whose orders the query selects. */
   readonly wanted: readonly number[];
-  /** Each order is stored at the site of its customer. */
+  /** Derived fragmentation: each order is stored at the site of its customer. */
   readonly derived?: boolean;
 }
 
@@ -59,7 +59,7 @@ export const distributedQuery = (constants: DistributedQuery) => {
       Site,
       record({
         own: record(part),
-        /** The rows that other sites have sent, and which sites have sent theirs. */
+        /** The rows received from other sites, and the sites that have sent their rows. */
         received: record(part),
         heard: setOf(Site),
       }),
@@ -68,7 +68,7 @@ export const distributedQuery = (constants: DistributedQuery) => {
       received: record(part),
       heard: setOf(Site),
       done: boolean,
-      /** The orders that the query returns, and the sum of the sites' own counts. */
+      /** The orders that the query returns, and the sum of the per-site counts. */
       answer: setOf(Order),
       count: range(0, 2 * Order.size),
     }),
@@ -97,7 +97,7 @@ export const distributedQuery = (constants: DistributedQuery) => {
 
     state,
 
-    /** The parameters are the rows at the first site. All others are at the second. */
+    /** The parameters choose the rows stored at the first site. All other rows are at the second site. */
     init: {
       params: { customers: Customers, orders: Orders },
       state: ({ customers, orders }) => {

@@ -1,4 +1,4 @@
-// Fragments of a relation of employees that change while they are in use, and a mistake that breaks each law.
+// Instances that refragment an employee relation while it is in use, and mutants that violate each correctness rule.
 import { instancesOf, mutant } from "../language/index.ts";
 import { fragmentation } from "./fragmentation.ts";
 
@@ -19,7 +19,7 @@ const byColumn = [
   { site: "London", rows, columns: ["office"] },
 ];
 
-/** All rows start at one site. Then each office gets its own. */
+/** All rows start at one site. Then each office gets its own rows. */
 export const horizontal = instance(
   fragmentation,
   { sites, rows, columns, before: allAt("New York"), after: byOffice },
@@ -52,14 +52,14 @@ export const hybrid = instance(
   },
   { name: "hybrid", expect: { states: 25, generated: 191, depth: 7 } },
 );
-/** The fragments swap sites, and stay as they are. */
+/** The fragments swap sites, but their contents do not change. */
 const moved = [
   { site: "London", rows: ["Ann"], columns },
   { site: "New York", rows: ["Ben"], columns },
 ];
 const relation = { sites, rows, columns, before: byOffice };
 
-// The last word of each name says what existing programs refer to.
+// The last word of each instance's name is what existing programs refer to: the relation, a fragment or a site.
 export const nameRelation = instance(
   fragmentation,
   { ...relation, after: byColumn, programsName: "relation" },

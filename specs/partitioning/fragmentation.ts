@@ -2,17 +2,17 @@
  * Fragmentation: a relation is divided by rows, by columns or by both, and the fragments are stored at several sites. Here
  * the fragments change while the relation is in use, and every intermediate state is a correct fragmentation as well.
  *
- * A fragmentation is correct if it obeys three laws. Completeness: each value is in some fragment. Disjointness: no value is
- * in two. Reconstruction: the fragments can be combined into the original relation. A catalogue lists which site has which
+ * A fragmentation is correct if it satisfies three rules. Completeness: each value is in some fragment. Disjointness: no value
+ * is in two. Reconstruction: the fragments can be combined into the original relation. A catalogue lists which site has which
  * values. A new fragment is first copied to its site, together with the keys of its rows, and updates also reach the copies.
- * Then the catalogue lists the new site instead of the old ones, in one step, and the old sites delete their values.
+ * Then the catalogue atomically replaces the old sites with the new one, and the old sites delete their values.
  *
  * Programs that name only the relation do not notice the change (fragmentation transparency). Programs that name a fragment,
  * but not its site, continue to work if the fragment only moves (location transparency). Programs that name the site stop
  * working.
  *
  * Source:     Özsu and Valduriez, "Principles of Distributed Database Systems", chapter on distributed database design, for
- *             the three laws and for horizontal, vertical and hybrid fragmentation.
+ *             the three rules and for horizontal, vertical and hybrid fragmentation.
  * Simplified: There is one catalogue, and all queries use it. An update reaches all copies in one step. Sites do not fail.
  */
 import { mapOf, oneOf, type Read, range, record, setOf, spec, tuple, when } from "../language/index.ts";
@@ -31,7 +31,7 @@ export interface Fragmentation {
   readonly columns: readonly string[];
   readonly before: readonly Fragment[];
   readonly after: readonly Fragment[];
-  /** What existing programs refer to. */
+  /** How existing programs refer to the data: by relation, by fragment or by site. */
   readonly programsName?: "relation" | "fragment" | "site";
 }
 
@@ -111,7 +111,7 @@ export const fragmentation = (constants: Fragmentation) => {
         },
       },
 
-      /** Queries now find these values at their new site. */
+      /** The catalogue is updated, so that queries find the fragment at its new site. */
       list: {
         params: { fragment: New },
         guard: {
@@ -140,7 +140,7 @@ export const fragmentation = (constants: Fragmentation) => {
         },
       },
 
-      /** An update reaches the site that is listed, and the one that the value is moving to. */
+      /** An update reaches the site that the catalogue lists, and the site that the value is moving to. */
       update: {
         params: { row: RowKey, column: Column },
         effect: (s, at) => {

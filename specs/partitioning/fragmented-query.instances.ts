@@ -1,4 +1,4 @@
-// The same query with each strategy, over all ways to divide a relation of three employees between two sites.
+// Instances that run the same query with each strategy, over every fragmentation of three employees between two sites.
 import { instancesOf, mutant } from "../language/index.ts";
 import { fragmentedQuery } from "./fragmented-query.ts";
 

@@ -2,15 +2,15 @@
  * A query over fragments: a relation is divided by rows, by columns or by both, and a query needs two of its columns. The
  * answer is the same as at a single site, for every fragmentation and every order of messages.
  *
- * The query asks for the salaries of the employees in London. If the relation is divided by rows alone, each site can select
- * its own rows. If it is divided by columns, the site with a salary may not know where the employee works. There are three
- * strategies:
+ * The query asks for the salaries of the employees in London. With horizontal fragmentation alone, each site can apply the
+ * selection to its own rows. With vertical fragmentation, the site that stores a salary may not know where the employee works.
+ * There are three strategies:
  *
- * whole:  the sites return both columns, and the coordinator puts the rows together by their keys.
- * select: a site drops the rows that it knows to be elsewhere. It also returns the salaries of employees whose office it does
- *         not know.
- * keys:   the sites first tell each other who works in London, and then return only these salaries. So each site can add up
- *         its own salaries, and the coordinator adds up the sums.
+ * whole:  the sites return both columns, and the coordinator joins them on the key.
+ * select: a site filters out the employees that it knows to work elsewhere. It still returns the salaries of employees whose
+ *         office it does not know.
+ * keys:   the sites first exchange the keys of the employees in London, and then return only their salaries. Each site can
+ *         therefore compute a partial sum, and the coordinator adds up these sums.
  *
  * Source:     Özsu and Valduriez, "Principles of Distributed Database Systems", chapter on query decomposition and
  *             localisation, for horizontal, vertical and hybrid fragments.
@@ -47,14 +47,14 @@ export const fragmentedQuery = ({ strategy, employees, inLondon }: FragmentedQue
   const sumOf = (salaries: Iterable<number>) => [...salaries].reduce((sum, salary) => sum + salary, 0);
   const exchangesKeys = strategy === "keys";
 
-  /** The employees whose office and whose salary a site has. */
+  /** The employees whose office a site stores, and those whose salary it stores. */
   const part = { offices: setOf(Employee), salaries: setOf(Employee) };
   const state = {
     site: mapOf(
       Site,
       record({
         own: record(part),
-        /** The employees in London that other sites have named, and which sites have done so. */
+        /** The keys of London employees received from other sites, and the sites that have sent their keys. */
         named: setOf(Employee),
         heard: setOf(Site),
       }),
@@ -63,7 +63,7 @@ export const fragmentedQuery = ({ strategy, employees, inLondon }: FragmentedQue
       received: record(part),
       heard: setOf(Site),
       done: boolean,
-      /** The employees whose salaries the query returns, and the sum of the sites' sums. */
+      /** The employees whose salaries the query returns, and the total of the per-site sums. */
       answer: setOf(Employee),
       sum: range(0, 2 * sumOf(Employee.values)),
     }),
@@ -81,7 +81,7 @@ export const fragmentedQuery = ({ strategy, employees, inLondon }: FragmentedQue
 
   const isDone = (s: State) => s.coordinator.done;
 
-  /** What a site returns. */
+  /** The result that a site returns to the coordinator. */
   const resultOf = ({ offices, salaries }: Own, named: readonly number[]) => {
     if (strategy === "whole") return { offices: [...offices], salaries: [...salaries] };
     const known = [...offices].filter(isWanted);
@@ -95,7 +95,7 @@ export const fragmentedQuery = ({ strategy, employees, inLondon }: FragmentedQue
 
     state,
 
-    /** The parameters are the offices and the salaries at the first site. All others are at the second. */
+    /** The parameters choose the offices and salaries stored at the first site. All others are at the second site. */
     init: {
       params: { offices: Employees, salaries: Employees },
       state: ({ offices, salaries }) => ({
@@ -174,7 +174,7 @@ export const fragmentedQuery = ({ strategy, employees, inLondon }: FragmentedQue
         implies(isDone, (s) => s.coordinator.sum === sumOf(inLondon)),
       ),
 
-      /** No salary is sent that the query does not ask for. */
+      /** Sites send only the salaries that the query selects. */
       nothingInVain: when(exchangesKeys, (s) =>
         s.messages.where({ type: "Result" }).every(({ salaries }) => salaries.every(isWanted)),
       ),

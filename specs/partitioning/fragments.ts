@@ -1,4 +1,4 @@
-// Fragments of a relation, and the three laws that make a fragmentation correct.
+// Fragments of a relation, and the three correctness rules of fragmentation.
 
 export type Value = string | number;
 export type Row = Readonly<Record<string, Value>>;

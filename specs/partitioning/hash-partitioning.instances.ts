@@ -1,4 +1,4 @@
-// Hash partitioning at small sizes, and the mistakes that its properties exclude.
+// Small instances of hash partitioning, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { hashPartitioning } from "./hash-partitioning.ts";
 

@@ -1,15 +1,15 @@
 /**
  * Hash partitioning: the hash of a key selects a slot, and a table assigns slots to nodes. A slot moves from one node to
- * another key by key, while requests run.
+ * another key by key, while requests are being served.
  *
- * During a move the old owner answers for the keys that it still holds. For any other key it redirects the client to the new
- * owner, for this one request. The new owner answers only redirected clients until all keys have arrived, and then owns the
+ * During a migration, the old owner serves the keys that it still holds. For any other key it redirects the client to the new
+ * owner, for that request only. The new owner serves only redirected clients until all keys have arrived, and then owns the
  * slot. So each key has exactly one owner, although the slot has two.
  *
  * Source:     Redis Cluster Specification, on live reconfiguration and on MOVED and ASK redirection.
- * Simplified: Slots are independent, so there is only one. A key moves in one step, as MIGRATE does it. Requests are writes.
- *             A request that a node refuses with MOVED changes nothing, and is left out. Nodes do not crash.
- * Added:      A redirection carries the number of its move. Without that number, a client that was redirected long ago can
+ * Simplified: Slots are independent, so there is only one. A key moves atomically, as with MIGRATE. All requests are writes.
+ *             A request that a node rejects with MOVED changes nothing, and is omitted. Nodes do not crash.
+ * Added:      A redirection carries the number of its migration. Without that number, a client that was redirected long ago can
  *             create a key at the new owner while the old owner still holds it.
  */
 import type { Id, Read, Write } from "../language/index.ts";
@@ -26,28 +26,28 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
       Node,
       record({
         owns: boolean,
-        /** The slot is moving away, or moving here. */
+        /** Whether the slot is migrating away from this node, or being imported by it. */
         exports: boolean,
         imports: boolean,
-        /** The latest move that the node took part in. */
+        /** The number of the latest migration that the node took part in. */
         move: Move,
         holds: setOf(Key),
       }),
     ),
-    /** The old owner redirects a client to the new one. */
+    /** ASK redirections, with which the old owner sends a client to the new one. */
     messages: sentMessages({ Ask: { to: Node, key: Key, move: Move } }),
     history: ghost({ written: setOf(Key) }),
   };
   type State = Omit<Read<typeof state>, "history">;
   type At = { readonly n: Id<"node">; readonly key: Id<"key"> };
 
-  /** The node answers any client. */
+  /** Whether the node serves the key to any client. */
   const answers = (s: State, { n, key }: At) => s.node[n].owns && (!s.node[n].exports || s.node[n].holds.has(key));
-  /** The node answers clients that were redirected to it during this move. */
+  /** Whether the node serves clients that were redirected to it during the given migration. */
   const answersRedirected = (s: State, { n }: At, move: number) => s.node[n].imports && s.node[n].move === move;
   const exporter = (s: State) => Node.filter((n) => s.node[n].exports)[0];
   const importer = (s: State) => Node.filter((n) => s.node[n].imports)[0];
-  /** A client ends up at this node, whichever node it asks first. */
+  /** Whether a request for the key ends up at this node, whichever node the client contacts first. */
   const isInCharge = (s: State, n: Id<"node">, key: Id<"key">) => {
     const sender = exporter(s);
     const isSentTo =
@@ -75,7 +75,7 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
     },
 
     actions: {
-      // An operator moves the slot.
+      // An operator migrates the slot.
 
       beginImport: {
         params: { to: Node },
@@ -112,7 +112,7 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
         },
       },
 
-      /** The new owner is told before the old one, so that one of them always answers. */
+      /** The new owner takes over the slot before the old owner releases it, so that one of them always serves requests. */
       endImport: {
         params: { to: Node },
         guard: {
@@ -135,7 +135,7 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
         },
       },
 
-      // Nodes answer clients.
+      // Nodes serve client requests.
 
       write: { params: { n: Node, key: Key }, by: "n", guard: answers, effect: store },
 
@@ -155,13 +155,13 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
     },
 
     invariants: {
-      /** Exactly one node answers for each key, counting redirections. */
+      /** Exactly one node serves each key, taking redirections into account. */
       oneOwner: (s) => Key.every((key) => Node.count((n) => isInCharge(s, n, key)) === 1),
 
       /** A key is never stored on two nodes. */
       onePlace: (s) => Key.every((key) => Node.count((n) => s.node[n].holds.has(key)) <= 1),
 
-      /** Every key that was written is still on a node that answers. */
+      /** Every key that was written is still stored on a node that owns or imports the slot. */
       writtenIsFound: (s) =>
         Key.every(
           (key) =>
@@ -170,18 +170,18 @@ export const hashPartitioning = (constants: { nodes: number; keys: number; moves
     },
 
     steps: {
-      /** A node never answers for a key that another node holds. */
+      /** A node never accepts a write to a key that another node holds. */
       answeredByOwner: (before, _after, { name, args }) => {
         if (name === "write") return Node.every((n) => n === args.n || !before.node[n].holds.has(args.key));
         return name !== "writeRedirected" || Node.every((n) => n === args.m.to || !before.node[n].holds.has(args.m.key));
       },
     },
 
-    // An operator need not start a move. But a move that has started goes on.
+    // An operator need not start a migration, but one that has started makes progress.
     fairness: { beginExport: "weak", moveKey: { weak: ["key"] }, endImport: "weak", endExport: "weak" },
 
     liveness: {
-      /** Every move ends. */
+      /** Every migration eventually completes. */
       movesEnd: infinitelyOften((s) => !isMoving(s)),
     },
 

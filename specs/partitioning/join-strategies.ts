@@ -1,5 +1,5 @@
 // Strategies to join customers with orders over several sites: what the sites send to each other first, and what they return
-// to the coordinator. Rows are given by number.
+// to the coordinator. Rows are identified by number.
 
 export interface Part {
   readonly customers: readonly number[];
@@ -11,18 +11,18 @@ export interface Query {
   readonly customerOf: (order: number) => number;
   /** The selection on customers. */
   readonly selects: (customer: number) => boolean;
-  /** The bits of a Bloom filter that a customer sets. */
+  /** The Bloom filter bits that are set for a customer. */
   readonly bits: (customer: number) => readonly number[];
-  /** The site that the hash of a customer selects. */
+  /** The site that a customer hashes to. */
   readonly site: (customer: number) => number;
 }
 
 interface Strategy {
-  /** What a site sends to each site, itself included, before the join. Without it, sites send nothing to each other. */
+  /** The rows that a site sends to each site, itself included, before the join. If omitted, sites exchange nothing. */
   readonly exchange?: (query: Query, own: Part, to: number) => Part;
-  /** What is sent for each customer. The default is the row. */
+  /** The form in which customers are exchanged. The default is full rows. */
   readonly sends?: "ids" | "bits";
-  /** What a site returns to the coordinator. */
+  /** The rows that a site returns to the coordinator. */
   readonly result: (query: Query, own: Part, received: Part) => Part;
   /** Rows are sent with all columns, not only those that the query needs. */
   readonly whole?: true;
@@ -30,7 +30,7 @@ interface Strategy {
   readonly joined?: true;
 }
 
-/** The join: the orders of selected customers, and these customers. */
+/** Computes the join: the orders of the selected customers, and the customers who placed them. */
 export const join = ({ customerOf, selects }: Query, { customers, orders }: Part): Part => {
   const wanted = new Set(customers.filter(selects));
   const found = orders.filter((order) => wanted.has(customerOf(order)));
@@ -47,7 +47,7 @@ export const strategies = {
   /** Each site applies the selection and the projection to its own rows. */
   "push-down": { result: (query, own) => ({ customers: selected(query, own), orders: own.orders }) },
 
-  /** Sites learn which customers are selected, by their ids, and send only their orders. */
+  /** Sites exchange the ids of the selected customers, and return only the orders of those customers. */
   "semi-join": {
     exchange: (query, own) => ({ customers: selected(query, own), orders: [] }),
     sends: "ids",
@@ -58,7 +58,7 @@ export const strategies = {
   },
 
   /**
-   * Sites receive a Bloom filter of these ids. It also passes an order if other customers have set all bits of its customer.
+   * Sites exchange a Bloom filter of the ids. An order is a false positive if other customers set all bits of its customer.
    */
   bloom: {
     exchange: (query, own) => ({ customers: selected(query, own), orders: [] }),
@@ -72,14 +72,14 @@ export const strategies = {
     },
   },
 
-  /** Every site gets all customers that are selected, and joins them with its own orders. */
+  /** Every site receives all selected customers, and joins them with its own orders. */
   broadcast: {
     exchange: (query, own) => ({ customers: selected(query, own), orders: [] }),
     result: (query, own, received) => join(query, { customers: received.customers, orders: own.orders }),
     joined: true,
   },
 
-  /** Customers and orders go where the hash of the customer says, and are joined there. */
+  /** Customers and orders are repartitioned by the hash of the customer, and joined at the receiving site. */
   "hash-partitioned": {
     exchange: (query, own, to) => ({
       customers: selected(query, own).filter((customer) => query.site(customer) === to),
@@ -89,7 +89,7 @@ export const strategies = {
     joined: true,
   },
 
-  /** Each site joins what it has, which is all there is to do where orders lie with their customers. */
+  /** Each site joins its local rows. This is sufficient if orders are stored with their customers. */
   collocated: { result: (query, own) => join(query, own), joined: true },
 } as const satisfies Record<string, Strategy>;
 

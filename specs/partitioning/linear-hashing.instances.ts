@@ -1,4 +1,4 @@
-// Distributed linear hashing at small sizes, and the mistakes that its properties exclude.
+// Small instances of distributed linear hashing, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { firstLevelOf, imageFrom, linearHashing, parentOf } from "./linear-hashing.ts";
 
@@ -11,7 +11,7 @@ export const fourBuckets = instance(
   { buckets: 4, keys: [2, 3] },
   { name: "four-buckets", outOfReach: ["thirdForward"], expect: { states: 675, generated: 1_629, depth: 21 } },
 );
-/** The way of key 7 leads through the buckets 0, 1, 3 and 7. */
+/** As the file grows, key 7 moves through buckets 0, 1, 3 and 7. */
 export const eightBuckets = instance(
   linearHashing,
   { buckets: 8, keys: [7] },

@@ -4,12 +4,12 @@
  *
  * A bucket of level j holds the keys whose hashes end in the same j bits as its number. A split raises its level, and moves the
  * keys whose next bit is set to a new last bucket. A merge undoes the latest split. A client computes addresses from its image
- * of the file, which may be out of date. A bucket that gets a key of another one forwards it, knowing only its own level.
+ * of the file, which may be out of date. A bucket that receives another bucket's key forwards it, knowing only its own level.
  *
  * Source:     Litwin, Neimat and Schneider, "LH* - A Scalable, Distributed Data Structure", ACM TODS 21(4), 1996.
- * Simplified: A key is its own hash. There is one client, and its requests are writes. Its image is corrected when the first
- *             bucket forwards, not with the answer. The coordinator orders one change at a time, whatever the load, and is not
- *             modelled otherwise. Nodes do not crash.
+ * Simplified: A key is its own hash. There is one client, and all its requests are writes. Its image is adjusted when the first
+ *             bucket forwards the request, not by the reply. The coordinator orders one split or merge at a time, regardless of
+ *             the load, and is not otherwise modelled. Nodes do not crash.
  * Added:      A request that finds no bucket at its address starts again at bucket 0.
  */
 import type { Read } from "../language/index.ts";
@@ -17,20 +17,20 @@ import { boolean, ghost, implies, leadsTo, mapOf, optional, range, record, setOf
 
 const lastBits = (key: number, bits: number): number => key % 2 ** bits;
 
-/** The level at which a bucket is made, and the bucket that is split to make it. */
+/** The level at which a bucket is created, and the bucket that is split to create it. */
 export const firstLevelOf = (bucket: number): number => 32 - Math.clz32(bucket);
 export const parentOf = (bucket: number): number => lastBits(bucket, firstLevelOf(bucket) - 1);
 
-/** Where a key is in a file of so many buckets. */
+/** The address of a key in a file with the given number of buckets. */
 export const addressOf = (key: number, buckets: number): number => {
   const address = lastBits(key, firstLevelOf(buckets));
   return address < buckets ? address : parentOf(address);
 };
 
-/** Buckets split in order, so a bucket that has split proves that the file has at least so many. */
+/** Image adjustment. Buckets split in order, so the level of a bucket that has split gives a lower bound on the file size. */
 export const imageFrom = (bucket: number, level: number): number => 2 ** (level - 1) + bucket + 1;
 
-/** The address that a bucket's own level gives may not exist yet. The one for the level below does, so it is preferred. */
+/** The forwarding address. The one at the bucket's own level may not exist yet, so the one a level lower is preferred. */
 const nextAddress = (key: number, bucket: number, level: number): number => {
   const cautious = lastBits(key, level - 1);
   return cautious > bucket ? cautious : lastBits(key, level);
@@ -45,10 +45,10 @@ export const linearHashing = (constants: { buckets: number; keys: readonly numbe
   const state = {
     /** A bucket without a level does not exist. */
     bucket: mapOf(Bucket, record({ level: optional(Level), holds: setOf(Key) })),
-    /** The keys of a bucket that is being made or merged, on their way to it or to its parent. */
+    /** A split or merge in progress. The keys of bucket `of` are in transit to it (a split) or to its parent (a merge). */
     transfer: optional(record({ of: Bucket, to: Bucket })),
     moving: setOf(Key),
-    /** How many buckets the client believes the file to have. */
+    /** The client's image of the file: the number of buckets that it assumes. */
     image: range(1, buckets),
     request: optional(record({ key: Key, at: Bucket, forwards: range(0, buckets) })),
     /** `overtaken`: the file has changed since the request was sent. */
@@ -77,7 +77,7 @@ export const linearHashing = (constants: { buckets: number; keys: readonly numbe
     },
 
     actions: {
-      // Buckets split and merge when the coordinator says so.
+      // The coordinator orders buckets to split and merge.
 
       split: {
         guard: { oneAtATime: (s) => s.transfer === null, bounded: (s) => size(s) < buckets },
@@ -160,16 +160,16 @@ export const linearHashing = (constants: { buckets: number; keys: readonly numbe
     },
 
     invariants: {
-      /** Each key belongs to exactly one bucket, or is on its way between two. */
+      /** Each key belongs to exactly one bucket, or is in transit between two. */
       oneOwner: (s) => keys.every((key) => Bucket.count((b) => owns(s, b, key)) === (isInTransfer(s, key) ? 0 : 1)),
 
-      /** Every key that was written is where a request will look for it. */
+      /** Every key that was written is stored in the bucket that owns it, or is in transit. */
       writtenIsFound: (s) =>
         s.history.written.every(
           (key) => s.moving.has(key) || Bucket.some((b) => owns(s, b, key) && s.bucket[b].holds.has(key)),
         ),
 
-      /** However old the image is, a request is forwarded at most twice, if the file does not change meanwhile. */
+      /** However stale the client's image is, a request is forwarded at most twice, unless the file changes in the meantime. */
       twoForwards: implies(
         (s) => s.request !== null && !s.history.overtaken,
         (s) => s.request!.forwards <= 2,
@@ -179,7 +179,7 @@ export const linearHashing = (constants: { buckets: number; keys: readonly numbe
     fairness: { write: "weak", forward: "weak", startAgain: "weak" },
 
     liveness: {
-      /** A request is answered, unless the file keeps changing. */
+      /** Every request is eventually served, unless the file keeps changing. */
       answered: leadsTo(
         (s) => s.request !== null,
         (s) => s.request === null || s.transfer !== null,
@@ -187,10 +187,10 @@ export const linearHashing = (constants: { buckets: number; keys: readonly numbe
     },
 
     witnesses: {
-      /** Splits overtake a request, which needs a third forward. */
+      /** A request is forwarded a third time, because buckets split while it is in flight. */
       thirdForward: (s) => s.request !== null && s.request.forwards > 2,
 
-      /** After merges the client believes in buckets that are gone. */
+      /** After merges, the client's image includes buckets that no longer exist. */
       imageTooLarge: (s) => s.transfer === null && s.image > size(s),
     },
   });

@@ -1,4 +1,4 @@
-// Range partitioning at small sizes, and the mistakes that its properties exclude.
+// Small instances of range partitioning, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { rangePartitioning } from "./range-partitioning.ts";
 import { rangeOf } from "./ranges.ts";
@@ -23,7 +23,7 @@ export const threeNodes = instance(
   { nodes: 3, keys: 2, moves: 2 },
   { expect: { states: 4_970, generated: 15_605, depth: 17 } },
 );
-/** Splits leave ranges of more than one key. */
+/** With three keys, a range can still hold several keys after a split. */
 export const threeKeys = instance(
   rangePartitioning,
   { nodes: 2, keys: 3, moves: 1 },

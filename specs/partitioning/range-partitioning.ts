@@ -2,14 +2,14 @@
  * Range partitioning: each node serves ranges of keys, and ranges are split, merged and moved while requests run.
  *
  * A directory keeps the table of ranges. To move a range, it assigns the range to another node under a new epoch. The old
- * owner first stops answering, and then sends the range with its data to the new owner. A node takes a range only under a
- * newer epoch than it had before, so a message that arrives late or twice never makes it an owner again.
+ * owner first stops serving the range, and then sends it with its data to the new owner. A node accepts a range only under a
+ * newer epoch than it had before, so a delayed or duplicated message never makes it an owner again.
  *
  * Source:     Chang et al., "Bigtable: A Distributed Storage System for Structured Data", OSDI 2006, section 5, for splits,
  *             merges and moves; TiKV's RegionEpoch for the epochs.
- * Simplified: The directory is one process that does not fail. Nodes read its table at any time, and it sees at once that a
- *             range has been taken. A client may ask any node, because its copy of the table may be out of date. Requests are
- *             writes; a read would return what its node has stored. Nodes do not crash.
+ * Simplified: The directory is one process that does not fail. Nodes can read its table at any time, and it knows immediately
+ *             when a range has been accepted. A client may contact any node, because its copy of the table may be stale. All
+ *             requests are writes; a read would return what the node has stored. Nodes do not crash.
  */
 import {
   ghost,
@@ -35,7 +35,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
   const isSplit = constants.keys > 1;
 
   const state = {
-    /** The directory. */
+    /** The directory's table of ranges. */
     table: listOf(record({ from: Key, owner: Node, epoch: Epoch }), { atMost: constants.keys }),
     node: mapOf(
       Node,
@@ -43,7 +43,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
         serves: setOf(Key),
         /** The keys that have been written. */
         stored: setOf(Key),
-        /** The epoch under which it last took each key; 0 if it never did. */
+        /** The epoch under which this node last accepted each key, or 0 if it never did. */
         epoch: mapOf(Key, Epoch),
       }),
     ),
@@ -59,7 +59,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
   const ownerOf = (s: State, key: number) => rangeOf(s.table, key).owner;
   const isServed = (s: State, key: number) => Node.some((n) => s.node[n].serves.has(key));
 
-  /** The owner has taken the range. Until then the directory does not change it. */
+  /** Whether the assigned owner serves the key. Until it does, the directory does not change the range. */
   const isSettled = (s: State, key: number) => s.node[ownerOf(s, key)].serves.has(key);
   const begins = (s: State, key: number) => s.table.some(({ from }) => from === key);
 
@@ -115,7 +115,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
 
       // The nodes.
 
-      /** From here on nobody answers for the range until the new owner has it. */
+      /** The old owner sends the range to the new owner. No node serves the range until it arrives. */
       handOver: {
         params: { n: Node, key: Key },
         by: "n",
@@ -164,7 +164,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
     invariants: {
       oneOwner: (s) => Key.every((key) => Node.count((n) => s.node[n].serves.has(key)) <= 1),
 
-      /** A key that no node serves is on its way to a node that will take it. */
+      /** A key that no node serves is in transit to a node that will accept it. */
       noKeyLost: (s) =>
         Key.every((key) => isServed(s, key) || s.node[ownerOf(s, key)].epoch[key] < rangeOf(s.table, key).epoch),
 
@@ -174,7 +174,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
     },
 
     steps: {
-      /** Only the node that took a key last answers for it. */
+      /** Only the node that accepted a key most recently serves writes to it. */
       answeredByOwner: (before, _after, { name, args }) =>
         name !== "write" ||
         Node.every((n) => n === args.n || before.node[n].epoch[args.key] < before.node[args.n].epoch[args.key]),
@@ -193,7 +193,7 @@ export const rangePartitioning = (constants: { nodes: number; keys: number; move
       /** A range has moved away and back. */
       cameBack: (s) => s.node[first].serves.some((key) => s.node[first].epoch[key] > 1),
 
-      /** No node answers for a key while its range is being moved. */
+      /** A key is temporarily not served by any node, because its range is being moved. */
       onTheWay: (s) => Key.some((key) => !isServed(s, key)),
     },
   });

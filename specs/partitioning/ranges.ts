@@ -1,4 +1,4 @@
-// Range tables, which say which node owns which keys. These functions return new tables and change none.
+// Range tables, which map ranges of keys to nodes. These functions return new tables and never modify their arguments.
 
 /** The keys from `from` up to the start of the next range in the table. */
 export interface Range<N> {
@@ -26,7 +26,7 @@ export const endOf = <N>(table: RangeTable<N>, range: Range<N>, keys: number): n
 export const split = <N>(table: RangeTable<N>, key: number): RangeTable<N> =>
   table.flatMap((range) => (range === rangeOf(table, key) && range.from < key ? [range, { ...range, from: key }] : [range]));
 
-/** Merges the range that starts at a key into the one before it. The higher epoch is valid for both halves. */
+/** Merges the range that starts at a key into the preceding range. The result has the higher of the two epochs. */
 export const merge = <N>(table: RangeTable<N>, key: number): RangeTable<N> => {
   const right = rangeOf(table, key);
   const left = rangeOf(table, key - 1);

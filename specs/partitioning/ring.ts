@@ -9,13 +9,13 @@ export interface Token<N> {
 /** Tokens in the order of their positions. */
 export type Ring<N> = readonly Token<N>[];
 
-/** The ring of the given nodes. */
+/** Builds the ring of the given nodes. */
 export const ringOf = (positions: Readonly<Record<string, readonly number[]>>, nodes: Iterable<string>): Ring<string> =>
   [...nodes]
     .flatMap((node) => positions[node].map((position) => ({ position, node })))
     .sort((one, other) => one.position - other.position);
 
-/** The first token at or after the position. Past the last token the ring starts again with the first. */
+/** The first token at or after the position. Past the last token, the ring wraps around to the first. */
 export const tokenOf = <N>(ring: Ring<N>, position: number): Token<N> => {
   const token = ring.find((each) => each.position >= position) ?? ring[0];
   if (token === undefined) throw new RangeError("the ring has no nodes");

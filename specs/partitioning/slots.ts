@@ -1,4 +1,4 @@
-// Slot tables, which assign slots of the hash to nodes. With many more slots than nodes, load can be moved in small steps.
+// Slot tables, which assign hash slots to nodes. With many more slots than nodes, load can be moved in small steps.
 
 /** The owner of each slot. */
 export type SlotTable<N> = readonly N[];

@@ -1,4 +1,4 @@
-// Table keys, which decide on which node a row is stored and which nodes a query has to ask.
+// Table keys, which determine the node that stores a row and the nodes that a query has to contact.
 import { bySlots, hashOf } from "./hash.ts";
 import { rangeOf } from "./ranges.ts";
 
@@ -33,7 +33,7 @@ export const nodeOf = (key: TableKey, row: Row): number =>
 const upTo = (first: number, last: number): number[] => Array.from({ length: last - first + 1 }, (_, i) => first + i);
 
 /**
- * The nodes that may store matching rows. With a hashed key this is a single node only if the query gives the hashed value.
+ * The nodes that may store matching rows. With a hashed key, this is a single node only if the query fixes the hashed column.
  */
 export const nodesFor = (key: TableKey, query: Query): readonly number[] => {
   if ("hashed" in key) {
