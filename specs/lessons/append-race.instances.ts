@@ -1,4 +1,4 @@
-// Answers of the disk that name an entry, and answers that name the term of the write, too.
+// Instances in which the disk's acknowledgement identifies only the entry (flawed), or also the term of the write (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { appendRace } from "./append-race.ts";
 

@@ -1,15 +1,15 @@
 /**
- * Raft with asynchronous writes: a late answer of the disk is taken for the answer to a newer write of the same entry.
+ * Raft with asynchronous writes: a late acknowledgement from the disk is mistaken for that of a newer write of the same entry.
  *
- * etcd's Raft library can hand new entries to the disk and go on. It keeps an entry in memory until the disk has answered, and
- * then reads it from there. Leaders change meanwhile: the first sends entry A, the next overwrites it with B, and a third, which
- * has A, writes A again. Now the answer to the first write arrives. It names the entry that is in memory, so the copy in memory
- * is given up. But the disk holds B, since the last write still waits. So an answer must also name the term in which the write
- * was asked for, and counts only in that term.
+ * etcd's Raft library can append entries to storage asynchronously. It keeps an entry in memory until the disk acknowledges the
+ * write, and then reads it from disk. Suppose that the leader changes in the meantime: the first leader sends entry A, the next
+ * overwrites it with B, and a third, which has A, writes A again. Now the acknowledgement of the first write arrives. It
+ * matches the entry in memory, so that copy is discarded. But the disk holds B, since the last write is still pending. So an
+ * acknowledgement must also carry the term in which the write was requested, and is valid only in that term.
  *
  * Source:     https://github.com/etcd-io/raft/pull/8, which describes and avoids the race (an ABA problem), and its test
  *             testdata/async_storage_writes_append_aba_race.txt
- * Simplified: One server and one place in its log. An entry is named by the term in which it was created.
+ * Simplified: There is one server and one log index. An entry is identified by the term in which it was created.
  */
 import { ghost, listOf, optional, range, record, spec } from "../language/index.ts";
 
@@ -30,7 +30,7 @@ export const appendRace = ({ fixed, terms }: AppendRace) => {
       /** The entry in memory, until it is known to be on disk. */
       memory: optional(Term),
       disk: optional(Term),
-      /** Writes that the disk has yet to do, and answers that are on their way. Both keep their order. */
+      /** Pending disk writes, and acknowledgements in flight. Both are FIFO queues. */
       writes: Writes,
       answers: Writes,
       history: ghost({ received: optional(Term) }),
@@ -39,7 +39,7 @@ export const appendRace = ({ fixed, terms }: AppendRace) => {
     init: { term: 0, memory: null, disk: null, writes: [], answers: [], history: { received: null } },
 
     actions: {
-      /** The leader of a later term sends its entry, which may be an old one. */
+      /** The leader of a later term sends its entry, which may have been created in an earlier term. */
       receive: {
         params: { term: Term, entry: Term },
         guard: { later: (s, { term }) => term > s.term, exists: (_s, { term, entry }) => entry <= term },

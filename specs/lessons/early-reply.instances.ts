@@ -1,4 +1,4 @@
-// A reply before the entry is saved, and after it.
+// Instances that reply to the client before the entry is persisted (flawed), and after it (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { earlyReply } from "./early-reply.ts";
 

@@ -1,10 +1,10 @@
 /**
  * etcd with a single member: a write is acknowledged before it is on disk, and lost in a crash.
  *
- * etcd saved new entries to its log and applied committed ones in parallel. In a larger cluster this is safe: an entry is
- * committed only after other members have saved it. But the entries of a single member are committed as soon as they exist.
- * They were applied, and the client was told so, while they were still being written. A crash at that moment lost them.
- * Since the fix, an entry counts as committed only after the member itself has saved it.
+ * etcd persisted new log entries and applied committed ones in parallel. In a larger cluster this is safe: an entry is
+ * committed only after other members have persisted it. But a single member's entries are committed as soon as they exist.
+ * They were applied and acknowledged to the client while they were still being written, so a crash at that moment lost them.
+ * Since the fix, an entry counts as committed only after the member itself has persisted it.
  *
  * Source:     https://github.com/etcd-io/etcd/issues/14370, fixed by https://github.com/etcd-io/etcd/pull/14413
  * Simplified: Entries are counted, since their contents do not matter.
@@ -23,7 +23,7 @@ export const earlyReply = ({ fixed, entries }: EarlyReply) => {
     name: "early-reply",
 
     state: {
-      /** The entries in memory, and how many of them are on disk and applied. */
+      /** The number of entries in memory, on disk, and applied. */
       log: Count,
       saved: Count,
       applied: Count,
@@ -57,7 +57,7 @@ export const earlyReply = ({ fixed, entries }: EarlyReply) => {
         },
       },
 
-      /** The member restarts with what is on disk, and applies it again. */
+      /** The member restarts with the entries that are on disk, and must apply them again. */
       crash: {
         environment: true,
         effect: (s) => {

@@ -1,4 +1,4 @@
-// A rollback that does not check the writes, and one that does.
+// Instances in which a rollback does not check the transaction's writes (flawed), and in which it does (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { implicitCommit } from "./implicit-commit.ts";
 

@@ -4,9 +4,9 @@
  * To save a round trip, a transaction sends its last writes and its record in parallel. The record has the status "staging",
  * and lists the writes. When all of them have succeeded, the transaction is implicitly committed. Other transactions that
  * find a staging record check its writes, and then commit or abort it explicitly. But a coordinator that had missed a reply
- * could send a rollback, and this aborted the record without any check. The issue reports no lost data, because nobody reads
- * the writes before the explicit commit, but the other transactions ran into an assertion. Since the fix, a rollback of a
- * staging record checks the writes, too.
+ * could send a rollback, which aborted the record without any check. The issue reports no data loss, because the writes are
+ * not read before the explicit commit, but the other transactions failed an assertion. Since the fix, a rollback of a
+ * staging record also checks the writes.
  *
  * Source:     https://github.com/cockroachdb/cockroach/issues/48301, fixed by
  *             https://github.com/cockroachdb/cockroach/pull/75601
@@ -69,7 +69,7 @@ export const implicitCommit = ({ fixed, writes = 2 }: ImplicitCommit) => {
         },
       },
 
-      /** The coordinator has received all replies. */
+      /** The coordinator has received all replies, and commits explicitly. */
       commit: {
         guard: { waiting: (s) => s.coordinator === "waiting", complete: (s) => s.record === "staging" && allWritten(s) },
         effect: (s) => {
@@ -78,7 +78,7 @@ export const implicitCommit = ({ fixed, writes = 2 }: ImplicitCommit) => {
         },
       },
 
-      /** A reply is missing, or the client has disconnected. */
+      /** The coordinator rolls back, because a reply is missing or the client has disconnected. */
       rollBack: {
         guard: { waiting: (s) => s.coordinator === "waiting" },
         effect: (s) => {
@@ -88,7 +88,7 @@ export const implicitCommit = ({ fixed, writes = 2 }: ImplicitCommit) => {
         },
       },
 
-      /** Another transaction finds the staging record. */
+      /** Another transaction finds the staging record, checks its writes, and commits or aborts it. */
       recover: {
         environment: true,
         guard: { staging: (s) => s.record === "staging" },
@@ -98,7 +98,7 @@ export const implicitCommit = ({ fixed, writes = 2 }: ImplicitCommit) => {
       },
     },
 
-    /** The record is committed or aborted in the end. */
+    /** A run may end once the record is committed or aborted. */
     terminal: (s) => s.record === "committed" || s.record === "aborted",
 
     invariants: {
@@ -111,7 +111,7 @@ export const implicitCommit = ({ fixed, writes = 2 }: ImplicitCommit) => {
     witnesses: {
       rolledBack: (s) => s.record === "aborted" && s.coordinator === "rolledBack",
 
-      /** The coordinator tries to roll back, and the transaction is committed. */
+      /** The coordinator tries to roll back, but the transaction commits. */
       committedAfterAll: (s) => s.record === "committed" && s.coordinator === "rolledBack",
     },
   });

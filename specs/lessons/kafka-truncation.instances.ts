@@ -1,4 +1,4 @@
-// Truncation by high watermark, and by leader epoch.
+// Instances that truncate the log by high watermark (flawed), and by leader epoch (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { kafkaTruncation } from "./kafka-truncation.ts";
 

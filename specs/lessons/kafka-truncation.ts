@@ -7,8 +7,7 @@
  * message. Today messages carry the epoch of their leader, and a follower truncates only what the current leader does not
  * have.
  *
- * Source:     KIP-101, "Alter Replication Protocol to use Leader Epoch rather than High Watermark for Truncation", scenario
- *             1,
+ * Source:     KIP-101, "Alter Replication Protocol to use Leader Epoch rather than High Watermark for Truncation", scenario 1,
  *             https://cwiki.apache.org/confluence/display/KAFKA/KIP-101+-+Alter+Replication+Protocol+to+use+Leader+Epoch+rather+than+High+Watermark+for+Truncation
  * Simplified: There are two replicas, always in sync. A message is identified by its epoch and its offset. A follower
  *             compares its log with the leader's in one step.
@@ -64,7 +63,7 @@ export const kafkaTruncation = ({ fixed, epochs = 3, messages = 2 }: KafkaTrunca
         },
       },
 
-      /** The request tells the leader the length of the follower's log. The reply holds the watermark from before that. */
+      /** The follower fetches, which reports its log length to the leader. The reply carries the previous high watermark. */
       fetch: {
         guard: { ready: (s) => !s.broker[otherThan(s.leader)].mustTruncate },
         effect: (s) => {

@@ -1,4 +1,4 @@
-// Raft without and with PreVote.
+// Instances of Raft without PreVote (flawed), and with it (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { partialPartition } from "./partial-partition.ts";
 

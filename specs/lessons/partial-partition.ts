@@ -1,17 +1,17 @@
 /**
- * Raft in a partial partition: no leader stays, although a majority of the servers can talk to each other.
+ * Raft in a partial partition: no leader is stable, although a majority of the servers can reach each other.
  *
- * In 2020 a faulty switch cut some links of an etcd cluster at Cloudflare, and the cluster found no stable leader. Raft
- * promises to work while a majority is connected, but not every server needs to be in that majority. A server outside cannot
- * hear the leader, so it times out and starts a term of its own. Its neighbours adopt the new term, the leader hears of it
- * from them, and steps down. After the next election the same happens again. With PreVote, a server first asks whether a
- * majority would vote for it. Servers that hear a leader refuse, so the term stays as it is.
+ * In 2020 a faulty switch cut some links of an etcd cluster at Cloudflare, and the cluster could not keep a stable leader. Raft
+ * is meant to stay available while a majority is connected, but not every server needs to be in that majority. A server outside
+ * it receives no heartbeats, so it times out and starts a new term. Its neighbours adopt that term, and the leader learns it
+ * from them and steps down. The same happens after every election. With PreVote, a server first asks whether a majority would
+ * vote for it. Servers that are in contact with a leader reject the request, so the term does not change.
  *
  * Source:     "Raft does not Guarantee Liveness in the face of Network Faults", Decentralized Thoughts, 2020,
  *             https://decentralizedthoughts.github.io/2020-12-12-raft-liveness-full-omission/ (its example is used here);
  *             Lianza and Snook, "A Byzantine failure in the real world", 2020,
  *             https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/
- * Simplified: Terms have no numbers. It is enough to know which servers are in a later term than the leader. The term of a
+ * Simplified: Terms are not numbered. It is enough to know which servers are in a later term than the leader. The term of a
  *             new leader is later than all others. Logs are equal. The links do not change. Other partitions need more than
  *             PreVote, as the first source shows.
  */
@@ -19,7 +19,7 @@ import { eventuallyAlways, type Id, ids, optional, type Seen, setOf, spec } from
 
 export interface PartialPartition {
   readonly fixed: boolean;
-  /** How many servers are outside of the connected majority, which has one more. */
+  /** The number of servers outside the connected majority. The majority has one server more than this. */
   readonly outside?: number;
 }
 
@@ -27,7 +27,7 @@ export const partialPartition = ({ fixed, outside = 2 }: PartialPartition) => {
   const Server = ids("server", 2 * outside + 1);
   type S = Id<"server">;
 
-  /** Of five servers 1, 2 and 3 reach each other. Server 4 reaches only 2, and server 5 only 3. */
+  /** With five servers, 1, 2 and 3 reach each other. Server 4 reaches only 2, and server 5 reaches only 3. */
   const reaches = (i: S, j: S) => {
     const [a, b] = [Server.values.indexOf(i), Server.values.indexOf(j)];
     return a === b || Math.max(a, b) <= outside || Math.abs(a - b) === outside;
@@ -62,7 +62,7 @@ export const partialPartition = ({ fixed, outside = 2 }: PartialPartition) => {
         },
       },
 
-      /** A server adopts the later term of another one. A leader steps down. */
+      /** A server adopts the later term of another server. If it is the leader, it steps down. */
       adoptTerm: {
         params: { i: Server, from: Server },
         by: "i",

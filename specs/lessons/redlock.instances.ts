@@ -1,4 +1,4 @@
-// Redlock as published, and with fencing tokens.
+// Instances of Redlock as published (flawed), and with fencing tokens (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { redlock } from "./redlock.ts";
 

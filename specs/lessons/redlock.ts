@@ -3,13 +3,13 @@
  *
  * Redlock is a lock over several independent Redis servers. A client holds it after setting its key on a majority of them,
  * until the keys expire. The client can check that it still holds the lock before it writes, but it can be paused between
- * the check and the write. The keys expire meanwhile, a second client takes the lock and writes, and then the first one
- * writes, too. Redlock gives the storage nothing to detect this. A fencing token would: a number that increases each time
- * the lock is taken. The storage then rejects a write with a lower token than it has seen.
+ * the check and the write. Meanwhile the keys expire, a second client acquires the lock and writes, and then the first client
+ * writes too. Redlock gives the storage no way to detect this. A fencing token does: it is a number that increases each time
+ * the lock is acquired. The storage then rejects a write whose token is lower than one it has already seen.
  *
  * Source:     Kleppmann, "How to do distributed locking", 2016,
  *             https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html
- * Simplified: Each client takes the lock once and writes once. Keys can expire at any time, since a pause can take any time.
+ * Simplified: Each client acquires the lock once and writes once. Keys can expire at any time, since pauses are unbounded.
  */
 import { ids, listOf, mapOf, oneOf, optional, range, record, spec } from "../language/index.ts";
 
@@ -31,7 +31,7 @@ export const redlock = ({ fixed, servers = 3, clients = 2 }: Redlock) => {
       redis: mapOf(Redis, record({ key: optional(Client) })),
       /** `holding`: the client has checked that it holds the lock, and is about to write. */
       client: mapOf(Client, record({ phase: oneOf("waiting", "holding", "done"), token: Token })),
-      /** How often the lock was taken. Redlock itself has no such counter. */
+      /** The number of times the lock was acquired. Redlock itself has no such counter. */
       taken: Token,
       /** The tokens of the writes, in order. */
       storage: record({ writes: listOf(Token, { atMost: Client.size }) }),
@@ -92,7 +92,7 @@ export const redlock = ({ fixed, servers = 3, clients = 2 }: Redlock) => {
     terminal: () => true,
 
     invariants: {
-      /** No client writes after a later holder of the lock. */
+      /** No client writes after a client that acquired the lock later has written. */
       writesInOrder: (s) => s.storage.writes.every((token, i) => i === 0 || token > s.storage.writes[i - 1]),
     },
 

@@ -1,4 +1,4 @@
-// The membership change as first published, and with the condition that was added.
+// Instances of the membership change as first published (flawed), and with the condition that was added later (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { singleServerChange } from "./single-server-change.ts";
 

@@ -1,16 +1,16 @@
 /**
- * Raft's single-server membership change: two leaders change the members, and their majorities have no server in common.
+ * Raft's single-server membership change: two leaders change the configuration, and their majorities do not overlap.
  *
  * Adding or removing one server at a time looks safe, since every majority of the old members overlaps with every majority
- * of the new ones. But this holds only for neighbouring configurations. Suppose that a leader's change reached no other
+ * of the new ones. But this holds only for consecutive configurations. Suppose that a leader's change reached no other
  * server, that another leader makes a different change, and that the first one is elected again. Their configurations are
  * two changes apart, and their majorities need not overlap. So a leader must commit an entry of its own term before it
- * changes the members. After that, a leader with an older uncommitted change cannot be elected any more.
+ * changes the configuration. After that, a server with an older uncommitted change can no longer be elected.
  *
  * Source:     Ongaro, "bug in single-server membership changes", raft-dev mailing list, 2015,
  *             https://groups.google.com/g/raft-dev/c/t4xj6dJTP6E
- * Simplified: There are four servers, of which at most one is removed at a time. Entries hold only the members. An election
- *             is one step, and so is copying the leader's log to a follower.
+ * Simplified: There are four servers, of which at most one is removed at a time. Entries hold only the configuration. An
+ *             election is one step, and so is copying the leader's log to a follower.
  */
 import {
   boolean,
@@ -50,10 +50,10 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
       record({
         term: Term,
         isLeader: boolean,
-        /** The term of each entry, and the server that it removes, if any. The last entry is in force, committed or not. */
+        /** The term of each entry, and the server that it removes, if any. The last entry applies even if uncommitted. */
         log: listOf(tuple(Term, optional(Server)), { atMost: entries }),
         committed: range(0, entries),
-        /** Of a leader: the servers that have stored its whole log. */
+        /** On a leader, the servers that have stored its whole log. */
         stored: setOf(Server),
       }),
     ),
@@ -63,7 +63,7 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
   type State = Read<typeof state>;
 
   const removedAt = (s: Visible, i: S) => s.server[i].log.at(-1)?.[1] ?? null;
-  /** How many members are a majority: 3 of 4, or 2 of 3. */
+  /** The size of a majority in the server's configuration: 3 of 4, or 2 of 3. */
   const majority = (s: Visible, i: S) => (removedAt(s, i) === null ? 3 : 2);
   const lastTerm = (log: readonly Entry[]) => log.at(-1)?.[0] ?? 0;
   const isUpToDate = (log: readonly Entry[], other: readonly Entry[]) =>
@@ -104,7 +104,7 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
         },
       },
 
-      /** A leader starts its term with an entry that changes nothing. */
+      /** A leader starts its term with a no-op entry. */
       appendBlank: {
         params: { i: Server },
         by: "i",

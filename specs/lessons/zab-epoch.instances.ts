@@ -1,4 +1,4 @@
-// The epoch written before the history, and after it.
+// Instances in which a follower writes the epoch before the history (flawed), and after it (fixed).
 import { instancesOf, mutant } from "../language/index.ts";
 import { zabEpoch } from "./zab-epoch.ts";
 

@@ -11,7 +11,7 @@
  *             described by Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN
  *             2011.
  * Simplified: A transaction is identified by its epoch and its position. A follower copies the history in one step. A
- *             crashed server is one that is not in the quorum of the next election; all that it has is on disk.
+ *             crash is modelled by leaving the server out of the next election's quorum; all of its state is on disk.
  */
 import {
   ghost,
@@ -42,7 +42,7 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
   type S = Id<"server">;
 
   const state = {
-    /** On disk. */
+    /** The persistent state of each server. */
     server: mapOf(Server, record({ epoch: Epoch, log })),
     leader: optional(Server),
     latestEpoch: Epoch,
@@ -79,7 +79,7 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
     },
 
     actions: {
-      /** A server that is ahead of a quorum leads it into a new epoch. */
+      /** A server that is at least as up to date as every member of a quorum becomes the leader of a new epoch. */
       elect: {
         params: { i: Server, quorum: Quorum },
         guard: {
