@@ -2,11 +2,11 @@
  * A write-ahead log that stays in use: it is truncated, transactions abort, and recovery itself is interrupted.
  *
  * The protocol is that of write-ahead-log.ts. The log can be truncated when all cells are on disk, since recovery then has nothing
- * to do. An abort restores the cells in the cache and writes no record: recovery undoes whatever has no commit record. Recovery
+ * to do. An abort restores the cells in the cache and writes no record: recovery undoes any uncommitted transaction. Recovery
  * only assigns values from the log, so after another crash it can start again from the beginning.
  *
  * Source:     Saltzer and Kaashoek, "Principles of Computer System Design", 2009, section 9.3.
- * Simplified: The whole log is truncated in one step, between transactions, so no checkpoint has to name those that are running.
+ * Simplified: The whole log is truncated in one step, between transactions, so no checkpoint has to list active transactions.
  */
 import { boolean, ghost, optional, type Seen, spec } from "../language/index.ts";
 import { initOf, variantOf } from "../variant.ts";
@@ -56,7 +56,7 @@ export const writeAheadLog = (constants: WriteAheadLog) => {
         },
       },
 
-      // Recovery and crashes are as before. The history notes whether they overlap.
+      // Recovery and crashes are as in write-ahead-log.ts. The history also records whether a crash interrupted recovery.
 
       undo,
 

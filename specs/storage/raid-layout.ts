@@ -23,7 +23,7 @@ export const placeOf = (layout: Layout, data: number, block: number): Place => {
   return { stripe, disk: disk < check ? disk : disk + 1, check };
 };
 
-/** The disks from which a lost disk is rebuilt. Its bits are the sum of theirs, modulo 2. */
+/** The disks from which a failed disk is rebuilt. Its bits are the XOR of theirs. */
 export const othersOf = (layout: Layout, data: number, disk: number): readonly number[] =>
   layout === "mirrored"
     ? [(disk + data) % (2 * data)]

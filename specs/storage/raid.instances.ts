@@ -1,4 +1,4 @@
-// RAID with two data disks in three layouts, with and without a journal, and mistakes that lose data.
+// Instances of RAID with two data disks in three layouts, with and without a journal, and mutants that lose data.
 import { instancesOf, mutant } from "../language/index.ts";
 import { raid } from "./raid.ts";
 
@@ -28,7 +28,7 @@ export const mirroredHole = instance(
   { layout: "mirrored", data: 2, stripes: 1, crashes: "without-journal" },
   { name: "mirrored-without-journal", expect: { states: 2_868, generated: 9_897, depth: 20 } },
 );
-/** With parity, it affects the whole stripe. */
+/** With parity, an interrupted write affects the whole stripe. This is the write hole. */
 export const writeHole = instance(
   raid,
   { layout: "fixed-parity", data: 2, stripes: 1, crashes: "without-journal" },

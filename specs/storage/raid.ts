@@ -2,9 +2,9 @@
  * RAID: data is stored redundantly on several disks, so that all of it can still be read after the loss of any one disk.
  *
  * Mirroring keeps a copy of each block on a second disk. With parity, the bits of a stripe always have an even sum, so the
- * bit of a lost disk follows from the others. The parity is either on a disk of its own or rotates over all disks, which
- * spreads the writes. A block and its copy or parity are written in two steps. After a crash between them the parity is
- * wrong, and a disk that is lost later is rebuilt with wrong data: the write hole. A journal closes it.
+ * bit of a failed disk can be computed from the others. The parity is either on a dedicated disk or rotates over all disks,
+ * which spreads the writes. A block and its copy or parity are written in two steps. After a crash between them the parity is
+ * wrong, and a disk that fails later is rebuilt with wrong data. This is the write hole, and a journal closes it.
  *
  * Source:     Patterson, Gibson and Katz, "A Case for Redundant Arrays of Inexpensive Disks (RAID)", SIGMOD 1988: levels 1, 4
  *             and 5.
@@ -157,7 +157,7 @@ export const raid = ({ layout, data, stripes, crashes }: Raid) => {
     },
 
     invariants: {
-      /** Between writes, every block reads as it was written, even if a disk is lost. */
+      /** Between writes, reading a block returns the value last written to it, even if a disk has failed. */
       readable: (s) =>
         !isIdle(s) ||
         Block.every((block) => {
@@ -167,7 +167,7 @@ export const raid = ({ layout, data, stripes, crashes }: Raid) => {
     },
 
     witnesses: {
-      /** A block is read from the other disks, because its own is lost. */
+      /** A block is reconstructed from the other disks, because its own disk has failed. */
       reconstructed: (s) =>
         isIdle(s) && Block.some((block) => s.history.written[block] && s.disk[place(block).disk].lost.has(place(block).stripe)),
     },

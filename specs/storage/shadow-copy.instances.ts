@@ -1,4 +1,4 @@
-// Shadow copies of a file that is saved once or twice, and mistakes that lose or damage it.
+// Instances in which a file is saved once or twice with a shadow copy, and mutants that lose or corrupt it.
 import { instancesOf, mutant } from "../language/index.ts";
 import { shadowCopy } from "./shadow-copy.ts";
 

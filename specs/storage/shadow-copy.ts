@@ -1,20 +1,20 @@
 /**
  * Shadow copy: a file is replaced as a whole, although the machine may crash at any time.
  *
- * A program writes the new content to a second file, and then renames it over the first. Readers of the name find either the
+ * A program writes the new content to a second file, and then renames it over the first. Readers of the path see either the
  * old content or the new. But the operating system keeps writes in its cache, and writes them to disk later and in any order.
  * So the program must sync the new file before the rename, and sync the folder, which contains the name, before it reports
  * success.
  *
  * Source:     Saltzer and Kaashoek, "Principles of Computer System Design", 2009, chapter 9, on shadow copies; Pillai et al.,
- *             "All File Systems Are Not Created Equal", OSDI 2014, on what file systems promise.
+ *             "All File Systems Are Not Created Equal", OSDI 2014, on what file systems guarantee.
  * Simplified: A file has two blocks. A rename reaches the disk in one step, as on a journaling file system. Each save uses a
  *             new file, whose number identifies the content.
  */
 import { ghost, mapOf, optional, range, record, setOf, spec } from "../language/index.ts";
 
 export const shadowCopy = (constants: { saves: number }) => {
-  /** File 0 has the first content, and each save has a file of its own. */
+  /** File 0 has the initial content, and each save creates a new file. */
   const File = range(0, constants.saves);
   const Block = range(1, 2);
 
@@ -113,14 +113,14 @@ export const shadowCopy = (constants: { saves: number }) => {
       /** A reader always finds a complete file. */
       whole: (s) => s.file[s.folder.cache].cache.size === Block.size,
 
-      /** A save that was reported as done is not lost. */
+      /** An acknowledged save is never lost. */
       durable: (s) => s.folder.cache >= s.history.acknowledged,
     },
 
     witnesses: {
       replaced: (s) => s.history.acknowledged === constants.saves,
 
-      /** A crash has undone a save that was not reported as done. */
+      /** A crash has undone a save that was not yet acknowledged. */
       undone: (s) => s.saving === null && s.folder.cache < s.latest,
     },
 

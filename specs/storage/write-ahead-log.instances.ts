@@ -1,4 +1,4 @@
-// A write-ahead log with one and two transactions, and mistakes that split or lose them.
+// Instances of a write-ahead log with one and two transactions, and mutants that violate atomicity or durability.
 import { instancesOf, mutant } from "../language/index.ts";
 import { writeAheadLog } from "./log-truncation.ts";
 

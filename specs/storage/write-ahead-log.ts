@@ -5,13 +5,13 @@
  * Cells are changed in a cache. They reach the disk in any order, some before their transaction commits and some long after.
  * So each change is first recorded in a log, and a cell may be written to disk only after its record. A transaction is
  * committed when its commit record and all records before it are on disk. After a crash, recovery uses the log to undo
- * transactions that did not commit and to redo those that did. log-truncation.ts adds what a log needs to stay in use.
+ * transactions that did not commit and to redo those that did. log-truncation.ts adds truncation and aborts.
  *
  * Source:     Saltzer and Kaashoek, "Principles of Computer System Design", 2009, section 9.3, for the log and for recovery,
  *             which undoes losers backwards and then redoes winners forwards; Mohan et al., "ARIES", ACM TODS 17(1), 1992,
  *             section 1.1, for the write-ahead rule.
  * Simplified: Transactions run one at a time, as if under locks, and each writes its number to every cell. So all cells are
- *             equal if no transaction was split, and their value shows which one was last. Numbers are not reused. Records
+ *             equal if atomicity holds, and their value identifies the last transaction. Numbers are not reused. Records
  *             reach the disk in any order. A torn record has a wrong checksum and counts as missing. At most one cell is torn.
  */
 import type { Seen } from "../language/index.ts";
@@ -39,12 +39,12 @@ export const plainWriteAheadLog = ({ cells, transactions, tears = false }: Write
     log: listOf(Entry, { atMost: records }),
     /** The records of the log that are on disk. */
     stable: setOf(Position),
-    /** The latest transaction, and what the machine is doing. */
+    /** The number of the latest transaction, and the current phase of that transaction or of recovery. */
     transaction: Value,
     phase: oneOf("idle", "running", "committing", "undoing", "redoing"),
     /** The number of records that recovery still has to process in this pass. */
     left: range(0, records),
-    /** The latest transaction that was reported as committed, and those whose client asked to commit. */
+    /** The latest transaction whose commit was acknowledged, and the transactions whose client requested a commit. */
     history: ghost({ acknowledged: Value, wanted: setOf(Transaction) }),
   };
   type State = Seen<typeof state>;
@@ -103,7 +103,7 @@ export const plainWriteAheadLog = ({ cells, transactions, tears = false }: Write
         },
       },
 
-      /** The client is told when the commit record and all records before it are on disk. */
+      /** The commit is acknowledged to the client once the commit record and all records before it are on disk. */
       acknowledge: {
         guard: { committing: (s) => s.phase === "committing", logged: (s) => readable(s) === s.log.length },
         effect: (s) => {
@@ -176,13 +176,13 @@ export const plainWriteAheadLog = ({ cells, transactions, tears = false }: Write
     },
 
     invariants: {
-      /** All or nothing: between transactions, all cells were written by the same transaction. */
+      /** Atomicity: between transactions, all cells hold the value of the same transaction. */
       atomic: (s) => s.phase !== "idle" || Cell.every((c) => s.cell[c].cache !== null && s.cell[c].cache === s.cell[1].cache),
 
-      /** A transaction that was reported as committed is not lost. */
+      /** Durability: a transaction whose commit was acknowledged is never lost. */
       durable: (s) => s.phase !== "idle" || Cell.every((c) => (s.cell[c].cache ?? 0) >= s.history.acknowledged),
 
-      /** Nothing remains of a transaction that was aborted or interrupted. */
+      /** An aborted or interrupted transaction has no lasting effect. */
       onlyCommitted: (s) => s.phase !== "idle" || Cell.every((c) => !s.cell[c].cache || s.history.wanted.has(s.cell[c].cache)),
     },
 
@@ -190,7 +190,7 @@ export const plainWriteAheadLog = ({ cells, transactions, tears = false }: Write
       /** A cell is on disk before its transaction commits. */
       writtenEarly: (s) => s.phase === "running" && Cell.some((c) => s.cell[c].disk === s.transaction),
 
-      /** A committed transaction is reported before any of its cells is on disk. */
+      /** A commit is acknowledged before any of the transaction's cells is on disk. */
       writtenLate: (s) => s.phase === "idle" && Cell.every((c) => (s.cell[c].disk ?? 0) < s.history.acknowledged),
     },
 
