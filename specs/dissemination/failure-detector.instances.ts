@@ -1,4 +1,4 @@
-// Both detectors, on networks with and without a maximum delay from the start.
+// Instances of both detectors, on networks whose delay is bounded from the start or only eventually.
 import { instancesOf, mutant } from "../language/index.ts";
 import { failureDetector } from "./failure-detector.ts";
 
@@ -23,7 +23,7 @@ export const slower = instance(
   { default: false, expect: { states: 970, generated: 2_658, depth: 77 } },
 );
 
-/** The network is slower than the detector assumes, so that it takes a slow process for a dead one. */
+/** The network is slower than the detector assumes, so the detector mistakes a slow process for a crashed one. */
 export const slow = instance(
   failureDetector,
   { detector: "perfect", delay: 2, late: true },

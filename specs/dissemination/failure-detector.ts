@@ -3,14 +3,14 @@
  * arriving.
  *
  * If the maximum delay of a message is known, a timeout just above it makes the detector perfect: every suspected process
- * has crashed. If it is not known, any timeout may be too short. The detector then trusts a process again when it hears from
- * it, and increases the timeout. If delays are bounded from some time on, the timeout is long enough in the end: the
+ * has crashed. If it is not known, any timeout may be too short. The detector then stops suspecting a process when a heartbeat
+ * arrives, and increases the timeout. If delays are eventually bounded, the timeout eventually becomes long enough, and the
  * detector is eventually perfect.
  *
  * Source:     Chandra and Toueg, "Unreliable Failure Detectors for Reliable Distributed Systems", JACM 43(2), 1996: the
  *             classes P and eventually P, and the algorithm with growing timeouts for partially synchronous systems.
- * Simplified: Time passes in ticks. One process watches one other, since pairs do not affect each other. A heartbeat is sent
- *             at every tick at which none is in flight. Timeouts do not grow beyond the one that is long enough.
+ * Simplified: Time passes in ticks. One process monitors one other, since pairs do not affect each other. A heartbeat is sent
+ *             at every tick at which none is in flight. The timeout stops growing once it is long enough.
  */
 import { expectOneOf } from "../expect-one-of.ts";
 import { boolean, eventuallyAlways, optional, range, record, spec, when } from "../language/index.ts";
@@ -19,7 +19,7 @@ export interface FailureDetector {
   readonly detector: "perfect" | "eventually-perfect";
   /** The maximum delay of a heartbeat in ticks. */
   readonly delay: number;
-  /** The network keeps to this delay only from some time on. */
+  /** Partial synchrony: the bound on the delay holds only after some unknown time. */
   readonly late?: boolean;
 }
 
@@ -42,7 +42,7 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
         timeout: range(0, longEnough),
         suspects: boolean,
       }),
-      /** No message takes longer than `delay`. */
+      /** Whether the network currently delivers every message within `delay`. */
       isTimely: boolean,
     },
 
@@ -91,7 +91,7 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
         },
       },
 
-      /** From now on the network keeps to the maximum delay. */
+      /** The network stabilizes: from now on, no heartbeat exceeds the maximum delay. */
       settle: {
         when: late,
         environment: true,
@@ -110,10 +110,10 @@ export const failureDetector = ({ detector, delay, late = false }: FailureDetect
     fairness: { tick: "weak", hear: "weak", suspect: "weak", settle: "weak" },
 
     liveness: {
-      /** Strong completeness: a crashed process is suspected from some time on. */
+      /** Strong completeness: a crashed process is eventually suspected permanently. */
       crashIsNoticed: eventuallyAlways((s) => s.process.up || s.watcher.suspects),
 
-      /** Eventual strong accuracy: a process that stays up is trusted from some time on. */
+      /** Eventual strong accuracy: after some time, a correct process is never suspected. */
       trustedAtLast: eventuallyAlways((s) => !s.process.up || !s.watcher.suspects),
     },
 

@@ -1,4 +1,4 @@
-// One member watched by two and by three others.
+// Instances in which two or more observers monitor one member, and mutants that the properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { gossipMembership } from "./gossip-membership.ts";
 

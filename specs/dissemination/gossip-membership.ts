@@ -1,15 +1,15 @@
 /**
  * Gossip membership with suspicion: members learn from each other who has crashed, and a slow member can refute its death.
  *
- * A member that does not answer is suspected first. The suspicion spreads by gossip, and reaches the member itself. If it is
- * alive, it increases its incarnation number and announces itself again, which overrides everything said about the old
- * incarnation. If it does not do so in time, it is declared dead. A slow member that learns of its death too late comes back
+ * A member that does not respond is first suspected. The suspicion spreads by gossip, and reaches the member itself. If it is
+ * alive, it increments its incarnation number and announces that it is alive, which overrides all messages about the old
+ * incarnation. If it does not do so in time, it is declared dead. A slow member that has already been declared dead rejoins
  * in the same way.
  *
  * Source:     Das, Gupta and Motivala, "SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol",
  *             DSN 2002, section 4.2. There a declaration of death is final. Here a higher incarnation overrides it, too.
- * Simplified: One member is watched by all others, since the news of different members do not affect each other. A
- *             conversation is one step. The number of times that a live member answers too late is bounded.
+ * Simplified: All other members monitor one member, since updates about different members do not affect each other. A gossip
+ *             exchange is one step. The number of times that a live member responds too late is bounded.
  */
 import {
   boolean,
@@ -27,9 +27,9 @@ import {
 } from "../language/index.ts";
 
 export interface GossipMembership {
-  /** The other members, which watch this one. */
+  /** The number of other members that monitor the member. */
   readonly observers: number;
-  /** How often the member can be too slow. */
+  /** The maximum number of times that the member responds too late. */
   readonly delays: number;
 }
 
@@ -49,7 +49,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
 
   const rank = { alive: 0, suspect: 1, dead: 2 };
 
-  /** News of a higher incarnation wins. For the same incarnation, dead wins over suspect, and suspect over alive. */
+  /** A higher incarnation overrides a lower one. Within an incarnation, dead overrides suspect, which overrides alive. */
   const knowsMore = (s: Visible, from: O, to: O) => {
     const [news, known] = [s.observer[from], s.observer[to]];
     return (
@@ -72,7 +72,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
     },
 
     actions: {
-      /** The member does not answer, because it is down. */
+      /** An observer suspects the member, which does not respond because it has crashed. */
       suspect: {
         params: { o: Observer },
         by: "o",
@@ -82,7 +82,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
         },
       },
 
-      /** The suspicion has timed out. */
+      /** The suspicion times out, and the observer declares the member dead. */
       declareDead: {
         params: { o: Observer },
         by: "o",
@@ -102,7 +102,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
         },
       },
 
-      /** The member hears that it is suspected or dead, and refutes it. */
+      /** The member learns that it is suspected or declared dead, and refutes this with a new incarnation number. */
       refute: {
         params: { o: Observer },
         guard: {
@@ -127,7 +127,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
         },
       },
 
-      /** The member is up, but answers too late. */
+      /** An observer suspects the member, which is up but responds too late. */
       suspectSlow: {
         environment: true,
         params: { o: Observer },
@@ -139,7 +139,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
       },
     },
 
-    /** All observers know the truth. */
+    /** A run may end once all observers know the member's actual status. */
     terminal: (s) => everyoneSays(s, s.member.up ? "alive" : "dead"),
 
     invariants: {
@@ -153,11 +153,11 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
       ),
     },
 
-    // Members keep talking, and timeouts expire.
+    // Members keep gossiping, and timeouts eventually expire.
     fairness: { suspect: "weak", declareDead: "weak", tell: "weak", refute: "weak" },
 
     liveness: {
-      /** All observers notice a crash. */
+      /** All observers eventually detect a crash. */
       deathIsNoticed: eventuallyAlways((s) => s.member.up || everyoneSays(s, "dead")),
 
       noFalseDeathForever: eventuallyAlways((s) => !s.member.up || everyoneSays(s, "alive")),

@@ -1,4 +1,4 @@
-// The three kinds of anti-entropy, and rumours with and without it.
+// Instances of the three kinds of anti-entropy, and of rumour mongering with and without anti-entropy.
 import { instancesOf, mutant } from "../language/index.ts";
 import { gossip } from "./gossip.ts";
 
@@ -22,7 +22,7 @@ export const both = instance(
   { name: "push-pull", expect: { states: 81, generated: 713, depth: 6 } },
 );
 
-/** All nodes have lost interest, and one has not heard the rumour. */
+/** Without anti-entropy, all nodes can lose interest while one has not yet heard the rumour. */
 export const rumour = instance(
   gossip,
   { nodes: 4, updates: 1, rumour: 2 },

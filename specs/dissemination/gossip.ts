@@ -1,14 +1,14 @@
 /**
- * Gossip: news spreads because nodes talk to each other in random pairs, and no node knows who has heard what.
+ * Gossip: updates spread because nodes exchange them in random pairs, and no node tracks which nodes have received them.
  *
- * In anti-entropy, two nodes compare what they have: one pushes its newer version to the other, pulls the other's, or does
- * both. Nodes repeat this forever, so that all of them get every update in the end. Rumour mongering is cheaper. A node
- * spreads only what is new to it, and loses interest after it has told too many nodes that knew already. A rumour can
- * therefore stop before all nodes have heard it, so systems run anti-entropy beside it, less often.
+ * In anti-entropy, two nodes compare their versions: one pushes its newer version to the other, pulls the other's, or does
+ * both. Nodes repeat this forever, so every update eventually reaches all of them. Rumour mongering is cheaper. A node spreads
+ * only updates that are new to it, and loses interest after contacting too many nodes that already have them. A rumour can
+ * therefore die out before it reaches all nodes, so systems back it up with less frequent anti-entropy.
  *
  * Source:     Demers et al., "Epidemic Algorithms for Replicated Database Maintenance", PODC 1987, sections 1.3 and 1.4.
- * Simplified: There is one item with numbered versions. A conversation is one step; one that fails changes nothing and is
- *             left out. Any two nodes can talk at any time, where the paper chooses them at random.
+ * Simplified: There is one item with numbered versions. An exchange is one step; a failed exchange changes nothing and is
+ *             omitted. Any two nodes can communicate at any time, whereas the paper chooses them at random.
  */
 import { expectOneOf } from "../expect-one-of.ts";
 import { eventuallyAlways, type Id, ids, mapOf, type Read, range, record, spec, type Write, when } from "../language/index.ts";
@@ -16,9 +16,9 @@ import { eventuallyAlways, type Id, ids, mapOf, type Read, range, record, spec, 
 export interface Gossip {
   readonly nodes: number;
   readonly updates: number;
-  /** How two nodes compare what they have. Without it there are only rumours. */
+  /** The kind of anti-entropy. If omitted, updates spread only by rumour mongering. */
   readonly antiEntropy?: "push" | "pull" | "push-pull";
-  /** A node loses interest after it has told this number of nodes that knew already. */
+  /** A node loses interest after contacting this many nodes that already have the update. */
   readonly rumour?: number;
 }
 
@@ -93,7 +93,7 @@ export const gossip = ({ nodes, updates, antiEntropy, rumour = 0 }: Gossip) => {
       },
     },
 
-    /** Whether all nodes are informed is a matter of liveness. */
+    /** Any state may be final. The liveness property checks that all nodes receive the update. */
     terminal: () => true,
 
     invariants: {
@@ -104,7 +104,7 @@ export const gossip = ({ nodes, updates, antiEntropy, rumour = 0 }: Gossip) => {
       neverOlder: (before, after) => Node.every((n) => before.node[n].version <= after.node[n].version),
     },
 
-    // Nodes keep talking while that changes anything.
+    // Nodes keep gossiping as long as an exchange would change something.
     fairness: { compare: "weak", spreadRumour: "weak" },
 
     liveness: {
@@ -114,7 +114,7 @@ export const gossip = ({ nodes, updates, antiEntropy, rumour = 0 }: Gossip) => {
     witnesses: {
       allKnow: (s) => s.latest === updates && Node.every((n) => isInformed(s, n)),
 
-      /** A rumour stops before all nodes have heard it. */
+      /** A rumour dies out before it reaches all nodes. */
       rumourStops: when(rumour > 0, (s) => Node.every((n) => s.node[n].interest === 0) && Node.some((n) => !isInformed(s, n))),
     },
   });

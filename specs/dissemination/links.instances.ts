@@ -1,4 +1,4 @@
-// The three links, and each of their properties broken by taking out the mechanism behind it.
+// Instances of the three links, and mutants that violate each property by removing the mechanism that ensures it.
 import { instancesOf, mutant } from "../language/index.ts";
 import { links } from "./links.ts";
 

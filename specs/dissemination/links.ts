@@ -1,8 +1,8 @@
 /**
  * Three kinds of links, each built on the one before: a fair-loss link, a stubborn link, a perfect link.
  *
- * A fair-loss link can lose and duplicate messages, but a message that is sent again and again arrives again and again. A
- * stubborn link retransmits every message forever, so that each one arrives again and again. A perfect link also remembers
+ * A fair-loss link can lose and duplicate messages, but a message that is sent infinitely often is delivered infinitely often.
+ * A stubborn link retransmits every message forever, so each one is delivered infinitely often. A perfect link also remembers
  * which messages it has delivered, so that it delivers each one exactly once.
  *
  * Source:     Cachin, Guerraoui and Rodrigues, "Introduction to Reliable and Secure Distributed Programming", 2nd edition,
@@ -53,7 +53,7 @@ export const links = ({ link, messages }: Links) => {
       network,
       history: ghost({
         deliveries: mapOf(Message, range(0, 2)),
-        /** The message that the last step delivered, if it did. */
+        /** The message that the last step delivered, if any. */
         latest: setOf(Message),
       }),
     },
@@ -76,7 +76,7 @@ export const links = ({ link, messages }: Links) => {
         },
       },
 
-      /** Retransmit forever. */
+      /** The sender retransmits a message (the algorithm "Retransmit Forever"). */
       sendAgain: {
         when: isStubborn,
         params: { message: Message },
@@ -98,7 +98,7 @@ export const links = ({ link, messages }: Links) => {
         },
       },
 
-      /** Eliminate duplicates. */
+      /** The receiver discards a message that it has already delivered (the algorithm "Eliminate Duplicates"). */
       ignore: {
         when: isPerfect,
         params: { m: network.any("Data") },
@@ -124,7 +124,7 @@ export const links = ({ link, messages }: Links) => {
       noDuplication: when(isPerfect, (s) => Message.every((message) => s.history.deliveries[message] <= 1)),
     },
 
-    // Fair loss: if a message is sent again and again, some copies arrive.
+    // Fair loss: a message that is sent infinitely often is delivered infinitely often.
     fairness: { sendAgain: { weak: ["message"] }, deliver: { strong: ["m"] } },
 
     liveness: {
@@ -145,7 +145,7 @@ export const links = ({ link, messages }: Links) => {
     witnesses: {
       everythingDelivered: (s) => Message.every((message) => s.receiver.delivered.has(message)),
 
-      /** Only a perfect link never delivers a message twice. */
+      /** A message is delivered twice, which only a perfect link prevents. */
       deliveredTwice: when(!isPerfect, (s) => s.history.deliveries[some] === 2),
 
       /** The message is lost, and is not sent again. */
