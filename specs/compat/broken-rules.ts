@@ -1,5 +1,5 @@
-// Two ways to break the rules of three-phase commit, which show how much depends on them: sites that decide without a new
-// coordinator, and a network that splits.
+// Two actions that violate the assumptions of three-phase commit, to show that it depends on them: a site decides without a new
+// coordinator, and the network partitions.
 import { subsets } from "../language/index.ts";
 import { actions, type Sites } from "./sites.ts";
 

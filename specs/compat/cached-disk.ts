@@ -2,7 +2,7 @@
 // checksum and counts as missing, and the log is read up to the first missing record. A crash tears at most one cell.
 import { type Domain, mapOf, optional, type Read, range, record, setOf, type Write } from "../language/index.ts";
 
-/** The spec has the variables `cell` and `stable` from here, and a list `log` of at most so many records. */
+/** Provides the variables `cell` and `stable`. The spec must declare a list `log` of at most `records` records. */
 export const cachedDisk = (Cell: Domain<number>, Value: Domain<number>, records: number) => {
   const Position = range(0, records - 1);
   const variables = {
@@ -23,7 +23,7 @@ export const cachedDisk = (Cell: Domain<number>, Value: Domain<number>, records:
 
     isDirty,
     isClean: (s: State) => Cell.every((c) => !isDirty(s, c)),
-    /** The first `count` records are all on disk. */
+    /** Whether the first `count` records are all on disk. */
     isStable: (s: State, count: number) => Position.every((position) => position >= count || s.stable.has(position)),
 
     writeRecord: {
@@ -45,7 +45,7 @@ export const cachedDisk = (Cell: Domain<number>, Value: Domain<number>, records:
       s.stable.clear();
     },
 
-    /** The cache is lost, and the log from the first missing record on. */
+    /** A power failure loses the cache, and truncates the log at the first missing record. */
     losePower: (s: Draft, torn: number | null) => {
       if (torn !== null) s.cell[torn].disk = null;
       for (const c of Cell) s.cell[c].cache = s.cell[c].disk;

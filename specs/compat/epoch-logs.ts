@@ -14,7 +14,7 @@ export const epochLogs = ({ epochs, writes }: { readonly epochs: number; readonl
     Length,
     Log: listOf(record({ epoch: Epoch, write: Write }), { atMost: writes }),
     client: record({
-      /** The writes from 1 to this one were sent. */
+      /** The number of the last write sent. Writes are numbered from 1. */
       sent: Length,
       acknowledged: setOf(Write),
     }),
@@ -23,16 +23,16 @@ export const epochLogs = ({ epochs, writes }: { readonly epochs: number; readonl
 
 export const holds = (log: Log, write: number) => log.some((entry) => entry.write === write);
 
-/** How many entries two logs share: up to there the epochs are the same. */
+/** The length of the common prefix of two logs, comparing entries by epoch. */
 export const shared = (one: Log, other: Log) => sharedLength(one, other, (a, b) => a.epoch === b.epoch);
 
 const lastEpoch = (log: Log) => (log.length === 0 ? 0 : log[log.length - 1].epoch);
 
-/** A log is at least as advanced as another: by the epoch of its last entry, and then by its length. */
+/** Whether a log is at least as up to date as another, comparing the epoch of the last entry and then the length. */
 export const isAtLeast = (log: Log, other: Log) =>
   lastEpoch(log) > lastEpoch(other) || (lastEpoch(log) === lastEpoch(other) && log.length >= other.length);
 
-/** Two logs are equal up to the last place at which they have the same epoch. */
+/** Log matching: whether two logs are identical up to the last index at which their entries have the same epoch. */
 export const match = (one: Log, other: Log) => {
   const last = one.findLastIndex((entry, i) => i < other.length && entry.epoch === other[i].epoch);
   return one.every((entry, i) => i > last || (entry.epoch === other[i].epoch && entry.write === other[i].write));

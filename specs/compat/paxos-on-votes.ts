@@ -1,5 +1,5 @@
-// The consensus that Paxos Commit is built on: one instance of Paxos for each RM, all with the same acceptors. Each chooses
-// whether its RM is prepared or aborted. For the source and the simplifications see paxos-commit.ts.
+// The consensus layer of Paxos Commit: one Paxos instance for each resource manager (RM), all with the same acceptors. Each
+// instance chooses whether its RM is prepared or aborted. See paxos-commit.ts for the source and the simplifications.
 import type { Action, Domain, Id, Read } from "../language/index.ts";
 import { boolean, mapOf, oneOf, range, record, sentMessages } from "../language/index.ts";
 import { latestVotes, quorumsOf } from "../quorums.ts";
@@ -16,7 +16,7 @@ export const paxosOnVotes = (RM: Domain<Id<"rm">>, Acceptor: Domain<Id<"acceptor
     Acceptor,
     record({
       up: boolean,
-      /** Of each instance, named by its RM: the greatest ballot taken part in, and the ballot and value of the latest vote. */
+      /** For each RM's instance: the highest ballot that the acceptor has joined, and the ballot and value of its last vote. */
       instance: mapOf(RM, record({ mbal: Ballot, bal: BallotOrNone, val: VoteOrNone })),
     }),
   );
@@ -24,7 +24,7 @@ export const paxosOnVotes = (RM: Domain<Id<"rm">>, Acceptor: Domain<Id<"acceptor
   const messages = sentMessages({
     phase1a: { ins: RM, bal: Ballot },
     phase1b: { ins: RM, mbal: Ballot, bal: BallotOrNone, val: VoteOrNone, acc: Acceptor },
-    /** In ballot 0 from the RM itself. */
+    /** In ballot 0, the RM itself sends this message. */
     phase2a: { ins: RM, bal: Ballot, val: Vote },
     phase2b: { ins: RM, bal: Ballot, val: Vote, acc: Acceptor },
     Commit: {},
@@ -37,17 +37,17 @@ export const paxosOnVotes = (RM: Domain<Id<"rm">>, Acceptor: Domain<Id<"acceptor
   const isChosen = (s: State, ins: Id<"rm">, val: "prepared" | "aborted") =>
     Ballot.some((bal) => byQuorum((acc) => s.messages.has({ type: "phase2b", ins, bal, val, acc })));
 
-  /** What a quorum's promises leave the leader to propose: the latest vote that they report; if there is none, to abort. */
+  /** Whether the leader may propose `val`: it must be the latest vote that the promises report, or "aborted" if none does. */
   const isSafe = (promises: readonly { bal: number; val: string }[], val: "prepared" | "aborted") => {
     const votes = latestVotes(promises, (m) => m.bal);
     return votes.length === 0 ? val === "aborted" : votes.some((m) => m.val === val);
   };
 
-  /** Tells the compiler what the actions act upon. */
+  /** An identity function that gives the actions their state type. */
   const typed = <A>(some: { readonly [K in keyof A]: Action<typeof state, A[K]> }) => some;
 
   const actions = typed({
-    // The acceptors, in each instance as in Paxos.
+    // The acceptors follow Paxos in each instance.
 
     phase1b: {
       when: isRecoverable,
@@ -79,9 +79,9 @@ export const paxosOnVotes = (RM: Domain<Id<"rm">>, Acceptor: Domain<Id<"acceptor
       },
     },
 
-    // A leader: anybody who believes that the others wait for one.
+    // The leader. Any process that believes a leader is needed may act as one.
 
-    /** An instance in which nothing is chosen gets a greater ballot. */
+    /** A leader starts a higher ballot, to complete an instance that has not chosen a value. */
     phase1a: {
       when: isRecoverable,
       params: { bal: Ballot, rm: RM },

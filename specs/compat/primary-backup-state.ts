@@ -1,4 +1,4 @@
-// The state of servers, view server and clients, and functions of it.
+// The state of primary-backup replication (servers, view server and clients), and helper functions over that state.
 import { expectOneOf } from "../expect-one-of.ts";
 import { planOf } from "../histories/plan.ts";
 import { register } from "../histories/register.ts";
@@ -31,7 +31,7 @@ export interface PrimaryBackup {
   readonly exact?: boolean;
   /** The maximum number of servers that crash. */
   readonly faults?: number;
-  /** The replicas of the view server, and the maximum number of them that crash. */
+  /** The number of view server replicas, and the maximum number of them that crash. */
   readonly viewServers?: number;
   readonly viewFaults?: number;
 }
@@ -63,13 +63,13 @@ export const primaryBackupState = (constants: PrimaryBackup) => {
       Server,
       record({
         up: boolean,
-        /** The latest view that it knows. */
+        /** The latest view that this server knows. */
         view: variants(view),
-        /** Of a primary: its backup, if it has one, has the state. */
+        /** On a primary, whether the state transfer to its backup, if it has one, is complete. */
         isReady: boolean,
-        /** The operations that it has accepted, in order. They are its state. */
+        /** The operations that this server has accepted, in order. They make up its state. */
         log: listOf(Operation, { atMost: Operation.size }),
-        /** Of a primary: the operation that its backup has accepted. */
+        /** On a primary, the operation that its backup has accepted. */
         accepted: Value,
       }),
     ),
@@ -100,7 +100,7 @@ export const primaryBackupState = (constants: PrimaryBackup) => {
 
   const isPrimary = (s: Visible, p: S) => s.server[p].up && s.server[p].view.primary === p;
 
-  /** The backup of this primary is up and in the same view. */
+  /** Whether this primary's backup is up and in the same view. */
   const backupAnswers = (s: Visible, p: S) => {
     const { backup, number } = s.server[p].view;
     return backup !== null && s.server[backup].up && s.server[backup].view.number === number;
@@ -117,10 +117,10 @@ export const primaryBackupState = (constants: PrimaryBackup) => {
     isPrimary,
     backupAnswers,
 
-    /** A majority of the view server's replicas is up. */
+    /** Whether a majority of the view server's replicas are up. */
     hasViewServer: (s: Visible) => s.viewServer.replicasUp * 2 > viewServers,
 
-    /** The current view lacks a server that is up. These two are up, or there is nobody to be the backup. */
+    /** Whether the current view lacks a live primary or backup, and the new ones are up (the backup only if any can be). */
     isRepair: (s: Visible, primary: S, backup: S | null) => {
       const { view } = s.viewServer;
       const isUp = (p: S | null) => p !== null && s.server[p].up;
@@ -132,7 +132,7 @@ export const primaryBackupState = (constants: PrimaryBackup) => {
     nonePending: (s: State) => Operation.every((op) => s.operation[op] !== "pending"),
     isNext: (s: Visible, op: Op) => s.operation[op] === "waiting" && before(op).every((other) => s.operation[other] === "done"),
 
-    /** The server can answer a client now. */
+    /** Whether the server can currently serve client requests. */
     serves: (s: State, p: S) =>
       isPrimary(s, p) && s.server[p].isReady && (s.server[p].view.backup === null || backupAnswers(s, p)),
 

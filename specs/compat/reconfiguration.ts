@@ -1,5 +1,5 @@
-// Which acceptors decide about a slot of Multi-Paxos. A command can replace them. It takes effect some slots after its own, so
-// that a leader always knows whom to ask: it does not propose further ahead than that.
+// Reconfiguration in Multi-Paxos: which acceptors decide each slot. A command can replace the acceptors. It takes effect a
+// fixed number of slots later, and a leader proposes no further ahead than that, so it always knows which acceptors to contact.
 import { type Domain, oneOf, subsets } from "../language/index.ts";
 
 /** The second half of the acceptors replaces the first, `delay` slots after the command. Without a delay all are members. */
@@ -14,7 +14,7 @@ export const reconfiguration = <A>(Acceptor: Domain<A>, Slot: Domain<number>, de
       first: majoritiesOf(delay === undefined ? Acceptor.values : Acceptor.values.slice(0, half)),
       second: majoritiesOf(Acceptor.values.slice(half)),
     },
-    /** The slots whose commands decide who decides about this one. */
+    /** The earlier slots whose commands determine the configuration of this slot. */
     slotsThatMatterTo: (slot: number) => Slot.filter((earlier) => earlier + (delay ?? Slot.size) <= slot),
   };
 };

@@ -1,17 +1,17 @@
-// The sites, what they tell one another, and what they know of who is up.
+// The sites of three-phase commit: their state, their messages, and how they detect failures.
 import type { Id, Read, Write } from "../language/index.ts";
 import { boolean, mapOf, oneOf, orderedIds, record, sentMessages } from "../language/index.ts";
 import type { Action } from "../language/spec.ts";
 
 export interface ThreePhaseCommit {
   readonly participants: number;
-  /** The network can split into two sides, each of which takes the other for crashed. */
+  /** The network can partition into two sides, each of which believes that the other has crashed. */
   readonly partitions?: boolean;
-  /** In place of a new coordinator: who misses the old one aborts if it is uncertain, and commits if it has pre-committed. */
+  /** Without a new coordinator, a site that suspects the old one aborts if uncertain, or commits if pre-committed. */
   readonly alone?: boolean;
-  /** A site may still vote after it has turned to a new coordinator, who ignores votes. */
+  /** A site may still vote after it has switched to a new coordinator, which ignores votes. */
   readonly lateVotes?: boolean;
-  /** Whether it is checked that everybody comes to a decision. */
+  /** Whether to check that every site eventually decides. */
   readonly live?: boolean;
 }
 
@@ -21,7 +21,7 @@ export const sitesOf = (constants: ThreePhaseCommit) => {
   const Site = orderedIds("site", constants.participants + 1);
   const [first, ...Participants] = Site.values;
 
-  /** Who is uncertain has voted yes, and does not know how the others voted. */
+  /** An uncertain site has voted yes, and does not know how the others voted. */
   const State = oneOf("working", "uncertain", "preCommitted", "committed", "aborted");
 
   const site = mapOf(
@@ -29,14 +29,14 @@ export const sitesOf = (constants: ThreePhaseCommit) => {
     record({
       up: boolean,
       state: State,
-      /** The latest coordinator that it has answered. It ignores those before. */
+      /** The latest coordinator that this site has replied to. It ignores earlier coordinators. */
       coordinator: Site,
-      /** On which side of the partition it is, if there is one. */
+      /** The side of the partition that this site is on, if there is a partition. */
       apart: boolean,
     }),
   );
 
-  /** What has a field `by` goes from that coordinator to every other site. */
+  /** A message with a `by` field is broadcast by that coordinator to every other site. */
   const messages = sentMessages({
     CanCommit: { by: Site },
     Vote: { from: Site, vote: oneOf("yes", "no") },
@@ -44,7 +44,7 @@ export const sitesOf = (constants: ThreePhaseCommit) => {
     Ack: { from: Site, to: Site },
     DoCommit: { by: Site },
     DoAbort: { by: Site },
-    /** The decision has arrived, and the coordinator may forget the transaction. */
+    /** Acknowledges the decision, so that the coordinator may forget the transaction. */
     Done: { from: Site },
     StateRequest: { by: Site },
     State: { from: Site, to: Site, state: State },
@@ -72,17 +72,17 @@ export const sitesOf = (constants: ThreePhaseCommit) => {
 
   const isConnected = (s: S, one: Site, other: Site) => s.site[one].apart === s.site[other].apart;
 
-  /** The one has noticed that the other has crashed, or believes so. */
+  /** Whether `one` suspects `other`, which has either crashed or is on the other side of the partition. */
   const misses = (s: S, one: Site, other: Site) => !s.site[other].up || !isConnected(s, one, other);
 
-  /** A coordinator waits for every site that it does not miss. */
+  /** Whether `holds` is true of every other site that `one` does not suspect. A coordinator waits for these sites. */
   const everyOther = (s: S, one: Site, holds: (other: Site) => boolean) =>
     Site.every((other) => other === one || misses(s, one, other) || holds(other));
 
   const hears = (s: S, { site, m }: { site: Site; m: { by: Site } }) =>
     s.site[site].up && site !== m.by && isConnected(s, site, m.by) && !Site.precedes(m.by, s.site[site].coordinator);
 
-  /** A site takes over the decision of its coordinator, and says so. */
+  /** A site adopts its coordinator's decision, and acknowledges it. */
   const obey = (s: Write<typeof state>, one: Site, decision: "committed" | "aborted") => {
     s.site[one].state = decision;
     s.messages.add({ type: "Done", from: one });
@@ -116,5 +116,5 @@ export const sitesOf = (constants: ThreePhaseCommit) => {
 
 export type Sites = ReturnType<typeof sitesOf>;
 
-/** Some of the actions: nothing but the type of the state, without which the compiler could not know what they act upon. */
+/** An identity function that gives a group of actions their state type, which the compiler could not otherwise infer. */
 export const actions = <A>(some: { readonly [K in keyof A]: Action<Sites["state"], A[K]> }): typeof some => some;

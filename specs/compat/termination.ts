@@ -1,5 +1,5 @@
-// What the sites do that miss their coordinator: the next one takes over, and applies the termination rule to the states that the
-// others report.
+// The termination protocol of three-phase commit. When the coordinator is suspected, the next site takes over and applies the
+// termination rule to the states that the other sites report.
 import type { Args, Id } from "../language/index.ts";
 import { actions, type Sites } from "./sites.ts";
 
@@ -7,7 +7,7 @@ export const termination = ({ Site, messages, misses, everyOther, hears }: Sites
   type State = Parameters<typeof hears>[0];
   type Coordinator = Args<{ site: Id<"site"> }>;
 
-  /** Those that were reported to the new coordinator, and its own. */
+  /** The new coordinator's own state, and the states reported to it. */
   const statesKnownTo = (s: State, site: Id<"site">) => [
     s.site[site].state,
     ...s.messages.where({ type: "State", to: site }).map(({ state }) => state),
@@ -29,7 +29,7 @@ export const termination = ({ Site, messages, misses, everyOther, hears }: Sites
       by: "site",
       guard: {
         up: (s, { site }) => s.site[site].up,
-        /** Not the first site, which needs nobody's leave to coordinate. */
+        /** The site suspects all sites before it. The first site is excluded, because it is the initial coordinator. */
         missesAllBefore: (s, { site }) =>
           site !== Site.values[0] && Site.every((other) => !Site.precedes(other, site) || misses(s, site, other)),
         once: (s, { site }) => !s.messages.has({ type: "StateRequest", by: site }),
@@ -40,7 +40,7 @@ export const termination = ({ Site, messages, misses, everyOther, hears }: Sites
       },
     },
 
-    /** From here on the site ignores the coordinators before. */
+    /** A site reports its state to the new coordinator, and ignores earlier coordinators from then on. */
     reportState: {
       params: { site: Site, m: messages.any("StateRequest") },
       by: "site",
@@ -65,7 +65,7 @@ export const termination = ({ Site, messages, misses, everyOther, hears }: Sites
       },
     },
 
-    /** Those that are uncertain must know that all can commit before anybody does: the new coordinator may crash, too. */
+    /** The new coordinator may also crash, so uncertain sites must learn that all can commit before any site commits. */
     preCommitAgain: {
       params: { site: Site },
       by: "site",

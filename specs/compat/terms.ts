@@ -1,4 +1,4 @@
-// Numbered terms, and the history of who has led in which.
+// Numbered terms, and a history of which node was the leader in each term.
 import { ghost, type Id, type OrderedIds, type Read, range, setOf, tuple } from "../language/index.ts";
 
 export const termsOf = (Node: OrderedIds<Id<"node">>, last: number) => {
@@ -10,7 +10,7 @@ export const termsOf = (Node: OrderedIds<Id<"node">>, last: number) => {
     Term,
     history,
 
-    /** A node has led in a later term than a lower one. */
+    /** Whether a node was the leader in a later term than a lower-ranked node. */
     higherLedLater: (s: State) =>
       s.history.leaders.some(([term, n]) => s.history.leaders.some(([later, m]) => term < later && Node.precedes(n, m))),
   };

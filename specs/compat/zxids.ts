@@ -1,4 +1,4 @@
-// Zab's names of transactions (zxids), and how its histories are compared.
+// Zab's transaction identifiers (zxids), and functions that compare histories.
 import { listOf, range, record } from "../language/index.ts";
 import { agree, isPrefix } from "../prefixes.ts";
 
@@ -8,7 +8,7 @@ export interface Zxid {
 }
 type History = readonly Zxid[];
 
-/** The types of a spec in which the leader of each epoch proposes at most so many transactions. */
+/** The types for a spec in which the leader of epoch `e` proposes at most `proposals[e]` transactions. */
 export const typesFor = (proposals: readonly number[]) => {
   const most = Math.max(...proposals);
   const Epoch = range(0, proposals.length - 1);
@@ -17,7 +17,7 @@ export const typesFor = (proposals: readonly number[]) => {
     Epoch,
     NewEpoch: range(1, proposals.length - 1),
     Counter,
-    /** The last zxid of a history. That of the empty one has the number 0. */
+    /** The last zxid of a history. For the empty history, its number is 0. */
     Last: record({ epoch: Epoch, number: range(0, most) }),
     History: listOf(record({ epoch: Epoch, number: Counter }), { atMost: proposals.reduce((sum, each) => sum + each) }),
   };
@@ -32,22 +32,22 @@ export const contains = (history: History, txn: Zxid) => history.some((other) =>
 
 export const areEqual = (one: History, other: History) => one.length === other.length && isPrefix(one, other, isSame);
 
-/** The history with which an epoch begins starts with all that the other one has of older epochs. */
+/** Whether the initial history of an epoch starts with all transactions of earlier epochs in `other`. */
 export const carriesOn = (start: { readonly epoch: number; readonly history: History }, other: History) => {
   const older = other.filter((txn) => txn.epoch < start.epoch);
   return isPrefix(older, start.history, isSame);
 };
 
-/** One of the histories starts with the other. */
+/** Whether one history is a prefix of the other. */
 export const areInLine = (one: History, other: History) => agree(one, other, isSame);
 
-/** What another reports is no more recent than this server: by the epoch of its latest leader, and then by its last zxid. */
+/** Whether another server's report is no more recent than this server, comparing the current epoch and then the last zxid. */
 export const isNotAheadOf =
   ({ currentEpoch, history }: { readonly currentEpoch: number; readonly history: History }) =>
   (other: { readonly currentEpoch: number; readonly last: Zxid }) =>
     other.currentEpoch < currentEpoch || (other.currentEpoch === currentEpoch && !isNewer(other.last, lastOf(history)));
 
-/** Epochs increase, and the numbers of each count up from 1. */
+/** Whether epochs increase along the history, and the numbers within each epoch count up from 1 without gaps. */
 export const isGapless = (history: History) =>
   history.every(({ epoch, number }, i) => {
     const previous = history[i - 1] ?? { epoch: -1, number: 0 };
