@@ -18,8 +18,8 @@ export interface Engine {
 }
 
 /** An internal option of `check` that overrides the tuning of a single-threaded search. */
-export const PACE_OPTION: unique symbol = Symbol("pace");
-export type EngineOptions = CheckOptions & { readonly [PACE_OPTION]?: Partial<Tuning> };
+export const TUNING_OPTION: unique symbol = Symbol("tuning");
+export type EngineOptions = CheckOptions & { readonly [TUNING_OPTION]?: Partial<Tuning> };
 
 /** Creates a search with the named engine. */
 export const createSearch = async (
@@ -44,7 +44,13 @@ export const createEngine = async (model: Model, options: EngineOptions): Promis
     );
   if (workers === 1)
     return {
-      search: await createSearch(engine, model, undefined, options.compress, options[PACE_OPTION]),
+      search: await createSearch(
+        engine,
+        model,
+        undefined,
+        options.compress,
+        options[TUNING_OPTION],
+      ),
     };
   if (engine === "reference")
     return { search: await createSearch(engine, model), alone: { why: "reference" } };

@@ -7,7 +7,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
 import type { CheckOptions, Result } from "../../result.ts";
 import { check } from "../check.ts";
-import { type EngineOptions, PACE_OPTION } from "../engine.ts";
+import { type EngineOptions, TUNING_OPTION } from "../engine.ts";
 import { type GeneratedMutant, generateMutants } from "./generate.ts";
 import { findSiteIds, type Site } from "./instrument.ts";
 import { MAX_EVALUATIONS, OBSERVED, type Observations, type Probes } from "./probes.ts";
@@ -126,7 +126,7 @@ export const runMutant = async (
   probes: Probes,
   options: CheckOptions,
 ): Promise<MutantOutcome> => {
-  const mutantOptions: EngineOptions = { ...options, [PACE_OPTION]: MUTANT_TUNING };
+  const mutantOptions: EngineOptions = { ...options, [TUNING_OPTION]: MUTANT_TUNING };
   let kind: SurvivorKind = baselines.some(({ observations }) => observations.has(site.id))
     ? "same-counts"
     : "never-run";

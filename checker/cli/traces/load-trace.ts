@@ -71,7 +71,7 @@ const readText = (file: string, cwd: string): string => {
   }
 };
 
-/** Decodes UTF-8, or UTF-16 with a byte order mark, which is what `>` writes in Windows PowerShell. */
+/** Decodes UTF-8, or UTF-16 with a byte order mark, as `>` writes it in Windows PowerShell. */
 const decode = (bytes: Buffer): string => {
   const mark = bytes.subarray(0, 2).toString("hex");
   return new TextDecoder(
