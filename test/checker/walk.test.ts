@@ -53,7 +53,7 @@ test("a step that is not possible is refused with the reason", () => {
     'rmPrepare is enabled with several arguments; choose one of {"rm":"rm1"}, {"rm":"rm2"}.',
   );
   expect(() => run.take("rmPrepare", { rm: "rm3" })).toThrow(
-    'possible are {"rm":"rm1"}, {"rm":"rm2"}.',
+    'in this state; choose one of {"rm":"rm1"}, {"rm":"rm2"}.',
   );
   // @ts-expect-error: the spec has no such action.
   expect(() => run.take("rmPrepair")).toThrow(
