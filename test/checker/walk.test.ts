@@ -60,7 +60,7 @@ test("a step that is not possible is refused with the reason", () => {
     'two-phase-commit has no action "rmPrepair"; did you mean rmPrepare?',
   );
   expect(() => walk(two, { initial: 1 })).toThrow(
-    "two-phase-commit/2 has no initial state 1; there is only 0.",
+    "two-phase-commit/2 has no initial state 1; the only one is 0.",
   );
 });
 
