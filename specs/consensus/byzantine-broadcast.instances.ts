@@ -1,4 +1,4 @@
-// One liar among four to six nodes, two among seven, and one among three, which are too few.
+// Instances with one faulty node among four to six, two among seven, and one among three, which is too few nodes.
 import { instancesOf, mutant } from "../language/index.ts";
 import { byzantineBroadcast } from "./byzantine-broadcast.ts";
 
@@ -22,7 +22,7 @@ export const seven = instance(
   { default: false, expect: { states: 53_997, generated: 403_311, depth: 16 } },
 );
 
-// With n = 3f + 1, the thresholds n - f, 2f + 1 and more than (n + f)/2 are the same number. Larger clusters tell them apart.
+// With n = 3f + 1, the thresholds n - f, 2f + 1 and more than (n + f)/2 coincide. Larger clusters distinguish them.
 export const five = instance(
   byzantineBroadcast,
   { nodes: 5, faulty: 1 },
@@ -33,20 +33,20 @@ export const fiveLyingSender = instance(
   { nodes: 5, faulty: 1, lyingSender: true },
   { expect: { states: 3_321, generated: 21_849, depth: 13 } },
 );
-/** Here all three differ: 5, 3 and 4. */
+/** With six nodes, all three thresholds differ: 5, 3 and 4. */
 export const sixLyingSender = instance(
   byzantineBroadcast,
   { nodes: 6, faulty: 1, lyingSender: true },
   { expect: { states: 85_617, generated: 856_331, depth: 16 } },
 );
 
-/** With n = 3f, a node can deliver a value that another one never delivers, because it waits for messages that never come, */
+/** With n = 3f, one node can deliver a value while another waits forever for messages that never come. */
 export const three = instance(
   byzantineBroadcast,
   { nodes: 3, faulty: 1 },
   { expect: { verdict: "violated", breaks: "totality", states: 10, generated: 13, depth: 7 } },
 );
-/** or, if nodes wait for fewer messages, they deliver different values. */
+/** With n = 3f and lower thresholds, nodes can deliver different values. */
 export const threeImpatient = instance(
   byzantineBroadcast,
   { nodes: 3, faulty: 1, lyingSender: true, impatient: true },
@@ -95,7 +95,7 @@ export const neverReady = mutant(four, "no node ever gets ready", {
 
 const { keys: CorrectOfFive } = fiveLyingSender.spec.state.node;
 
-/** Among four nodes this changes nothing. Among five, two sets of three echoes may share only the liar. */
+/** With four nodes this mutation has no effect. With five, two sets of three echoes may share only the faulty node. */
 export const fewEchoes = mutant(fiveLyingSender, "a node gets ready after 2f + 1 echoes", {
   actions: {
     deceivedGetReady: {

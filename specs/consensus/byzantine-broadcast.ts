@@ -2,15 +2,15 @@
  * Byzantine reliable broadcast: although some nodes lie, either all correct nodes deliver the same value, or none delivers
  * any.
  *
- * The sender sends its value to all nodes, and each node echoes the first value that it gets. A node announces that it is
- * ready for a value when more than (n + f)/2 nodes have echoed it, or when f + 1 nodes are ready for it, of which one must
- * be correct. It delivers the value when 2f + 1 nodes are ready. At least f + 1 of these are correct, so that all other
- * correct nodes get ready, too.
+ * The sender sends its value to all nodes, and each node echoes the first value it receives. A node announces that it is ready
+ * for a value when more than (n + f)/2 nodes have echoed it, or when f + 1 nodes are ready for it, one of which must be
+ * correct. It delivers the value when 2f + 1 nodes are ready. At least f + 1 of these are correct, so all other correct nodes
+ * become ready too.
  *
  * Source:     Bracha, "Asynchronous Byzantine Agreement Protocols", Information and Computation 75(2), 1987.
- * Simplified: A correct node sends the same to everyone, so its messages are part of its state, and are received when
- *             another node acts on them. A faulty node can send anything to anyone, or nothing. Its messages are not stored:
- *             in the `deceived` actions a correct node acts as if each faulty node had sent it what it still needs.
+ * Simplified: A correct node sends the same message to everyone, so its messages are part of its state, and count as received
+ *            when another node acts on them. A faulty node can send anything to anyone, or nothing. Its messages are not
+ *            stored: in the `deceived` actions, a correct node acts as if every faulty node had sent the message it needs.
  */
 import {
   eventually,
@@ -33,7 +33,7 @@ export interface ByzantineBroadcast {
   readonly faulty: number;
   /** The sender is one of the faulty nodes. */
   readonly lyingSender?: boolean;
-  /** Wait for n - f nodes, since the others may never answer, even if the paper asks for more. */
+  /** Wait for n - f nodes even where the paper requires more, since the other f may never respond. */
   readonly impatient?: boolean;
 }
 
@@ -47,9 +47,9 @@ export const byzantineBroadcast = (constants: ByzantineBroadcast) => {
 
   /** Any two sets of this size have a correct node in common. */
   const echoesNeeded = impatient ? nodes - faulty : Math.floor((nodes + faulty) / 2) + 1;
-  /** At least one of them is correct. */
+  /** Any set of this size contains a correct node. */
   const readyToJoin = faulty + 1;
-  /** Enough of them are correct to make all others ready. */
+  /** Any set of this size contains enough correct nodes to make all others ready. */
   const readyNeeded = impatient ? nodes - faulty : 2 * faulty + 1;
 
   const state = {
@@ -61,7 +61,7 @@ export const byzantineBroadcast = (constants: ByzantineBroadcast) => {
   const echoes = (s: Visible, value: V) => Correct.count((n) => s.node[n].echoed.has(value));
   const readies = (s: Visible, value: V) => Correct.count((n) => s.node[n].ready.has(value));
 
-  /** Whether a node can act on the messages of correct nodes and this number of lies. */
+  /** Whether a node can become ready, given the messages of correct nodes plus `lies` messages from faulty ones. */
   const isReady =
     (lies: number) =>
     (s: Visible, { n, value }: { n: N; value: V }) =>
@@ -118,13 +118,13 @@ export const byzantineBroadcast = (constants: ByzantineBroadcast) => {
       },
     },
 
-    /** Whether a value is delivered is a matter of liveness. */
+    /** No state counts as a deadlock. The liveness properties check that a value is delivered. */
     terminal: () => true,
 
     invariants: {
       agreement: (s) => Value.count((value) => Correct.some((n) => s.node[n].delivered === value)) <= 1,
 
-      /** If the sender is correct, nothing else than its value is delivered. */
+      /** If the sender is correct, only its value is delivered. */
       integrity: when(!lyingSender, (s) => Correct.every((n) => [null, sent].includes(s.node[n].delivered))),
     },
 

@@ -1,4 +1,4 @@
-// CAS Paxos that loses a disk, and the shortcuts that lose a change with it.
+// Instances of CAS Paxos in which a node loses its disk, and mutants whose shortcuts lose a write.
 import { instancesOf, mutant } from "../language/index.ts";
 import { casPaxosReplacement } from "./cas-paxos-replacement.ts";
 

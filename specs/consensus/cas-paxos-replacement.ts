@@ -1,12 +1,13 @@
 /**
- * Replacement in CAS Paxos: a node loses its disk, and catches up before it counts again.
+ * Replacement in CAS Paxos: a node loses its disk, and catches up before it counts toward a quorum again.
  *
- * It takes two rounds. First each proposer names its latest ballot, and stops counting the node's answers. The node will answer to
- * none of these ballots, so it cannot break a promise that it has forgotten. Whatever was chosen with its votes, others have
- * accepted by then. Next enough others tell what they have accepted, and the node takes the newest of that as its own.
+ * Recovery takes two rounds. First, each proposer reports its latest ballot and stops counting the node's replies. The node
+ * will not respond to any of these ballots, so it cannot break a promise it has forgotten. By then, other nodes have accepted
+ * any value that was chosen with its votes. Second, enough other nodes report what they have accepted, and the node adopts the
+ * value with the highest ballot.
  *
- * Source:     cas-paxos.ts, of which this has all actions. Why it is not enough to read from a majority: Michael, Ports, Sharma
- *             and Szekeres, "Recovering Shared Objects Without Stable Storage", DISC 2017.
+ * Source:     cas-paxos.ts, all of whose actions are included here. On why reading from a majority is not enough: Michael,
+ *            Ports, Sharma and Szekeres, "Recovering Shared Objects Without Stable Storage", DISC 2017.
  * Simplified: One disk is lost, once. Proposers lose nothing.
  */
 import { type Id, type Initial, majorities, oneOf, optional, type Read, record, setOf, spec } from "../language/index.ts";
@@ -20,7 +21,7 @@ export const casPaxosReplacement = (constants: CasPaxos) => {
   const Operation = paxos.state.proposal.keys;
   const { accepted: Ballot, value: Value } = paxos.state.node.values.fields;
   const Majority = majorities(Node);
-  /** Each majority that the node was part of has one of so many others. */
+  /** Any set of this many other nodes intersects every majority that included the lost node. */
   const needed = Math.ceil(constants.nodes / 2);
 
   const state = {
@@ -28,10 +29,10 @@ export const casPaxosReplacement = (constants: CasPaxos) => {
     lost: record({
       node: optional(Node),
       phase: oneOf("none", "joining", "joined"),
-      /** The proposers that know of the loss, and the latest of their ballots. */
+      /** The proposers that know about the loss. `fence` is the highest of their ballots. */
       fenced: setOf(Operation),
       fence: Ballot,
-      /** The nodes that have told what they accepted, and the newest of that. */
+      /** The nodes that have reported what they accepted. `accepted` and `value` hold the most recent report. */
       told: setOf(Node),
       accepted: Ballot,
       value: Value,

@@ -1,4 +1,4 @@
-// CAS Paxos with two clients, and the mistakes that its properties exclude.
+// Instances and mutants of CAS Paxos with two or three clients.
 import { instancesOf, mutant } from "../language/index.ts";
 import { casPaxos } from "./cas-paxos.ts";
 
@@ -6,7 +6,7 @@ export { casPaxos };
 
 const instance = instancesOf(import.meta.url);
 
-/** Why a proposer that can do no more is no mistake here: a real one would begin again. */
+/** A stuck proposer is not a bug here, because a real one would retry with a higher ballot. */
 const deadlockAllowed = "the ballots have run out";
 
 /** Small enough for the reference engine. */
@@ -31,7 +31,7 @@ export const readsTwice = instance(
     expect: { states: 47_806, generated: 122_100, depth: 28 },
   },
 );
-/** As a client does it that changes a value: it reads, and writes only if nobody else has meanwhile. */
+/** A read-modify-write: the client reads, then writes only if nobody else has written in between. */
 export const readThenSwap = instance(
   casPaxos,
   { nodes: 3, clients: [["get", "cas"], ["cas"]], ballots: [1, 2, 1] },

@@ -1,14 +1,16 @@
 /**
  * CAS Paxos: a register with compare-and-set that survives the loss of any minority of its nodes. It has no leader and no log.
  *
- * Every operation runs both phases of Paxos. In the first a majority promises to accept nothing older, and reports what it has
- * accepted: the newest of that is the current value. The proposer decides what becomes of it, and in the second phase has a
- * majority accept the result. An operation that changes nothing writes the value back, since only a minority may hold it.
+ * Every operation runs both phases of Paxos. In phase 1, a majority promises to reject lower ballots and reports what it has
+ * accepted. The value with the highest ballot is the current one. The proposer applies the operation to it, and in phase 2 asks
+ * a majority to accept the result. An operation that changes nothing still writes the value back, because it may be stored on
+ * only a minority.
  *
  * Source:     Rystsov, "CASPaxos: Replicated State Machines without logs", 2018.
- * Simplified: One key. Each client has a proposer of its own, and each ballot belongs to one of them. Messages are never lost, but
- *             need never be received. A node that refuses sends nothing (Conflict), since a proposer may begin again at any time.
- *             What a node says is on disk, so that a crash is a pause. A client that is told `unknown` does no more.
+ * Simplified: There is one key. Each client has its own proposer, and each ballot belongs to one proposer. Messages are never
+ *            lost, but may never be received. A node that rejects a request sends no Conflict message, since a proposer may
+ *            retry at any time. A node persists its state before it replies, so a crash is just a pause. A client that gets the
+ *            result `unknown` stops.
  */
 import { casRegister } from "../histories/cas-register.ts";
 import { linearizable } from "../histories/consistency.ts";
@@ -20,9 +22,9 @@ import { latestVotes, quorumsOf } from "../quorums.ts";
 
 export interface CasPaxos {
   readonly nodes: number;
-  /** What each client does, one operation after the other. A compare-and-set expects what the client was last told. */
+  /** The operations of each client, in order. A compare-and-set expects the value that the client last received. */
   readonly clients: readonly (readonly ("get" | "put" | "cas")[])[];
-  /** Whose each ballot is: with `[1, 2, 1]` the first client's proposer can begin in ballot 1 and again in ballot 3. */
+  /** The owner of each ballot: with `[1, 2, 1]`, the first client's proposer can use ballot 1 and retry with ballot 3. */
   readonly ballots: readonly number[];
 }
 
@@ -31,7 +33,7 @@ type Operation = Id<"operation">;
 export const casPaxos = (constants: CasPaxos) => {
   const Node = ids("node", constants.nodes);
   const { Client, Operation, clientOf, kindOf, before } = planOf(constants.clients);
-  /** A value is named by the operation that wrote it. */
+  /** A value is identified by the operation that wrote it. */
   const Value = optional(Operation);
   const Ballot = range(0, constants.ballots.length);
   const { Quorum, byQuorum } = quorumsOf(Node);
@@ -44,18 +46,18 @@ export const casPaxos = (constants: CasPaxos) => {
     Accepted: { from: Node, ballot: Ballot },
   });
 
-  /** What the proposer of an operation knows. */
+  /** The proposer's state for one operation. */
   const Proposal = record({
     phase: oneOf("waiting", "prepare", "accept", "done"),
     ballot: Ballot,
     expected: Value,
-    /** Whether another value is being written than the one that was found. */
+    /** Whether the proposer writes a new value, rather than writing back the one it found. */
     changes: boolean,
-    /** The value that is written, and that the client is told. */
+    /** The value that is written and returned to the client. */
     value: Value,
   });
   const state = {
-    /** What a node has promised and accepted. Ballot 0 is none. */
+    /** Each node's acceptor state. Ballot 0 means none. */
     node: mapOf(Node, record({ promised: Ballot, accepted: Ballot, value: Value })),
     proposal: mapOf(Operation, Proposal),
     messages,
@@ -100,7 +102,7 @@ export const casPaxos = (constants: CasPaxos) => {
         },
       },
 
-      /** After a change was proposed this is too late: it may have been accepted, and changed again since. */
+      /** Retries with a higher ballot, unless a change was already proposed: it may have been accepted and overwritten. */
       retry: {
         params: { op: Operation, ballot: Ballot },
         guard: {
@@ -175,12 +177,12 @@ export const casPaxos = (constants: CasPaxos) => {
     },
 
     invariants: {
-      /** Each operation takes effect at one moment between its call and its answer. */
+      /** Each operation appears to take effect at a single point between its invocation and its response. */
       linearizable: (s) => linearizable(observed.operations(s.history.observed), casRegister<Operation | null>(null)),
     },
 
     steps: {
-      /** A node never goes back to an older ballot. */
+      /** A node's promised and accepted ballots never decrease. */
       promisesAreKept: ({ node: before }, { node: after }) =>
         Node.every((n) => after[n].promised >= before[n].promised && after[n].accepted >= before[n].accepted),
     },
@@ -188,10 +190,10 @@ export const casPaxos = (constants: CasPaxos) => {
     witnesses: {
       everyoneIsAnswered: (s) => Operation.every((op) => isIn(s, op, "done")),
 
-      /** A compare-and-set finds another value than it expects. */
+      /** A compare-and-set fails because it finds an unexpected value. */
       refused: (s) => Operation.some((op) => s.history.observed[op].result.type === "different"),
 
-      /** A client is told of a value whose writer has not finished. It may not get lost any more. */
+      /** A client receives a value whose writer has not finished. From then on, that write must not be lost. */
       rescued: (s) =>
         Operation.some((op) => isIn(s, op, "done") && s.proposal[op].value !== null && !isIn(s, s.proposal[op].value, "done")),
     },

@@ -1,4 +1,4 @@
-// Consensus at small sizes, and the mistakes that its properties exclude.
+// Small instances of consensus, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { consensus } from "./consensus.ts";
 
@@ -7,7 +7,7 @@ export { consensus };
 const instance = instancesOf(import.meta.url);
 
 export const two = instance(consensus, { values: 2 }, { expect: { states: 3, generated: 3, depth: 2 } });
-/** As TLC counts MCConsensus.cfg: tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json. */
+/** The counts match TLC's for MCConsensus.cfg (tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json). */
 export const three = instance(consensus, { values: 3 }, { expect: { states: 4, generated: 4, depth: 2 } });
 export const eight = instance(consensus, { values: 8 }, { expect: { states: 9, generated: 9, depth: 2 }, default: false });
 

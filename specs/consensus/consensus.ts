@@ -1,9 +1,9 @@
 /**
- * Consensus: of several values at most one is chosen, once and for all. It says what is wanted, and nothing of how.
+ * Consensus: at most one of several values is chosen, and the choice is final. This spec states the problem, not an algorithm.
  *
  * Source:     Consensus.tla of tlaplus/Examples (Lamport), whose Next is `choose` here.
- * Simplified: who proposes a value is left to the protocols: every value may be chosen. Nobody learns what is chosen.
- * Verified:   4 states with 3 values, as by TLC (manifest.json of tlaplus/Examples).
+ * Simplified: Proposers are left to the protocols, so any value may be chosen. There are no learners.
+ * Verified:   4 states with 3 values, matching TLC (manifest.json of tlaplus/Examples).
  */
 import { ids, setOf, spec } from "../language/index.ts";
 
@@ -14,7 +14,7 @@ export const consensus = (constants: { values: number }) => {
     name: "consensus",
 
     state: {
-      /** A set, so that to choose twice can be said, and forbidden. */
+      /** A set, so that choosing two values can be expressed and then ruled out by an invariant. */
       chosen: setOf(Value),
     },
 

@@ -1,4 +1,4 @@
-// Multi-Paxos at small sizes, and the mistakes that its properties exclude.
+// Small instances of Multi-Paxos, and mutants that its properties catch.
 import { ids, instancesOf, majorities, mutant } from "../language/index.ts";
 import { multiPaxos } from "./multi-paxos.ts";
 
@@ -6,13 +6,13 @@ export { multiPaxos };
 
 const instance = instancesOf(import.meta.url);
 
-/** A leader that nobody replaces. */
+/** A single leader that is never replaced. */
 export const steady = instance(
   multiPaxos,
   { acceptors: 3, replicas: 2, commands: 2, slots: 2, ballots: 1 },
   { name: "steady", outOfReach: ["gapFilled"], expect: { states: 2_089, generated: 17_774, depth: 16 } },
 );
-/** One slot is Paxos. */
+/** With one slot, the protocol reduces to single-decree Paxos. */
 export const oneSlot = instance(
   multiPaxos,
   { acceptors: 3, replicas: 1, commands: 2, slots: 1, ballots: 2 },
@@ -43,13 +43,13 @@ export const oneSlotStrict = instance(
   { name: "one-slot-strict", outOfReach: ["gapFilled"], expect: { states: 2_737, generated: 16_710, depth: 18 } },
 );
 
-/** One acceptor replaces the other; its successor decides about the slot after that command. */
+/** A command replaces one acceptor with the other, which then decides the next slot. */
 export const replacement = instance(
   multiPaxos,
   { acceptors: 2, replicas: 1, commands: 3, slots: 2, ballots: 2, replacedAfter: 1 },
   { name: "replacement", outOfReach: ["gapFilled"], expect: { states: 27_185, generated: 195_944, depth: 21 } },
 );
-/** The same with a single leader. */
+/** Like `replacement`, but with a single leader. */
 export const replacementStrict = instance(
   multiPaxos,
   { acceptors: 2, replicas: 1, commands: 2, slots: 2, ballots: 1, replacedAfter: 1, strict: true },

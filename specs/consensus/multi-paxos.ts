@@ -1,17 +1,17 @@
 /**
  * Multi-Paxos: replicas execute the same commands in the same order, as long as a majority of the acceptors is up.
  *
- * The log has slots, and in each slot Paxos chooses one command. The leader of a ballot asks for promises once, for all slots
- * (phase 1), and then needs one round trip for each command (phase 2). It can propose in several slots before the first answer
- * arrives. So when a leader is lost, a slot may be empty before one in which there are votes. The next leader fills such a gap
- * with a no-op. Replicas execute what is chosen, slot by slot, and one that is behind catches up from another.
- * A command can also replace the acceptors. That takes effect some slots later, and no leader proposes further ahead.
+ * The log consists of slots, and Paxos chooses one command for each. The leader of a ballot requests promises once for all
+ * slots (phase 1), and then needs one round trip per command (phase 2). It can propose in several slots before the first reply
+ * arrives. So when a leader fails, an empty slot may precede one that has votes. The next leader fills such a gap with a no-op.
+ * Replicas execute the chosen commands in slot order, and a lagging replica catches up from another. A command can also replace
+ * the acceptors. The change takes effect a fixed number of slots later, and no leader proposes further ahead than that.
  *
  * Source:     Lamport, "Paxos Made Simple", 2001, section 3; van Renesse and Altinbuken, "Paxos Made Moderately Complex", ACM
  *             Computing Surveys 47(3), 2015.
- * Simplified: A leader is identified by its ballot, and keeps nothing but what it has sent. Messages are never lost, but need never
- *             be received. What an acceptor says is on disk, so that a crash is a pause. Replicas count votes themselves. Catching
- *             up is one step. A client that asks again may have its command executed twice.
+ * Simplified: A leader is identified by its ballot, and has no state besides the messages it has sent. Messages are never lost,
+ *            but may never be received. An acceptor persists its state before it replies, so a crash is just a pause. Replicas
+ *            count votes themselves. Catching up is one step. A client that retries may have its command executed twice.
  */
 import type { Id, Read } from "../language/index.ts";
 import { ids, listOf, mapOf, oneOf, optional, range, record, sentMessages, spec, subsets, when } from "../language/index.ts";
@@ -24,9 +24,9 @@ export interface MultiPaxos {
   readonly commands: number;
   readonly slots: number;
   readonly ballots: number;
-  /** If given, the first command replaces one half of the acceptors by the other, this many slots after its own. */
+  /** If set, the first command replaces one half of the acceptors with the other, taking effect this many slots later. */
   readonly replacedAfter?: number;
-  /** Checks further properties. They are optional because a checkpoint only opens with the properties that it was written with. */
+  /** Checks additional properties. They are optional because a checkpoint can only be resumed with the same properties. */
   readonly strict?: boolean;
 }
 
@@ -37,22 +37,22 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
   const Slot = range(1, slots);
   const Ballot = range(0, ballots - 1);
   const BallotOrNone = range(-1, ballots - 1);
-  /** What can stand in a slot. Null is the no-op. */
+  /** The content of a slot. Null is the no-op. */
   const Entry = optional(Command);
 
   const messages = sentMessages({
     "1a": { bal: Ballot },
-    /** The acceptor's latest vote in one slot. A promise is one for every slot, all sent together. */
+    /** The acceptor's latest vote in one slot. A promise consists of one such message per slot, all sent together. */
     "1b": { bal: Ballot, acc: Acceptor, slot: Slot, mbal: BallotOrNone, cmd: Entry },
-    /** The leader counts the votes of those members whom it takes to decide about the slot. */
+    /** `members` is the set of acceptors that the leader believes decides this slot. Only their votes count. */
     "2a": { bal: Ballot, slot: Slot, cmd: Entry, members: oneOf("first", "second") },
     "2b": { bal: Ballot, acc: Acceptor, slot: Slot, cmd: Entry },
   });
 
   const state = {
-    /** The greatest ballot that an acceptor has taken part in, in whichever slot; and of each slot its latest vote. */
+    /** The highest ballot that the acceptor has taken part in across all slots, and its latest vote in each slot. */
     acceptor: mapOf(Acceptor, record({ maxBal: BallotOrNone, vote: mapOf(Slot, record({ bal: BallotOrNone, cmd: Entry })) })),
-    /** What each replica has executed. */
+    /** The commands that each replica has executed. */
     replica: mapOf(Replica, record({ log: listOf(Entry, { atMost: slots }) })),
     messages,
   };
@@ -71,12 +71,12 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
     s.messages.where({ type: "2a", slot, cmd }).some((m) => isAccepted(s, m));
   const chosenIn = (s: State, slot: number) => Entry.filter((cmd) => isChosen(s, slot, cmd));
 
-  /** The slots whose commands decide who decides about this one. */
+  /** The earlier slots whose commands determine the acceptors for this slot. */
   const slotsThatMatterTo = (slot: number) => Slot.filter((earlier) => earlier + (replacedAfter ?? slots) <= slot);
   const membersFor = (s: State, slot: number) =>
     slotsThatMatterTo(slot).some((earlier) => isChosen(s, earlier, Command.values[0])) ? "second" : "first";
 
-  /** What a quorum has reported to the leader of a ballot; nothing if not all of it has. */
+  /** The quorum's phase 1b messages for a ballot, or an empty list unless all its members have replied. */
   const reportsOf = (s: State, bal: number, quorum: readonly Id<"acceptor">[]) => {
     const reports = s.messages.where({ type: "1b", bal }).filter((m) => quorum.includes(m.acc));
     return reports.length === quorum.length * Slot.size ? reports : [];
@@ -157,7 +157,7 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
         },
       },
 
-      /** A replica that was away executes what another one has executed meanwhile. */
+      /** A lagging replica copies the commands it has missed from another replica. */
       catchUp: {
         when: Replica.size > 1,
         params: { r: Replica, from: Replica },
@@ -171,16 +171,16 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
     },
 
     invariants: {
-      /** In each slot at most one command is chosen. */
+      /** At most one command is chosen in each slot. */
       logAgreement: (s) => Slot.every((slot) => chosenIn(s, slot).length <= 1),
 
-      /** Of two replicas one has executed what the other has, and perhaps more. */
+      /** For any two replicas, one's log is a prefix of the other's. */
       prefixAgreement: (s) => Replica.every((one) => Replica.every((other) => agree(s.replica[one].log, s.replica[other].log))),
 
-      /** A replica executes only what is chosen in that slot. */
+      /** A replica executes only the command that was chosen for each slot. */
       executedIsChosen: when(strict, (s) => Replica.every((r) => s.replica[r].log.every((cmd, i) => isChosen(s, i + 1, cmd)))),
 
-      /** Each proposal goes to the acceptors that the commands chosen before it have appointed. */
+      /** Each proposal goes to the acceptors determined by the commands chosen in earlier slots. */
       membersFollowLog: when(strict, (s) => s.messages.where({ type: "2a" }).every((m) => m.members === membersFor(s, m.slot))),
 
       /** An acceptor remembers its latest vote in each slot, because it must report it. */
@@ -190,20 +190,20 @@ export const multiPaxos = ({ acceptors, replicas, commands, slots, ballots, repl
     },
 
     steps: {
-      /** What is executed is never undone. */
+      /** An executed command is never undone. */
       executedStays: (before, after) => Replica.every((r) => isPrefix(before.replica[r].log, after.replica[r].log)),
     },
 
     witnesses: {
       everyoneExecutes: (s) => Replica.every((r) => s.replica[r].log.length === Slot.size),
 
-      /** One promise of each acceptor is enough for all slots. */
+      /** A single phase 1 is enough to choose commands in all slots. */
       steady: (s) => Slot.every((slot) => chosenIn(s, slot).length > 0) && s.messages.where({ type: "1a" }).length === 1,
 
-      /** A command is chosen behind a slot in which there will be none. */
+      /** A no-op is chosen in one slot, and a command in the next. */
       gapFilled: (s) => chosenIn(s, 1).includes(null) && chosenIn(s, 2).some((cmd) => cmd !== null),
 
-      /** A command is executed that only the new acceptors have chosen. */
+      /** A replica executes a command that was chosen by the new acceptors alone. */
       replaced: when(replacedAfter !== undefined, (s) =>
         Replica.some((r) => s.replica[r].log.length === Slot.size && membersFor(s, Slot.size) === "second"),
       ),

@@ -1,13 +1,13 @@
 /**
- * Paxos as its processes run it: proposers suggest values, acceptors choose one, and learners find out which.
+ * Paxos with explicit roles: proposers suggest values, acceptors choose one, and learners find out which.
  *
- * The spec `paxos` says which messages may be sent. Here proposers and learners decide from what they have received themselves. A
- * proposer owns every second ballot, or every third, and so on. It collects promises until it has a majority, and then proposes
- * the latest value that they report, or else its own. If it crashes it forgets the promises, so it must start a new ballot. A
- * learner counts the votes of the greatest ballot that it has heard of.
+ * The `paxos` spec says which messages may be sent. Here, proposers and learners act only on the messages they have received.
+ * With n proposers, each owns every nth ballot. A proposer collects promises from a majority, and then proposes the most recent
+ * value they report, or its own if they report none. A crash erases the promises, so the proposer must start a new ballot. A
+ * learner counts the votes in the highest ballot it has seen.
  *
  * Source:     Lamport, "Paxos Made Simple", 2001, section 2.
- * Simplified: As in `paxos`, messages are never lost, but need never be received. Each proposer has one value.
+ * Simplified: As in `paxos`, messages are never lost, but may never be received. Each proposer has one value.
  */
 import {
   ids,
@@ -53,11 +53,11 @@ export const paxosRoles = ({ proposers, acceptors, learners, ballots, crashes = 
   const proposer = mapOf(
     Proposer,
     record({
-      /** Its latest ballot, which is on disk. */
+      /** The proposer's latest ballot, which is stored on disk. */
       bal: BallotOrNone,
       phase: oneOf("idle", "asking", "proposed"),
       promised: setOf(Acceptor),
-      /** The latest vote that the promises report. */
+      /** The ballot and value of the latest vote reported in the promises. */
       latest: BallotOrNone,
       value: optional(Value),
     }),
@@ -165,7 +165,7 @@ export const paxosRoles = ({ proposers, acceptors, learners, ballots, crashes = 
     },
 
     invariants: {
-      /** Learners that have learned a value have learned the same one. */
+      /** No two learners learn different values. */
       sameLearned: (s) =>
         Learner.every((l) =>
           Learner.every((k) => {
@@ -182,7 +182,7 @@ export const paxosRoles = ({ proposers, acceptors, learners, ballots, crashes = 
 
     witnesses: {
       learned: (s) => Learner.every((l) => s.learner[l].learned !== null),
-      /** A proposer gives up its own value for one that may have been chosen. */
+      /** A proposer adopts a value that may have been chosen, instead of its own. */
       adopted: (s) =>
         Proposer.some((p) => s.proposer[p].phase === "proposed" && ![null, Value.values[p]].includes(s.proposer[p].value)),
     },

@@ -1,4 +1,4 @@
-// Paxos at small sizes, with and without crashes, and the mistakes that its properties exclude.
+// Small instances of Paxos with and without crashes, and mutants that its properties catch.
 import { instancesOf, majorities, mutant, restarts } from "../language/index.ts";
 import { paxos } from "./paxos.ts";
 
@@ -6,43 +6,43 @@ export { paxos };
 
 const instance = instancesOf(import.meta.url);
 
-/** As TLC counts MCPaxos.cfg: tlaplus/Examples, Paxos/manifest.json. */
+/** The counts match TLC's for MCPaxos.cfg (tlaplus/Examples, Paxos/manifest.json). */
 export const oneAcceptor = instance(
   paxos,
   { acceptors: 1, values: 1, ballots: 2 },
   { outOfReach: ["minorityOverruled"], expect: { states: 25, generated: 82, depth: 9 } },
 );
 
-// `generated` is not TLC's, 23,563 with two ballots: it takes Phase2a once for each quorum that has promised, and for each of
-// its members that reports the value. Here neither is a parameter of the action.
+// `generated` differs from TLC's count (23,563 with two ballots). TLC takes Phase2a once for each quorum that has promised and
+// each member that reports the value. Here, neither is a parameter of the action.
 
-/** States and depth as TLC counts MCPaxosTiny.cfg: tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json. */
+/** States and depth match TLC's for MCPaxosTiny.cfg (tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json). */
 export const twoBallots = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 2 },
   { expect: { states: 3_921, generated: 22_995, depth: 17 } },
 );
-/** The states are those that TLC finds in the same module, run for the purpose. */
+/** The state count matches that of a TLC run on the same module. */
 export const threeBallots = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 3 },
   { expect: { states: 185_369, generated: 1_316_584, depth: 25 } },
 );
-/** For measuring, and for patience; counted here alone. */
+/** A long run for benchmarks. No other tool has confirmed these counts. */
 export const fourBallots = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 4 },
   { default: false, expect: { states: 8_220_065, generated: 67_903_141, depth: 33 } },
 );
 
-/** A restart of any acceptor in any state changes nothing, since all that an acceptor keeps is on disk. */
+/** Restarts add no states, because all of an acceptor's state is on disk. */
 export const crashes = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 2, crashes: true },
   { expect: { states: 3_921, generated: 22_995 + 3 * 3_921, depth: 17 } },
 );
 
-/** What fair runs come to. */
+/** Checks liveness under fairness. */
 export const live = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 2, live: true },
@@ -69,7 +69,7 @@ const { acceptor } = crashes.spec.state;
 const [first] = acceptor.keys.values;
 const Quorum = majorities(acceptor.keys);
 
-/** One acceptor that forgets is enough for all that can go wrong, and leaves far fewer states to search than three. */
+/** Only one acceptor crashes. That exposes the same bugs as three would, with far fewer states. */
 export const oneCrashes = instance(
   paxos,
   { acceptors: 3, values: 2, ballots: 2, crashes: true },
@@ -147,7 +147,7 @@ export const anyReported = mutant(threeBallots, "any reported value proposed, no
   also: ["voting"],
 });
 
-/** One promise is enough to propose, and a majority still chooses: the two need have no acceptor in common. */
+/** One promise is enough to propose, while choosing still takes a majority, so the two quorums may not intersect. */
 export const quorumsThatDoNotMeet = mutant(twoBallots, "quorums that do not meet", {
   actions: {
     phase2a: {
@@ -161,7 +161,7 @@ export const quorumsThatDoNotMeet = mutant(twoBallots, "quorums that do not meet
   also: ["voting"],
 });
 
-/** As by a leader that restarts without having written down that it has proposed. */
+/** Models a leader that restarts without having persisted its proposal. */
 export const ballotReused = mutant(twoBallots, "ballot reused", {
   actions: { phase2a: { guard: { nothingProposed: () => true } } },
   breaks: "agreement",

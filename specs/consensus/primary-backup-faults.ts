@@ -1,13 +1,14 @@
 /**
  * Primary-backup replication with crashes: clients are answered as long as the view server and one server with the state are up.
  *
- * The protocol is that of primary-backup.ts. A server that is down takes no step and answers nobody, so its primary or its clients
- * wait for the next view. Only the view server can make that. If it has one replica, it is a single point of failure.
+ * The protocol is the one in primary-backup.ts. A crashed server takes no steps and sends no replies, so its primary or its
+ * clients wait for the next view. Only the view server can create one, so an unreplicated view server is a single point of
+ * failure.
  *
  * Source:     As for primary-backup.ts.
- * Simplified: A crashed server stays down. The view server is one state machine, which is available while a majority of its
- *             replicas is up. That is what running it on Raft achieves. Views are bounded, so answers are promised only if the
- *             view server wastes none (`exact`).
+ * Simplified: A crashed server stays down. The view server is one state machine that is available while a majority of its
+ *            replicas is up, as it would be on Raft. The number of views is bounded, so replies are guaranteed only if the view
+ *            server makes no unnecessary view changes (`exact`).
  */
 import { boolean, type Id, leadsTo, mapOf, range, record, type Seen, spec, when } from "../language/index.ts";
 import { initOf, variantOf, withFields } from "../variant.ts";
@@ -18,7 +19,7 @@ export interface PrimaryBackup extends PlainPrimaryBackup {
   readonly exact?: boolean;
   /** The maximum number of servers that crash. */
   readonly faults?: number;
-  /** The replicas of the view server, and the maximum number of them that crash. */
+  /** The number of view server replicas. At most `viewFaults` of them crash. */
   readonly viewServers?: number;
   readonly viewFaults?: number;
 }
@@ -49,7 +50,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
   /** A majority of the view server's replicas is up. */
   const running = (s: State) => s.viewServer.replicasUp * 2 > viewServers;
 
-  /** The current view lacks a server that is up. These two are up, or there is nobody to be the backup. */
+  /** Whether the change is a repair: the current view lacks a live server, and the new one uses live servers if it can. */
   const isRepair = (s: State, { primary, backup }: { primary: S; backup: S | null }) => {
     const { view } = s.viewServer;
     const isBetter = isUp(s, backup) || !Server.some((p) => p !== primary && isUp(s, p));
@@ -75,7 +76,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
     actions: {
       ...plain.actions,
 
-      // All who take part in a step must be up.
+      // Every server involved in a step must be up.
 
       changeView: { ...changeView, guard: { running, ...changeView.guard, needed: exact ? isRepair : () => true } },
       learnView: { ...learnView, guard: { up, running, ...learnView.guard } },
@@ -108,7 +109,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
       },
     },
 
-    /** Whether operations are answered is a matter of liveness. */
+    /** No state counts as a deadlock. The liveness property checks that operations are answered. */
     terminal: () => true,
 
     steps: {
@@ -127,7 +128,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
     },
 
     witnesses: {
-      /** The first backup serves as the primary, with the earlier operations. */
+      /** The original backup is promoted to primary and keeps the earlier operations. */
       promoted: (s) => {
         const { view, isReady, log } = s.server[second];
         const isBacked = view.backup === null || (isUp(s, view.backup) && s.server[view.backup].view.number === view.number);

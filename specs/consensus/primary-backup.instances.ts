@@ -1,4 +1,4 @@
-// Three servers: with a view server that replaces them without need, with crashes, and with a single view server that crashes.
+// Instances with three servers: with false suspicions, with crashes, and with an unreplicated view server that crashes.
 import { instancesOf, mutant } from "../language/index.ts";
 import { primaryBackup } from "./primary-backup-faults.ts";
 
@@ -6,7 +6,7 @@ export { primaryBackup };
 
 const instance = instancesOf(import.meta.url);
 
-/** The view server can replace any server at any time, though all are up. */
+/** The view server can replace any server at any time, even though none has crashed. */
 export const suspicious = instance(
   primaryBackup,
   { servers: 3, clients: [["write"], ["read"]], views: 3 },
@@ -17,7 +17,7 @@ export const crash = instance(
   { servers: 3, clients: [["write", "read"]], views: 3, exact: true, faults: 1, viewServers: 3, viewFaults: 1 },
   { name: "crash", expect: { states: 372, generated: 783, depth: 14 } },
 );
-/** A single view server is a single point of failure: when it crashes with the primary, no operation is answered any more. */
+/** An unreplicated view server is a single point of failure: if it and the primary crash, clients get no more replies. */
 export const loneViewServer = instance(
   primaryBackup,
   { servers: 3, clients: [["write"]], views: 3, exact: true, faults: 1, viewServers: 1, viewFaults: 1 },

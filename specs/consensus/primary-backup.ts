@@ -1,16 +1,16 @@
 /**
  * Primary-backup replication: a primary answers the clients, a backup copies what it does, and a view server assigns the roles.
  *
- * The view server numbers its views. If the primary fails, the next view promotes the backup, and makes a spare server the
- * new backup. The primary of a new view copies its state to the backup, and then acknowledges the view. The view server
- * waits for that before it changes the view again, or it could promote a backup that has no state. The primary answers an
- * operation, even a read, only after its backup has accepted it. A former primary gets no answer any more: its backup is in
- * a later view, and refuses.
+ * The view server numbers its views. If the primary fails, the next view promotes the backup and makes a spare server the new
+ * backup. The primary of a new view copies its state to the backup, and then acknowledges the view. The view server waits for
+ * this before it changes the view again, or it could promote a backup that has no state. The primary answers an operation, even
+ * a read, only after its backup has accepted it. A deposed primary therefore cannot answer: its backup is in a later view and
+ * rejects the request.
  *
  * Source:     Budhiraja, Marzullo, Schneider and Toueg, "The Primary-Backup Approach", in Mullender (ed.), "Distributed
  *             Systems", 2nd edition, 1993.
- * Simplified: A request and its reply are one step. The view server may suspect anybody, so a crashed server is one that takes
- *             no more steps. primary-backup-faults.ts adds crashes, and shows when clients are still answered.
+ * Simplified: A request and its reply are one step. The view server may suspect any server, so a crashed server is simply one
+ *            that takes no more steps. primary-backup-faults.ts adds crashes, and shows when clients still get replies.
  */
 import { planOf } from "../histories/plan.ts";
 import { registerClients } from "../histories/register-clients.ts";
@@ -35,13 +35,13 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
   const View = variants({ View: { number: range(0, views), primary: Spare, backup: Spare } });
 
   const Copy = record({
-    /** The latest view that it knows. */
+    /** The latest view that the server knows. */
     view: View,
-    /** Of a primary: its backup, if it has one, has the state. */
+    /** Primary only: whether its backup, if it has one, has received the state. */
     isReady: boolean,
-    /** The operations that it has accepted, in order. They are its state. */
+    /** The server's state: the operations it has accepted, in order. */
     log: listOf(Operation, { atMost: Operation.size }),
-    /** Of a primary: the operation that its backup has accepted. */
+    /** Primary only: the operation that its backup has accepted. */
     accepted: optional(Operation),
   });
   const state = {
@@ -84,7 +84,7 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
     actions: {
       // Views.
 
-      /** The view server replaces the primary by the backup, or the backup by a spare. */
+      /** The view server replaces the primary with the backup, or the backup with a spare. */
       changeView: {
         params: { primary: Server, backup: Spare },
         guard: {
@@ -166,7 +166,7 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
         },
       },
 
-      /** The primary executes what its backup has accepted, and answers. A read returns the last write before it in the log. */
+      /** The primary executes the operation that its backup accepted, and replies. A read returns the preceding write. */
       answer: {
         params: { p: Server, op: Operation },
         by: "p",
@@ -185,11 +185,11 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
       },
     },
 
-    /** Whether operations are answered is a matter of liveness. */
+    /** No state counts as a deadlock. Whether operations are answered is a liveness property. */
     terminal: () => true,
 
     invariants: {
-      /** The clients cannot tell the servers from a single register. */
+      /** Linearizability: to the clients, the servers behave like a single register. */
       singleCopy: register.linearizable,
 
       onePrimaryServes: (s) => Server.count((p) => serves(s, p)) <= 1,

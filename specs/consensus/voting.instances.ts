@@ -1,4 +1,4 @@
-// Voting at small sizes, and the mistakes that its properties exclude.
+// Small instances of Voting, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { voting } from "./voting.ts";
 
@@ -6,11 +6,11 @@ export { voting };
 
 const instance = instancesOf(import.meta.url);
 
-/** Why a state in which no acceptor can do more is no mistake: a protocol would go on in the next ballot. */
+/** A state in which no acceptor can act is not a bug, because a real protocol would continue with the next ballot. */
 const bounds = () => ({ deadlockAllowed: "the ballots have run out" });
 
-// `generated` is not TLC's: it takes VoteFor once for each quorum that shows the value safe, and for each of its members that
-// voted for it last. Here neither is a parameter of the action.
+// `generated` differs from TLC's count. TLC takes VoteFor once for each quorum that shows the value safe and each member that
+// cast the latest vote for it. Here, neither is a parameter of the action.
 export const oneBallot = instance(
   voting,
   { acceptors: 3, values: 2, ballots: 1 },
@@ -22,7 +22,7 @@ export const twoBallots = instance(
   { acceptors: 3, values: 2, ballots: 2 },
   { bounds, expect: { states: 599, generated: 2_080, depth: 11 } },
 );
-/** States and depth as TLC counts MCVoting.cfg: tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json. */
+/** States and depth match TLC's for MCVoting.cfg (tlaplus/Examples, PaxosHowToWinATuringAward/manifest.json). */
 export const threeBallots = instance(
   voting,
   { acceptors: 3, values: 2, ballots: 3 },

@@ -1,15 +1,15 @@
 /**
- * Voting: acceptors choose a value by casting votes in numbered ballots; what a quorum votes for in one ballot is chosen.
+ * Voting: acceptors vote in numbered ballots, and a value is chosen when a quorum votes for it in the same ballot.
  *
- * Any two quorums meet. So agreement holds if a vote is only ever cast for a value that is safe: no other was chosen, or
- * can still be, in a lesser ballot. An acceptor helps to make it so by giving up lesser ballots, which it never goes back to.
+ * Any two quorums intersect. So agreement holds if acceptors vote only for safe values. A value is safe at a ballot if no other
+ * value has been or can be chosen in a lower one. An acceptor helps make values safe by permanently abandoning lower ballots.
  *
- * Source:     Voting.tla of tlaplus/Examples (Lamport), whose definitions these are; it is the first refinement of "Byzantizing
- *             Paxos by Refinement", DISC 2011.
- * Simplified: acceptors see one another's votes and ballots at once; Paxos learns of them by messages. The quorums are the
- *             majorities. Ballots end: a real protocol never runs out of them.
- * Verified:   6,752 states with 3 acceptors, 2 values and 3 ballots; with 2 ballots 599, which are 77 up to the symmetry of
- *             acceptors and of values: as by TLC (manifest.json of tlaplus/Examples, in two folders).
+ * Source:     The definitions follow Voting.tla of tlaplus/Examples (Lamport), the first refinement in "Byzantizing Paxos by
+ *            Refinement", DISC 2011.
+ * Simplified: Acceptors see each other's votes and ballots directly, whereas Paxos uses messages. Quorums are majorities. The
+ *            number of ballots is bounded, although a real protocol never runs out of them.
+ * Verified:   6,752 states with 3 acceptors, 2 values and 3 ballots. 599 with 2 ballots, or 77 up to symmetry of acceptors and
+ *            values. These match TLC (manifest.json of tlaplus/Examples, in two folders).
  */
 import {
   type Id,
@@ -40,9 +40,9 @@ export const voting = (constants: { acceptors: number; values: number; ballots: 
     acceptor: mapOf(
       Acceptor,
       record({
-        /** All the votes that it has cast. */
+        /** All votes that the acceptor has cast. */
         votes: setOf(record({ bal: Ballot, val: Value })),
-        /** It casts no more votes in ballots less than this one. */
+        /** The acceptor no longer votes in ballots lower than this one. */
         maxBal: BallotOrNone,
       }),
     ),
@@ -61,7 +61,7 @@ export const voting = (constants: { acceptors: number; values: number; ballots: 
   /** The acceptor has not voted in the ballot, and never will. */
   const cannotVoteAt = (s: State, acc: Acceptor, bal: number) => s.acceptor[acc].maxBal > bal && didNotVoteAt(s, acc, bal);
 
-  /** Nothing but the value is chosen in the ballot, or will be. */
+  /** No value other than `val` has been or can be chosen in the ballot. */
   const noneOtherChoosableAt = (s: State, bal: number, val: Value) =>
     Quorum.some((quorum) => quorum.every((acc) => votedFor(s, acc, bal, val) || cannotVoteAt(s, acc, bal)));
 
@@ -69,8 +69,8 @@ export const voting = (constants: { acceptors: number; values: number; ballots: 
     Ballot.every((lesser) => lesser >= bal || noneOtherChoosableAt(s, lesser, val));
 
   /**
-   * What a quorum knows suffices to call the value safe in the ballot: its members have given up all lesser ballots, and the
-   * latest vote that any of them cast in those, if there is one, was for this value.
+   * Whether the quorum shows that the value is safe at the ballot: its members have abandoned all lower ballots, and the latest
+   * vote that any of them cast in those ballots, if there is one, was for this value.
    */
   const showsSafeAt = (s: State, quorum: readonly Acceptor[], bal: number, val: Value) =>
     quorum.every((acc) => s.acceptor[acc].maxBal >= bal) &&
@@ -118,10 +118,10 @@ export const voting = (constants: { acceptors: number; values: number; ballots: 
     },
 
     invariants: {
-      /** At most one value is chosen. It follows from the two below, which voting keeps by the conditions of `voteFor`. */
+      /** At most one value is chosen. This follows from the next two invariants, which the guards of `voteFor` maintain. */
       agreement: (s) => chosen(s).length <= 1,
 
-      /** Every vote was, and still is, safe. */
+      /** Every vote is for a value that is safe at its ballot. */
       votesSafe: (s) => Acceptor.every((acc) => s.acceptor[acc].votes.every(({ bal, val }) => safeAt(s, bal, val))),
 
       oneValuePerBallot: (s) =>
@@ -129,20 +129,20 @@ export const voting = (constants: { acceptors: number; values: number; ballots: 
     },
 
     steps: {
-      /** A ballot that was given up stays so. */
+      /** An acceptor never returns to a ballot it has abandoned. */
       maxBalGrows: (before, after) => Acceptor.every((acc) => after.acceptor[acc].maxBal >= before.acceptor[acc].maxBal),
     },
 
     witnesses: {
       chosen: (s) => chosen(s).length > 0,
 
-      /** A vote for another value is no obstacle, as long as it cannot win. */
+      /** A value is chosen even though a minority voted for a different one. */
       minorityOverruled: (s) =>
         chosen(s).length > 0 && Acceptor.some((acc) => s.acceptor[acc].votes.some(({ val }) => !chosen(s).includes(val))),
 
       /**
-       * Everyone has come to the last ballot, there were votes in each before it, and nothing is chosen: however many ballots
-       * there are, a run may spend them all. It is what finitely many can show of Fischer, Lynch and Paterson's theorem.
+       * All acceptors have reached the last ballot, every earlier ballot has votes, and nothing is chosen. A run can use up any
+       * number of ballots this way. This is as much of the Fischer, Lynch and Paterson theorem as a finite model can show.
        */
       undecided: (s) =>
         chosen(s).length === 0 &&

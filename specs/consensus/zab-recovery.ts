@@ -1,12 +1,12 @@
 /**
- * Zab's change of leader, as it happens on a disk: the history and the epoch are two writes, and their order matters.
+ * Zab's leader change on disk: the history and the epoch are two separate writes, and their order matters.
  *
- * In zab.ts, as in the paper, a server takes over a new leader's history and epoch in one step. ZooKeeper keeps them in different
- * files, so a server can crash in between. The history must come first: the epoch tells the next election that the server has it.
- * What the old leader had proposed to a minority may survive the change, or not.
+ * In zab.ts, as in the paper, a server adopts a new leader's history and epoch in one step. ZooKeeper keeps them in different
+ * files, so a server can crash in between. The history must be written first, because the next election takes the epoch as
+ * proof that the server has it. A proposal that the old leader sent to only a minority may or may not survive the change.
  *
  * Source:     As for zab.ts; ZOOKEEPER-4643 and ZOOKEEPER-4646 for the order of the writes and the acknowledgement.
- * Simplified: The whole history is one write. A crash between the writes is a pause, after which a later leader may be heard first.
+ * Simplified: The whole history is one write. A crash between the writes is a pause, during which a later leader may appear.
  */
 import { type Id, type Read, spec } from "../language/index.ts";
 import { isPrefix } from "../prefixes.ts";
@@ -63,11 +63,11 @@ export const zab = (constants: Zab) => {
     },
 
     witnesses: {
-      /** A transaction of the old leader that only a minority had is delivered by the new one. */
+      /** The new leader delivers a transaction of the old leader that only a minority had stored. */
       takenOver: (s) =>
         s.messages.where({ type: "Ack", epoch: 0 }).length === 1 && Server.some((one) => s.server[one].delivered.length > 0),
 
-      /** It may just as well get lost, since nobody has been told of it. */
+      /** A transaction that only a minority had stored is lost. This is allowed, because it was never delivered. */
       dropped: (s) =>
         s.messages.has({ type: "NewLeader", epoch: 1, history: [] }) &&
         byQuorum((from) => s.messages.has({ type: "AckLeader", epoch: 1, from })) &&

@@ -1,4 +1,4 @@
-// Zab with three servers, whose leaders follow one another, and the mistakes that its properties exclude.
+// Instances of Zab with three servers and successive leaders, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { zab } from "./zab-recovery.ts";
 
@@ -6,7 +6,7 @@ export { zab };
 
 const instance = instancesOf(import.meta.url);
 
-/** Why a state in which no leader can do more is no mistake: there would be another epoch. */
+/** A state in which no leader can act is not a bug, because a real cluster would start another epoch. */
 const bounds = () => ({ deadlockAllowed: "the epochs have run out" });
 
 export const succession = instance(
@@ -14,7 +14,7 @@ export const succession = instance(
   { servers: 3, proposals: [2, 1] },
   { name: "succession", symmetry: true, bounds, expect: { states: 9_810, generated: 36_307, depth: 30 } },
 );
-/** What one leader has committed must survive the next, who commits nothing, and the one after. */
+/** A committed transaction must survive two leader changes, even though the second leader commits nothing. */
 export const twoSuccessions = instance(
   zab,
   { servers: 3, proposals: [1, 0, 0] },
@@ -49,8 +49,8 @@ const [first, second, third] = strict.spec.state.server.keys.values;
 const inEpoch = (epoch: number) => ({ acceptedEpoch: epoch, currentEpoch: epoch, delivered: [] });
 
 /**
- * Two histories of the same length differ. Only the first server has the transaction of epoch 0. The second leads epoch 1 without it,
- * and alone has the transaction of that epoch. One more leader follows.
+ * Starts with two different histories of the same length. Only the first server has the transaction of epoch 0. The second
+ * leads epoch 1 without it, and is the only server with that epoch's transaction. One more leader follows.
  */
 export const strictDivergence = instance(
   zab,
@@ -82,7 +82,7 @@ export const strictDivergence = instance(
   },
 );
 
-// ZooKeeper has made both of the following mistakes: ZOOKEEPER-4646 and ZOOKEEPER-4643.
+// ZooKeeper has had both of the following bugs: ZOOKEEPER-4646 and ZOOKEEPER-4643.
 
 export const acknowledgesEarly = mutant(twoSuccessions, "a server acknowledges a new leader before its history is on disk", {
   actions: { writeEpoch: { guard: { hasHistory: () => true } } },

@@ -1,17 +1,17 @@
 /**
- * Zab, the broadcast protocol of ZooKeeper: servers deliver the transactions of one leader after the other, in the same order.
+ * Zab, the broadcast protocol of ZooKeeper: all servers deliver the transactions of successive leaders in the same order.
  *
- * Each leader has an epoch, which has three phases. Discovery: a majority promises to follow no older leader, and says how
- * recent its histories are; only a server whose own history is as recent can go on to lead. Synchronization: the others take over
- * that history, and write it to disk with the new epoch. Broadcast: once a majority has done so, the leader proposes
- * transactions, numbered without gaps. Each is committed when a majority has it on disk.
+ * Each leader has an epoch with three phases. In discovery, a majority promises not to follow an older leader and reports how
+ * recent its histories are. The prospective leader continues only if its own history is at least as recent. In synchronization,
+ * the followers adopt that history and write it to disk with the new epoch. Once a majority has done so, broadcast begins: the
+ * leader proposes consecutively numbered transactions, and each is committed when a majority has it on disk.
  *
  * Source:     Junqueira, Reed and Serafini, "Zab: High-performance broadcast for primary-backup systems", DSN 2011. The epochs
- *             are named as in ZooKeeper: the paper's f.p is `acceptedEpoch`, and its f.a `currentEpoch`. As in ZooKeeper, too,
- *             the leader keeps its own history; in the paper it takes over the most recent one of a majority.
- * Simplified: The election gives each epoch one leader. Messages are never lost, but need never be received. A server's state is
- *             what it has on disk, so that a crash is a pause. Servers count acknowledgements themselves, and need no commit
- *             message. A transaction is named by its epoch and its number (its zxid). zab-recovery.ts splits the write to disk.
+ *            are named as in ZooKeeper: the paper's f.p is `acceptedEpoch`, and its f.a is `currentEpoch`. Also as in
+ *            ZooKeeper, the leader keeps its own history, whereas in the paper it adopts the most recent one of a majority.
+ * Simplified: The election gives each epoch one leader. Messages are never lost, but may never be received. All of a server's
+ *            state is on disk, so a crash is just a pause. Servers count acknowledgements themselves, so there is no commit
+ *            message. A transaction is identified by its epoch and number (its zxid). zab-recovery.ts splits the disk write.
  */
 import { type Id, ids, listOf, mapOf, type Read, range, record, sentMessages, spec, when } from "../language/index.ts";
 import { agree, isAtLeast, isPrefix } from "../prefixes.ts";
@@ -19,16 +19,16 @@ import { quorumsOf } from "../quorums.ts";
 
 export interface Zab {
   readonly servers: number;
-  /** How many transactions the leader of each epoch can propose. All begin in epoch 0, with a leader and an empty history. */
+  /** How many transactions each epoch's leader can propose. All servers start in epoch 0, with a leader and no history. */
   readonly proposals: readonly number[];
-  /** Checks further properties. They are optional because a checkpoint only opens with the properties that it was written with. */
+  /** Checks additional properties. They are optional because a checkpoint can only be resumed with the same properties. */
   readonly strict?: boolean;
 }
 
 type Zxid = { readonly epoch: number; readonly number: number };
 export const isSame = (one: Zxid, other: Zxid) => one.epoch === other.epoch && one.number === other.number;
 const lastOf = (history: readonly Zxid[]): Zxid => history.at(-1) ?? { epoch: 0, number: 0 };
-/** Epochs increase, and the numbers of each count up from 1. */
+/** Whether a zxid can directly follow `last`. Epochs increase, and numbers count up from 1 within each epoch. */
 const isNext = (last: Zxid, { epoch, number }: Zxid) =>
   last.epoch === epoch ? number === last.number + 1 : last.epoch < epoch && number === 1;
 
@@ -37,7 +37,7 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
   const Epoch = range(0, proposals.length - 1);
   const NewEpoch = range(1, proposals.length - 1);
   const Counter = range(1, Math.max(...proposals));
-  /** The last zxid of a history. That of the empty one has the number 0. */
+  /** The last zxid of a history. For an empty history, the number is 0. */
   const Last = record({ epoch: Epoch, number: range(0, Counter.size) });
   const History = listOf(record({ epoch: Epoch, number: Counter }), { atMost: proposals.reduce((sum, each) => sum + each) });
   const { byQuorum } = quorumsOf(Server);
@@ -52,12 +52,12 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
   });
 
   const Disk = record({
-    /** It follows no leader of an older epoch. */
+    /** The server has promised not to follow a leader of an older epoch. */
     acceptedEpoch: Epoch,
-    /** The epoch of the latest leader whose history it has taken over. */
+    /** The epoch of the latest leader whose history the server has adopted. */
     currentEpoch: Epoch,
     history: History,
-    /** What it has given to its application. */
+    /** The transactions delivered to the application. */
     delivered: History,
   });
   const state = { server: mapOf(Server, Disk), messages };
@@ -67,11 +67,11 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
   const follows = (s: State, { server, m }: Receipt) => s.server[server].acceptedEpoch === m.epoch;
   const isEstablished = (s: State, epoch: number) =>
     epoch === 0 || byQuorum((from) => s.messages.has({ type: "AckLeader", epoch, from }));
-  /** A server is as recent as another reports to be: by the epoch of its latest leader, and then by its last zxid. */
+  /** Whether a server is at least as recent as the one that sent `m`, comparing current epochs and then last zxids. */
   const isAsRecent = ({ currentEpoch, history }: State["server"][Id<"server">], m: { currentEpoch: number; last: Zxid }) =>
     isAtLeast([currentEpoch, lastOf(history).epoch, lastOf(history).number], [m.currentEpoch, m.last.epoch, m.last.number]);
 
-  /** The leader of the epoch has committed the transaction: one of its own, or one that it has taken over. */
+  /** Whether the epoch's leader has committed the transaction, which is either its own or inherited from an earlier epoch. */
   const isCommitted = (s: State, epoch: number, txn: Zxid) =>
     txn.epoch === epoch
       ? byQuorum((from) => s.messages.has({ type: "Ack", ...txn, from }))
@@ -88,7 +88,7 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
     actions: {
       // Discovery.
 
-      /** A server that has been elected. It has given its own promise, too, before it goes on. */
+      /** An elected server announces a new epoch. It must acknowledge that epoch itself before it continues. */
       newEpoch: {
         params: { epoch: NewEpoch, leader: Server },
         by: "leader",
@@ -110,7 +110,7 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
         },
       },
 
-      /** The leader has the most recent history of a majority. If not, another must be elected. */
+      /** The leader continues only if its history is the most recent in a majority. Otherwise another must be elected. */
       newLeader: {
         params: { m: messages.any("NewEpoch") },
         by: ({ m }) => m.leader,
@@ -140,7 +140,7 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
 
       // Broadcast.
 
-      /** The leader need not wait for one transaction to propose the next. */
+      /** The leader can propose a transaction before the previous one is committed. */
       propose: {
         params: { epoch: Epoch, number: Counter },
         guard: {
@@ -180,26 +180,26 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
     },
 
     invariants: {
-      /** Agreement and total order: of two servers one has delivered what the other has, and perhaps more. */
+      /** Agreement and total order: for any two servers, one's delivered sequence is a prefix of the other's. */
       totalOrder: (s) => Server.every((a) => Server.every((b) => agree(s.server[a].delivered, s.server[b].delivered, isSame))),
 
-      /** Of each leader everything is delivered up to some number, and nothing of it after something of the next leader. */
+      /** Primary order: each leader's transactions are delivered in order, without gaps, and before those of later leaders. */
       primaryOrder: (s) =>
         Server.every((one) => s.server[one].delivered.every((txn, i, all) => isNext(lastOf(all.slice(0, i)), txn))),
 
-      /** Primary integrity: a leader has all that was delivered before it begins to broadcast. */
+      /** Primary integrity: before a leader starts to broadcast, it has every transaction delivered in earlier epochs. */
       leaderHasDelivered: (s) =>
         s.messages.where({ type: "NewLeader" }).every(({ epoch, history }) => {
           const older = (one: Id<"server">) => s.server[one].delivered.filter((txn) => txn.epoch < epoch);
           return !isEstablished(s, epoch) || Server.every((one) => isPrefix(older(one), history, isSame));
         }),
 
-      /** A majority has on disk all that any server has delivered. */
+      /** Every delivered transaction is on the disks of a majority. */
       deliveredIsOnMajority: when(strict, (s) =>
         Server.every((one) => byQuorum((other) => isPrefix(s.server[one].delivered, s.server[other].history, isSame))),
       ),
 
-      /** Any server that could become the next leader has all that was delivered. This looks one epoch beyond the last. */
+      /** Any server that could become the next leader has every delivered transaction. This looks one epoch past the bound. */
       electableHasDelivered: when(strict, (s) =>
         Server.every((candidate) => {
           const isElectable = byQuorum((other) => {
@@ -220,7 +220,7 @@ export const plainZab = ({ servers, proposals, strict = false }: Zab) => {
         ),
       ),
 
-      /** A leader proposes nothing until a majority has taken over its history. */
+      /** A leader proposes nothing until a majority has adopted its history. */
       establishedBeforeProposing: when(strict, (s) =>
         s.messages.where({ type: "Propose" }).every(({ epoch }) => isEstablished(s, epoch)),
       ),

@@ -5,8 +5,9 @@
  * election safe: a node follows one candidate per term, and a leader needs a majority.
  *
  * Source:     As for bully.ts.
- * Simplified: Asking the higher nodes is left out, since their answers may always come too late. A node's state is what it has on
- *             disk, so that a crash is a pause. Messages are never lost, but need never be received. The number of terms is bounded.
+ * Simplified: The step of asking the higher nodes is omitted, since their replies may always come too late. All of a node's
+ *            state is on disk, so a crash is just a pause. Messages are never lost, but may never be received. The number of
+ *            terms is bounded.
  */
 import { ids, mapOf, optional, range, record, sentMessages, spec } from "../../language/index.ts";
 
@@ -35,7 +36,7 @@ export const asynchronousBully = ({ nodes, terms }: AsynchronousBully) => {
     init: { node: { term: 0, follows: null }, messages: [] },
 
     actions: {
-      /** No higher node has answered in time. */
+      /** A node becomes a candidate in a new term, because no higher node has replied in time. */
       claim: {
         params: { n: Node },
         by: "n",
@@ -59,7 +60,7 @@ export const asynchronousBully = ({ nodes, terms }: AsynchronousBully) => {
         },
       },
 
-      /** A node is told that there is a later term, but not whose it is. */
+      /** A node learns of a later term, but not of its candidate. */
       catchUp: {
         params: { n: Node, m: messages.any("Follow") },
         by: "n",

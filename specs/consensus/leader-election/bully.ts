@@ -40,9 +40,9 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
       record({
         role: oneOf("down", "follower", "candidate", "leader"),
         term: Term,
-        /** The leader or candidate that it follows. */
+        /** The leader or candidate that this node follows. */
         follows: optional(Node),
-        /** The nodes that follow it in its term. */
+        /** The nodes that follow this node in its current term. */
         followers: setOf(Node),
       }),
     ),
@@ -179,7 +179,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
       oneLeaderATerm: (s) =>
         s.history.leaders.every(([term, n]) => s.history.leaders.every(([other, m]) => term !== other || n === m)),
 
-      /** A new leader first makes the old one follow it. In a partition it cannot. */
+      /** There is at most one leader, because a new leader first makes the old one follow it. A partition prevents that. */
       oneLeaderAtATime: when(!partitions, (s) => Node.count((n) => s.node[n].role === "leader") <= 1),
     },
 
@@ -187,7 +187,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
     fairness: { stand: "weak", recruit: "weak", lead: "weak" },
 
     liveness: {
-      /** In the end, all nodes that can reach each other follow one leader, if they are enough. */
+      /** Eventually, nodes that can reach each other follow one leader. With `majority`, a minority may have none. */
       someoneLeads: eventuallyAlways((s) => Node.every((n) => !isUp(s, n) || isLed(s, n))),
     },
 

@@ -1,4 +1,4 @@
-// Ring and bully elections, and the mistakes that their properties catch.
+// Instances of the ring and bully elections, and mutants that their properties catch.
 import { instancesOf, mutant } from "../../language/index.ts";
 import type { AsynchronousBully, asynchronousBully } from "./asynchronous-bully.ts";
 import type { bullyElection } from "./bully.ts";
@@ -12,7 +12,7 @@ const onRing: (constants: Ring) => ReturnType<typeof ringElection> = leaderElect
 const byBullies: (constants: Bully) => ReturnType<typeof bullyElection> = leaderElection;
 const withAnyTiming: (constants: AsynchronousBully) => ReturnType<typeof asynchronousBully> = leaderElection;
 
-/** The worst order: each id travels as far as it can. */
+/** The worst case: each id travels as far as it can. */
 export const descending = instance(
   onRing,
   { algorithm: "ring", order: [4, 3, 2, 1] },

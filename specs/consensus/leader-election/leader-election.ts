@@ -1,8 +1,8 @@
 /**
- * Leader election: on a ring that never fails (ring.ts), and by bullying, where the highest node that is up takes over
+ * Leader election: on a ring without failures (ring.ts), and with the bully algorithm, where the highest live node takes over
  * (bully.ts).
  *
- * asynchronous-bully.ts has what is left of the latter where timeouts can be wrong.
+ * asynchronous-bully.ts shows what remains of the bully algorithm when timeouts can be wrong.
  *
  * Paxos, Raft and Zab elect their leaders by majorities. Their specs are in this family, too.
  */

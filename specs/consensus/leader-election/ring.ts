@@ -61,7 +61,7 @@ export const ringElection = ({ order }: Ring) => {
     node: mapOf(
       Node,
       record({
-        /** It has sent its own id, or forwarded a higher one. */
+        /** The node has sent its own id or forwarded a higher one. */
         takesPart: boolean,
         leader: optional(Node),
       }),
@@ -86,7 +86,7 @@ export const ringElection = ({ order }: Ring) => {
     init: { node: { takesPart: false, leader: null }, network: [], history: { messages: 0 } },
 
     actions: {
-      /** A node wants a leader. */
+      /** A node starts an election. */
       start: {
         params: { n: Node },
         by: "n",
@@ -129,7 +129,7 @@ export const ringElection = ({ order }: Ring) => {
         },
       },
 
-      /** Its own id has come all the way round. */
+      /** A node wins when its own id has traveled all the way around the ring. */
       win: {
         params: { m: network.any("Candidate") },
         by: ({ m }) => m.to,
@@ -141,7 +141,7 @@ export const ringElection = ({ order }: Ring) => {
         },
       },
 
-      /** The second round ends where it began. */
+      /** A node learns the leader and passes the announcement on, until it returns to the leader. */
       learn: {
         params: { m: network.any("Elected") },
         by: ({ m }) => m.to,
@@ -177,7 +177,7 @@ export const ringElection = ({ order }: Ring) => {
     witnesses: {
       elected: everyoneKnows,
 
-      /** The bound is exact: if ids descend along the ring, an election can need all of these messages. */
+      /** The bound is tight: if ids descend along the ring, an election can need the maximum number of messages. */
       boundReached: when(isDescending, (s) => s.history.messages === mostMessages),
     },
   });

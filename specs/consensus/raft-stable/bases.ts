@@ -1,10 +1,10 @@
-// The instances in which mistakes are looked for.
+// The base instances for the mutants.
 import { instancesOf } from "../../language/index.ts";
 import { raftStable } from "./raft-stable.ts";
 
 const instance = instancesOf(import.meta.url.replace("bases.", "raft-stable.instances."));
 
-/** Logs differ when the cluster settles. */
+/** Two servers whose logs may differ when the cluster settles. */
 export const two = instance(
   raftStable,
   { servers: 2, entries: 2 },

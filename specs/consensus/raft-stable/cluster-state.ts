@@ -1,5 +1,5 @@
-// What a raft cluster consists of when it is seen from far: an exchange of two servers is one step, and of terms counts only their
-// order, so that there may be any number of them.
+// An abstract model of a Raft cluster's state. An exchange between two servers is one step. Only the order of terms matters, so
+// the number of terms is unbounded.
 import {
   boolean,
   ids,
@@ -16,32 +16,32 @@ import {
 
 export interface Stable {
   readonly servers: number;
-  /** The most entries that a log holds before the cluster has settled. */
+  /** The maximum number of entries in a log before the cluster settles. */
   readonly entries: number;
-  /** Terms are numbers, up to this one. Without it they are ranks: how many different terms are known that are less. */
+  /** If set, terms are numbers up to this bound. Otherwise they are ranks, which record only the order of the known terms. */
   readonly terms?: number;
 }
 
 export const stableState = (constants: Stable) => {
   const Server = ids("server", constants.servers);
-  /** The entries before, and one for each time that the one server is elected: any other can send it back once. */
+  /** The entries from before settling, plus one per election of the lone candidate. Each other server can depose it once. */
   const entries = constants.entries + constants.servers;
-  /** As many ranks as there can be terms known at once: of the servers, and of the entries of all their logs. */
+  /** One rank for each term that can be known at once: the current term of each server, and the term of each log entry. */
   const Term = range(0, constants.terms ?? constants.servers * (1 + entries));
 
   const server = mapOf(
     Server,
     record({
-      // On disk.
+      // Persistent state.
       currentTerm: Term,
       votedFor: optional(Server),
       log: listOf(record({ term: Term }), { atMost: entries }),
-      // Lost in a crash.
+      // Volatile state, lost in a crash.
       role: oneOf("follower", "candidate", "leader"),
-      /** Of a candidate: who has answered it, and who has voted for it. */
+      /** Candidate only: the servers that have replied, and those that granted their vote. */
       answers: setOf(Server),
       votes: setOf(Server),
-      /** Of a leader: who is known to have stored all of its log, and whether that is committed. */
+      /** Leader only: the servers known to store its whole log, and whether that log is committed. */
       stored: setOf(Server),
       isCommitted: boolean,
     }),
@@ -49,7 +49,9 @@ export const stableState = (constants: Stable) => {
 
   const state = {
     server,
-    /** From now on messages flow, nobody crashes, and the first server alone times out. */
+    /**
+     * Once this is set, messages are delivered, no server crashes, and only the first server (the lone candidate) times out.
+     */
     isSettled: boolean,
   };
 
@@ -61,7 +63,7 @@ export const durable = { currentTerm: 0, votedFor: null, log: [] } as const;
 export type State = Read<ReturnType<typeof stableState>["state"]>;
 export type Draft = Write<ReturnType<typeof stableState>["state"]>;
 
-/** The terms that any server knows of, its own or an entry's, in their order; 0, in which nobody is elected, is not one. */
+/** All current terms and entry terms, in ascending order. Term 0, which has no leader, is excluded. */
 export const termsOf = ({ server }: State, { Server }: Pick<ReturnType<typeof stableState>, "Server">): number[] => {
   const all = new Set<number>();
   for (const i of Server) {
@@ -72,7 +74,7 @@ export const termsOf = ({ server }: State, { Server }: Pick<ReturnType<typeof st
   return [...all].sort((one, other) => one - other);
 };
 
-/** From 1 on, without gaps. */
+/** The rank of a term. Ranks count up from 1 without gaps. */
 export const rankIn = (terms: readonly number[], term: number): number => terms.indexOf(term) + 1;
 
 export const volatile = { role: "follower", answers: [], votes: [], stored: [], isCommitted: false } as const;

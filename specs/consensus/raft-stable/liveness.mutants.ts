@@ -1,4 +1,4 @@
-// What keeps a cluster that has settled from electing a leader, or a leader from committing.
+// Mutants that keep a settled cluster from electing a leader, or the leader from committing.
 import { mutant } from "../../language/index.ts";
 import { three, two } from "./bases.ts";
 
@@ -36,7 +36,7 @@ export const impatient = mutant(three, "the timeout is shorter than the way of a
   also: ["commits"],
 });
 
-/** Each is about to be elected again and again. What would be appended is left out, since it would have no end. */
+/** Two servers keep deposing each other. Appends are disabled, because the logs would grow without bound. */
 export const duel = mutant(three, "another server times out, too", {
   actions: { timeOut: { guard: { alone: () => true } }, append: { when: false } },
   breaks: "elected",
@@ -75,7 +75,7 @@ export const keepsItsTerm = mutant(three, "a leader does not hear of later terms
   also: ["deadlock"],
 });
 
-/** Entries of earlier terms are not committed by counting: a leader without one of its own commits nothing. */
+/** Entries of earlier terms are not committed by counting replicas, so a leader needs an entry of its own term to commit. */
 export const nothingOfItsOwn = mutant(two, "a leader appends nothing before it is asked to", {
   actions: {
     append: { guard: (s, { i }) => !s.isSettled && s.server[i].role === "leader" && s.server[i].log.length < 2 },

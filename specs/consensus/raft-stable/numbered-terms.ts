@@ -1,4 +1,4 @@
-// Why ranks will do: the same steps with terms that are numbers are steps with ranks, when terms are replaced by theirs.
+// Checks that ranks are a sound abstraction: the spec with numbered terms refines the spec with ranks.
 import { type Id, instance, instancesOf, mutant, refinement, spec } from "../../language/index.ts";
 import { durable, rankIn, type Stable, type State, termsOf, volatile } from "./cluster-state.ts";
 import { raftStable } from "./raft-stable.ts";
@@ -14,7 +14,7 @@ export const raftStableTerms = (constants: Stable & { readonly terms: number }) 
     init: { server: { ...durable, ...volatile }, isSettled: false },
     actions: stableSteps(model),
     witnesses: {
-      /** A server is two terms behind another, and no third server knows of the one between. */
+      /** The known terms have a gap: no server knows of some term below the highest. */
       gap: (s) => termsOf(s, model).some((term, k) => term > k + 1),
     },
     refines: {

@@ -1,4 +1,4 @@
-// Raft seen from far, on two and three servers. Those in which mistakes are looked for as well stand in bases.ts.
+// Instances of the abstract Raft model with two and three servers. Those that mutants are based on are in bases.ts.
 import { instancesOf } from "../../language/index.ts";
 import { raftStable } from "./raft-stable.ts";
 
@@ -9,7 +9,7 @@ export { raftStable };
 
 const instance = instancesOf(import.meta.url);
 
-/** Three servers whose logs differ when the cluster settles: it takes longer. */
+/** Three servers whose logs may differ when the cluster settles. This takes longer to check. */
 export const threeEntries = instance(
   raftStable,
   { servers: 3, entries: 1 },

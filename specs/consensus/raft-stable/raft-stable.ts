@@ -1,29 +1,29 @@
 /**
- * Raft at rest: what is bound to happen once messages flow, nobody crashes, and one server alone times out.
+ * Raft's liveness: what must eventually happen once messages are delivered, no server crashes, and only one server times out.
  *
- * Before that, for as long as it takes, anything may happen: servers time out, crash, are elected and deposed, and append; answers
- * get lost. Then the cluster settles. If from some point on the log of the one server is at least as up-to-date as those of a
- * majority, it is elected, stays leader and commits its log. Otherwise it never wins, and nobody else tries: `couldNotWin`.
+ * Before that, anything may happen for any length of time: servers time out, crash, are elected and deposed, and append
+ * entries, and replies get lost. Then the cluster settles, and the server that still times out is the lone candidate. If from
+ * some point on its log is at least as up-to-date as those of a majority, it is elected, stays leader and commits its log.
+ * Otherwise it never wins, and no other server tries (`couldNotWin`).
  *
- * To be read in this order: cluster-state.ts, steps.ts; then the properties below, and numbered-terms.ts.
+ * Read the files in this order: cluster-state.ts, steps.ts, the properties below, then numbered-terms.ts.
  *
- * Source:     Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014: section 5.6 on what
- *             timing Raft needs, section 8 on the blank entry that a leader begins its term with.
- * Simplified: An exchange of two servers is one step, as in ../raft/coarse.ts: nothing that is sent arrives late, though answers may
- *             be lost. A leader sends all of its log at once, so that nothing need be tried again further back. Only a leader
- *             knows what is committed. Before the cluster settles logs hold so many entries at most; afterwards one is added for
- *             each election of the one server.
- *             Terms have no end, and no state is cut: only their order is kept. A term is a rank, the number of those that are
- *             known and less, plus one; known are the servers' own and those of entries. That is sound, since no condition and
- *             no effect asks more of two terms than which is greater, but for one: to time out is to add one, and the sum may
- *             be known or not. Ranks do not say, and so allow either. So each step with numbers is one with ranks, which
- *             numbered-terms.ts has the checker confirm up to a greatest term; the same actions, for the same servers, are
- *             possible before and after; and once settled, what changes a state changes its ranks, too, since whoever times out
- *             has been answered by all. So a fair run with numbers is a fair run with ranks, and what all of these come to, all
- *             of those do. The converse need not hold: with ranks a server may time out for ever without catching up with
- *             another's term.
- * Verified:   190,974 states with three servers and logs of one entry before the cluster settles; 11,021 with empty logs. No other
- *             count is known.
+ * Source:     Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014: section 5.6 on
+ *            Raft's timing requirement, and section 8 on the no-op entry with which a leader starts its term.
+ * Simplified: An exchange between two servers is one step, as in ../raft/coarse.ts: no message is delayed, but replies may be
+ *            lost. A leader sends its whole log at once, so it never has to back up and retry. Only a leader knows what is
+ *            committed. Logs are bounded before the cluster settles. After that, each election of the lone candidate adds one
+ *            entry. Terms are unbounded and no state is pruned, because only the order of terms is kept. Each term is stored as
+ *            its rank: one plus the number of lower known terms, which are the servers' current terms and those of entries.
+ *            This is sound because guards and effects only compare terms, with one exception: a timeout adds one, and the
+ *            result may or may not be a known term. Ranks cannot tell which, so they allow both. So every step with numbers is
+ *            a step with ranks, which numbered-terms.ts checks up to a maximum term. The same actions are enabled for the same
+ *            servers in both models. And once the cluster has settled, any step that changes a state also changes its ranks,
+ *            since a server times out only after all others have replied. So a fair run with numbers is a fair run with ranks,
+ *            and liveness with ranks implies liveness with numbers. The converse need not hold: with ranks, a server may time
+ *            out forever without catching up with another's term.
+ * Verified:   190,974 states with three servers and logs of one entry before the cluster settles, and 11,021 with empty logs.
+ *            No independent count is known.
  */
 import { eventuallyAlways, type Id, spec } from "../../language/index.ts";
 import { durable, type Stable, type State, termsOf, volatile } from "./cluster-state.ts";
@@ -58,7 +58,7 @@ export const raftStable = (constants: Stable) => {
           ),
         ),
 
-      /** Two logs that have an entry of the same index and term are the same up to it. */
+      /** If two logs have an entry with the same index and term, they are identical up to that entry. */
       logMatching: (s) =>
         Server.every((i) =>
           Server.every((j) => {
@@ -69,11 +69,11 @@ export const raftStable = (constants: Stable) => {
           }),
         ),
 
-      /** Ranks count the terms that are known. */
+      /** The ranks of the known terms count up from 1 without gaps. */
       ranksHaveNoGaps: (s) => termsOf(s, model).every((term, k) => term === k + 1),
     },
 
-    // Once settled: an exchange that is possible takes place, and whoever can goes on.
+    // Once the cluster has settled, every exchange or local step that stays enabled is eventually taken.
     fairness: {
       timeOut: { weak: ["i"] },
       requestVote: { weak: ["i", "j"] },
@@ -84,10 +84,10 @@ export const raftStable = (constants: Stable) => {
     },
 
     liveness: {
-      /** One server that could win is elected, and stays leader, whoever was before and in whatever term. */
+      /** If the lone candidate could win, it is eventually elected and stays leader, whatever the earlier leaders and terms. */
       elected: eventuallyAlways((s) => !s.isSettled || !couldWin(s, lone) || leads(s)),
 
-      /** Then it commits all that it has, an entry of its own included. */
+      /** If the lone candidate could win, it eventually commits its whole log, including an entry of its own term. */
       commits: eventuallyAlways(
         (s) => !s.isSettled || !couldWin(s, lone) || (leads(s) && hasOwnEntry(s, lone) && s.server[lone].isCommitted),
       ),
@@ -96,13 +96,13 @@ export const raftStable = (constants: Stable) => {
     witnesses: {
       committed: (s) => s.isSettled && s.server[lone].isCommitted,
 
-      /** A leader of old is in a later term than the one that is elected now. */
+      /** A leader from before the cluster settled has a later term than the newly elected one. */
       laterLeader: (s) =>
         s.isSettled &&
         leads(s) &&
         Server.some((i) => isOther(i) && s.server[i].role === "leader" && s.server[i].currentTerm > s.server[lone].currentTerm),
 
-      /** A majority has what the one server lacks, and none of them will time out. */
+      /** The lone candidate's log is behind those of a majority, and none of them will time out. */
       couldNotWin: (s) => s.isSettled && !couldWin(s, lone),
     },
   });

@@ -1,4 +1,4 @@
-// What goes wrong, or would no longer happen, in any number of terms.
+// Mutants that violate an invariant or make a witness unreachable, with unbounded terms.
 import { mutant } from "../../language/index.ts";
 import { lastTerm } from "../raft/log.ts";
 import { three, two } from "./bases.ts";

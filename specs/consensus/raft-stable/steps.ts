@@ -1,4 +1,4 @@
-// What servers do, be their terms numbers or ranks: nothing but the order of terms makes a difference to it.
+// The servers' actions. They work with both numbered and ranked terms, because they depend only on the order of terms.
 import { boolean, type Id } from "../../language/index.ts";
 import type { Action } from "../../language/spec.ts";
 import { append, isUpToDate, lastTerm } from "../raft/log.ts";
@@ -21,10 +21,10 @@ export const stableModel = (constants: Stable) => {
     const { log } = s.server[i];
     return isUpToDate({ lastLogTerm: lastTerm(log), lastLogIndex: log.length }, s.server[j].log);
   };
-  /** A majority would vote for it in a term that is new to them. */
+  /** Whether a majority would vote for `i` in a new term. */
   const couldWin = (s: State, i: Actor) => isMajority(Server.count((j) => isAtLeast(s, i, j)));
   const hasWon = (s: State, i: Actor) => isMajority(s.server[i].votes.size);
-  /** The leader's last entry is of its own term. */
+  /** Whether the server's last entry is from its current term. */
   const hasOwnEntry = (s: State, i: Actor) => lastTerm(s.server[i].log) === s.server[i].currentTerm;
 
   return { ...rest, constants, Server, lone, isMajority, isAtLeast, couldWin, hasWon, hasOwnEntry };
@@ -40,7 +40,7 @@ export const follow = (self: Draft["server"][Actor]) => {
   self.isCommitted = false;
 };
 
-/** A server hears of a term. */
+/** A server sees a term. If it is later than its own, the server adopts it and becomes a follower. */
 export const hear = (self: Draft["server"][Actor], term: number) => {
   if (term <= self.currentTerm) return;
   self.currentTerm = term;
@@ -52,7 +52,7 @@ export const stableSteps = (model: Model) => {
   const { Server, constants, lone, isMajority, isAtLeast, hasWon, hasOwnEntry } = model;
   const isRanked = constants.terms === undefined;
 
-  /** Terms that nobody knows of any more leave no gap. */
+  /** Renumbers the ranks to close gaps left by terms that no server knows anymore. */
   const rank = (s: Draft) => {
     if (!isRanked) return;
     const terms = termsOf(s, model);
@@ -65,7 +65,7 @@ export const stableSteps = (model: Model) => {
     }
   };
 
-  /** Nobody knows the term after this one: those that are known, and later, move up. */
+  /** Frees the rank just above `after` for a new term, by shifting all later terms up. */
   const makeRoom = (s: Draft, after: number) => {
     const moved = (term: number) => (term > after ? term + 1 : term);
     for (const i of Server) {
@@ -78,8 +78,8 @@ export const stableSteps = (model: Model) => {
 
   return actions({
     /**
-     * The next term may be one that is known, or none: ranks do not say. Once settled, the one server waits until all have
-     * answered: messages are faster than its timeout.
+     * A server times out and becomes a candidate. Ranks cannot tell whether the next term is already known, so `isNew` chooses.
+     * Once the cluster has settled, the lone candidate waits for all replies, because messages are faster than its timeout.
      */
     timeOut: {
       params: { i: Server, isNew: boolean },
@@ -110,7 +110,7 @@ export const stableSteps = (model: Model) => {
       },
     },
 
-    /** A candidate asks for a vote, and is answered, unless the answer is lost. */
+    /** A candidate requests a vote and receives the reply, unless the reply is lost. */
     requestVote: {
       params: { i: Server, j: Server, isLost: boolean },
       by: "i",
@@ -145,7 +145,7 @@ export const stableSteps = (model: Model) => {
       },
     },
 
-    /** A leader takes a request; once settled, a blank one of its own, without which it cannot commit what it has found. */
+    /** A leader appends a client command or, once settled, a no-op, which it needs to commit entries of earlier terms. */
     append: {
       params: { i: Server },
       by: "i",
@@ -160,7 +160,7 @@ export const stableSteps = (model: Model) => {
       },
     },
 
-    /** Another server comes to hold the leader's log, and says so, unless the answer is lost. */
+    /** A server copies the leader's log and acknowledges it, unless the reply is lost. */
     replicate: {
       params: { i: Server, j: Server, isLost: boolean },
       by: "i",
@@ -205,7 +205,7 @@ export const stableSteps = (model: Model) => {
       },
     },
 
-    /** It may take as long as it likes, and need not ever happen. */
+    /** The cluster may settle at any time, or never. */
     settle: {
       environment: true,
       guard: (s) => !s.isSettled,

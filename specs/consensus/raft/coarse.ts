@@ -1,5 +1,5 @@
-// Raft in coarse steps: an election is one of them, and so is all that passes between a leader and one other server when it
-// passes on one entry. What messages on their way can do is left out; what is left fits five servers and several terms.
+// Raft in coarse steps. An election is one step, and so is the whole exchange in which a leader replicates one entry to one
+// server. Leaving out messages in flight makes the model small enough for five servers and several terms.
 import { subsets, subsetsOfSize } from "../../language/index.ts";
 import { append, holds, isUpToDate, lastTerm } from "./log.ts";
 import type { Model } from "./model.ts";
@@ -11,8 +11,8 @@ export const coarse = ({ constants, Server, Term, isQuorum, becomeFollower }: Mo
 
   return actions({
     /**
-     * A server is elected. Its term need not be the next one: others may have failed in between. It has a bare majority: whoever
-     * else might have voted comes to know the term by what the leader sends.
+     * A server is elected by a minimal majority. It may skip terms, since other elections may have failed in between. Any other
+     * server that might have voted learns the term later, from the leader's messages.
      */
     elect: {
       params: { i: Server, term: Term, voters: Voters },
@@ -43,7 +43,7 @@ export const coarse = ({ constants, Server, Term, isQuorum, becomeFollower }: Mo
       },
     },
 
-    /** A server learns of a leader: its term, one entry that it lacks, if there is one, and what is committed. */
+    /** A server receives the leader's term, its commit index and the next missing entry, if there is one. */
     replicate: {
       params: { i: Server, j: Server },
       by: "i",

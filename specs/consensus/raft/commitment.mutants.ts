@@ -1,10 +1,10 @@
-// Mistakes in what a leader takes to be committed.
+// Mutants with bugs in how a leader commits entries.
 import { mutant } from "../../language/index.ts";
 import { instance, log, s1, s3, situation } from "./raft-instance.ts";
 
 /**
- * Figure 8 of the paper, with three servers instead of five, where it stands at (c): the first server led term 1 and leads
- * term 3 with an entry of term 1 that nobody else has; the third led term 2 with an entry of its own. One election is left.
+ * Figure 8 of the paper at stage (c), with three servers instead of five. The first server led term 1 and now leads term 3,
+ * with an entry of term 1 that no other server has. The third led term 2 and has an entry of its own. One election remains.
  */
 export const figure8 = instance(
   { servers: 3, terms: 4, entries: 2, inFlight: 1 },

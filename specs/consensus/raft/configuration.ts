@@ -1,14 +1,14 @@
-// Which servers count. An entry of the log may hold a configuration; a server goes by the latest that its log holds, committed or
-// not. Chapter 4 of Ongaro's thesis.
+// Cluster configurations (chapter 4 of Ongaro's thesis). A log entry may hold a configuration. Each server uses the latest one
+// in its log, whether or not it is committed.
 import { type Domain, optional, subsets } from "../../language/index.ts";
 
 export interface Configuration<S> {
   readonly members: readonly S[];
-  /** In joint consensus: the members that were, of whom a majority is needed as well. */
+  /** During joint consensus, the old members. A majority of them is needed as well. */
   readonly leaving: readonly S[] | null;
 }
 
-/** What an entry holds besides, where servers may join and leave; nothing, in most entries. */
+/** The extra fields of an entry when membership can change. They are null in most entries. */
 export const configurationFields = <S>(Server: Domain<S>) => ({
   members: optional(subsets(Server)),
   leaving: optional(subsets(Server)),
@@ -17,11 +17,11 @@ export const noConfiguration = { members: null, leaving: null };
 
 type Log<S> = readonly (Configuration<S> | typeof noConfiguration)[];
 
-/** The index of a log's latest configuration; 0 while it holds none. */
+/** The index of the latest configuration in a log, or 0 if there is none. */
 export const latestIndex = (log: readonly unknown[]): number =>
   (log as Log<unknown>).findLastIndex(({ members }) => members !== null) + 1;
 
-/** The latest configuration of a log, or else the first of all. */
+/** The latest configuration in a log, or the initial configuration if there is none. */
 export const latest = <S>(log: readonly unknown[], first: readonly S[]): Configuration<S> => {
   const index = latestIndex(log);
   return index === 0 ? { members: first, leaving: null } : ((log as Log<S>)[index - 1] as Configuration<S>);

@@ -1,9 +1,9 @@
-// Mistakes in how leaders are elected, and in what must be on disk for it.
+// Mutants with bugs in leader election and in the state that it must persist.
 import { mutant, restarts } from "../../language/index.ts";
 import { instance, log, s1, s2, situation } from "./raft-instance.ts";
 import { durable, volatile } from "./raft-state.ts";
 
-/** Three servers and one term, in which each of them may be a candidate. */
+/** Three servers and one term, in which any of them may be a candidate. */
 export const oneElection = instance(
   { servers: 3, terms: 1, entries: 1, inFlight: 1, crashes: true },
   {
@@ -33,7 +33,7 @@ export const votesTwice = mutant(oneElection, "a server votes for whoever asks",
   after: 10,
 });
 
-/** The first server leads term 1, with an entry that only it has; then there is one more election. */
+/** The first server leads term 1 and has an entry that no other server has. One more election follows. */
 export const oneSuccession = instance(
   { servers: 3, terms: 2, entries: 1, inFlight: 1, crashes: true },
   {
@@ -69,8 +69,8 @@ export const anyLogWillDo = mutant(oneSuccession, "a server votes for a candidat
 const { keys: Server } = oneElection.spec.state.server;
 
 /**
- * The first server led term 1, and committed an entry that the second has, too. The second leads term 2 and does not know yet that
- * the entry is committed. There is one more election.
+ * The first server led term 1 and committed an entry that the second also has. The second leads term 2 and does not yet know
+ * that the entry is committed. One more election follows.
  */
 export const unawareLeader = instance(
   { servers: 3, terms: 3, entries: 1, inFlight: 1 },

@@ -1,11 +1,11 @@
-// Leader election: section 5.2 of the paper, and 5.4.1 for whom not to vote for.
+// Leader election (section 5.2 of the paper) and the election restriction (section 5.4.1).
 import { isUpToDate, lastTerm } from "./log.ts";
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 
 export const election = ({ constants, Server, network, isQuorum, becomeCandidate }: Model) =>
   actions({
-    /** With pre-vote, only who could win stands for election: pre-vote.ts. */
+    /** A server times out and becomes a candidate. With pre-vote, the actions in pre-vote.ts replace this one. */
     timeout: {
       when: !constants.preVote,
       params: { i: Server },
@@ -27,7 +27,7 @@ export const election = ({ constants, Server, network, isQuorum, becomeCandidate
       },
     },
 
-    /** The receiver's part of RequestVote, where it is to vote for the candidate. */
+    /** A server receives RequestVote and grants its vote. */
     grantVote: {
       params: { m: network.any("RequestVoteRequest") },
       by: ({ m }) => m.to,
@@ -42,7 +42,7 @@ export const election = ({ constants, Server, network, isQuorum, becomeCandidate
       },
     },
 
-    /** The same, where it is not. */
+    /** A server receives RequestVote and denies its vote. */
     refuseVote: {
       params: { m: network.any("RequestVoteRequest") },
       by: ({ m }) => m.to,

@@ -1,8 +1,8 @@
 /**
- * An exercise: five servers, A to E. A leads term 3; an entry of that term stands on A, B and C; then A crashes, and stays down.
- * Who can be elected? Is the entry committed? Does a new leader keep it?
+ * An exercise with five servers, A to E. A leads term 3, and an entry of that term is stored on A, B and C. Then A crashes and
+ * stays down. Who can be elected? Is the entry committed? Does a new leader keep it?
  *
- * Each answer is a property, checked in coarse steps, over every way in which two more terms can go.
+ * Each answer is a property, checked in coarse steps over all runs of two more terms.
  */
 import { instancesOf, type Read, spec } from "../../language/index.ts";
 import { isSame } from "./log.ts";
@@ -16,7 +16,7 @@ export const exercise = (constants: Constants) => {
   const { state, init, actions } = raft(constants);
   const { keys: Term } = state.history.fields.leaders;
   const later = Term.filter((term) => term > 3);
-  /** The first leader after the crash. */
+  /** Whether `i` is the first leader after the crash. */
   const isSuccessor = (s: Read<typeof state>, i: ServerId) =>
     later.some((term) => s.history.leaders[term].has(i)) &&
     later.every((term) => s.history.leaders[term].every((other) => other === i));
@@ -27,21 +27,21 @@ export const exercise = (constants: Constants) => {
     init,
     actions,
     invariants: {
-      // Who can be elected? Each of these that is violated says that the server can.
+      // Who can be elected? A violation of one of these invariants shows that the server can.
       notA: (s) => !isSuccessor(s, a),
       notB: (s) => !isSuccessor(s, b),
       notC: (s) => !isSuccessor(s, c),
       notD: (s) => !isSuccessor(s, d),
       notE: (s) => !isSuccessor(s, e),
-      /** D and E have to wait until a leader has passed the entry on to them. */
+      /** D and E can be elected only after a leader has replicated the entry to them. */
       notDWithoutTheEntry: (s) => s.server[d].role !== "leader" || isSame(s.server[d].log[0], entry),
 
       // Is the entry committed?
-      /** No server that is up takes it to be so, */
+      /** No live server knows that the entry is committed. */
       neverKnown: (s) => s.history.committed.length === 0,
-      /** nor does any before an entry of its leader's own term is committed with it. */
+      /** The entry is only ever committed together with an entry of the new leader's own term. */
       neverKnownAlone: (s) => s.history.committed.length !== 1,
-      /** But whatever else is committed, it comes first. */
+      /** If anything is committed, this entry is the first. */
       neverReplaced: (s) => s.history.committed.length === 0 || isSame(s.history.committed[0], entry),
 
       // Does a new leader keep it?
@@ -68,5 +68,5 @@ export const aStaysDown = instance(exercise, fiveServers, {
   deadlockAllowed,
 });
 
-/** A comes back at once, with what it had on disk; there is one more election. */
+/** A restarts immediately with its persistent state. One more election follows. */
 export const aComesBack = instance(exercise, { ...fiveServers, terms: 4 }, { name: "a-comes-back", init, deadlockAllowed });

@@ -1,4 +1,4 @@
-// What a leader does by itself: it takes requests, and finds what is committed. Sections 5.3 and 5.4.2 of the paper.
+// The leader's local actions: accepting client requests and advancing the commit index (sections 5.3 and 5.4.2 of the paper).
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 
@@ -13,7 +13,7 @@ export const leadership = ({ constants, Server, Value, Index, isQuorum, entryOf 
       },
     },
 
-    /** An entry is committed, with all before it, once a majority stores it. */
+    /** An entry of the leader's term is committed once a majority stores it, and so are all earlier entries. */
     advanceCommitIndex: {
       params: { i: Server, index: Index },
       by: "i",

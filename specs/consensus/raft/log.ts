@@ -1,4 +1,4 @@
-// Logs: lists of entries, the first of which has index 1.
+// Helper functions for logs. A log is a list of entries, indexed from 1.
 
 interface Stamped {
   readonly term: number;
@@ -10,17 +10,17 @@ type Log = readonly Stamped[];
 
 export const lastTerm = (log: Log): number => termAt(log, log.length);
 
-/** The term of the entry at an index; 0 before the first, where all logs agree. */
+/** The term of the entry at an index. Index 0 has term 0, so all logs match there. */
 export const termAt = (log: Log, index: number): number => (index === 0 ? 0 : log[index - 1].term);
 
-/** Whether the log holds the entry of that index and term, and so, by Log Matching, all that come before it. */
+/** Whether the log has an entry with this index and term, and therefore, by Log Matching, all preceding entries. */
 export const holds = (log: Log, index: number, term: number): boolean => index <= log.length && termAt(log, index) === term;
 
-/** Section 5.4.1: the log whose last entry has the later term is more up-to-date, of equal terms the longer one. */
+/** Section 5.4.1: the log with the later last term is more up-to-date. If the terms are equal, the longer log is. */
 export const isUpToDate = (last: { readonly lastLogTerm: number; readonly lastLogIndex: number }, log: Log): boolean =>
   last.lastLogTerm > lastTerm(log) || (last.lastLogTerm === lastTerm(log) && last.lastLogIndex >= log.length);
 
-/** Where in the log entries that follow an index first conflict with what is there; the log's length where none does. */
+/** The position of the first entry that conflicts with the new entries, or the log's length if none does. */
 const firstConflict = (log: Log, prevLogIndex: number, entries: Log): number => {
   const found = entries.findIndex(({ term }, k) => prevLogIndex + k < log.length && log[prevLogIndex + k].term !== term);
   return found < 0 ? log.length : prevLogIndex + found;
@@ -29,7 +29,7 @@ const firstConflict = (log: Log, prevLogIndex: number, entries: Log): number => 
 export const conflicts = (log: Log, prevLogIndex: number, entries: Log): boolean =>
   firstConflict(log, prevLogIndex, entries) < log.length;
 
-/** An entry that conflicts with a new one goes, with all that follow it; new entries that are not there yet are appended. */
+/** Deletes the first conflicting entry and all that follow it, then appends the new entries not already in the log. */
 export const append = <E extends Stamped>(log: E[], prevLogIndex: number, entries: readonly E[]): void => {
   log.length = firstConflict(log, prevLogIndex, entries);
   log.push(...entries.slice(log.length - prevLogIndex));
@@ -38,7 +38,7 @@ export const append = <E extends Stamped>(log: E[], prevLogIndex: number, entrie
 export const isSame = (one: Entry | undefined, other: Entry | undefined): boolean =>
   one !== undefined && other !== undefined && one.term === other.term && one.value === other.value;
 
-/** Whether both hold so many entries, and the same. A loop, since the steps of every search are asked this. */
+/** Whether both logs have the same first `count` entries. It uses a plain loop because every search calls it on each step. */
 export const agree = (one: readonly Entry[], other: readonly Entry[], count: number): boolean => {
   for (let k = 0; k < count; k++) if (!isSame(one[k], other[k])) return false;
   return true;

@@ -1,4 +1,4 @@
-// Mistakes in how servers join and leave. In coarse steps: what goes wrong takes several elections.
+// Mutants with bugs in membership changes. They use coarse steps, because the bugs take several elections to appear.
 import { mutant } from "../../language/index.ts";
 import { type Configuration, isQuorumOf, latest } from "./configuration.ts";
 import { instance, s1, s2, s3, s4, s5, situation } from "./raft-instance.ts";
@@ -7,8 +7,8 @@ import type { ServerId } from "./raft-state.ts";
 const unseen = ["truncation", "leaderStepsDown"] as const;
 
 /**
- * Four servers, of which the last two may be removed, one after the other. Only the first two stand for election; the first
- * in terms 1 and 3, the second in term 2.
+ * Four servers, of which the last two may be removed one at a time. Only the first two become candidates: the first in terms 1
+ * and 3, and the second in term 2.
  */
 export const twoRemovals = instance(
   { servers: 4, terms: 3, entries: 2, inFlight: 0, coarse: true, membership: "single" },
@@ -41,8 +41,8 @@ const first = [s1, s2, s3];
 const second = [s3, s4, s5];
 
 /**
- * Three of five servers are members; the first leads term 1, and replaces two of them by the two others. One election is left,
- * for which one of the old members stands, and one of the new; and there are no requests.
+ * Three of five servers are members. The first leads term 1 and replaces two members with the other two servers. One election
+ * remains, with one old and one new member as candidates. There are no client requests.
  */
 export const replacement = instance(
   { servers: 5, terms: 2, entries: 2, inFlight: 0, coarse: true, membership: "joint", members: 3 },
@@ -68,7 +68,7 @@ export const replacement = instance(
   },
 );
 
-/** As CCF counted votes until its issue 3948. */
+/** Counts votes the way CCF did until its issue 3948. */
 const isMajorityOfUnion = ({ members, leaving }: Configuration<ServerId>, isFor: (j: ServerId) => boolean) =>
   isQuorumOf({ members: [...new Set([...members, ...(leaving ?? [])])], leaving: null }, isFor);
 

@@ -1,5 +1,5 @@
-// How servers join and leave: chapter 4 of Ongaro's thesis. One at a time (4.1), so that any majority before meets any after;
-// or any number at once by joint consensus (4.3), where for a while a majority of both is needed.
+// Membership changes (chapter 4 of Ongaro's thesis). Either one server changes at a time (4.1), so that old and new majorities
+// intersect, or any number change by joint consensus (4.3), which temporarily requires a majority of both configurations.
 import { subsets } from "../../language/index.ts";
 import { type Configuration, latest, latestIndex } from "./configuration.ts";
 import type { Model } from "./model.ts";
@@ -31,7 +31,10 @@ export const singleServerChanges = ({ constants, Server, Value, firstMembers }: 
           return members.length > 0 && Server.count((j) => members.includes(j) !== before.includes(j)) === 1;
         },
         settled: (s, { i }) => isSettled(s.server[i]),
-        /** Not in the thesis as it was published: without it, two leaders may have changes that need not meet (Ongaro, raft-dev, 2015). */
+        /**
+         * Missing from the published thesis. Without it, two leaders can make changes whose majorities do not intersect
+         * (Ongaro, raft-dev, 2015).
+         */
         ownTermCommitted: (s, { i }) => {
           const { log, commitIndex, currentTerm } = s.server[i];
           return commitIndex > 0 && log[commitIndex - 1].term === currentTerm;
@@ -81,7 +84,7 @@ export const jointConsensus = ({ constants, Server, Value, firstMembers }: Model
     },
   });
 
-/** Section 4.2.2: a leader that is no member any more leads until that is committed, and is not counted meanwhile. */
+/** Section 4.2.2: a removed leader keeps leading until its removal is committed, but does not count toward majorities. */
 export const removal = ({ Server, firstMembers }: Model) =>
   actions({
     leaveOffice: {

@@ -1,4 +1,4 @@
-// What the parts of the spec have in common: the domains and the state of a cluster, what a quorum is, and who is to follow.
+// Definitions shared by all parts of the spec: the domains, the cluster's state, quorums and role changes.
 import type { Id } from "../../language/index.ts";
 import { isQuorumOf, latest, noConfiguration } from "./configuration.ts";
 import { forgetLeader, preVoterOf } from "./pre-vote-state.ts";
@@ -12,13 +12,13 @@ export const modelOf = (constants: Constants) => {
   const isFixed = constants.membership === undefined;
   const firstMembers = Server.values.slice(0, constants.members);
 
-  /** Whether those for which it holds are a majority, for a server with the given log. */
+  /** Whether the servers that satisfy `isFor` form a quorum in the configuration of the given log. */
   const isQuorum = (log: readonly unknown[], isFor: (j: ServerId) => boolean) =>
     isFixed ? Server.count(isFor) * 2 > constants.servers : isQuorumOf(latest(log, firstMembers), isFor);
 
   const entryOf = (term: number, value: Id<"value">) => ({ term, value, ...(isFixed ? {} : noConfiguration) });
 
-  /** Up to which index a server has only a snapshot, and no entries. */
+  /** The last index that the server's snapshot covers, or 0 without snapshots. */
   const compacted = (self: object) => (constants.snapshots ? compactorOf(self).snapshotIndex : 0);
 
   const becomeFollower = (self: Draft["server"][ServerId]) => {
@@ -40,7 +40,7 @@ export const modelOf = (constants: Constants) => {
     if (constants.preVote) forgetLeader(self);
   };
 
-  /** A follower has received something of the leader of its term. */
+  /** Records that a follower has heard from the leader of its term. */
   const hearLeader = (self: object) => {
     if (!constants.preVote) return;
     forgetLeader(self);

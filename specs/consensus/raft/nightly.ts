@@ -1,12 +1,12 @@
-// The largest instance that has been searched to its end. It is checked only when it is named.
+// The largest instance that has been checked exhaustively. It runs only when it is selected by name.
 import { instance } from "./raft-instance.ts";
 
 /**
- * All that three servers can do in two terms, with logs of two entries and two messages in flight, when each may crash at any time.
+ * Three servers, two terms, logs of two entries and two messages in flight. Any server may crash at any time.
  *
- * Left out is what takes a third term, such as figure 8 of the paper in full; a third entry; a third message in flight, as when a
- * leader's appends to both others cross an answer; and messages that get lost or come twice, though one that stays in
- * flight for ever is as good as lost. Optional parts are off.
+ * This does not cover runs that need a third term, such as the whole of Figure 8 of the paper, or a third entry. Nor does it
+ * cover a third message in flight, as when a leader's requests to both followers overlap with a response. Messages are not lost
+ * or duplicated, although one that stays in flight forever is effectively lost. Optional features are off.
  *
  * All invariants and step properties hold, and all witnesses are reached. With `--symmetry` there are 6,576,022 states.
  * `docs/performance.md` gives time and memory.

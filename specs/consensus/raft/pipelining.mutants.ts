@@ -1,8 +1,8 @@
-// A mistake in what a follower answers to a leader that does not wait.
+// A mutant with a bug in how a follower replies to a pipelining leader.
 import { mutant } from "../../language/index.ts";
 import { instance, log, s1, s2, s3, situation } from "./raft-instance.ts";
 
-/** The first server leads term 3. The third led term 2, and has two entries of it that nobody else has. */
+/** The first server leads term 3. The third led term 2 and has two entries of that term that no other server has. */
 export const pipelinedDivergence = instance(
   { servers: 3, terms: 4, entries: 2, inFlight: 1, batch: 1 },
   {

@@ -1,5 +1,5 @@
-// A leader that does not wait for answers: it sends several entries at once, from anywhere in its log, and the next before the last
-// were acknowledged. What it knows of the others then says nothing of what it sends. Section 10.2.1 of the thesis.
+// Batching and pipelining (section 10.2.1 of the thesis). The leader sends several entries at once, from anywhere in its log,
+// without waiting for earlier ones to be acknowledged. So what it sends does not depend on what it knows about the followers.
 import { range } from "../../language/index.ts";
 import { termAt } from "./log.ts";
 import type { Model } from "./model.ts";
@@ -29,7 +29,7 @@ export const pipelining = ({ constants, Server, network, hearLeader }: Model) =>
       },
     },
 
-    /** What it has committed a follower need not look at again: the leader has it as well, so that they agree up to there. */
+    /** A follower acknowledges its committed entries without checking them, because the leader must have them too. */
     acknowledgeCommitted: {
       params: { m: network.any("AppendEntriesRequest") },
       by: ({ m }) => m.to,

@@ -1,23 +1,23 @@
-// What pre-vote needs besides: what a server knows of its leader's silence, and who would vote for it.
+// The extra state for pre-vote: whether a server has recently heard from its leader, and which servers would vote for it.
 import { boolean, type Domain, type Id, setOf, type WriteSet } from "../../language/index.ts";
 
 type ServerId = Id<"server">;
 
-/** Lost in a crash, all of it: whoever restarts has heard from nobody. */
+/** All of this state is volatile: a restarted server has not heard from anyone. */
 interface PreVoter {
-  /** Whether it has heard from the leader of its term within the least time after which anybody stands for election. */
+  /** Whether the server has heard from the leader of its term within the minimum election timeout. */
   hearsLeader: boolean;
-  /** Of a server that asks whether it could win: who would vote for it in the next term, itself included. Empty, it does not ask. */
+  /** The servers that would vote for this one in the next term, including itself. Empty unless it is seeking pre-votes. */
   readonly preVotes: WriteSet<ServerId>;
 }
 
-// It is part of the state only where pre-vote is; so its type does not know it.
+// These fields exist only with pre-vote, so the state's type does not include them.
 export const preVoterOf = (self: object) => self as PreVoter;
 
 export const preVoteFields = (Server: Domain<ServerId>) => ({ hearsLeader: boolean, preVotes: setOf(Server) });
 export const preVoteVolatile = { hearsLeader: false, preVotes: [] };
 
-/** It knows of no leader, and does not ask whether it could be one. */
+/** The server forgets its leader and stops seeking pre-votes. */
 export const forgetLeader = (self: object) => {
   const preVoter = preVoterOf(self);
   preVoter.hearsLeader = false;

@@ -1,11 +1,11 @@
-// Mistakes in pre-vote.
+// Mutants with bugs in pre-vote.
 import { mutant } from "../../language/index.ts";
 import { preVoterOf, preVoteVolatile } from "./pre-vote-state.ts";
 import { instance, s1, situation } from "./raft-instance.ts";
 
 const preVote = { terms: 2, entries: 1, inFlight: 1, preVote: true };
 
-/** Two servers, of which neither can win without the other: few enough for both engines to be compared on every state. */
+/** Two servers, so neither can win without the other. This is small enough to compare both engines on every state. */
 export const preVoteTwo = instance(
   { servers: 2, ...preVote, crashes: true },
   {
@@ -30,8 +30,8 @@ const silent: object = preVoteVolatile;
 const hearing: object = { ...preVoteVolatile, hearsLeader: true };
 
 /**
- * The first server leads term 1, and the second hears it; the third was cut off, and is heard again. There is one more term, and
- * nobody crashes.
+ * The first server leads term 1, and the second hears from it. The third was partitioned and has just reconnected. There is one
+ * more term, and no server crashes.
  */
 export const outsider = instance(
   { servers: 3, ...preVote },

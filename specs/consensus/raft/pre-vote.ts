@@ -1,7 +1,8 @@
-// Pre-vote: section 9.6 of Ongaro's thesis. A server that was cut off, or whose log lacks something, would raise its term again and
-// again, and depose a leader that serves everybody else as soon as it is heard. So whoever times out first asks whether it could
-// win, which changes no term and no vote, and stands for election only when a majority would vote for it. Nobody would who has
-// lately heard from a leader. What is asked carries the term that the asker is in, as all messages do, and not the next one.
+// Pre-vote (section 9.6 of Ongaro's thesis). Without it, a server that is partitioned or whose log is behind keeps raising its
+// term, and deposes a working leader as soon as its messages get through. With it, a server that times out first asks whether
+// it could win, which changes no term or vote. It becomes a candidate only if a majority would vote for it. A server that has
+// recently heard from a leader denies the request. Like all messages, the request carries the sender's current term, not the
+// next.
 
 import type { Read } from "../../language/index.ts";
 import { isUpToDate, lastTerm } from "./log.ts";
@@ -13,7 +14,9 @@ import type { Schema, ServerId } from "./raft-state.ts";
 export const preVote = (model: Model) => {
   const { constants, Server, network, becomeFollower, becomeCandidate } = model;
   return actions({
-    /** The least election timeout passes without a word from the leader. Clocks are not modelled: it may pass at any time. */
+    /**
+     * The minimum election timeout passes with no message from the leader. Clocks are not modeled, so it can happen any time.
+     */
     silence: {
       environment: true,
       params: { i: Server },
@@ -23,7 +26,7 @@ export const preVote = (model: Model) => {
       },
     },
 
-    /** A server times out, be it a follower or a candidate whom not enough have voted for. */
+    /** A follower, or a candidate without enough votes, times out and starts seeking pre-votes. */
     askForPreVotes: {
       params: { i: Server },
       by: "i",
@@ -48,7 +51,7 @@ export const preVote = (model: Model) => {
       },
     },
 
-    /** To say that one would vote for somebody is no promise: one may say so to several, and vote for another. */
+    /** A pre-vote is not binding: a server may grant it to several servers and then vote for another. */
     grantPreVote: {
       params: { m: network.any("PreVoteRequest") },
       by: ({ m }) => m.to,
@@ -101,7 +104,7 @@ export const preVote = (model: Model) => {
       },
     },
 
-    /** In the place of `timeout`. */
+    /** A server with pre-votes from a majority becomes a candidate. This replaces `timeout`. */
     standForElection: {
       params: { i: Server },
       by: "i",
@@ -116,7 +119,7 @@ export const preVote = (model: Model) => {
   });
 };
 
-/** Whether a server has heard from a majority that they would vote for it. */
+/** Whether a server has received pre-votes from a majority. */
 export const couldWin = ({ isQuorum }: Model, self: { readonly log: readonly unknown[] }): boolean =>
   isQuorum(self.log, (j) => preVoterOf(self).preVotes.has(j));
 
@@ -127,8 +130,8 @@ const hasPreVoted = ({ Server }: Model, s: State, j: ServerId): boolean =>
   s.network.where({ type: "PreVoteResponse", from: j, granted: true }).length > 0;
 
 /**
- * Whether i leads the latest term, a majority hears it there, and none of these has told anybody to stand for election, be it that
- * the answer is still on its way. No majority can tell anybody to before one of them hears no more from it.
+ * Whether `i` leads the latest term and a majority hears from it, none of which has granted a pre-vote, even one still in
+ * flight. No server can then win a majority of pre-votes until one of that majority stops hearing from the leader.
  */
 export const isSecure = (model: Model, s: State, i: ServerId): boolean => {
   const { role, currentTerm, log } = s.server[i];

@@ -1,4 +1,4 @@
-// How instances of raft are made: with their bounds, and, for those that look at one mistake, from a given situation.
+// Helpers that create Raft instances with their bounds and, for instances that target one bug, a given initial state.
 import { type Bounds, type InstanceOptions, ids, instancesOf } from "../../language/index.ts";
 import { raft } from "./raft.ts";
 import { type Constants, durable, type InitialServer, volatile } from "./raft-state.ts";
@@ -6,15 +6,15 @@ import { type Constants, durable, type InitialServer, volatile } from "./raft-st
 type Raft = ReturnType<typeof raft>;
 type Options = InstanceOptions<Raft>;
 
-/** Whether a step is to be taken, as `allow` asks. */
+/** A predicate for `allow`, which decides whether a step may be taken. */
 export type Allowed = Extract<NonNullable<Options["allow"]>, (...args: never) => unknown>;
 
-/** Wherever they are declared, raft.instances.ts is where all of them can be found. */
+/** raft.instances.ts exports every instance, wherever it is declared. */
 const instanceOf = instancesOf(import.meta.url.replace("raft-instance.", "raft.instances."));
 
 /**
- * A state with more messages in flight than `inFlight` is checked but not explored further: what needs more of them at a time is
- * left out. So is what happens in later terms, with longer logs, or on more servers.
+ * A state with more than `inFlight` messages in flight is checked but not explored further. So runs that need more messages at
+ * once are not covered, nor are later terms, longer logs or more servers.
  */
 const bounds = ({ inFlight }: Constants): Bounds<Raft> => ({
   within: { inFlight: (s) => s.network.size <= inFlight },
@@ -26,10 +26,10 @@ export const instance = (constants: Constants, options: Options = {}) => instanc
 export const [s1, s2, s3, s4, s5] = ids("server", 5).values;
 const [value] = ids("value", 1).values;
 
-/** A log, by the terms of its entries. */
+/** Builds a log from the terms of its entries. */
 export const log = (...terms: number[]) => terms.map((term) => ({ term, value }));
 
-/** An initial state in the middle of a run: the servers as far as they are not at their beginning, and who led which term. */
+/** Builds an initial state in the middle of a run, from each server's non-default fields and the leader of each term. */
 export const situation = (servers: readonly Partial<InitialServer>[], leaders: Readonly<Record<number, typeof s1>>) => ({
   server: (i: typeof s1) => ({ ...durable, ...volatile, ...servers[[s1, s2, s3, s4, s5].indexOf(i)] }),
   network: [],

@@ -1,4 +1,4 @@
-// What a raft cluster consists of: servers, each with what it has on disk and what it knows, and messages between them.
+// The state of a Raft cluster: the servers, each with persistent and volatile state, and the messages between them.
 import {
   boolean,
   ghost,
@@ -22,46 +22,46 @@ import { compactingDurable } from "./snapshot-state.ts";
 
 export interface Constants {
   readonly servers: number;
-  /** The terms that a leader can be elected in, from 1 on; before the first election all servers are in term 0. */
+  /** The highest term. Leaders are elected in terms from 1 up, and all servers start in term 0. */
   readonly terms: number;
-  /** The most entries that a log holds. */
+  /** The maximum number of entries in a log. */
   readonly entries: number;
-  /** What a client may ask for; what it is matters to no server, so that one value will mostly do. */
+  /** The number of distinct client commands. Servers never inspect them, so one is usually enough. */
   readonly values?: number;
-  /** For how many messages there is room. */
+  /** The maximum number of messages in flight. */
   readonly inFlight: number;
   readonly crashes?: boolean;
   readonly loss?: boolean;
-  /** A message is duplicated as long as there are fewer copies of it. */
+  /** The network may duplicate a message while there are fewer than this many copies of it. */
   readonly copies?: number;
-  /** A leader sends up to so many entries at once, and does not wait for answers. */
+  /** The leader sends up to this many entries at once, without waiting for responses. */
   readonly batch?: number;
-  /** An election is one step, and so is what one server learns of the leader's log: no messages. */
+  /** Uses no messages: an election is one step, and so is replicating an entry to one server. */
   readonly coarse?: boolean;
-  /** Whoever times out asks first whether it could win. With messages, and where nobody joins or leaves. */
+  /** A server that times out first asks whether it could win. Requires messages (not `coarse`) and fixed membership. */
   readonly preVote?: boolean;
-  /** Servers join and leave, one at a time or, by joint consensus, any number at once. */
+  /** Servers join and leave, either one at a time or any number at once by joint consensus. */
   readonly membership?: "single" | "joint";
-  /** Logs are compacted, and snapshots sent where entries are gone. */
+  /** Logs are compacted, and the leader sends a snapshot in place of discarded entries. */
   readonly snapshots?: boolean;
-  /** Reads that are not in the log, and how a leader makes sure that it may answer them: by lease in coarse steps only. */
+  /** Enables reads that bypass the log, confirmed by read index or by lease. Leases require coarse steps. */
   readonly reads?: "index" | "lease";
-  /** With leases: how long clocks run. */
+  /** With leases, the maximum value of a clock. */
   readonly ticks?: number;
-  /** How many servers are members at first; without it, all. */
+  /** The number of initial members. The default is all servers. */
   readonly members?: number;
   /**
-   * Checks further properties, of which those about majorities need fixed membership. They are optional because a checkpoint only opens
-   * with the properties that it was written with.
+   * Checks additional properties. Those about majorities need fixed membership. They are optional because a checkpoint can only
+   * be resumed with the same properties.
    */
   readonly strict?: boolean;
 }
 
-/** What a server has on disk when it first starts. A crash leaves it as it is: only `volatile` goes back to what it was at first. */
+/** A server's initial persistent state. A crash preserves this state and resets only the `volatile` fields. */
 export const durable = { currentTerm: 0, votedFor: null, log: [] } as const;
 export const volatile = { role: "follower", commitIndex: 0, votesGranted: [], nextIndex: 1, matchIndex: 0 } as const;
 
-/** An optional part: where it is not wanted it vanishes, be it state, messages or actions. */
+/** Returns an optional group of fields, messages or actions if it is enabled, and an empty object otherwise. */
 export const given = <P extends object>(isWanted: boolean, part: () => P): P => (isWanted ? part() : ({} as P));
 
 export const raftState = (constants: Constants) => {
@@ -101,23 +101,23 @@ export const raftState = (constants: Constants) => {
         PreVoteResponse: { term: TermOrNone, granted: boolean },
       })),
     },
-    // A step sends one message at most, and is checked before it is cut.
+    // A step sends at most one message, and the resulting state is checked before the bound prunes it.
     atMost: constants.inFlight + 1,
   });
 
   const server = mapOf(
     Server,
     record({
-      // On disk, before any message leaves that tells of it.
+      // Persistent state, written to disk before sending any message that depends on it.
       currentTerm: TermOrNone,
       votedFor: optional(Server),
       log: listOf(Entry, { atMost: constants.entries }),
-      // Lost in a crash.
+      // Volatile state, lost in a crash.
       role: oneOf("follower", "candidate", "leader"),
       commitIndex: IndexOrNone,
-      /** Of a candidate. */
+      /** Candidate only: the servers that have voted for it. */
       votesGranted: setOf(Server),
-      /** Of a leader: what it sends next to each other server, and how far their logs are known to agree with its own. */
+      /** Leader only: for each server, the index of the next entry to send and the highest index known to match. */
       nextIndex: mapOf(Server, range(1, constants.entries + 1)),
       matchIndex: mapOf(Server, IndexOrNone),
       ...given<object>(isPreVoting, () => preVoteFields(Server)),
@@ -127,9 +127,9 @@ export const raftState = (constants: Constants) => {
   );
 
   const history = ghost({
-    /** Who was elected in each term. */
+    /** The servers elected in each term. */
     leaders: mapOf(Term, setOf(Server)),
-    /** What leaders took to be committed, each entry with the term of the leader that was first to do so. */
+    /** The entries that leaders have committed, each with the term of the first leader to commit it. */
     committed: listOf(record({ term: Term, value: Value, by: Term }), { atMost: constants.entries }),
     ...given<object>(constants.reads !== undefined, () => readGhosts(Server, IndexOrNone)),
   });
@@ -154,6 +154,6 @@ export const raftState = (constants: Constants) => {
 
 export type ServerId = Id<"server">;
 export type Schema = ReturnType<typeof raftState>["state"];
-/** A server, as `init` gives it. */
+/** A server's state in the form that `init` takes. */
 export type InitialServer = Initial<Schema["server"]["values"]["fields"]>;
 export type Draft = Write<Schema>;

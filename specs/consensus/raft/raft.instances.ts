@@ -1,4 +1,4 @@
-// Raft at small sizes. The bounds are how many servers, terms with an election, entries in a log, and messages in flight.
+// Small instances of Raft, bounded by the number of servers, terms, log entries and messages in flight.
 import { instance, s1, situation } from "./raft-instance.ts";
 import { compactingDurable } from "./snapshot-state.ts";
 
@@ -15,21 +15,24 @@ export * from "./silence.mutants.ts";
 export * from "./snapshots.mutants.ts";
 export * from "./strict.mutants.ts";
 
-/** A single entry is never the older of two; and of two servers the one that is elected has every entry that the other has. */
+/**
+ * Unreachable witnesses. `olderTermCommitted` needs two entries. `truncation` needs three servers, because with two, the
+ * elected server has every entry that the other has.
+ */
 const oneEntry = ["olderTermCommitted"] as const;
 const twoServers = ["truncation"] as const;
 
-// Two servers cannot disagree, so that some actions are never taken. They are here to be counted by both engines.
+// The logs of two servers never conflict, so some actions are never taken. These instances let both engines compare counts.
 export const oneAtATime = instance(
   { servers: 2, terms: 2, entries: 1, inFlight: 1, crashes: true },
   { default: false, outOfReach: [...oneEntry, ...twoServers], expect: { states: 1_417, generated: 5_663, depth: 27 } },
 );
-/** Messages overtake one another. */
+/** Messages can be reordered. */
 export const two = instance(
   { servers: 2, terms: 2, entries: 1, inFlight: 2, crashes: true },
   { default: false, outOfReach: [...oneEntry, ...twoServers], expect: { states: 13_855, generated: 64_855, depth: 32 } },
 );
-/** The network loses and duplicates messages, too. */
+/** The network also loses and duplicates messages. */
 export const faultyNetwork = instance(
   { servers: 2, terms: 2, entries: 1, inFlight: 2, crashes: true, loss: true, copies: 2 },
   { default: false, outOfReach: [...oneEntry, ...twoServers], expect: { states: 20_279, generated: 151_427, depth: 32 } },
@@ -47,15 +50,15 @@ export const noCrashesTwoEntries = instance(
   { servers: 3, terms: 2, entries: 2, inFlight: 1 },
   { expect: { states: 177_957, generated: 975_907, depth: 43 } },
 );
-/** The smallest in which all that is to be witnessed happens. */
+/** The smallest instance that reaches every witness. */
 export const threeTwoEntries = instance(
   { servers: 3, terms: 2, entries: 2, inFlight: 1, crashes: true },
   { default: false, expect: { states: 952_859, generated: 6_642_196, depth: 45 } },
 );
 
-// Optional parts, with crashes; leases are in reads.mutants.ts.
+// Optional features, with crashes. Instances with leases are in reads.mutants.ts.
 
-/** In coarse steps: what messages on their way can do is left out. */
+/** Uses coarse steps, so the effects of messages in flight are not covered. */
 export const readIndexCrashes = instance(
   { servers: 3, terms: 2, entries: 2, inFlight: 0, crashes: true, coarse: true, reads: "index" },
   {
@@ -64,15 +67,15 @@ export const readIndexCrashes = instance(
     expect: { states: 108_793, generated: 605_002, depth: 21 },
   },
 );
-/** Elections and appends are messages, one in flight; what passes between a leader and another for a read is one step still. */
+/** Elections and appends use messages, one in flight at a time. Confirming a read with one server is still one step. */
 export const readIndexMessages = instance(
   { servers: 3, terms: 2, entries: 2, inFlight: 1, crashes: true, reads: "index" },
   { name: "read-index-messages", default: false, expect: { states: 3_975_047, generated: 30_681_235, depth: 49 } },
 );
 
 /**
- * A log of one entry, so that a snapshot is of everything. With one message in flight nobody is sent again what its snapshot
- * holds already,
+ * The log has one entry, so a snapshot covers all of it. With only one message in flight, a server never receives an entry that
+ * is already in its snapshot.
  */
 export const compactionCrashes = instance(
   { servers: 3, terms: 2, entries: 1, inFlight: 1, crashes: true, snapshots: true },
@@ -83,7 +86,7 @@ export const compactionCrashes = instance(
     expect: { states: 725_456, generated: 5_405_041, depth: 42 },
   },
 );
-/** and so here are two, between two servers, whose logs never conflict, */
+/** Two messages in flight, so a server can receive an entry already in its snapshot. With two servers, logs never conflict. */
 export const compactionTwo = instance(
   { servers: 2, terms: 2, entries: 1, inFlight: 2, crashes: true, snapshots: true },
   {
@@ -94,7 +97,7 @@ export const compactionTwo = instance(
   },
 );
 const compacting: object = compactingDurable;
-/** and between three, of which the first leads term 1 from the start. */
+/** Two messages in flight among three servers. The first server starts as the leader of term 1. */
 export const compactionMessages = instance(
   { servers: 3, terms: 2, entries: 1, inFlight: 2, crashes: true, snapshots: true },
   {
@@ -113,24 +116,24 @@ export const compactionMessages = instance(
   },
 );
 
-/** Two entries may go at once, and again before the first are acknowledged. */
+/** The leader may send two entries at once, and send again before they are acknowledged. */
 export const pipelined = instance(
   { servers: 2, terms: 2, entries: 2, inFlight: 1, crashes: true, batch: 2 },
   { name: "pipelined", default: false, outOfReach: twoServers, expect: { states: 10_763, generated: 72_191, depth: 31 } },
 );
 
-/** One entry, and one message in flight. Nobody crashes, */
+/** Pre-vote with one entry, one message in flight and no crashes. */
 export const preVoteThree = instance(
   { servers: 3, terms: 2, entries: 1, inFlight: 1, preVote: true },
   { default: false, outOfReach: oneEntry, expect: { states: 200_453, generated: 1_468_111, depth: 50 } },
 );
-/** and everybody may. */
+/** Like `preVoteThree`, but any server may crash. */
 export const preVoteThreeCrashes = instance(
   { servers: 3, terms: 2, entries: 1, inFlight: 1, preVote: true, crashes: true },
   { default: false, outOfReach: oneEntry, expect: { states: 1_493_623, generated: 13_727_932, depth: 54 } },
 );
 
-/** For measuring: some 47 bytes a state. */
+/** For benchmarks. It takes about 47 bytes per state. */
 export const benchmark = instance(
   { servers: 3, terms: 2, entries: 1, inFlight: 2, crashes: true },
   { default: false, outOfReach: oneEntry, expect: { states: 4_319_078, generated: 32_471_530, depth: 43 } },

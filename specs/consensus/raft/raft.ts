@@ -1,28 +1,27 @@
 /**
- * Raft: servers keep a log of what clients ask for, the same on all of them, though messages get lost and servers crash.
+ * Raft: servers keep identical logs of client commands, even though messages get lost and servers crash.
  *
- * A leader is elected for a term by a majority, which votes for one candidate only and for none whose log lacks what the voter
- * has. The leader appends the requests of clients to its log and has all others store the same: an entry is accepted only
- * where the one before it agrees. What a majority has stored in the leader's own term is committed, with all before it, and is
- * in the log of every leader to come.
+ * A majority elects a leader for a term. Each server votes for at most one candidate per term, and only if the candidate's log
+ * is at least as up-to-date as its own. The leader appends client commands to its log and replicates them. A follower accepts
+ * an entry only if the preceding entry matches. An entry of the leader's own term is committed once a majority stores it, and
+ * so are all earlier entries. Committed entries are in the log of every future leader.
  *
- * To be read in this order: raft-state.ts, election.ts, replication.ts, leadership.ts and terms.ts; then the properties below.
- * What constants turn on stands by itself: pre-vote.ts, membership.ts, snapshots.ts, reads.ts, pipelining.ts; coarse.ts does
- * without messages.
+ * Read the files in this order: raft-state.ts, election.ts, replication.ts, leadership.ts, terms.ts, then the properties below.
+ * Each optional feature has its own file: pre-vote.ts, membership.ts, snapshots.ts, reads.ts and pipelining.ts. coarse.ts is a
+ * variant without messages.
  *
- * Source:     Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014; the sections below
- *             are its. Ongaro's raft.tla, whose actions and messages these are.
- *             The parts, from Ongaro's thesis (Stanford, 2014): pre-vote.ts, membership.ts, reads.ts; snapshots.ts from the
- *             paper's section 7.
- * Simplified: a candidate votes for itself at once, as in the paper and unlike raft.tla; what grants or accepts has an action of its
- *             own, as has what refuses. Of what a server knows as candidate or leader nothing is kept once it is neither: it
- *             would be set anew before its next use. A message holds one entry at most. A server that has crashed is up again
- *             at once, since being down is the same as receiving nothing. Terms and logs end.
- * Verified:   39,448,739 states with three servers that crash, two terms, two entries and two messages in flight, 6,576,022 up to
- *             which server is which; 20,279 with two servers and a network that loses and duplicates, by both engines. Of the
- *             parts, with servers that crash: pre-vote in 1,493,623 states, snapshots in 3,538,923, reads by index in 3,975,047,
- *             by lease, in coarse steps, in 6,736,639; of membership, in coarse steps and without crashes, single changes in
- *             56,714 and joint consensus in 36,021. No other count is known.
+ * Source:     Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm", USENIX ATC 2014, to which the
+ *            section numbers below refer. The actions and messages follow Ongaro's raft.tla. pre-vote.ts, membership.ts and
+ *            reads.ts follow Ongaro's thesis (Stanford, 2014), and snapshots.ts follows section 7 of the paper.
+ * Simplified: A candidate votes for itself immediately, as in the paper and unlike raft.tla. Granting or accepting a request
+ *            and rejecting it are separate actions. Candidate and leader state is cleared when a server steps down, since it
+ *            would be reinitialized before its next use. A message holds at most one entry. A crashed server restarts
+ *            immediately, since being down is the same as receiving nothing. Terms and logs are bounded.
+ * Verified:   39,448,739 states with three servers that crash, two terms, two entries and two messages in flight, or 6,576,022
+ *            up to symmetry. 20,279 with two servers and a network that loses and duplicates messages, by both engines.
+ *            Optional features, with crashes: 1,493,623 states for pre-vote, 3,538,923 for snapshots, 3,975,047 for read index,
+ *            and 6,736,639 for leases in coarse steps. Membership, in coarse steps and without crashes: 56,714 for
+ *            single-server changes and 36,021 for joint consensus. No independent count is known.
  */
 import { duplicates, loses, restarts, spec, when } from "../../language/index.ts";
 import { coarse } from "./coarse.ts";
@@ -47,7 +46,7 @@ export const raft = (constants: Constants) => {
   const strict = constants.strict ?? false;
   const checksMajorities = strict && constants.membership === undefined;
   const isMajority = (isFor: (j: ServerId) => boolean) => Server.count(isFor) * 2 > constants.servers;
-  /** A server in a later term no longer knows how it voted. */
+  /** Whether the voter may have voted for the candidate in `term`. A server in a later term no longer records that vote. */
   const mayHaveVoted = (voter: { currentTerm: number; votedFor: ServerId | null }, candidate: ServerId, term: number) =>
     voter.currentTerm > term || (voter.currentTerm === term && voter.votedFor === candidate);
 
@@ -86,21 +85,21 @@ export const raft = (constants: Constants) => {
       /** At most one leader is elected in a term. */
       electionSafety: (s) => Term.every((term) => s.history.leaders[term].size <= 1),
 
-      /** Two logs that have an entry of the same index and term are the same up to it. */
+      /** If two logs have an entry with the same index and term, they are identical up to that entry. */
       logMatching: (s) =>
         Server.every((i) => Server.every((j) => i === j || agreeUpToLastInCommon(s.server[i].log, s.server[j].log))),
 
-      /** What is committed in one term is in the logs of the leaders of all later ones. */
+      /** An entry committed in one term is in the log of every leader of a later term. */
       leaderCompleteness: (s) =>
         Server.every((i) => {
           const { role, currentTerm, log } = s.server[i];
           return role !== "leader" || s.history.committed.every((entry, k) => currentTerm <= entry.by || isSame(log[k], entry));
         }),
 
-      /** What a server takes to be committed, and so applies, is what any other applies at that index. */
+      /** No two servers commit, and so apply, different entries at the same index. */
       stateMachineSafety: (s) => Server.every((i) => agree(s.server[i].log, s.history.committed, s.server[i].commitIndex)),
 
-      /** A read sees all that was committed when it began, and so all that any earlier read has seen. */
+      /** A read sees every entry that was committed when it began, and so everything that an earlier read saw. */
       readsLinearizable: when(constants.reads !== undefined, (s) =>
         Server.every((i) => {
           const { mustSee, saw } = readsOf(s)[i];
@@ -108,7 +107,7 @@ export const raft = (constants: Constants) => {
         }),
       ),
 
-      // The steps of the safety argument. A mistake breaks these with fewer servers and terms than it takes to break Figure 3.
+      // Lemmas of the safety argument. A bug violates these with fewer servers and terms than it needs to violate Figure 3.
 
       /** A candidate counts only votes that were cast for it in its term. */
       votesWereCast: when(strict, (s) =>
@@ -127,7 +126,9 @@ export const raft = (constants: Constants) => {
         }),
       ),
 
-      /** A server that has not moved on to a later term stores what the leader believes it does. Each leader starts from zero. */
+      /**
+       * A server stores the entries up to the leader's `matchIndex`, unless it is in a later term. Each leader starts from 0.
+       */
       matchIndexIsAccurate: when(strict, (s) =>
         Server.every((i) => {
           const { role, currentTerm, log, matchIndex } = s.server[i];
@@ -136,14 +137,14 @@ export const raft = (constants: Constants) => {
         }),
       ),
 
-      /** A majority stores all that is committed. */
+      /** A majority stores all committed entries. */
       committedIsOnMajority: when(checksMajorities, (s) =>
         isMajority((j) => agree(s.server[j].log, s.history.committed, s.history.committed.length)),
       ),
     },
 
     steps: {
-      /** A leader neither overwrites nor deletes entries of its log, as long as it is in its term. */
+      /** A leader never overwrites or deletes entries in its log during its term. */
       leaderAppendOnly: (before, after) =>
         Server.every((i) => {
           const { role, currentTerm, log } = before.server[i];
@@ -152,7 +153,7 @@ export const raft = (constants: Constants) => {
           );
         }),
 
-      /** What a server takes to be committed stays in its log, whatever it forgets. */
+      /** Entries up to a server's commit index stay in its log, even if it restarts. */
       committedNeverChanges: (before, after) =>
         Server.every((i) => agree(before.server[i].log, after.server[i].log, before.server[i].commitIndex)),
 
@@ -165,7 +166,7 @@ export const raft = (constants: Constants) => {
         }),
       ),
 
-      /** Section 5.1: a message of an earlier term changes nothing in its receiver. */
+      /** Section 5.1: a message from an earlier term does not change the receiver's state. */
       staleMessagesAreIgnored: when(strict && !constants.preVote, (before, after, { args }) => {
         if (!("m" in args) || args.m.term >= before.server[args.m.to].currentTerm) return true;
         const [was, is] = [before.server[args.m.to], after.server[args.m.to]];
@@ -183,7 +184,7 @@ export const raft = (constants: Constants) => {
         Server.every((i) => name === "restart" || after.server[i].commitIndex >= before.server[i].commitIndex),
       ),
 
-      /** With pre-vote, a server that a majority would not vote for brings no new term into being. */
+      /** With pre-vote, a server starts a new term only if a majority would vote for it. */
       newTermCouldBeWon: when(constants.preVote ?? false, (before, after) =>
         Server.every((i) => {
           const isNew = Server.every((j) => before.server[j].currentTerm < after.server[i].currentTerm);
@@ -191,7 +192,7 @@ export const raft = (constants: Constants) => {
         }),
       ),
 
-      /** With pre-vote, a leader that a majority hears stays, unless one of them hears nothing for a while, or crashes. */
+      /** With pre-vote, a leader that a majority hears from stays leader, unless one of them times out or crashes. */
       heardLeaderStays: when(constants.preVote ?? false, (before, after, { name }) =>
         Server.every(
           (i) => name === "silence" || name === "restart" || !isSecure(model, before, i) || isSecure(model, after, i),
@@ -200,7 +201,7 @@ export const raft = (constants: Constants) => {
     },
 
     witnesses: {
-      /** A follower is about to install a snapshot of something that it lacks. */
+      /** A follower is about to install a snapshot that goes beyond its commit index. */
       snapshotInstalled: when(constants.snapshots ?? false, (s) =>
         s.network.where({ type: "InstallSnapshotRequest" }).some((m) => {
           const { currentTerm, role, commitIndex } = s.server[m.to];
@@ -228,16 +229,16 @@ export const raft = (constants: Constants) => {
 
       committed: (s) => s.history.committed.length > 0,
 
-      /** Two different servers have led. */
+      /** Two different servers have been leader. */
       leaderReplaced: when(strict, (s) => Server.count((i) => Term.some((term) => s.history.leaders[term].has(i))) > 1),
 
       /** Every server has a full log, and knows that it is committed. */
       allCommit: when(strict, (s) => Server.every((i) => s.server[i].commitIndex === constants.entries)),
 
-      /** An entry that no leader could commit by counting, in its own term or later, is committed with one that could be. */
+      /** An entry of an earlier term is committed indirectly, together with an entry of the leader's own term. */
       olderTermCommitted: (s) => s.history.committed.some((entry) => entry.term < entry.by),
 
-      /** A follower is about to give up an entry: it has received another for the place. */
+      /** A follower is about to delete an entry, because it has received a conflicting one. */
       truncation: (s) =>
         s.network.where({ type: "AppendEntriesRequest" }).some((m) => {
           const { currentTerm, role, log } = s.server[m.to];
@@ -245,7 +246,7 @@ export const raft = (constants: Constants) => {
           return isAccepted && conflicts(log, m.prevLogIndex, m.entries);
         }),
 
-      /** A leader is about to step down: it has received a message of a later term. */
+      /** A leader is about to step down, because it has received a message with a later term. */
       leaderStepsDown: (s) => s.network.some((m) => s.server[m.to].role === "leader" && m.term > s.server[m.to].currentTerm),
     },
   });

@@ -1,28 +1,28 @@
-// What reads need besides: fields of a server, and ghosts.
+// The extra state for reads: server fields and ghost variables.
 import { boolean, type Domain, type Id, mapOf, optional, range, record, setOf, type WriteSet } from "../../language/index.ts";
 
 type ServerId = Id<"server">;
 
-/** What a server keeps besides, for reads. */
+/** The fields that a server keeps for reads. */
 interface Reading {
   reading: boolean;
   readIndex: number;
-  /** Who has confirmed the leader since the read, or the lease, began. */
+  /** The servers that have confirmed the leader since the read or lease began. */
   readonly heardFrom: WriteSet<ServerId>;
   clock: number;
-  /** When, by its own clock, a leader last began to ask for its lease. */
+  /** The time, on the leader's own clock, at which it last requested a lease. */
   leaseFrom: number;
-  /** Until when, by its own clock, a server votes for nobody. */
+  /** The time, on the server's own clock, until which it grants no votes. */
   promisedUntil: number;
 }
 interface Reads {
   readonly reads: Record<ServerId, { mustSee: number; saw: number | null }>;
 }
-// They are part of the state only where reads are; so its type does not know them.
+// These fields exist only when reads are enabled, so the state's type does not include them.
 export const readerOf = (self: object) => self as Reading;
 export const readsOf = (s: object) => (s as unknown as { readonly history: Reads }).history.reads;
 
-/** The longest time for which nobody votes, and by how much two clocks may differ. */
+/** `TIMEOUT` is how long a server withholds its vote. `DRIFT` is the maximum difference between two clocks. */
 export const TIMEOUT = 3;
 export const DRIFT = 1;
 
@@ -37,7 +37,7 @@ export const readingFields = (Server: Domain<ServerId>, Index: Domain<number>, t
 export const readingDurable = { clock: 0, promisedUntil: 0 };
 export const readingVolatile = { reading: false, readIndex: 0, heardFrom: [], leaseFrom: 0 };
 
-/** Of each server's latest read: how many entries were committed when it began, and how many it saw. */
+/** For each server's latest read: how many entries were committed when it began, and how many it saw. */
 export const readGhosts = (Server: Domain<ServerId>, Index: Domain<number>) => ({
   reads: mapOf(Server, record({ mustSee: Index, saw: optional(Index) })),
 });

@@ -1,4 +1,4 @@
-// Mistakes in how reads are served. In coarse steps, and without crashes but for one mistake that takes them.
+// Mutants with bugs in how reads are served. They use coarse steps, and only one of them needs crashes.
 import { mutant, restarts } from "../../language/index.ts";
 import { type Allowed, instance, s1, s2 } from "./raft-instance.ts";
 import { volatile } from "./raft-state.ts";
@@ -28,12 +28,12 @@ export const neverReads = mutant(readIndex, "nobody reads", { actions: { beginRe
 
 const withLease = { ...coarseSteps, reads: "lease", ticks: 3 } as const;
 
-/** The first server may be elected in term 1, the second in term 2, and neither in any other. */
+/** Only the first server may be elected in term 1, and only the second in term 2. */
 const turns: Allowed = (_before, _after, { name, args }) => name !== "elect" || args.i === (args.term === 1 ? s1 : s2);
 
 /**
- * The first server may be elected in term 1, have one entry stored by the second, commit it, and then have a lease; the second may be
- * elected in term 2.
+ * The first server may be elected in term 1, replicate one entry to the second, commit it, and then acquire a lease. The second
+ * may be elected in term 2.
  */
 const allow: Readonly<Record<string, Allowed>> = {
   turns,
@@ -95,7 +95,7 @@ export const promiseForgotten = mutant(leaseCrashes, "a server that restarts for
   after: 13,
 });
 
-/** Any number of requests and of leases, and the third server takes part: only who may be elected when is settled. */
+/** Allows any number of requests and leases, and the third server takes part. Only each term's candidate is fixed. */
 export const leaseTwoCandidates = instance(
   { ...withLease, crashes: true },
   {

@@ -1,7 +1,7 @@
-// Reads that need no entry in the log, and are linearizable all the same: section 6.4 of Ongaro's thesis. Before it answers, a
-// leader makes sure that it was still the leader when the read began: by hearing from a majority since (read index), or because
-// a majority promised not to vote for a while that, by any clock, is not over (lease). Here what passes between a leader and one
-// other server for this is one step.
+// Linearizable reads that bypass the log (section 6.4 of Ongaro's thesis). Before it replies, a leader confirms that it was
+// still the leader when the read began. Either it hears from a majority after that point (read index), or a majority has
+// promised not to vote for a period that has not expired on any clock (lease). Each such exchange between the leader and one
+// server is one step.
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 import type { Draft, ServerId } from "./raft-state.ts";
@@ -13,7 +13,7 @@ interface Leader {
   readonly commitIndex: number;
   readonly currentTerm: number;
 }
-/** Until a leader has committed an entry of its own term, it does not know what others have committed before it. */
+/** Until a leader has committed an entry of its own term, it does not know which entries earlier leaders committed. */
 const hasCommittedInItsTerm = ({ log, commitIndex, currentTerm }: Leader) =>
   commitIndex > 0 && log[commitIndex - 1].term === currentTerm;
 
@@ -22,7 +22,7 @@ const begin = (s: Draft, i: ServerId) => {
   readsOf(s)[i].saw = null;
 };
 
-/** The leader hears from another server, which so knows of no later term. */
+/** Server `j` confirms to leader `i` that it knows of no later term. */
 const confirm = ({ becomeFollower }: Model, s: Draft, i: ServerId, j: ServerId) => {
   const other = s.server[j];
   if (other.currentTerm < s.server[i].currentTerm) {
@@ -76,7 +76,7 @@ export const readsByIndex = (model: Model) =>
 
 export const readsByLease = (model: Model) =>
   actions({
-    /** Time passes, by one server's clock; no clock runs away from another. */
+    /** One server's clock advances, staying within `DRIFT` of all others. */
     tick: {
       environment: true,
       params: { i: model.Server },
@@ -89,7 +89,7 @@ export const readsByLease = (model: Model) =>
       },
     },
 
-    /** A leader asks for a lease, from now on; it also promises itself not to vote for others. */
+    /** A leader requests a lease that starts now, and itself promises not to vote for another server. */
     requestLease: {
       params: { i: model.Server },
       by: "i",
@@ -113,7 +113,7 @@ export const readsByLease = (model: Model) =>
       },
     },
 
-    /** The clock of whoever promised last may be ahead of the leader's, and have been behind it when the lease began. */
+    /** The lease is shortened by twice the drift: a follower's clock may start behind the leader's and end up ahead of it. */
     readByLease: {
       params: { i: model.Server },
       by: "i",

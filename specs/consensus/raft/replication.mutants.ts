@@ -1,11 +1,11 @@
-// Mistakes in how a leader's log comes to be that of the others.
+// Mutants with bugs in log replication.
 import { mutant } from "../../language/index.ts";
 import { append } from "./log.ts";
 import { instance, log, s1, s2, s3, situation } from "./raft-instance.ts";
 
 /**
- * The third server led term 2 and has two entries of it that nobody else has; the first led term 1, leads term 3, and has an
- * entry of each. The second has the older of these. One election is left, and nobody crashes.
+ * The third server led term 2 and has two entries of that term that no other server has. The first led term 1, now leads term
+ * 3, and has one entry of each. The second has the older of those two. One election remains, and no server crashes.
  */
 export const divergence = instance(
   { servers: 3, terms: 4, entries: 2, inFlight: 1 },
@@ -34,7 +34,7 @@ export const previousUnchecked = mutant(divergence, "an entry is accepted whatev
 
 export const acknowledgesTooMuch = mutant(divergence, "a follower acknowledges its whole log, not what it was sent", {
   actions: {
-    /** It must not take the leader beyond its own log, where nothing is to be sent. */
+    /** Caps `matchIndex` at the length of the leader's log, beyond which there is nothing to send. */
     handleAppendEntriesResponse: {
       effect: (s, { m }) => {
         const self = s.server[m.to];
@@ -74,7 +74,7 @@ export const commitsUnverified = mutant(divergence, "a follower commits what it 
   also: ["committedNeverChanges"],
 });
 
-/** A refusal that tells how long the log is saves the leader some attempts, as long as it is not mistaken for an acceptance. */
+/** Reporting the log's length in a rejection saves the leader some retries, but it must not be treated as a match. */
 export const refusalCounts = mutant(
   divergence,
   "a leader takes what a follower has for what they agree on, though it refused",
@@ -101,7 +101,7 @@ export const refusalCounts = mutant(
   },
 );
 
-/** Two servers, and a leader from the start: what it sends may come late, or twice. */
+/** Two servers, one of which starts as the leader. Its messages may be delayed or duplicated. */
 export const lateAppend = instance(
   { servers: 2, terms: 1, entries: 2, inFlight: 2, copies: 2 },
   {

@@ -4,7 +4,7 @@ import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 import type { Draft, ServerId } from "./raft-state.ts";
 
-/** What a leader sends: so many of the entries that the other lacks, and what must stand before them. */
+/** Sends AppendEntries with `count` entries from the follower's `nextIndex`, and the preceding entry's index and term. */
 const appendTo = (s: Draft, i: ServerId, j: ServerId, count: 0 | 1) => {
   const { currentTerm, log, nextIndex, commitIndex } = s.server[i];
   const prevLogIndex = nextIndex[j] - 1;
@@ -36,7 +36,7 @@ export const replication = ({ Server, network, compacted, becomeFollower, hearLe
       },
     },
 
-    /** An append of nothing keeps followers from timing out; it also tells them what is committed. */
+    /** An empty AppendEntries keeps followers from timing out, and tells them the commit index. */
     heartbeat: {
       params: { i: Server, j: Server },
       by: "i",
@@ -62,7 +62,9 @@ export const replication = ({ Server, network, compacted, becomeFollower, hearLe
       },
     },
 
-    /** A candidate learns that its term has a leader. The message stays in flight, and is next received by a follower. */
+    /**
+     * A candidate learns that its term has a leader and steps down. The message stays in flight, to be handled as a follower.
+     */
     returnToFollowerState: {
       params: { m: network.any("AppendEntriesRequest") },
       by: ({ m }) => m.to,
@@ -103,7 +105,7 @@ export const replication = ({ Server, network, compacted, becomeFollower, hearLe
       },
     },
 
-    /** The other's log differs before what was sent: the leader tries again one entry earlier. */
+    /** The follower's log does not match at `prevLogIndex`, so the leader retries one entry earlier. */
     handleAppendEntriesRefusal: {
       params: { m: network.any("AppendEntriesResponse") },
       by: ({ m }) => m.to,

@@ -1,4 +1,4 @@
-// Mistakes by which nothing goes wrong, since something no longer happens.
+// Mutants that stay safe but stop something from ever happening, so only a witness catches them.
 import { mutant } from "../../language/index.ts";
 import { instance } from "./raft-instance.ts";
 

@@ -1,11 +1,11 @@
-// What snapshots need besides.
+// The extra state for snapshots.
 
-/** Of a server: the index of the last entry in its snapshot, on disk as the snapshot is. */
+/** The index of the last entry in a server's snapshot. Like the snapshot, it is persistent. */
 interface Compactor {
   snapshotIndex: number;
 }
 
-// It is part of the state only where snapshots are; so its type does not know it.
+// This field exists only when snapshots are enabled, so the state's type does not include it.
 export const compactorOf = (self: object) => self as Compactor;
 
 export const compactingDurable = { snapshotIndex: 0 };

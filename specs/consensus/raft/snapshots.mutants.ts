@@ -1,4 +1,4 @@
-// Mistakes in how logs are compacted.
+// Mutants with bugs in log compaction.
 import { mutant } from "../../language/index.ts";
 import { instance, s1 } from "./raft-instance.ts";
 import { compactorOf } from "./snapshot-state.ts";
@@ -16,7 +16,7 @@ export const compaction = instance(
 export const compactsTooMuch = mutant(compaction, "a snapshot is taken of what is not committed", {
   actions: {
     takeSnapshot: { guard: { committed: () => true } },
-    /** It must not say more than it was asked, or the leader would look for entries that it never had. */
+    /** Acknowledges no more than was sent, or the leader would look up entries that it never had. */
     acknowledgeSnapshot: {
       effect: (s, { m }) => {
         const matchIndex = Math.min(compactorOf(s.server[m.to]).snapshotIndex, m.prevLogIndex + m.entries.length);

@@ -1,6 +1,7 @@
-// Log compaction: section 7 of the paper. What a server has committed it may replace by a snapshot of its state machine; whoever
-// needs what is gone is sent the snapshot instead. Here the state of a state machine is the list of entries that made it. So the
-// log goes on holding them, and what counts is that nobody looks them up: `snapshotIndex` says how many there are.
+// Log compaction (section 7 of the paper). A server may replace committed entries with a snapshot of its state machine. A
+// follower that needs discarded entries is sent the snapshot instead. Here, a state machine's state is the list of entries
+// applied to it. So the log still holds the compacted entries, but nothing may look them up. `snapshotIndex` says how many
+// there are.
 import { holds } from "./log.ts";
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
@@ -20,7 +21,7 @@ export const snapshots = ({ Server, Index, network, compacted, becomeFollower, h
       },
     },
 
-    /** A server that has restarted goes on from its snapshot, not from nothing. */
+    /** A restarted server resumes from its snapshot. */
     restoreSnapshot: {
       params: { i: Server },
       by: "i",
@@ -30,7 +31,7 @@ export const snapshots = ({ Server, Index, network, compacted, becomeFollower, h
       },
     },
 
-    /** Where the entry before the next is not there any more, the leader cannot append. */
+    /** The leader sends its snapshot when it has already discarded the next entry that the follower needs. */
     sendSnapshot: {
       params: { i: Server, j: Server },
       by: "i",
@@ -43,8 +44,8 @@ export const snapshots = ({ Server, Index, network, compacted, becomeFollower, h
     },
 
     /**
-     * A log that has the snapshot's last entry has all before it, and is kept; any other goes. A candidate learns that its term
-     * has a leader.
+     * A follower installs a snapshot. If its log has the snapshot's last entry, it also has all earlier ones, and is kept.
+     * Otherwise the log is discarded. A candidate learns that its term has a leader, and steps down.
      */
     installSnapshot: {
       params: { m: network.any("InstallSnapshotRequest") },
@@ -62,7 +63,7 @@ export const snapshots = ({ Server, Index, network, compacted, becomeFollower, h
       },
     },
 
-    /** What is in the snapshot was committed, so that the leader has it as well: they agree up to there. */
+    /** A follower acknowledges the entries in its snapshot. They are committed, so the leader must have them too. */
     acknowledgeSnapshot: {
       params: { m: network.any("AppendEntriesRequest") },
       by: ({ m }) => m.to,

@@ -1,9 +1,9 @@
-// Small instances with the properties of `strict`, and the mistakes that those exclude.
+// Small instances that check the `strict` properties, and mutants that those properties catch.
 import { mutant } from "../../language/index.ts";
 import { append } from "./log.ts";
 import { type Allowed, instance, log, s1, s2, s3, situation } from "./raft-instance.ts";
 
-/** Two servers go through two terms, so that messages of the first arrive in the second. */
+/** Two servers and two terms, so messages from the first term can arrive in the second. */
 export const strictTwoTerms = instance(
   { servers: 2, terms: 2, entries: 1, inFlight: 1, crashes: true, strict: true },
   {
@@ -64,7 +64,7 @@ export const strictTwoLeaders = instance(
   },
 );
 
-/** The first server leads for the second time, and an answer from its first term is still in flight. */
+/** The first server leads for the second time, and a response from its first term is still in flight. */
 export const strictLateAnswer = instance(
   { servers: 2, terms: 2, entries: 2, inFlight: 1, strict: true },
   {
@@ -87,7 +87,7 @@ export const strictLateAnswer = instance(
 
 const onlyThirdStands: Allowed = (_before, _after, { name, args }) => name !== "timeout" || args.i === s3;
 
-/** The first server led the given term and committed `committed`, which the second has too. The third, which lacks it, must lose. */
+/** The first server led `term` and committed `committed`, which the second also has. The third lacks it, so it must lose. */
 const hopelessCandidate = (term: number, committed: number[], third: number[]) => ({
   default: false,
   init: {

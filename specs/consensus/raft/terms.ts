@@ -1,10 +1,10 @@
-// What any message may tell: that there is a later term, or that nobody waits for it any more. Section 5.1 of the paper.
+// Rules for all messages: adopting a later term, and dropping stale responses (section 5.1 of the paper).
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 
 export const terms = ({ network, becomeFollower }: Model) =>
   actions({
-    /** Whoever hears of a later term is in it. The message stays in flight, and is next received in its term. */
+    /** A server that sees a later term adopts it and becomes a follower. The message stays in flight, to be handled next. */
     updateTerm: {
       params: { m: network.any() },
       by: ({ m }) => m.to,
@@ -17,7 +17,7 @@ export const terms = ({ network, becomeFollower }: Model) =>
       },
     },
 
-    /** A response of an earlier term, or to what its receiver no longer is, or one that does not help a candidate. */
+    /** Drops a response from an earlier term, a response for a role that the receiver has left, or a denied vote. */
     dropStaleResponse: {
       params: { m: network.any() },
       by: ({ m }) => m.to,
