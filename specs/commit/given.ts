@@ -1,2 +1,2 @@
-/** An optional part: where it is not wanted it vanishes, be it state, messages or actions. */
+/** Returns an optional group of fields, messages or actions if it is enabled, and an empty object otherwise. */
 export const given = <P extends object>(isWanted: boolean, part: () => P): P => (isWanted ? part() : ({} as P));

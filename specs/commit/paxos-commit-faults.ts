@@ -1,12 +1,12 @@
 /**
- * Paxos Commit with acceptors that crash: any F of 2F+1 may, and all RMs still come to a decision.
+ * Paxos Commit with acceptors that crash: all RMs still decide if any F of the 2F+1 acceptors fail.
  *
- * The protocol is that of paxos-commit.ts. Its safety needs no crashes to be checked, since nobody there has to take a step. Here
- * all who are up do their part at last, so a crash matters. With F = 0 the one acceptor is the TM of two-phase commit, and its
- * crash blocks the RMs.
+ * The protocol is the one in paxos-commit.ts. Its safety can be checked without crashes, since no process there has to take a
+ * step. Here, every live process eventually acts, so a crash matters. With F = 0, the single acceptor is the TM of two-phase
+ * commit, and its crash blocks the RMs.
  *
  * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, sections 4 and 5.
- * Simplified: An acceptor that crashes stays down: one that comes back with its disk is only slow.
+ * Simplified: A crashed acceptor stays down, since one that restarts with its disk intact is merely slow.
  */
 import { outagesOf } from "../faults.ts";
 import { boolean, eventually, type Id, instance, mapOf, record, refinement, spec, when } from "../language/index.ts";
@@ -18,9 +18,9 @@ import { twoPhaseCommit } from "./two-phase-commit.ts";
 export interface PaxosCommit extends PlainPaxosCommit {
   /** How many acceptors may crash. */
   readonly faults?: number;
-  /** Whether it is checked that everybody comes to a decision. */
+  /** Checks that every RM eventually decides. */
   readonly live?: boolean;
-  /** Whether every RM votes at last. Otherwise it may be silent for ever. */
+  /** Every RM eventually votes. Otherwise an RM may stay silent forever. */
   readonly allVote?: boolean;
 }
 
@@ -56,7 +56,7 @@ export const paxosCommit = (constants: PaxosCommit) => {
       acceptorCrashes: { ...crash, when: faults > 0, guard: { up, tolerated: fewerDownThan(faults) } },
     },
 
-    // An RM need not vote: it may have crashed. All others do their part at last, and somebody leads.
+    // An RM need not vote, since it may have crashed. All other steps are eventually taken, and some process acts as leader.
     fairness: {
       rmReceiveCommit: { weak: ["rm"] },
       rmReceiveAbort: { weak: ["rm"] },
@@ -72,7 +72,7 @@ export const paxosCommit = (constants: PaxosCommit) => {
     },
 
     liveness: {
-      /** Whichever F acceptors crash, and whichever RMs are silent: everybody comes to a decision. */
+      /** Every RM eventually decides, even if F acceptors crash and any RMs stay silent. */
       decides: when(
         live,
         eventually((s) => RM.every((rm) => s.rm[rm].state === "committed" || s.rm[rm].state === "aborted")),
@@ -80,7 +80,7 @@ export const paxosCommit = (constants: PaxosCommit) => {
     },
 
     refines: {
-      /** With F = 0 the one acceptor and the leader are the TM of two-phase commit. */
+      /** With F = 0, the single acceptor and the leader together act as the TM of two-phase commit. */
       twoPhaseCommit: when(
         Acceptor.size === 1 && !live,
         refinement(instance(twoPhaseCommit, { resourceManagers }), (s) => {

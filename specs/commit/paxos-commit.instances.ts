@@ -1,4 +1,4 @@
-// Paxos Commit at small sizes, with and without crashes, and the mistakes that its properties exclude.
+// Small instances of Paxos Commit with and without crashes, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { paxosCommit } from "./paxos-commit-faults.ts";
 
@@ -6,7 +6,7 @@ export { paxosCommit };
 
 const instance = instancesOf(import.meta.url);
 
-/** States and depth as TLC counts PaxosCommit.cfg: tlaplus/Examples, transaction_commit/manifest.json. */
+/** States and depth match TLC's for PaxosCommit.cfg (tlaplus/Examples, transaction_commit/manifest.json). */
 export const published = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 3, ballots: 2 },
@@ -17,14 +17,14 @@ export const oneManager = instance(
   { resourceManagers: 1, acceptors: 3, ballots: 2 },
   { expect: { states: 1_461, generated: 8_789, depth: 15 } },
 );
-/** Without a failure ballot 0 is enough. */
+/** Without failures, ballot 0 is enough. */
 export const oneBallot = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 3, ballots: 1 },
   { expect: { states: 545, generated: 4_109, depth: 12 } },
 );
 
-/** F = 0. Two-phase commit has a TM that takes no more votes once it has decided. */
+/** F = 0. As in two-phase commit, the TM accepts no more votes once it has decided. */
 export const twoPhase = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 1, ballots: 2 },
@@ -38,13 +38,13 @@ export const twoPhase = instance(
   },
 );
 
-/** F = 1: whichever acceptor crashes, and whether or not the RM votes. */
+/** F = 1: any one acceptor may crash, and the RM may or may not vote. */
 export const oneFault = instance(
   paxosCommit,
   { resourceManagers: 1, acceptors: 3, ballots: 2, faults: 1, live: true },
   { name: "one-fault", expect: { states: 5_844, generated: 34_406, depth: 16 } },
 );
-/** F = 1 and two RMs: whichever acceptor crashes, at whatever moment. Checking it takes some minutes. */
+/** F = 1 with two RMs: any one acceptor may crash at any time. This takes a few minutes to check. */
 export const oneFaultAnyTime = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 3, ballots: 2, faults: 1, live: true },
@@ -52,7 +52,9 @@ export const oneFaultAnyTime = instance(
 );
 const { init, state } = published.spec;
 const [, , third] = state.acceptor.keys.values;
-/** The same in seconds: the acceptor has crashed before. Either RM may be silent while the other waits. */
+/**
+ * A version that takes seconds, because one acceptor is down from the start. Either RM may stay silent while the other waits.
+ */
 export const oneMissing = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 3, ballots: 2, live: true },
@@ -62,7 +64,7 @@ export const oneMissing = instance(
     expect: { states: 10_821, generated: 84_690, depth: 22 },
   },
 );
-/** Two-phase commit, whose TM crashes. */
+/** F = 0, which is two-phase commit: a crash of the TM blocks the RMs. */
 export const blocked = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 1, ballots: 2, faults: 1, live: true },
@@ -71,7 +73,7 @@ export const blocked = instance(
     expect: { verdict: "violated", breaks: "decides", states: 2_850, generated: 17_978, depth: 17 },
   },
 );
-/** The same with RMs that all vote: those that have prepared may not abort alone. */
+/** Like `blocked`, but all RMs vote. They still block, because a prepared RM may not abort unilaterally. */
 export const inDoubt = instance(
   paxosCommit,
   { resourceManagers: 2, acceptors: 1, ballots: 2, faults: 1, live: true, allVote: true },

@@ -1,17 +1,17 @@
 /**
- * Paxos Commit: resource managers (RMs) commit or abort together, and no F crashes can keep them waiting.
+ * Paxos Commit: resource managers (RMs) commit or abort together, and up to F crashes cannot block them.
  *
- * In two-phase commit only the transaction manager (TM) knows how the RMs have voted, and if it crashes they wait. Here 2F+1
- * acceptors know. For each RM there is one instance of Paxos, which chooses whether that RM is prepared or aborted. The RM
- * proposes its vote in ballot 0, which needs no first phase. If nobody hears from it, any leader can begin a greater ballot, and
- * have `aborted` chosen unless the acceptors report that the RM has prepared. The transaction commits if `prepared` is chosen in
- * every instance. paxos-commit-faults.ts adds acceptors that crash, and shows who waits then.
+ * In two-phase commit, only the transaction manager (TM) knows the RMs' votes, so its crash blocks them. Here, 2F+1 acceptors
+ * store the votes. Each RM has one instance of Paxos, which chooses whether that RM is prepared or aborted. The RM proposes its
+ * vote in ballot 0, which needs no phase 1. If the RM stays silent, any leader can start a higher ballot and get `aborted`
+ * chosen, unless the acceptors report that the RM has prepared. The transaction commits if `prepared` is chosen in every
+ * instance. paxos-commit-faults.ts adds acceptor crashes, and shows when they block the RMs.
  *
- * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 4 and the appendix;
- *             PaxosCommit.tla of tlaplus/Examples, whose actions and messages these are.
- * Simplified: As there, the request to prepare is not sent, and a leader is identified by its ballot. Messages are never lost, but
- *             need never be received. An RM that crashes does nothing more. The quorums are the majorities.
- * Verified:   1,321,761 states with 2 RMs, 3 acceptors and 2 ballots, as by TLC (manifest.json of tlaplus/Examples).
+ * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 4 and the appendix. The
+ *            actions and messages follow PaxosCommit.tla of tlaplus/Examples.
+ * Simplified: As in PaxosCommit.tla, there is no Prepare message, and a leader is identified by its ballot. Messages are never
+ *            lost, but may never be received. A crashed RM takes no more steps. Quorums are majorities.
+ * Verified:   1,321,761 states with 2 RMs, 3 acceptors and 2 ballots, matching TLC (manifest.json of tlaplus/Examples).
  */
 import type { Id, Read } from "../language/index.ts";
 import { ids, instance, mapOf, oneOf, range, record, refinement, sentMessages, spec } from "../language/index.ts";
@@ -20,7 +20,7 @@ import { transactionCommit } from "./transaction-commit.ts";
 
 export interface PlainPaxosCommit {
   readonly resourceManagers: number;
-  /** 2F+1 of them tolerate F crashes. */
+  /** 2F+1 acceptors tolerate F crashes. */
   readonly acceptors: number;
   readonly ballots: number;
 }
@@ -37,7 +37,7 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots }: Plain
   const messages = sentMessages({
     phase1a: { ins: RM, bal: Ballot },
     phase1b: { ins: RM, mbal: Ballot, bal: BallotOrNone, val: VoteOrNone, acc: Acceptor },
-    /** In ballot 0 from the RM itself. */
+    /** In ballot 0, the RM sends this message itself. */
     phase2a: { ins: RM, bal: Ballot, val: Vote },
     phase2b: { ins: RM, bal: Ballot, val: Vote, acc: Acceptor },
     Commit: {},
@@ -46,7 +46,7 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots }: Plain
 
   const state = {
     rm: mapOf(RM, record({ state: oneOf("working", "prepared", "committed", "aborted") })),
-    /** Of each instance, named by its RM: the greatest ballot taken part in, and the ballot and value of the latest vote. */
+    /** For each RM's instance: the highest ballot the acceptor has taken part in, and its latest vote's ballot and value. */
     acceptor: mapOf(Acceptor, record({ instance: mapOf(RM, record({ mbal: Ballot, bal: BallotOrNone, val: VoteOrNone })) })),
     messages,
   };
@@ -55,7 +55,7 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots }: Plain
   const isChosen = (s: State, ins: Id<"rm">, val: "prepared" | "aborted") =>
     Ballot.some((bal) => byQuorum((acc) => s.messages.has({ type: "phase2b", ins, bal, val, acc })));
 
-  /** What a quorum's promises leave the leader to propose: the latest vote that they report; if there is none, to abort. */
+  /** Whether a quorum's promises let the leader propose `val`: the latest vote they report, or `aborted` if there is none. */
   const isSafe = (s: State, quorum: readonly Id<"acceptor">[], ins: Id<"rm">, mbal: number, val: "prepared" | "aborted") => {
     const promises = s.messages.where({ type: "phase1b", ins, mbal }).filter((m) => quorum.includes(m.acc));
     const votes = latestVotes(promises, (m) => m.bal);
@@ -112,7 +112,7 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots }: Plain
         },
       },
 
-      // The acceptors, in each instance as in Paxos.
+      // The acceptors, which run Paxos in each instance.
 
       phase1b: {
         when: ballots > 1,
@@ -138,9 +138,9 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots }: Plain
         },
       },
 
-      // A leader: anybody who believes that the others wait for one.
+      // The leaders. Any process that believes a leader is needed can act as one.
 
-      /** An instance in which nothing is chosen gets a greater ballot. */
+      /** A leader starts a higher ballot in an RM's instance, to get a value chosen there. */
       phase1a: {
         when: ballots > 1,
         params: { bal: Ballot, rm: RM },
@@ -170,7 +170,7 @@ export const plainPaxosCommit = ({ resourceManagers, acceptors, ballots }: Plain
     },
 
     invariants: {
-      /** Atomicity: no RM aborts where another commits. */
+      /** Atomicity: no RM aborts if another commits. */
       consistent: (s) => !(RM.some((rm) => s.rm[rm].state === "aborted") && RM.some((rm) => s.rm[rm].state === "committed")),
     },
 

@@ -1,4 +1,4 @@
-// Transaction Commit at small sizes, and the mistakes that its properties exclude.
+// Small instances of Transaction Commit, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { transactionCommit } from "./transaction-commit.ts";
 
@@ -7,7 +7,7 @@ export { transactionCommit };
 const instance = instancesOf(import.meta.url);
 
 export const two = instance(transactionCommit, { resourceManagers: 2 }, { expect: { states: 12, generated: 23, depth: 5 } });
-/** As TLC counts TCommit.cfg: tlaplus/Examples, manifest.json. */
+/** The counts match TLC's for TCommit.cfg (tlaplus/Examples, manifest.json). */
 export const three = instance(transactionCommit, { resourceManagers: 3 }, { expect: { states: 34, generated: 94, depth: 7 } });
 export const six = instance(
   transactionCommit,

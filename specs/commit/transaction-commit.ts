@@ -1,14 +1,14 @@
 /**
- * Transaction Commit: what is wanted of every commit protocol, and nothing of how.
+ * Transaction Commit: the problem that every commit protocol solves, stated without an algorithm.
  *
- * A transaction has done its work at several resource managers (RMs). Each of them prepares to commit, and those that come
- * to a decision all come to the same one: they commit if every RM has prepared, and may abort until one has committed.
+ * A transaction has done its work at several resource managers (RMs). Each RM prepares to commit, and all RMs that decide reach
+ * the same decision. An RM can commit once every RM has prepared, and can abort as long as none has committed.
  *
- * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 2;
- *             TCommit.tla of tlaplus/Examples, whose two ways to Decide are two actions here.
- * Simplified: an RM sees the state of all others at once, which no message could tell it. To do without is the business of
- *             the protocols that refine this one.
- * Verified:   34 states with 3 RMs, as by TLC (tlaplus/Examples, manifest.json).
+ * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 2, and TCommit.tla of
+ *            tlaplus/Examples. The two cases of its Decide action are separate actions here.
+ * Simplified: An RM sees the current state of all others, which no message could provide. The protocols that refine this spec
+ *            have to do without that.
+ * Verified:   34 states with 3 RMs, matching TLC (tlaplus/Examples, manifest.json).
  */
 import { type Id, ids, implies, mapOf, oneOf, type Read, record, spec } from "../language/index.ts";
 
@@ -31,7 +31,7 @@ export const transactionCommit = (constants: { resourceManagers: number }) => {
     init: { rm: { state: "working" } },
 
     actions: {
-      /** An RM has done its part, and can from now on do either: commit or abort. */
+      /** An RM finishes its work and becomes ready to either commit or abort. */
       prepare: {
         params: { rm: RM },
         by: "rm",
@@ -67,10 +67,10 @@ export const transactionCommit = (constants: { resourceManagers: number }) => {
     },
 
     invariants: {
-      /** No two RMs have come to conflicting decisions: TCConsistent. */
+      /** No two RMs reach conflicting decisions (TCConsistent). */
       consistent: (s) => !(RM.some((rm) => s.rm[rm].state === "aborted") && RM.some((rm) => s.rm[rm].state === "committed")),
 
-      /** Nobody is committed against its will: where one RM commits, none is still at work. */
+      /** Commit is unanimous: if any RM has committed, none is still working. */
       commitIsUnanimous: implies(
         (s) => RM.some((rm) => s.rm[rm].state === "committed"),
         (s) => RM.every((rm) => s.rm[rm].state !== "working"),
@@ -78,7 +78,7 @@ export const transactionCommit = (constants: { resourceManagers: number }) => {
     },
 
     steps: {
-      /** Whoever has decided has decided for good. */
+      /** An RM never changes its decision. */
       stable: (before, after) => RM.every((rm) => !decided(before, rm) || after.rm[rm].state === before.rm[rm].state),
     },
 

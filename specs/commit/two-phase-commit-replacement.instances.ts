@@ -1,4 +1,4 @@
-// Two-phase commit that loses disks, and the shortcuts that split a transaction then.
+// Instances of two-phase commit in which nodes lose their disks, and mutants whose shortcuts break atomicity.
 import { instancesOf, mutant } from "../language/index.ts";
 import { twoPhaseCommitReplacement } from "./two-phase-commit-replacement.ts";
 

@@ -1,42 +1,45 @@
 /**
- * Replacement in two-phase commit: a store, the coordinator or both lose their disks, and empty nodes take their places.
+ * Replacement in two-phase commit: a store, the coordinator or both lose their disks, and are replaced by empty nodes.
  *
- * A new store votes in no transaction that had begun, and is in doubt of what its resource manager still holds. A new coordinator
- * fences the old one at all stores, and decides only what their reports prove. If they prove nothing, a client may have been told
- * either outcome, and an operator has to say which. The new coordinator takes no id that the old one may have had.
+ * A new store does not vote in transactions that began before it joined, and is in doubt about any that its resource manager
+ * still holds. A new coordinator fences the old one at all stores, and decides only what their reports prove. If they prove
+ * nothing, a client may have been told either outcome, and an operator has to say which. The new coordinator never uses a
+ * transaction id that the old one may have used.
  *
- * Source:     Designed here, on two-phase-commit-recovery. The reports are read as in cooperative termination: Bernstein, Hadzilacos
- *             and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section 7.4.
- * Simplified: One transaction, in which all stores write. A step is on disk at once, and what was decided may be heard at any later
- *             time. One store and the coordinator are lost, once each. A new store gets the fence of the lost one.
+ * Source:     Designed for this project, based on two-phase-commit-recovery. Reports are interpreted as in cooperative
+ *            termination: Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987,
+ *            section 7.4.
+ * Simplified: There is one transaction, which writes at all stores. Every step is durable immediately, and a decision may be
+ *            received at any later time. One store and the coordinator are lost, once each. A new store inherits the lost one's
+ *            fence.
  */
 import { boolean, type Id, ids, mapOf, oneOf, optional, type Read, range, record, setOf, spec } from "../language/index.ts";
 
 export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number; presumed: "abort" | "commit" }) => {
   const Store = ids("store", stores);
   const Outcome = oneOf("commit", "abort");
-  /** `held` is prepared in the resource manager of a new store, which does not know how the lost one voted. */
+  /** `held` means prepared in the resource manager of a new store, which does not know how the lost store voted. */
   const Log = oneOf("empty", "prepared", "held", "commit", "abort");
 
   const state = {
     begun: range(0, 2),
     log: mapOf(Store, Log),
     who: record({ voted: setOf(Store), acknowledged: setOf(Store), fenced: setOf(Store) }),
-    /** The new store is blind unless it has joined before the transfer began. */
+    /** The new store is `blind` (it may have missed part of the transaction) unless it joined before the transaction began. */
     lost: record({ store: optional(Store), blind: boolean }),
     old: record({ decision: optional(Outcome), stopped: boolean }),
     next: record({ phase: oneOf("none", "asking", "ready"), decision: optional(Outcome) }),
     report: mapOf(Store, optional(oneOf("empty", "prepared", "held", "commit", "abort", "blind", "ended"))),
-    /** What any store has carried out. */
+    /** The outcomes that any store has applied. */
     done: setOf(Outcome),
-    /** What is known outside the nodes: the client was told it, or the lost store had carried it out. */
+    /** The outcomes known outside the nodes, because the client was told or the lost store had applied them. */
     outside: setOf(Outcome),
   };
   type State = Read<typeof state>;
 
   const isBlind = (s: State, store: Id<"store">) => s.lost.blind && s.lost.store === store;
   const isInDoubt = (s: State, store: Id<"store">) => s.log[store] === "prepared" || s.log[store] === "held";
-  /** Then the coordinator presumes, and stores may forget. */
+  /** Whether the old coordinator is finished with the transaction. It then answers by presumption, and stores may forget. */
   const hasEnded = (s: State) => s.old.decision === presumed || Store.every((store) => s.who.acknowledged.has(store));
   const oldSays = (s: State) => (hasEnded(s) ? presumed : s.old.decision);
   const isTold = (s: State, store: Id<"store">, outcome: "commit" | "abort") =>
@@ -106,7 +109,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
           s.done.add(outcome);
         },
       },
-      /** Its resource manager has finished, too. */
+      /** A store acknowledges the decision, once its resource manager has also finished. */
       acknowledge: {
         params: { store: Store },
         guard: {
@@ -134,7 +137,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
           s.lost.blind = false;
         },
       },
-      /** The old one may only be cut off, and go on. */
+      /** The coordinator is replaced. The old one may only be partitioned, and keep running. */
       loseCoordinator: {
         environment: true,
         guard: (s) => s.next.phase === "none",
@@ -182,7 +185,7 @@ export const twoPhaseCommitReplacement = ({ stores, presumed }: { stores: number
     },
 
     invariants: {
-      /** The stores, lost or not, and the client have one outcome. */
+      /** The client and all stores, including the lost one, see the same outcome. */
       agreement: (s) => !Outcome.every((outcome) => s.done.has(outcome) || s.outside.has(outcome)),
       once: (s) => s.begun <= 1,
     },

@@ -1,4 +1,4 @@
-// Two-Phase Commit with one to nine RMs, and the mistakes that its properties exclude.
+// Instances of Two-Phase Commit with one to nine RMs, and mutants that its properties catch.
 import { instancesOf, mutant } from "../language/index.ts";
 import { twoPhaseCommit } from "./two-phase-commit.ts";
 
@@ -7,9 +7,9 @@ export { twoPhaseCommit };
 const instance = instancesOf(import.meta.url);
 const managers = (resourceManagers: number) => ({ resourceManagers });
 
-// With 3 RMs as TLC counts TwoPhase.cfg (tlaplus/Examples, transaction_commit/manifest.json); the states with 3 and 5 also as
-// Stateright's 2pc.rs, with 6 as the last comment of TwoPhase.tla. TLC, run for the purpose, finds all that is said of 3 to 8,
-// SPIN the states with 9.
+// The counts for 3 RMs match TLC's for TwoPhase.cfg (tlaplus/Examples, transaction_commit/manifest.json). The state counts for
+// 3 and 5 also match Stateright's 2pc.rs, and the one for 6 matches the last comment of TwoPhase.tla. TLC runs confirmed all
+// counts for 3 to 8, and SPIN confirmed the state count for 9.
 export const one = instance(twoPhaseCommit, managers(1), { expect: { states: 12, generated: 20, depth: 5 } });
 export const two = instance(twoPhaseCommit, managers(2), { expect: { states: 56, generated: 154, depth: 8 } });
 export const three = instance(twoPhaseCommit, managers(3), { expect: { states: 288, generated: 1_146, depth: 11 } });

@@ -1,15 +1,15 @@
 /**
- * Two-Phase Commit: a transaction manager (TM) has resource managers (RMs) commit, or abort, together.
+ * Two-Phase Commit: a transaction manager (TM) makes resource managers (RMs) either all commit or all abort.
  *
- * In phase one every RM prepares and tells the TM so, or aborts alone. In phase two the TM decides: it commits if all have
- * prepared, may abort as long as it has not, and the RMs do as they are told.
+ * In phase one, each RM either prepares and tells the TM, or aborts unilaterally. In phase two, the TM decides. It can commit
+ * once all RMs have prepared, and can abort at any time before it commits. The RMs follow its decision.
  *
- * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3;
- *             TwoPhase.tla of tlaplus/Examples, whose actions and messages these are.
- * Simplified: as there, the TM's request to prepare and an RM's notice of its abort are not sent: an RM may prepare unasked,
- *             and the TM may abort unasked, so that either message would only allow what is allowed already. Messages are
- *             never lost, but need never be received, which for what is safe comes to the same. Nobody crashes: nothing
- *             here is said of what must be on disk, nor of how long an RM that has prepared may have to wait.
+ * Source:     Gray and Lamport, "Consensus on Transaction Commit", ACM TODS 31(1), 2006, section 3. The actions and messages
+ *            follow TwoPhase.tla of tlaplus/Examples.
+ * Simplified: As in TwoPhase.tla, the TM sends no Prepare message, and an RM does not announce its abort. An RM may prepare and
+ *            the TM may abort spontaneously, so neither message would add any behavior. Messages are never lost, but may never
+ *            be received, which is equivalent for safety. There are no crashes, so this spec says nothing about what must be on
+ *            disk, or how long a prepared RM may have to wait.
  * Verified:   288 states with 3 RMs (TLC, manifest.json of tlaplus/Examples; Stateright, examples/2pc.rs), 8,832 with 5
  *             (Stateright), 50,816 with 6 (the last comment of TwoPhase.tla).
  */
@@ -33,7 +33,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
       rm: mapOf(RM, record({ state: oneOf("working", "prepared", "committed", "aborted") })),
       tm: record({
         state: oneOf("init", "committed", "aborted"),
-        /** The RMs that it has heard to be prepared. */
+        /** The RMs from which the TM has received Prepared. */
         prepared: setOf(RM),
       }),
       messages,
@@ -48,9 +48,9 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
     },
 
     actions: {
-      // Phase one: each RM prepares, or refuses.
+      // Phase one: each RM prepares or aborts.
 
-      /** From here on the RM may no longer decide alone: it has told the TM that it can commit. */
+      /** An RM tells the TM that it can commit. From then on, it may not decide unilaterally. */
       rmPrepare: {
         params: { rm: RM },
         by: "rm",
@@ -81,7 +81,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
         },
       },
 
-      // Phase two: the TM decides, and the RMs obey.
+      // Phase two: the TM decides, and the RMs follow its decision.
 
       tmCommit: {
         guard: {
@@ -94,7 +94,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
         },
       },
 
-      /** The TM needs no reason to abort: it may have waited long enough. */
+      /** The TM may abort spontaneously, for example after a timeout. */
       tmAbort: {
         guard: (s) => s.tm.state === "init",
         effect: (s) => {
@@ -123,7 +123,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
     },
 
     invariants: {
-      /** Atomicity: no RM aborts where another commits. */
+      /** Atomicity: no RM aborts if another commits. */
       consistent: (s) => !(RM.some((rm) => s.rm[rm].state === "aborted") && RM.some((rm) => s.rm[rm].state === "committed")),
 
       commitNeedsAll: implies(
@@ -133,7 +133,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
     },
 
     steps: {
-      /** The TM decides once. */
+      /** The TM never changes its decision. */
       decisionIsFinal: (before, after) => before.tm.state === "init" || after.tm.state === before.tm.state,
     },
 
@@ -143,7 +143,7 @@ export const twoPhaseCommit = (constants: { resourceManagers: number }) => {
     },
 
     refines: {
-      /** Each RM goes through the states that Transaction Commit allows it, whatever the TM and the messages do meanwhile. */
+      /** With the TM and the messages hidden, the RMs behave as Transaction Commit allows. */
       transactionCommit: refinement(instance(transactionCommit, constants), (s) => ({ rm: (rm) => s.rm[rm] })),
     },
   });

@@ -1,15 +1,16 @@
 /**
  * Why three-phase commit does not block, and what that depends on.
  *
- * The protocol is that of three-phase-commit.ts. No site commits while one that is up is uncertain. So the survivors of any crash
- * can decide among themselves, and their decision is one that Transaction Commit allows.
+ * The protocol is the one in three-phase-commit.ts. No site commits while an operational site is uncertain. So the survivors of
+ * any crash can decide among themselves, and their decision is one that Transaction Commit allows.
  *
- * Two changes break it. If the network splits, each side takes the other for crashed, and one may commit while the other aborts.
- * If sites decide alone on a timeout, a crash between two pre-commits is enough.
+ * Two changes break the protocol. In a network partition, each side assumes that the other has crashed, and one may commit
+ * while the other aborts. If sites decide unilaterally on a timeout, a crash between the delivery of two pre-commits has the
+ * same effect.
  *
  * Source:     Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; Bernstein, Hadzilacos and Goodman, "Concurrency Control and
  *             Recovery in Database Systems", 1987, section 7.5.
- * Simplified: The network splits once and does not heal: decisions are final, so healing would mend nothing.
+ * Simplified: The network partitions once and does not heal. Decisions are final, so healing would repair nothing.
  */
 import { weakFor } from "../../fairness.ts";
 import { eventually, type Id, implies, instance, type Read, refinement, spec, subsets, when } from "../../language/index.ts";
@@ -20,13 +21,13 @@ import { plainThreePhaseCommit } from "./three-phase-commit.ts";
 
 export interface ThreePhaseCommit {
   readonly participants: number;
-  /** The network can split into two sides, each of which takes the other for crashed. */
+  /** The network can split into two sides, each of which assumes that the other has crashed. */
   readonly partitions?: boolean;
-  /** In place of a new coordinator: who misses the old one aborts if it is uncertain, and commits if it has pre-committed. */
+  /** No new coordinator takes over. A site that loses the old one aborts if uncertain, and commits if pre-committed. */
   readonly alone?: boolean;
-  /** A site may still vote after it has turned to a new coordinator, who ignores votes. */
+  /** A site may still vote after it has switched to a new coordinator, which ignores votes. */
   readonly lateVotes?: boolean;
-  /** Whether it is checked that everybody comes to a decision. */
+  /** Checks that every operational site eventually decides. */
   readonly live?: boolean;
 }
 
@@ -46,7 +47,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
   const noneCommitted = (s: S) => Site.every((one) => s.site[one].state !== "committed");
   const allDecided = (s: S) => Site.every((one) => !s.site[one].up || isDecided(s, one));
 
-  /** With late votes, a participant hears the request to vote whoever its coordinator is. */
+  /** With late votes, a participant receives the vote request regardless of its current coordinator. */
   const late = given(lateVotes, () => ({ hears: (s: S, { site }: { site: Site }) => s.site[site].up && site !== first }));
 
   const nonBlocking = spec({
@@ -63,7 +64,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
 
       voteNo: { ...phases.voteNo, guard: { ...phases.voteNo.guard, ...late } },
 
-      // What those do who miss the coordinator.
+      // Termination: the actions of sites that have lost the coordinator.
 
       ...given(!alone, () => ({ takeOver, reportState, commitAsOthers, preCommitAgain, abortAll })),
 
@@ -96,7 +97,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
     },
 
     invariants: {
-      /** What makes it non-blocking: while a site that is up is uncertain, nobody has committed, so that it may abort. */
+      /** The non-blocking property: while an operational site is uncertain, no site has committed, so it is safe to abort. */
       uncertainMayAbort: when(!partitions && !alone, implies(someUncertain, noneCommitted)),
     },
 
@@ -105,7 +106,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
         Site.every((one) => !isDecided(before, one) || after.site[one].state === before.site[one].state),
     },
 
-    // Whoever can take a step of the protocol takes it at last.
+    // Every protocol step that stays enabled is eventually taken.
     fairness: {
       canCommit: "weak",
       preCommit: "weak",
@@ -115,7 +116,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
     },
 
     liveness: {
-      /** Whoever crashes, and whenever: all others come to a decision. */
+      /** Every operational site eventually decides, whichever sites crash and whenever they do. */
       decides: when(live, eventually(allDecided)),
     },
 
@@ -128,7 +129,7 @@ export const threePhaseCommit = (constants: ThreePhaseCommit) => {
     terminal: allDecided,
 
     refines: {
-      /** The participants go through the states that Transaction Commit allows them. The coordinator is not one of them. */
+      /** The participants behave as Transaction Commit allows. The coordinator does not count as a resource manager. */
       transactionCommit: refinement(problem, (s) => ({
         rm: (rm) => {
           const { state } = s.site[Participants[ResourceManager.values.indexOf(rm)]];

@@ -1,4 +1,4 @@
-// Three-Phase Commit with crashes, what happens to it under a partition, and the mistakes that its properties exclude.
+// Instances of Three-Phase Commit with crashes and with a partition, and mutants that its properties catch.
 import { instancesOf, mutant } from "../../language/index.ts";
 import { threePhaseCommit } from "./non-blocking.ts";
 
@@ -28,7 +28,7 @@ export const partition = instance(
   { participants: 2, partitions: true },
   { name: "partition", expect: { verdict: "violated", breaks: "consistent", states: 5_363, generated: 11_896, depth: 10 } },
 );
-/** The coordinator crashes when one participant has heard of the pre-commit and the other has not. */
+/** The coordinator crashes after only one of the two participants has received the pre-commit. */
 export const alone = instance(
   threePhaseCommit,
   { participants: 2, alone: true },

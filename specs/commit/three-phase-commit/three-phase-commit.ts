@@ -1,18 +1,18 @@
 /**
- * Three-Phase Commit: atomic commitment in which the crash of the coordinator keeps nobody waiting.
+ * Three-Phase Commit: atomic commitment that does not block when the coordinator crashes.
  *
- * The coordinator asks every participant whether it can commit. If all say yes, it does not commit at once, as in two-phase
- * commit. It first tells everybody that all can (pre-commit), and commits when everybody has acknowledged that. So no site
- * commits while another is still uncertain.
+ * The coordinator asks every participant whether it can commit. If all vote yes, it does not commit immediately as two-phase
+ * commit would. It first announces that all voted yes (pre-commit), and commits once every participant has acknowledged that.
+ * So no site commits while another is still uncertain.
  *
  * If the coordinator crashes, the next site takes over and asks the others for their states. If any has committed, all commit.
  * If any has pre-committed, the new coordinator sends pre-commit again, and then commits. Otherwise all abort.
  *
  * Source:     Skeen, "Nonblocking Commit Protocols", SIGMOD 1981; the termination protocol as in Bernstein, Hadzilacos and
  *             Goodman, "Concurrency Control and Recovery in Database Systems", 1987, section 7.5.
- * Simplified: Sites are fail-stop: they do not come back, and all others notice reliably that they have crashed. The sites
- *             coordinate in a fixed order, which takes the place of an election. Messages are never lost, but need never be
- *             received. non-blocking.ts shows why nobody waits, and what happens without these assumptions.
+ * Simplified: Sites are fail-stop: they do not recover, and all others reliably detect the crash. Sites become coordinator in a
+ *            fixed order, which replaces an election. Messages are never lost, but may never be received. non-blocking.ts shows
+ *            why no site blocks, and what happens without these assumptions.
  */
 import type { Id, Read, Write } from "../../language/index.ts";
 import { boolean, crashes, mapOf, oneOf, orderedIds, record, sentMessages, spec } from "../../language/index.ts";
@@ -20,12 +20,12 @@ import { boolean, crashes, mapOf, oneOf, orderedIds, record, sentMessages, spec 
 export const plainThreePhaseCommit = ({ participants }: { readonly participants: number }) => {
   const Site = orderedIds("site", participants + 1);
   const [first, ...Participants] = Site.values;
-  /** Who is uncertain has voted yes, and does not know how the others voted. */
+  /** An uncertain site has voted yes, and does not know how the others voted. */
   const State = oneOf("working", "uncertain", "preCommitted", "committed", "aborted");
-  /** A site ignores coordinators before the latest that it has answered. It is `apart` beyond a partition; here there is none. */
+  /** A site ignores coordinators older than the last one it replied to. `apart` is for partitions, and stays false here. */
   const site = mapOf(Site, record({ up: boolean, state: State, coordinator: Site, apart: boolean }));
 
-  /** What has a field `by` goes from that coordinator to every other site. */
+  /** A message with a `by` field is broadcast by that coordinator to all other sites. */
   const messages = sentMessages({
     CanCommit: { by: Site },
     Vote: { from: Site, vote: oneOf("yes", "no") },
@@ -33,7 +33,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
     Ack: { from: Site, to: Site },
     DoCommit: { by: Site },
     DoAbort: { by: Site },
-    /** The decision has arrived, and the coordinator may forget the transaction. */
+    /** The site has received the decision, so the coordinator may forget the transaction. */
     Done: { from: Site },
     StateRequest: { by: Site },
     State: { from: Site, to: Site, state: State },
@@ -51,7 +51,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
   const misses = (s: S, one: Site, other: Site) => !s.site[other].up || !isConnected(s, one, other);
   const hears = (s: S, { site, m }: { site: Site; m: { by: Site } }) =>
     s.site[site].up && site !== m.by && isConnected(s, site, m.by) && !Site.precedes(m.by, s.site[site].coordinator);
-  /** A coordinator waits for every site that it does not miss. */
+  /** A coordinator waits for a reply from every site that it can reach. */
   const allAnswered = (s: S, type: "Ack" | "State", to: Site) =>
     Site.every((from) => from === to || misses(s, to, from) || s.messages.where({ type, from, to }).length > 0);
 
@@ -63,7 +63,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
     s.messages.add({ type, by });
   };
 
-  /** A site follows an order, and says so. */
+  /** A site follows the coordinator's order and acknowledges it. */
   const obeys = <T extends Order>(type: T) => ({
     params: { site: Site, m: messages.any(type) },
     by: "site" as const,
@@ -74,7 +74,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
     },
   });
 
-  /** After a yes the participant may not abort alone. */
+  /** A participant votes. After voting yes, it may not abort unilaterally. */
   const votes = (vote: "yes" | "no") => ({
     params: { site: Site, m: messages.any("CanCommit") },
     by: "site" as const,
@@ -107,7 +107,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
     init: { site: { up: true, state: "working", coordinator: first, apart: false }, messages: [] },
 
     actions: {
-      // Phase one: can you commit?
+      // Phase one: the coordinator collects votes.
       canCommit: {
         guard: { collecting, once: (s) => !s.messages.has({ type: "CanCommit", by: first }) },
         effect: (s) => s.messages.add({ type: "CanCommit", by: first }),
@@ -115,7 +115,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
       voteYes: votes("yes"),
       voteNo: votes("no"),
 
-      // Phase two: all can. Or a participant has voted no, or crashed before it voted.
+      // Phase two: pre-commit if all voted yes. Abort if a participant voted no or crashed before voting.
       preCommit: {
         guard: { collecting, everyoneCan: (s) => Participants.every((from) => hasVoted(s, from, "yes")) },
         effect: (s) => order(s, first, "PreCommit"),
@@ -130,7 +130,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
       },
       receivePreCommit: obeys("PreCommit"),
 
-      // Phase three: the coordinator, the first or a later one, commits.
+      // Phase three: the original coordinator or a successor commits.
       commit: {
         params: { site: Site },
         by: "site",
@@ -143,7 +143,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
       receiveCommit: obeys("DoCommit"),
       receiveAbort: obeys("DoAbort"),
 
-      // Termination: what those do who miss the coordinator.
+      // Termination: the actions of sites that have lost the coordinator.
       takeOver: {
         params: { site: Site },
         by: "site",
@@ -167,7 +167,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
         },
       },
       commitAsOthers: terminates("DoCommit", { someoneCommitted: (s, { site }) => knows(s, site, "committed") }),
-      /** Those that are uncertain must know that all can commit before anybody does: the new coordinator may crash, too. */
+      /** Uncertain sites must learn that all voted yes before any site commits, since the new coordinator may crash too. */
       preCommitAgain: terminates("PreCommit", {
         someonePreCommitted: (s, { site }) => knows(s, site, "preCommitted"),
         nobodyCommitted: (s, { site }) => !knows(s, site, "committed"),
@@ -181,7 +181,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
     },
 
     invariants: {
-      /** Atomicity: no site aborts where another commits, even one that has crashed since. */
+      /** Atomicity: no site aborts if another commits, even one that has since crashed. */
       consistent: (s) =>
         !(Site.some((p) => s.site[p].state === "aborted") && Site.some((p) => s.site[p].state === "committed")),
     },
@@ -191,7 +191,7 @@ export const plainThreePhaseCommit = ({ participants }: { readonly participants:
       everyoneAborts: (s) => Site.every((one) => s.site[one].state === "aborted"),
     },
 
-    /** Everybody who is up has decided. A state in which somebody waits for ever would be a deadlock. */
+    /** Every operational site has decided. A state in which a site waits forever is reported as a deadlock. */
     terminal: (s) => Site.every((site) => !s.site[site].up || !isUndecided(s, { site })),
   });
 };

@@ -1,16 +1,16 @@
-// The instances in which mistakes are looked for, as small as each of them allows.
+// The base instances for the mutants, each as small as its mutants allow.
 import { ids } from "../../language/index.ts";
 import { instance } from "./commit-instance.ts";
 
 const crashes = "everybody";
 const [first] = ids("participant", 2).values;
 
-/** A single participant: it need only agree with the coordinator, and there is nobody else to ask. */
+/** A single participant, which only has to agree with the coordinator and has no peers to ask. */
 export const nothing1 = instance("1-presumed-nothing", { participants: 1, presumed: "nothing", crashes }, [869, 2_618, 21]);
 export const abort1 = instance("1-presumed-abort", { participants: 1, presumed: "abort", crashes }, [1_220, 4_288, 21]);
 export const commit1 = instance("1-presumed-commit", { participants: 1, presumed: "commit", crashes }, [843, 2_559, 21]);
 
-/** Nobody crashes; but whoever has waited long enough acts as if somebody had. */
+/** No site crashes, but a site that times out acts as if another had. */
 export const noCrashes = instance("no-crashes", { participants: 2, presumed: "abort" }, [15_937, 65_948, 31], {
   default: false,
 });
@@ -29,7 +29,7 @@ export const commitCoordinator = instance(
   { default: false },
 );
 
-/** One of two participants has only read. */
+/** One of the two participants is read-only. */
 export const reader = instance(
   "coordinator-reader",
   { participants: 2, presumed: "abort", readers: 1, crashes: "coordinator" },
@@ -37,7 +37,7 @@ export const reader = instance(
   { default: false },
 );
 
-/** The coordinator crashes, and one of two participants takes over, and does not ask first. */
+/** The coordinator crashes, and one of the two participants takes over without sending an inquiry first. */
 export const oneTakesOver = instance(
   "one-takes-over",
   { participants: 2, presumed: "abort", crashes: "coordinator", transfer: true },

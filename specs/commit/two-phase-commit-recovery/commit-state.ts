@@ -1,4 +1,4 @@
-// What there is: a coordinator and participants, each with what it knows, what it has on disk and what is on its way there.
+// The state: a coordinator and participants, each with volatile state, a log on disk and a buffer of unflushed records.
 import {
   boolean,
   ghost,
@@ -21,15 +21,15 @@ export { given };
 export interface Constants {
   readonly participants: number;
   readonly presumed: Presumed;
-  /** The last so many of the participants have only read. */
+  /** The number of read-only participants. They come last in the list. */
   readonly readers?: number;
-  /** Who crashes, any number of times, and restarts, or not. */
+  /** Which sites may crash. They may do so any number of times, and may or may not restart. */
   readonly crashes?: "everybody" | "coordinator";
   /** A participant may take over from the coordinator. */
   readonly transfer?: boolean;
-  /** What is bound to happen: when at last all stay up, or even though they crash again and again, as long as they come back. */
+  /** Checks liveness, assuming either that all sites eventually stay up, or that they keep crashing but always restart. */
   readonly live?: "whenUp" | "despiteCrashes";
-  /** Messages and forced writes are counted. */
+  /** Counts messages and forced writes. */
   readonly costs?: boolean;
 }
 
@@ -40,7 +40,7 @@ export const commitState = (constants: Constants) => {
   const Participant = ids("participant", constants.participants);
   const Decision = oneOf("commit", "abort");
 
-  /** Prepare goes from the coordinator to every participant, and Reply to the client. Nothing tells who sent an Answer. */
+  /** Prepare goes from the coordinator to every participant, and Reply to the client. An Answer does not name its sender. */
   const messages = sentMessages({
     Prepare: {},
     Vote: { from: Participant, vote: oneOf("yes", "no", "readOnly") },
@@ -65,13 +65,14 @@ export const commitState = (constants: Constants) => {
   const ParticipantRecord = oneOf("prepared", "commit", "abort");
 
   const coordinator = record({
-    // What it knows, which a crash takes with it. Without information it knows nothing of the transaction: not any more, or not yet.
+    // Volatile state, lost in a crash. `noInformation` means that the coordinator has forgotten the transaction or never knew
+    // it.
     state: oneOf("working", "waiting", "committed", "aborted", "noInformation", "down"),
-    /** Who has voted yes. */
+    /** The participants that have voted yes. */
     yes: setOf(Participant),
-    /** Of whom nothing more is expected: who has voted no or read-only, or has acknowledged the decision. */
+    /** The participants that owe no more messages: they voted no or read-only, or acknowledged the decision. */
     done: setOf(Participant),
-    // Its log: what is on disk, and what a crash takes with it, too.
+    // The log: `stable` is on disk, and `buffer` is lost in a crash.
     stable: listOf(CoordinatorRecord, { atMost: 3 }),
     buffer: listOf(CoordinatorRecord, { atMost: 2 }),
   });
@@ -80,7 +81,7 @@ export const commitState = (constants: Constants) => {
     Participant,
     record({
       state: oneOf("working", "prepared", "committed", "aborted", "noInformation", "down"),
-      /** Whether it has agreed that another takes over before it had voted: then it will not vote for the commit any more. */
+      /** Whether the participant agreed to a takeover before voting. If so, it will no longer vote to commit. */
       ...given(transfer, () => ({ fenced: boolean })),
       stable: listOf(ParticipantRecord, { atMost: 2 }),
       buffer: listOf(ParticipantRecord, { atMost: 2 }),
@@ -89,7 +90,7 @@ export const commitState = (constants: Constants) => {
 
   const count = range(0, MOST_COUNTED);
   const history = ghost({
-    /** What each participant first did to its data, whether or not it has kept a record of it. */
+    /** The first outcome that each participant applied to its data, whether or not it still has a record of it. */
     outcome: mapOf(Participant, oneOf("none", "committed", "aborted")),
     ...given(costs, () => ({
       messages: count,

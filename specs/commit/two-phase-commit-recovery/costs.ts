@@ -1,9 +1,9 @@
 /**
- * What a transaction costs where nothing fails: messages, records and forced records, counted in every run of the spec.
+ * The cost of a failure-free transaction in messages, log records and forced writes, counted in every run of the spec.
  *
- * Nobody crashes or waits too long, no message is duplicated, and a coordinator that may forget at once first tells everybody. Where
- * the transaction aborts, the first participant votes no, and that is heard last: a coordinator that hears it before the other
- * votes does with fewer messages.
+ * No site crashes or times out, and no message is duplicated. A coordinator that may forget immediately first sends its
+ * decision to everyone. If the transaction aborts, the first participant votes no and its vote arrives last. A coordinator that
+ * receives it before the other votes needs fewer messages.
  */
 import { instancesOf, type Read, spec } from "../../language/index.ts";
 import { type Constants, commitState } from "./commit-state.ts";
@@ -11,18 +11,18 @@ import { modelOf } from "./model.ts";
 import { twoPhaseCommitRecovery } from "./two-phase-commit-recovery.ts";
 
 export interface Costs {
-  /** Between sites, the client's apart; to ask all participants is as many messages. */
+  /** Messages between sites, excluding the reply to the client. A broadcast counts once per participant. */
   readonly messages: number;
   readonly coordinatorWrites: number;
   readonly coordinatorForced: number;
-  /** Of all participants together. */
+  /** Totals over all participants. */
   readonly writes: number;
   readonly forced: number;
 }
 
 export interface CostConstants extends Omit<Constants, "costs" | "crashes" | "transfer"> {
   readonly outcome: "commit" | "abort";
-  /** What every run must cost; without it, any cost will do. */
+  /** The expected cost of every run. If omitted, any cost is accepted. */
   readonly costs?: Costs;
 }
 
@@ -57,7 +57,7 @@ export const commitCosts = ({ outcome, costs, ...constants }: CostConstants) => 
 
 const instanceOf = instancesOf(import.meta.url);
 
-/** All runs in which nothing fails. */
+/** Creates an instance that allows only failure-free runs. */
 export const costInstance = (constants: CostConstants) => {
   const { outcome, costs: _ofEveryRun, ...rest } = constants;
   const { Participant, concernedBy } = modelOf(rest);

@@ -1,4 +1,4 @@
-// Phase two: the coordinator decides, tells whom it concerns, and forgets; the participants obey, and acknowledge.
+// Phase two: the coordinator decides, sends its decision and forgets. The participants apply the decision and acknowledge it.
 import { decisionOf, type Model } from "./model.ts";
 import { actions } from "./part.ts";
 
@@ -19,7 +19,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** Where nobody has changed anything there is nothing to decide, and nothing to force. */
+    /** If all participants are read-only, there is nothing to decide and no record to force. */
     coordinatorEndsReadOnly: {
       when: isReadOnly,
       guard: {
@@ -33,7 +33,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** One that votes no has aborted, and is not told. */
+    /** A no vote aborts the transaction. The voter has already aborted, so it is not sent the decision. */
     coordinatorReceivesNo: {
       params: { m: messages.any("Vote") },
       guard: {
@@ -47,7 +47,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** The coordinator need not wait for votes any longer than it likes. */
+    /** The coordinator may stop waiting for votes and abort at any time. */
     coordinatorTimesOut: {
       guard: (s) => s.coordinator.state === "waiting",
       effect: (s) => {
@@ -56,7 +56,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** The client is told as soon as anybody may be; its messages are not counted. */
+    /** The client is told the decision as soon as any participant may be. This message is not counted. */
     coordinatorTellsClient: {
       params: { decision: model.Decision },
       guard: {
@@ -82,7 +82,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** A participant obeys as long as it has not decided. What it hears later it knows, or it is of a time long past. */
+    /** An undecided participant applies the decision. Any message that arrives later is a duplicate or stale. */
     participantReceivesDecision: {
       params: { m: messages.any("Decision") },
       by: ({ m }) => m.to,
@@ -95,7 +95,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** One that has no information acknowledges at once: it has nothing to carry out. */
+    /** A participant acknowledges the decision. One with no information does so at once, since it has nothing to apply. */
     participantAcknowledges: {
       params: { m: messages.any("Decision") },
       by: ({ m }) => m.to,
@@ -124,7 +124,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** After the last acknowledgement nobody will ever ask again. */
+    /** The coordinator writes an end record and forgets. After the last acknowledgement, no participant will ask again. */
     coordinatorEnds: {
       guard: {
         acknowledged: (s) => {
@@ -145,7 +145,7 @@ export const deciding = ({ Participant, variant, messages, constants, ...model }
       },
     },
 
-    /** What is presumed can be forgotten at once. */
+    /** The coordinator can forget the presumed outcome without waiting for acknowledgements. */
     coordinatorForgets: {
       when: constants.presumed !== "nothing",
       guard: {

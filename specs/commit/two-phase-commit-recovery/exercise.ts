@@ -1,8 +1,8 @@
 /**
- * Exercises: a transfer of money from an account at the first participant to one at the second, followed through two-phase commit;
- * and what becomes of those who are left when the coordinator is gone.
+ * Exercises: follow a money transfer from an account at the first participant to one at the second through two-phase commit,
+ * and see what happens to the remaining sites when the coordinator is gone.
  *
- * Each is a property that denies that something happens; the shortest run to where it does is the answer.
+ * Each exercise is an invariant which claims that something never happens. Its shortest counterexample is the answer.
  */
 import { instancesOf, spec } from "../../language/index.ts";
 import { type Constants, commitState, type ParticipantId } from "./commit-state.ts";
@@ -23,26 +23,26 @@ export const exercise = (constants: Constants) => {
     actions,
     terminal: terminal ?? (() => false),
     invariants: {
-      /** Both accounts are changed, and the coordinator has forgotten it. */
+      /** Violated when both accounts are updated and the coordinator has forgotten the transaction. */
       neverTransferred: (s) =>
         !(s.coordinator.stable.includes("end") && Participant.every((p) => s.participant[p].stable.includes("commit"))),
-      /** One participant refuses, and what the other has prepared is undone. */
+      /** Violated when one participant votes no and the other rolls back after preparing. */
       neverRefused: (s) =>
         !(
           s.coordinator.state === "noInformation" &&
           Participant.every((p) => s.participant[p].stable.includes("abort")) &&
           Participant.some((p) => s.messages.has({ type: "Vote", from: p, vote: "yes" }))
         ),
-      /** Both have voted yes, and ask, and nobody can answer. */
+      /** Violated when both participants have voted yes and sent inquiries, and no site can answer. */
       neverBlocked: (s) => !(isBlocked(s) && Participant.every((p) => s.messages.has({ type: "Inquiry", from: p }))),
     },
-    // What can become of them?
+    // The possible outcomes for the participants.
     witnesses: {
       someoneCommits: (s) => Participant.some((p) => s.history.outcome[p] === "committed"),
       someoneAborts: (s) => Participant.some((p) => s.history.outcome[p] === "aborted"),
-      /** Everybody who is up has decided. */
+      /** Every participant that is up has decided. */
       allDecide: (s) => Participant.every((p) => !isUp(s, p) || (s.participant[p].state !== "working" && !inDoubt(s, p))),
-      /** Everybody is up again, too. */
+      /** Every participant is up and has decided. */
       allAreBack: (s) => Participant.every((p) => isUp(s, p) && s.history.outcome[p] !== "none"),
       blocked: isBlocked,
     },
@@ -60,7 +60,7 @@ export const nothingFails = instance(exercise, transfer, {
     !byEnvironment.includes(name) && name !== "coordinatorTimesOut" && name !== "participantInquires",
 });
 
-/** The coordinator crashes when both have voted, and then they ask. */
+/** The coordinator crashes after both participants have voted, and then they send inquiries. */
 export const coordinatorGone = instance(exercise, transfer, {
   name: "coordinator-gone",
   allow: ({ messages, coordinator }, _after, { name }) => {
@@ -70,7 +70,7 @@ export const coordinatorGone = instance(exercise, transfer, {
   },
 });
 
-/** How a participant stands: at work, as its log says, or down, before its vote or after. */
+/** A participant's status: working, in the state that its log records, or down before or after voting. */
 export type Standing = "working" | "prepared" | "committed" | "aborted" | "downBeforeVote" | "downInDoubt";
 export type CoordinatorStanding = "waiting" | "committed" | "aborted" | "down";
 
@@ -84,7 +84,7 @@ const STANDINGS = {
   downInDoubt: { state: "down", stable: ["prepared"] as Log, outcome: "none" },
 } as const;
 
-/** The coordinator has asked for votes, and stands as given, as do the participants. Whoever is down comes back, or nobody does. */
+/** Starts after the request for votes, with each site in the given status. `comesBack` says whether crashed sites restart. */
 export const situation = (
   coordinator: CoordinatorStanding,
   standings: readonly Standing[],

@@ -1,4 +1,4 @@
-// What need not happen, if sites do not come back or put things off, or if something of the protocol were left out.
+// Mutants that violate liveness, because sites stay down or delay a step forever, or part of the protocol is missing.
 import { mutant } from "../../language/index.ts";
 import { despiteAbort, despiteAbort1, liveAbort, liveAbort1 } from "./live.ts";
 import { fairnessOf } from "./liveness.ts";
@@ -10,7 +10,7 @@ const { participantVotesYes: _mayWait, ...withoutVotes } = whenUp;
 const { coordinatorRestarts: _mayStayDown, ...withoutCoordinator } = despiteCrashes;
 const { participantRestarts: _mayStayAway, ...withoutParticipants } = despiteCrashes;
 
-/** Both participants have voted yes, and ask, and nobody can answer: two-phase commit blocks. */
+/** Two-phase commit blocks: both participants have voted yes and sent inquiries, and no site can answer. */
 export const coordinatorStaysDown = mutant(despiteAbort, "the coordinator need not come back", {
   fairness: withoutCoordinator,
   breaks: "outOfDoubt",
@@ -23,7 +23,7 @@ export const participantStaysDown = mutant(despiteAbort1, "a participant need no
   after: 4,
 });
 
-/** Now it is up, but will not be when the other has time for it. */
+/** Weak fairness is not enough: a site that keeps crashing may be down whenever the other is ready for it. */
 export const onlyWhoIsAlwaysUp = mutant(despiteAbort1, "who is down now and then is never waited for", {
   fairness: {
     ...whenUp,
@@ -59,7 +59,7 @@ export const doesNotResend = mutant(liveAbort1, "a coordinator that is back tell
   also: ["forgets", "deadlock"],
 });
 
-/** It makes no mistake, and always has more to do. */
+/** The coordinator never makes a wrong decision, but can keep recounting forever. */
 export const countsAgain = mutant(liveAbort1, "the coordinator has waited too long, and counts the votes once more", {
   actions: {
     coordinatorTimesOut: {

@@ -1,4 +1,4 @@
-// What is bound to happen, in each variant. The states are those of the instances of the same constants without `live`.
+// Instances that check liveness for each variant. They have the same states as the corresponding instances without `live`.
 import { instance } from "./commit-instance.ts";
 
 const whenUp = { crashes: "everybody", live: "whenUp" } as const;
@@ -20,13 +20,13 @@ export const liveCommit1 = instance(
   [843, 2_559, 21],
 );
 
-/** The coordinator crashes, and may stay down: two participants can tell each other. */
+/** The coordinator crashes and may stay down. The two participants can learn the decision from each other. */
 export const liveAbort = instance(
   "live-coordinator-presumed-abort",
   { participants: 2, presumed: "abort", crashes: "coordinator", live: "whenUp" },
   [24_965, 112_779, 34],
 );
-/** Here the coordinator must force an abort before it tells the participant that has not refused. */
+/** The coordinator must force an abort record before it tells the participant that did not vote no. */
 export const liveNothing = instance(
   "live-coordinator-presumed-nothing",
   { participants: 2, presumed: "nothing", crashes: "coordinator", live: "whenUp" },
@@ -42,7 +42,7 @@ export const liveReader = instance(
   { participants: 2, presumed: "abort", readers: 1, crashes: "coordinator", live: "whenUp" },
   [8_891, 39_769, 23],
 );
-/** A reader that has left, or has crashed and lost its state, must still answer the coordinator. */
+/** A read-only participant that has left, or has crashed and lost its state, must still answer the coordinator. */
 export const liveReaderCrashes = instance(
   "live-reader-presumed-commit",
   { participants: 2, presumed: "commit", readers: 1, ...whenUp },

@@ -1,12 +1,12 @@
-// What is bound to happen: nobody stays in doubt when sites stay up, or when each that has crashed comes back at last.
+// Liveness: no participant stays in doubt, provided that sites stay up or that every crashed site eventually restarts.
 import { eventuallyAlways, infinitelyOften, when } from "../../language/index.ts";
 import type { Model } from "./model.ts";
 import { type State, situationsOf } from "./situations.ts";
 
 /**
- * What no site puts off for ever: what it was told it takes in, and what it owes it does, at last, since messages are sent until
- * they get through. Nobody need begin, refuse or have waited too long. Where sites crash again and again, each does at
- * last what it could do again and again, and whoever is down comes back.
+ * The fairness assumptions. Every site eventually handles its messages and takes the steps it owes, since messages are
+ * retransmitted until they arrive. No site has to start the protocol, abort or time out. If sites keep crashing, fairness is
+ * strong (a step that is enabled infinitely often is eventually taken), and every crashed site restarts.
  */
 export const fairnessOf = ({ constants }: Model) => {
   const isDespite = constants.live === "despiteCrashes";
@@ -45,7 +45,7 @@ export const livenessOf = (model: Model) => {
   const isCoordinatorUp = (s: State) => s.coordinator.state !== "down";
   const areParticipantsUp = (s: State) => Participant.every((p) => isUp(s, p));
 
-  /** Whoever was asked has decided, or left, and written down what it must. */
+  /** Every participant that was asked to vote has decided or left, and has flushed its log. */
   const isSettled = (s: State) =>
     !s.messages.has({ type: "Prepare" }) ||
     Participant.every((p) => {
@@ -54,15 +54,16 @@ export const livenessOf = (model: Model) => {
     });
 
   return {
-    // "If from some point on always p, then at last q" is, where q stays so: again and again not p, or q.
+    // If q stays true once it holds, "eventually always p implies eventually q" is equivalent to "infinitely often (not p, or
+    // q)".
 
-    /** When all are back, and nobody crashes any more, whoever was asked decides. */
+    /** If all sites eventually stay up, every participant that was asked to vote decides. */
     decides: when(
       live === "whenUp",
       infinitelyOften((s: State) => !isCoordinatorUp(s) || !areParticipantsUp(s) || isSettled(s)),
     ),
 
-    /** Then, too, the coordinator forgets. */
+    /** If all sites eventually stay up, the coordinator forgets the transaction. */
     forgets: when(
       live === "whenUp",
       infinitelyOften((s: State) => {
@@ -72,13 +73,13 @@ export const livenessOf = (model: Model) => {
       }),
     ),
 
-    /** When the coordinator stays down, the participants that stay up decide without it, unless they are blocked. */
+    /** If the coordinator stays down and the participants stay up, they decide without it, unless they are blocked. */
     decidesWithoutCoordinator: when(
       live === "whenUp",
       infinitelyOften((s: State) => isCoordinatorUp(s) || !areParticipantsUp(s) || isSettled(s) || isBlocked(s)),
     ),
 
-    /** Nobody is in doubt for ever, however often sites crash, as long as all come back. */
+    /** No participant stays in doubt forever, however often sites crash, as long as they always restart. */
     outOfDoubt: when(
       live === "despiteCrashes",
       eventuallyAlways((s: State) => Participant.every((p) => !inDoubtOnDisk(s, p))),

@@ -1,4 +1,4 @@
-// Mistakes in what must be on disk, and in what is forgotten.
+// Mutants with bugs in which records are forced to disk, and in when a transaction is forgotten.
 import { mutant } from "../../language/index.ts";
 import { abort1, abortCoordinator, commit1, commitCoordinator, noCrashes } from "./bases.ts";
 

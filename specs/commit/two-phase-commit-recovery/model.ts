@@ -1,4 +1,4 @@
-// What the parts of the spec have in common: who has only read, and how records are written, messages sent and decisions taken.
+// Definitions shared by all parts of the spec: read-only participants, and helpers to log, send messages and apply decisions.
 import type { Args } from "../../language/index.ts";
 import { type Constants, commitState, type Draft, type ParticipantId } from "./commit-state.ts";
 import { type Decision, variantOf } from "./variants.ts";
@@ -16,7 +16,7 @@ export const modelOf = (constants: Constants) => {
   const hasOnlyRead = (p: ParticipantId) => Participant.values.indexOf(p) >= participants - readers;
   const writers = Participant.filter((p) => !hasOnlyRead(p));
 
-  /** Whom a decision concerns: those that are named in the record of a commit; of an abort, everybody. */
+  /** The participants that must learn a decision: those named in the commit record for a commit, and all for an abort. */
   const concernedBy = (decision: Decision) => (decision === "commit" ? writers : Participant.values);
 
   const send = (s: Draft, message: Message, copies = 1) => {
@@ -38,7 +38,7 @@ export const modelOf = (constants: Constants) => {
     if (variant.participantForces(written)) s.history.forced += 1;
   };
 
-  /** A participant does to its data what has been decided. */
+  /** A participant applies the decision to its data. */
   const carryOut = (s: Draft, p: ParticipantId, decision: Decision) => {
     const outcome = decision === "commit" ? "committed" : "aborted";
     s.participant[p].state = outcome;
@@ -51,6 +51,6 @@ export const modelOf = (constants: Constants) => {
 
 export type Model = ReturnType<typeof modelOf>;
 
-/** A decision, as the state of a site says it. */
+/** The decision that a site's state implies, if any. */
 export const decisionOf = (state: string): Decision | undefined =>
   state === "committed" ? "commit" : state === "aborted" ? "abort" : undefined;

@@ -1,6 +1,6 @@
-// Parts of the spec that stand in files of their own.
+// A helper for the parts of the spec that have their own files.
 import type { Action } from "../../language/spec.ts";
 import type { Schema } from "./commit-state.ts";
 
-/** Some of the actions: nothing but the type of the state, without which the compiler could not know what they act upon. */
+/** Returns the actions unchanged. It only gives the compiler the type of the state that they act on. */
 export const actions = <A>(some: { readonly [K in keyof A]: Action<Schema, A[K]> }): typeof some => some;

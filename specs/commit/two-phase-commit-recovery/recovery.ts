@@ -1,10 +1,10 @@
-// Logs and crashes: what is in a buffer reaches the disk some time later, unless a crash is quicker.
+// Logs, crashes and recovery. A buffered record reaches the disk some time later, unless the site crashes first.
 import { crashes } from "../../language/index.ts";
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 import type { Variant } from "./variants.ts";
 
-/** What a coordinator knows from its log alone. What is presumed needs no recovery: whoever asks will hear it. */
+/** The coordinator's state as recovered from its log. The presumed outcome needs no recovery, since any inquiry returns it. */
 export const recoveredCoordinator = (stable: readonly string[], { isAcknowledged }: Variant) => {
   if (stable.includes("end")) return "noInformation";
   if (stable.includes("commit")) return isAcknowledged("commit") ? "committed" : "noInformation";
@@ -12,7 +12,10 @@ export const recoveredCoordinator = (stable: readonly string[], { isAcknowledged
   return stable.includes("collecting") ? "aborted" : "noInformation";
 };
 
-/** One without a record has not voted, and so may abort, but where it may have voted read-only, and does not know. */
+/**
+ * A participant's state as recovered from its log. With no record, it has not voted and may abort, unless it may have voted
+ * read-only. In that case it has no information.
+ */
 export const recoveredParticipant = (stable: readonly string[], someHaveOnlyRead: boolean) => {
   if (stable.includes("commit")) return "committed";
   if (stable.includes("abort")) return "aborted";

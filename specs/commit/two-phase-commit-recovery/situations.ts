@@ -1,4 +1,4 @@
-// Questions about a state that properties and witnesses ask.
+// State predicates that the properties and witnesses use.
 import type { Read } from "../../language/index.ts";
 import type { ParticipantId, Schema } from "./commit-state.ts";
 import type { Model } from "./model.ts";
@@ -16,7 +16,7 @@ export const situationsOf = (model: Model) => {
 
   const isUp = (s: State, p: ParticipantId) => s.participant[p].state !== "down";
   const inDoubt = (s: State, p: ParticipantId) => s.participant[p].state === "prepared";
-  /** What a restart would make of it: it has voted yes, perhaps, and its log does not say what was decided. */
+  /** Whether a restart would leave the participant in doubt: it may have voted yes, and its log holds no decision. */
   const inDoubtOnDisk = (s: State, p: ParticipantId) => {
     const { stable } = s.participant[p];
     return stable.includes("prepared") && !stable.includes("commit") && !stable.includes("abort");
@@ -25,18 +25,18 @@ export const situationsOf = (model: Model) => {
   const isTold = (s: State, p: ParticipantId, decision: Decision) =>
     s.messages.has({ type: "Decision", to: p, decision }) || s.messages.has({ type: "Answer", to: p, decision });
   const isToldAnything = (s: State, p: ParticipantId) => isTold(s, p, "commit") || isTold(s, p, "abort");
-  /** It has what it needs to decide as the new coordinator. */
+  /** Whether the participant has the agreements and evidence it needs to decide as the new coordinator. */
   const mayTakeOver = (s: State, p: ParticipantId, decision: Decision) =>
     (constants.transfer ?? false) && allAgree(s, p) && isShown(s, p, decision);
 
   const someone = (s: State, outcome: "committed" | "aborted") => Participant.some((p) => s.history.outcome[p] === outcome);
-  /** There is no way back: a participant has carried it out, the client was told, or it is on the coordinator's disk. */
+  /** Whether the decision is irrevocable: a participant applied it, the client was told, or the coordinator has it on disk. */
   const isDecided = (s: State, decision: Decision) =>
     someone(s, decision === "commit" ? "committed" : "aborted") ||
     s.messages.has({ type: "Reply", decision }) ||
     s.coordinator.stable.includes(decision);
 
-  /** The coordinator is down, and all others that can be reached are ready to commit, or have left, and know of no decision. */
+  /** The coordinator is down, and every participant that is up is in doubt or has left, with no way to learn the decision. */
   const isBlocked = (s: State) =>
     s.coordinator.state === "down" &&
     Participant.some((p) => inDoubt(s, p)) &&
@@ -45,7 +45,7 @@ export const situationsOf = (model: Model) => {
       (p) => !inDoubt(s, p) || !(isToldAnything(s, p) || mayTakeOver(s, p, "commit") || mayTakeOver(s, p, "abort")),
     );
 
-  /** How far things have gone. Every action of the protocol adds to it, so that without crashes they come to an end. */
+  /** A progress measure. Every protocol action increases it, so a run without crashes terminates. */
   const progress = (s: State) => {
     const { state, yes, done, stable, buffer } = s.coordinator;
     let sum = PHASE[state] * (2 * constants.participants + 1) + yes.size + done.size;

@@ -1,4 +1,4 @@
-// Mistakes of those who have waited too long, or come back.
+// Mutants with bugs in how sites handle timeouts and restarts.
 import { mutant } from "../../language/index.ts";
 import { abort1, noCrashes, reader } from "./bases.ts";
 
@@ -28,7 +28,9 @@ export const abortsOnRestart = mutant(abort1, "who was in doubt aborts when it i
   also: ["neverUndone", "replyIsKept", "answersAreRight"],
 });
 
-/** It may have voted read-only, crashed or not, and what it knows nothing of may have committed. */
+/**
+ * A participant with no information may have voted read-only, whether or not it crashed, so the transaction may have committed.
+ */
 export const answersFromIgnorance = mutant(reader, "who has no information tells others to abort", {
   actions: {
     participantAnswers: {

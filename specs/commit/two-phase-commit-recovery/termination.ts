@@ -1,5 +1,5 @@
-// What a participant does that is in doubt: it has voted yes and not heard what was decided. It asks, whenever it likes; the
-// coordinator answers, and so does any other participant that knows.
+// The termination protocol. A participant is in doubt when it has voted yes and not learned the decision. It may send an
+// inquiry at any time. The coordinator answers, and so does any other participant that knows the decision.
 import { decisionOf, type Model } from "./model.ts";
 import { actions } from "./part.ts";
 
@@ -19,7 +19,9 @@ export const termination = ({ constants, Participant, Decision, variant, message
       },
     },
 
-    /** The coordinator has forgotten, or never knew. As long as it knows, it tells its decision without being asked. */
+    /**
+     * A coordinator with no information answers with the presumed outcome. While it knows the decision, it sends it unasked.
+     */
     coordinatorPresumes: {
       params: { m: messages.any("Inquiry") },
       guard: {
@@ -31,7 +33,7 @@ export const termination = ({ constants, Participant, Decision, variant, message
       },
     },
 
-    /** Cooperative termination. One that has not voted may abort first; one that has no information cannot say. */
+    /** Cooperative termination. A participant that has not voted may abort first. One with no information cannot answer. */
     participantAnswers: {
       when: areSeveral,
       params: { p: Participant, m: messages.any("Inquiry"), decision: Decision },

@@ -1,4 +1,4 @@
-// Mistakes in how coordination is transferred.
+// Mutants with bugs in the transfer of coordination.
 import { mutant } from "../../language/index.ts";
 import { oneTakesOver } from "./bases.ts";
 
@@ -9,7 +9,7 @@ export const takesOverInDoubt = mutant(oneTakesOver, "who takes over aborts, tho
   also: ["replyIsKept", "answersAreRight", "nobodyDecidesAlone", "blockedUntilRestart", "agreesAgain", "transactionCommit"],
 });
 
-/** All have voted yes; but the old coordinator may not have waited for it. */
+/** All participants voted yes, but the old coordinator may have timed out and aborted. */
 export const commitsInDoubt = mutant(oneTakesOver, "who takes over commits, since all are prepared", {
   actions: {
     newCoordinatorDecides: {

@@ -1,7 +1,6 @@
-// Transfer of coordination: a participant in doubt that has waited long enough takes over, if all the other participants agree
-// that have something to change. Each that agrees says where it stands, and says so again when it stands elsewhere; one that has
-// not voted yet promises to vote for no commit any more. Now the old coordinator can have decided to commit only if all are in
-// doubt, or some have committed.
+// Transfer of coordination. A participant in doubt that times out takes over, if all other writing participants agree. Each one
+// that agrees reports its state, and reports again when that changes. One that has not voted yet promises never to vote to
+// commit. After that, the old coordinator can have decided to commit only if all are in doubt or some have committed.
 import type { Read } from "../../language/index.ts";
 import type { Schema } from "./commit-state.ts";
 import { decisionOf, type Model } from "./model.ts";
@@ -10,7 +9,7 @@ import type { Decision } from "./variants.ts";
 
 type State = Pick<Read<Schema>, "messages">;
 
-/** Which states of another show that a decision cannot be the other one. */
+/** For each decision, the states of another participant that rule out the opposite decision. */
 const EVIDENCE = { commit: ["committed"], abort: ["aborted", "working"] } as const;
 
 export const transferOf = ({ Participant, writers }: Pick<Model, "Participant" | "writers">) => {

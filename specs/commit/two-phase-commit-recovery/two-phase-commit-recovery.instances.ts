@@ -1,5 +1,5 @@
-// Two-phase commit with recovery, in each variant, with one to three participants. Those in which mistakes are looked for as well
-// stand in bases.ts.
+// Instances of each variant of two-phase commit with recovery, with one to three participants. Those that mutants are based on
+// are in bases.ts.
 import { instance } from "./commit-instance.ts";
 
 export * from "./bases.ts";
@@ -22,7 +22,7 @@ export const nothing2 = instance(
 export const abort2 = instance("2-presumed-abort", { participants: 2, presumed: "abort", crashes }, [127_180, 726_791, 36]);
 export const commit2 = instance("2-presumed-commit", { participants: 2, presumed: "commit", crashes }, [90_899, 459_906, 35]);
 
-// One of the two has only read.
+// One of the two participants is read-only.
 export const abortReader = instance(
   "reader-presumed-abort",
   { participants: 2, presumed: "abort", readers: 1, crashes },
@@ -59,14 +59,14 @@ export const commitTransfer = instance(
   [347_468, 1_724_414, 39],
   { default: false },
 );
-/** A reader must not vote once it has agreed to a new coordinator. */
+/** A read-only participant must not vote once it has agreed to a new coordinator. */
 export const readerTransfer = instance(
   "transfer-reader",
   { participants: 2, presumed: "abort", readers: 1, crashes: "coordinator", transfer: true },
   [47_303, 249_535, 26],
   { default: false, outOfReach: ["agreesAgain"] },
 );
-/** The participants crash, too: what they have agreed to is not on disk. */
+/** The participants crash too, and their agreement to a takeover is not on disk. */
 export const transferCrashes = instance(
   "transfer-crashes",
   { participants: 2, presumed: "abort", crashes, transfer: true },
@@ -74,20 +74,20 @@ export const transferCrashes = instance(
   { default: false },
 );
 
-/** Three participants, two of which have only read. */
+/** Three participants, two of which are read-only. */
 export const threeTwoReaders = instance(
   "3-two-readers",
   { participants: 3, presumed: "abort", readers: 2, crashes: "coordinator" },
   [145_813, 870_127, 26],
 );
-/** Three participants, one of which has only read. */
+/** Three participants, one of which is read-only. */
 export const threeReader = instance(
   "3-reader",
   { participants: 3, presumed: "abort", readers: 1, crashes: "coordinator" },
   [425_641, 2_673_471, 37],
   { default: false },
 );
-/** For a night: some minutes, and 1 GB. */
+/** For nightly runs. It takes a few minutes and 1 GB of memory. */
 export const three = instance(
   "3-presumed-abort",
   { participants: 3, presumed: "abort", crashes },

@@ -1,33 +1,34 @@
 /**
- * Two-phase commit with recovery: a coordinator has participants commit a transaction, or abort it, together, though sites crash
- * and messages get lost.
+ * Two-phase commit with recovery: a coordinator makes participants all commit or all abort a transaction, even though sites
+ * crash and messages get lost.
  *
- * Each site has a log. A record is written to its buffer first, and is on disk some time later; a crash takes with it what a site
- * knows and what is in its buffer. So whatever a site must not forget it forces: it waits until the record is on disk before it
- * says so. A participant that has voted yes is in doubt: it may no longer decide alone, and asks until it is told. The coordinator
- * remembers a decision until all have acknowledged it, and presumes the other one of whatever it has no information about.
+ * Each site has a log. A record is first written to a buffer, and reaches the disk some time later. A crash loses the site's
+ * volatile state and its buffer. So a site forces any record that it must not forget: it waits until the record is on disk
+ * before it sends a message that depends on it. A participant that has voted yes is in doubt. It may no longer decide
+ * unilaterally, and inquires until it learns the decision. The coordinator remembers one kind of decision until all have
+ * acknowledged it, and presumes the other for any transaction about which it has no information.
  *
- * To be read in this order: commit-state.ts, variants.ts, voting.ts, deciding.ts, termination.ts and recovery.ts; then the
- * properties below, and in liveness.ts. transfer.ts, which a constant turns on, stands by itself.
+ * Read the files in this order: commit-state.ts, variants.ts, voting.ts, deciding.ts, termination.ts, recovery.ts, then the
+ * properties below and in liveness.ts. transfer.ts is an optional feature that a constant enables.
  *
  * Source:     Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System", ACM TODS
- *             11(4), 1986, for the records, the presumptions and the read-only vote; Bernstein, Hadzilacos and Goodman,
- *             "Concurrency Control and Recovery in Database Systems", 1987, chapter 7, for cooperative termination and blocking;
- *             Lampson and Lomet, "A New Presumed Commit Optimization for Two Phase Commit", VLDB 1993, for the abort that, where
- *             commit is presumed, has no record at the coordinator.
- * Simplified: One transaction. The coordinator takes part only as such. A message that is sent has got through, and can be received
- *             at any time, again and again, or never: one that is lost is one that has not been sent yet, since every message is sent
- *             again until it is answered. Timeouts happen whenever they like. Participants keep their last record, so that others
- *             can ask them. Which participants have only read is known beforehand; where they all have, and commit is presumed,
- *             a client that was told of the commit might, after a crash, be told of an abort, which then is the same. A new
- *             coordinator only aborts what nobody can have committed, or passes on what it hears: were it to collect the missing
- *             votes, the old one might have told the client that it had aborted. It has nothing to forget, since its record is
- *             the participant's. A coordinator that is up hands over to nobody: it would have to put itself in doubt first, with a
- *             forced record that it must not decide and may presume nothing, and to learn from its successor what to tell the
- *             client. That is one more participant, and one more site for which all others may have to wait; who wants to stop it
- *             lets it decide, or abort, what it has under way.
- * Verified:   14,610,840 states with three participants that presume abort, all sites crashing as they like; 127,180 with two. The
- *             counts are those of both engines where they are small. No other count is known.
+ *            11(4), 1986, for the log records, the presumptions and the read-only vote. Bernstein, Hadzilacos and Goodman,
+ *            "Concurrency Control and Recovery in Database Systems", 1987, chapter 7, for cooperative termination and blocking.
+ *            Lampson and Lomet, "A New Presumed Commit Optimization for Two Phase Commit", VLDB 1993, for omitting the
+ *            coordinator's abort record under presumed commit.
+ * Simplified: There is one transaction, and the coordinator is not a participant. A sent message can be received at any time,
+ *            repeatedly, or never. A lost message is modeled as not yet sent, since every message is retransmitted until it is
+ *            answered. Timeouts can happen at any time. Participants keep their last record, so that others can ask them. The
+ *            read-only participants are known in advance. If all are read-only under presumed commit, a client that was told of
+ *            a commit might be told of an abort after a crash, but the two are then equivalent. A new coordinator only aborts a
+ *            transaction that no site can have committed, or passes on a decision it learns. It does not collect missing votes,
+ *            because the old coordinator might have told the client of an abort. It has nothing to forget, since it uses its
+ *            participant record. A live coordinator never hands over. It would first have to put itself in doubt, by forcing a
+ *            record that forbids it to decide or presume, and then learn from its successor what to tell the client. That would
+ *            add one more participant, and one more site that could block all others. To stop a coordinator, let it decide or
+ *            abort its open transactions.
+ * Verified:   14,610,840 states with three participants, presumed abort and crashes of any site at any time, and 127,180 with
+ *            two participants. Both engines agree on the small counts. No independent count is known.
  */
 import { type Id, implies, instance, type Read, refinement, spec, when } from "../../language/index.ts";
 import { transactionCommit } from "../transaction-commit.ts";
@@ -73,37 +74,37 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
     },
 
     invariants: {
-      /** No participant commits, or has ever committed, where another aborts. */
+      /** No participant aborts if another commits or has ever committed. */
       atomicity: (s) => !(someone(s, "committed") && someone(s, "aborted")),
 
-      /** What a participant has done to its data it never does otherwise, whatever a crash has made of its log. */
+      /** A participant never reverses an outcome it has applied to its data, even if a crash loses log records. */
       neverUndone: (s) =>
         Participant.every((p) => {
           const { state } = s.participant[p];
           return (state !== "committed" && state !== "aborted") || state === s.history.outcome[p];
         }),
 
-      /** What the client is told is what happens. */
+      /** The outcome reported to the client is the actual outcome. */
       replyIsKept: (s) =>
         !(isDecided(s, "commit") && hasReply(s, "abort")) && !(isDecided(s, "abort") && hasReply(s, "commit")),
 
-      /** A yes is on disk before it is heard of. */
+      /** A participant votes yes only after its prepared record is on disk. */
       votesAreDurable: (s) => Participant.every((p) => !hasVoted(s, p, "yes") || s.participant[p].stable.includes("prepared")),
 
-      /** What commits has the vote of everybody who has changed anything. */
+      /** A transaction commits only if every participant voted yes, or read-only if it changed nothing. */
       commitNeedsEveryVote: implies(
         (s) => isDecided(s, "commit"),
         (s) => Participant.every((p) => hasVoted(s, p, hasOnlyRead(p) ? "readOnly" : "yes")),
       ),
 
-      /** Nobody who is in doubt, or would be after a crash, is told anything but what happens. */
+      /** A participant that is in doubt, or would be after a crash, is never told the wrong outcome. */
       answersAreRight: (s) =>
         Participant.every((p) => {
           if (!inDoubtOnDisk(s, p)) return true;
           return !(isDecided(s, "commit") && isTold(s, p, "abort")) && !(isDecided(s, "abort") && isTold(s, p, "commit"));
         }),
 
-      /** The coordinator forgets what it does not presume only when nobody can be in doubt any more. */
+      /** The coordinator forgets an outcome that it does not presume only when no participant can be in doubt anymore. */
       forgetsAfterAcknowledgements: implies(
         (s) => s.coordinator.stable.includes("end") || s.coordinator.buffer.includes("end"),
         (s) => Participant.every((p) => !inDoubtOnDisk(s, p)),
@@ -111,7 +112,7 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
     },
 
     steps: {
-      /** Whoever is in doubt decides nothing but what it is told, or what follows from where all the others stand. */
+      /** A participant in doubt decides only as it is told, or as the reported states of all the others imply. */
       nobodyDecidesAlone: (before, after) =>
         Participant.every((p) => {
           const wasInDoubt = inDoubt(before, p) || (!isUp(before, p) && inDoubtOnDisk(before, p));
@@ -121,7 +122,7 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
           return isTold(before, p, decision) || mayTakeOver(before, p, decision);
         }),
 
-      /** Those who are blocked stay so until somebody who is down is back; or they crash, too. */
+      /** Blocked participants stay blocked until a crashed site restarts, or they crash themselves. */
       blockedUntilRestart: when(crashes !== undefined, (before, after, { name }) => {
         const isByEnvironment =
           name === "coordinatorRestarts" || name === "participantRestarts" || name === "participantCrashes";
@@ -129,8 +130,8 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
       }),
 
       /**
-       * Without crashes and restarts nothing goes on for ever. Since there is no deadlock, either, everybody who is up comes to
-       * decide, unless they are blocked, which takes a coordinator that is down.
+       * Every run without crashes and restarts terminates. Since there is also no deadlock, every participant that is up
+       * eventually decides, unless it is blocked, which requires the coordinator to be down.
        */
       comesToAnEnd: (before, after, { name }) => {
         const isByEnvironment =
@@ -156,14 +157,14 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
         return hasReply(s, "abort") && Participant.some((p) => isLost(p) && s.history.outcome[p] === "none");
       }),
 
-      /** A participant is in doubt, asks, and commits as the coordinator says. */
+      /** A participant in doubt sends an inquiry, and commits on the coordinator's decision. */
       inDoubtThenCommits: (s) =>
         Participant.some((p) => {
           const hasAnswer = s.messages.has({ type: "Answer", to: p, decision: "commit" });
           return s.messages.has({ type: "Inquiry", from: p }) && s.participant[p].state === "committed" && !hasAnswer;
         }),
 
-      /** The coordinator has told another, and crashed. */
+      /** A participant learns of the commit from another, after the coordinator told only that one and crashed. */
       learnsFromAnother: when(crashes !== undefined && constants.participants - readers > 1, (s) =>
         Participant.some((p) => {
           const isToldByCoordinator = s.messages.has({ type: "Decision", to: p, decision: "commit" });
@@ -171,7 +172,7 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
         }),
       ),
 
-      /** The coordinator has crashed before it decided, and answers all the same. */
+      /** The coordinator crashed before deciding, and still answers an inquiry by presumption. */
       presumed: when(crashes !== undefined && constants.presumed === "nothing", (s) => {
         const { state, stable } = s.coordinator;
         return (
@@ -179,7 +180,7 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
         );
       }),
 
-      /** What the coordinator presumes is wrong when an inquiry comes late, and does no harm. */
+      /** A late inquiry gets a presumed outcome that is wrong, but harmless. */
       toldBoth: (s) =>
         Participant.some(
           (p) =>
@@ -187,27 +188,27 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
             s.messages.has({ type: "Decision", to: p, decision: "abort" }),
         ),
 
-      /** All have acknowledged, and the coordinator has forgotten. */
+      /** All participants have acknowledged, and the coordinator has forgotten the transaction. */
       forgotten: (s) => s.coordinator.stable.includes("end"),
 
       blocked: when(crashes !== undefined, (s) => isBlocked(s) && !s.coordinator.stable.includes("commit")),
 
-      /** The client knows, and those who are in doubt cannot. */
+      /** The client knows of the commit, while participants in doubt are blocked. */
       blockedThoughCommitted: when(crashes !== undefined, (s) => isBlocked(s) && hasReply(s, "commit")),
 
-      /** One has only read, and is gone, when the others commit. */
+      /** A read-only participant has already left when the others commit. */
       leavesEarly: when(readers > 0, (s) =>
         Participant.some((p) => hasOnlyRead(p) && s.participant[p].state === "noInformation" && everyone(s, "committed")),
       ),
 
-      /** A participant has taken over, and had the others abort, none of whom had asked. */
+      /** A participant takes over and makes the others abort, without any inquiry being sent. */
       transferred: when(constants.transfer ?? false, (s) => {
         const isAsked = Participant.some((p) => s.messages.has({ type: "Inquiry", from: p }));
         const isAnswered = Participant.some((p) => s.messages.has({ type: "Answer", to: p, decision: "abort" }));
         return s.coordinator.state === "down" && everyone(s, "aborted") && isAnswered && !isAsked;
       }),
 
-      /** One has agreed while it was in doubt, and again when it knew; and nobody else tells. */
+      /** A participant agrees to a takeover while in doubt and again after committing. Only that tells the new coordinator. */
       agreesAgain: when(constants.transfer ?? false, (s) =>
         Participant.some(
           (c) =>
@@ -218,11 +219,11 @@ export const twoPhaseCommitRecovery = (constants: Constants) => {
       ),
     },
 
-    /** Everybody who is up has decided, or has left; or they are blocked. */
+    /** Every participant that is up has decided or left, or the participants are blocked. */
     terminal: (s) => isBlocked(s) || Participant.every((p) => s.participant[p].state !== "working" && !inDoubt(s, p)),
 
     refines: {
-      /** Each participant goes through the states that Transaction Commit allows it. One that has left stays prepared. */
+      /** The participants behave as Transaction Commit allows. A read-only participant that has left stays prepared. */
       transactionCommit: refinement(instance(transactionCommit, { resourceManagers: constants.participants }), (s) => ({
         rm: (rm: Id<"rm">) => {
           const p = rm as symbol as ParticipantId;

@@ -1,4 +1,5 @@
-// The three variants: what the coordinator answers of a transaction of which it has no information, and what follows from it.
+// The three variants: presumed nothing, presumed abort and presumed commit. They differ in what the coordinator answers about a
+// transaction of which it has no information, and so in what must be logged and acknowledged.
 
 export const PRESUMED = ["nothing", "abort", "commit"] as const;
 export type Presumed = (typeof PRESUMED)[number];
@@ -6,16 +7,17 @@ export type Presumed = (typeof PRESUMED)[number];
 export type Decision = "commit" | "abort";
 
 /**
- * What each variant forces to the log before it goes on, and has acknowledged before it is forgotten. What is presumed need be
- * neither: who has lost the record, or was never told, will ask, and hear it again.
+ * For each variant, the records that are forced to the log, and the decisions that must be acknowledged before they are
+ * forgotten. The presumed outcome needs neither: a participant that lost the record, or was never told, will ask and get the
+ * same answer.
  *
- * To presume nothing is to force and acknowledge everything. Even so there is an answer that the coordinator gives when it has no
- * information: abort, since it must have crashed before it decided.
+ * Presumed nothing forces and acknowledges everything. Even so, a coordinator with no information has an answer: abort, since
+ * it must have crashed before deciding.
  */
 const RULES = {
   nothing: { answer: "abort", collecting: false, acknowledged: ["commit", "abort"], coordinatorForces: ["commit", "abort"] },
   abort: { answer: "abort", collecting: false, acknowledged: ["commit"], coordinatorForces: ["commit"] },
-  /** With the collecting record on disk an abort needs no record of its own; without it a crash would turn into a commit. */
+  /** Once the collecting record is on disk, an abort needs no record. Without it, a crash would be presumed a commit. */
   commit: { answer: "commit", collecting: true, acknowledged: ["abort"], coordinatorForces: ["collecting", "commit"] },
 } as const;
 
@@ -25,11 +27,11 @@ export const variantOf = (presumed: Presumed) => {
   const isAcknowledged = isIn(acknowledged);
   return {
     answer: answer as Decision,
-    /** Whether the coordinator writes down whom it is going to ask before it asks. */
+    /** Whether the coordinator logs the list of participants before it asks for votes. */
     collecting,
     isAcknowledged,
     coordinatorForces: isIn(coordinatorForces),
-    /** A participant forces what it acknowledges, and that it is prepared. */
+    /** A participant forces its prepared record, and any decision that it acknowledges. */
     participantForces: isIn(["prepared", ...acknowledged]),
     /** Whether an abort is written to the coordinator's log at all. */
     logsAbort: !collecting,

@@ -1,4 +1,4 @@
-// Mistakes in how votes are given and counted.
+// Mutants with bugs in how votes are cast and counted.
 import { ids, mutant } from "../../language/index.ts";
 import { noCrashes, reader } from "./bases.ts";
 

@@ -1,4 +1,4 @@
-// Phase one: the coordinator asks for votes, and each participant prepares, leaves or refuses.
+// Phase one: the coordinator asks for votes, and each participant votes yes, read-only or no.
 import type { Model } from "./model.ts";
 import { actions } from "./part.ts";
 
@@ -6,7 +6,7 @@ export const voting = ({ Participant, variant, messages, hasOnlyRead, constants,
   const { send, coordinatorWrites, participantWrites, carryOut } = model;
 
   return actions({
-    /** Where commit is presumed, the coordinator writes down whom it asks: should it crash, it must tell them all to abort. */
+    /** Under presumed commit, the coordinator first logs the participants, so that it can tell them to abort after a crash. */
     coordinatorInitiates: {
       when: variant.collecting,
       guard: {
@@ -44,7 +44,7 @@ export const voting = ({ Participant, variant, messages, hasOnlyRead, constants,
       },
     },
 
-    /** From here on the participant may no longer decide alone, whatever befalls it. */
+    /** A participant votes yes. From then on it may not decide unilaterally, even after a crash. */
     participantVotesYes: {
       params: { p: Participant },
       by: "p",
@@ -58,7 +58,7 @@ export const voting = ({ Participant, variant, messages, hasOnlyRead, constants,
       },
     },
 
-    /** Whoever has changed nothing does not care what is decided: it leaves, without a record, and is not told. */
+    /** A read-only participant does not need the outcome. It leaves without logging anything, and is not sent the decision. */
     participantVotesReadOnly: {
       when: (constants.readers ?? 0) > 0,
       params: { p: Participant },
@@ -75,7 +75,7 @@ export const voting = ({ Participant, variant, messages, hasOnlyRead, constants,
       },
     },
 
-    /** A participant that is not prepared needs no reason to abort: it may be unable to prepare, or have waited long enough. */
+    /** An unprepared participant may abort spontaneously, for example because it cannot prepare or has timed out. */
     participantAborts: {
       params: { p: Participant },
       by: "p",
@@ -85,7 +85,9 @@ export const voting = ({ Participant, variant, messages, hasOnlyRead, constants,
       },
     },
 
-    /** So votes, too, whoever has no information: it may have crashed before it had voted, and lost what it had done. */
+    /**
+     * A participant votes no if it aborted or has no information, since it may have crashed before voting and lost its work.
+     */
     participantVotesNo: {
       params: { p: Participant },
       by: "p",

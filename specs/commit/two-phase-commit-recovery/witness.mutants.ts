@@ -1,4 +1,4 @@
-// What would no longer happen, if something of the protocol were left out.
+// Mutants that remove part of the protocol, and so make a witness unreachable.
 import { mutant } from "../../language/index.ts";
 import { abort1, abortCoordinator, noCrashes, nothing1, oneTakesOver, reader } from "./bases.ts";
 
