@@ -1,4 +1,4 @@
-// Both designs, with what each promises and with what it lacks; and what both promise as long as the network is up.
+// Instances of both designs, checked for the guarantee that each provides and the one that it lacks, and their mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { cap } from "./cap.ts";
 
@@ -36,7 +36,7 @@ export const anyReplicaLinearizable = instance(
     expect: { verdict: "violated", breaks: "linearizable", states: 72, generated: 113, depth: 6 },
   },
 );
-/** While the network is up, either design gives both. */
+/** Without partitions, either design is both linearizable and available. */
 export const noPartitions = instance(
   cap,
   { design: "leader only", promises: "both", partitions: false, clients },

@@ -1,14 +1,14 @@
 /**
- * CAP: a register with a copy at two sites, between which the network fails. Each client can reach one site alone.
+ * CAP: a register is replicated at two sites, and the network between them can fail. Each client can reach only one site.
  *
- * There are two ways out. Where all operations go through a leader, the other site forwards what it is asked, and has no answer
- * while the network is down: the register is linearizable, but not available. Where each site answers from its own copy, and
- * tells the other when it can, each client has its answer, but may read what is out of date.
+ * There are two designs. In the first, all operations go through a leader. The other site forwards its requests and cannot
+ * respond during a partition, so the register is linearizable but not available. In the second, each site responds from its own
+ * copy and updates the other when it can, so every client gets a response but may read stale data.
  *
  * Source:     Gilbert and Lynch, "Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web
  *             Services", SIGACT News 33(2), 2002, theorem 1.
- * Simplified: While the network is up, a site forwards an operation, or updates the other's copy, in one step. There is one
- *             value to be written, so that copies need no version.
+ * Simplified: While the network is up, a site forwards an operation or updates the other copy in one step. Only one value is
+ *             ever written, so copies need no version.
  */
 import { planOf } from "../histories/plan.ts";
 import { registerClients } from "../histories/register-clients.ts";
@@ -16,11 +16,11 @@ import { boolean, eventuallyAlways, type Id, ids, mapOf, oneOf, type Read, recor
 
 export interface Cap {
   readonly design: "leader only" | "any replica";
-  /** What is asked for: it cannot be both where the network fails. */
+  /** The guarantee to check. With partitions, no design provides both. */
   readonly promises: "linearizable" | "available" | "both";
-  /** The network between the sites can fail, for any time. */
+  /** The network between the sites can fail, for any length of time. */
   readonly partitions: boolean;
-  /** What the client at each site does, one operation after the other. */
+  /** The sequence of operations of the client at each site. */
   readonly clients: readonly (readonly ("read" | "write")[])[];
 }
 
@@ -31,7 +31,7 @@ export const cap = (constants: Cap) => {
   const Site = ids("site", constants.clients.length);
   const [leader] = Site.values;
   const Value = oneOf("old", "new");
-  /** The site that a client can reach. */
+  /** Returns the site that the operation's client can reach. */
   const siteOf = (op: Id<"operation">) => Site.values[Client.values.indexOf(clientOf(op))];
 
   const clients = registerClients(plan, Value, "old");
@@ -68,7 +68,7 @@ export const cap = (constants: Cap) => {
         },
       },
 
-      /** The answer comes from the copy of the site `from`. A write reaches all copies that it can, before it is answered. */
+      /** A site responds using the copy at `from`. A write updates every reachable copy before it returns. */
       siteAnswers: {
         params: { op: Operation, from: Site },
         by: ({ op }) => siteOf(op),
@@ -95,7 +95,7 @@ export const cap = (constants: Cap) => {
         },
       },
 
-      /** The sites tell one another at once what was written meanwhile. */
+      /** The network recovers, and the sites immediately exchange what was written during the partition. */
       networkRecovers: {
         when: constants.partitions,
         environment: true,
@@ -111,11 +111,11 @@ export const cap = (constants: Cap) => {
       linearizable: when(constants.promises !== "available", clients.linearizable),
     },
 
-    // A site answers at last if it could again and again. The network need never recover.
+    // A site that is able to respond infinitely often eventually does. The network need not recover.
     fairness: { siteAnswers: { strong: ["op"] } },
 
     liveness: {
-      /** Every operation is answered at last, whatever the network does. */
+      /** Every operation eventually gets a response, whatever the network does. */
       available: when(
         constants.promises !== "linearizable",
         eventuallyAlways((s) => Operation.every((op) => s.operation[op].phase !== "asked")),
@@ -124,7 +124,7 @@ export const cap = (constants: Cap) => {
 
     witnesses: {
       allAnswered: (s) => Operation.every((op) => isAnswered(s, op)),
-      /** A site has taken a write while it was cut off. */
+      /** A site has accepted a write during a partition. */
       copiesDiffer: when(constants.partitions, (s) => Site.some((a) => Site.some((b) => s.site[a].value !== s.site[b].value))),
     },
 

@@ -1,4 +1,4 @@
-// Every level of writes with every level of reads. What each pair promises stands in docs/tables/consistency-levels.md.
+// Instances for every pair of write and read levels. docs/tables/consistency-levels.md lists what each pair guarantees.
 import { instancesOf, mutant } from "../language/index.ts";
 import { consistencyLevels, type Level } from "./consistency-levels.ts";
 
@@ -8,7 +8,7 @@ const instance = instancesOf(import.meta.url);
 
 const short = { ONE: "one", LOCAL_QUORUM: "local", QUORUM: "quorum", ALL: "all" } as const;
 type Counts = readonly [states: number, generated: number, depth: number];
-/** The promise that is broken first, if one is. */
+/** The guarantee that is violated first, if any. */
 type Broken = "readYourWrites" | "monotonicReads" | "linearizable";
 
 const expected = ([states, generated, depth]: Counts, breaks?: Broken) => ({
@@ -17,7 +17,7 @@ const expected = ([states, generated, depth]: Counts, breaks?: Broken) => ({
   generated,
   depth,
 });
-/** Named by the level of writes, then of reads. */
+/** Returns an instance named after its write level and then its read level. */
 const pair = (write: Level, read: Level, counts: Counts, breaks?: Broken) =>
   instance(consistencyLevels, { write, read }, { name: `${short[write]}-${short[read]}`, expect: expected(counts, breaks) });
 const repaired = (write: Level, read: Level, counts: Counts, breaks?: Broken) =>
@@ -44,7 +44,7 @@ export const allLocal = pair("ALL", "LOCAL_QUORUM", [137, 328, 5], "monotonicRea
 export const allQuorum = pair("ALL", "QUORUM", [155, 880, 5], "monotonicReads");
 export const allAll = pair("ALL", "ALL", [675, 2_193, 12]);
 
-// With read repair. A read of one replica has nothing to repair, and one of all replicas nothing left to.
+// With read repair. It is omitted for ONE, which has nothing to repair, and for ALL, where no later read would benefit.
 
 export const oneLocalRepair = repaired("ONE", "LOCAL_QUORUM", [187, 427, 5], "readYourWrites");
 export const oneQuorumRepair = repaired("ONE", "QUORUM", [273, 1_273, 5], "readYourWrites");

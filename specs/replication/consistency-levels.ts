@@ -1,16 +1,16 @@
 /**
- * Consistency levels: each write and each read says how many replicas must answer it, of three in each of two data centres.
+ * Consistency levels: each read and write specifies how many replicas must respond, out of three in each of two data centers.
  *
- * ONE is any replica, LOCAL_QUORUM a majority in the client's own data centre, QUORUM a majority of all, ALL all of them. A write
- * is sent to every replica, whatever its level: the level says when it is acknowledged. What clients can rely on follows from the
- * two levels together, and from whether a read repairs: whether all the replicas that it has asked hold what it returns.
+ * ONE is any replica, LOCAL_QUORUM is a majority in the client's data center, QUORUM is a majority of all replicas, and ALL is
+ * every replica. A write is sent to every replica, and its level only determines when it is acknowledged. The guarantees depend
+ * on both levels and on read repair, which makes every replica that a read queried hold the value that it returns.
  *
  * Source:     The levels are those of Apache Cassandra, documentation, "Dynamo", section "Tunable Consistency"; Terry et al.,
  *             "Session Guarantees for Weakly Consistent Replicated Data", PDIS 1994; Herlihy and Wing, ACM TOPLAS 12(3), 1990.
- * Simplified: One client in the one data centre writes once and reads, another in the other reads twice. That is enough: each promise
- *             is broken by two operations, of which the later misses what the earlier has written or seen. A read asks its
- *             replicas at one moment. Since copies only become newer, a read that takes longer sees no less than at its
- *             beginning and no more than at its end, and whatever promise it breaks is broken by one that is made then.
+ * Simplified: A client in one data center writes once and then reads. A client in the other reads twice. This is enough,
+ *             because a violation of any guarantee takes two operations, of which the later misses what the earlier wrote or
+ *             read. A read queries its replicas atomically. Since copies only get newer, a slower read sees no less than at its
+ *             start and no more than at its end, so an atomic read at one of those times violates any guarantee that it does.
  */
 import { linearizable, monotonicReads, readYourWrites } from "../histories/consistency.ts";
 import { planOf } from "../histories/plan.ts";
@@ -23,9 +23,9 @@ export type Level = "ONE" | "LOCAL_QUORUM" | "QUORUM" | "ALL";
 export interface ConsistencyLevels {
   readonly write: Level;
   readonly read: Level;
-  /** Before a read returns, the replicas that it has asked hold what it returns. */
+  /** Enables read repair: before a read returns, it writes its result to the replicas that it queried. */
   readonly repair?: boolean;
-  /** Replicas in each data centre (default: 3). */
+  /** The number of replicas in each data center (default: 3). */
   readonly replicas?: number;
 }
 
@@ -39,16 +39,16 @@ export const consistencyLevels = (constants: ConsistencyLevels) => {
   const Reads = { of: Operation, from: () => Operation.values.filter((op) => kindOf(op) === "read") };
   const { replicas = 3 } = constants;
   const Replica = ids("replica", 2 * replicas);
-  /** The data centre of each client: the first half of the replicas, or the others. */
+  /** Returns the replicas in the client's data center: the first half or the second. */
   const localTo = (op: Op) =>
     clientOf(op) === Client.values[0] ? Replica.values.slice(0, replicas) : Replica.values.slice(replicas);
 
-  /** Whether these replicas are as many as the level asks for. */
+  /** Returns whether responses from these replicas satisfy the level. */
   const satisfies = (level: Level, op: Op, answered: readonly Id<"replica">[]): boolean => {
     if (level === "LOCAL_QUORUM") return answered.filter((r) => localTo(op).includes(r)).length > replicas / 2;
     return answered.length >= { ONE: 1, QUORUM: replicas + 1, ALL: 2 * replicas }[level];
   };
-  /** The sets of replicas that are just enough for a read. */
+  /** Sets of replicas. `enough` lists the minimal ones that satisfy the read level for each operation. */
   const Asked = subsets(Replica);
   const enough = new Map(
     Operation.values.map((op) => [
@@ -108,7 +108,7 @@ export const consistencyLevels = (constants: ConsistencyLevels) => {
         },
       },
 
-      /** Each replica is sent the write, and stores it at some time, or never. */
+      /** A replica stores the write. Every replica is sent the write, but may store it late or never. */
       replicaStores: {
         params: { r: Replica },
         by: "r",
@@ -154,7 +154,7 @@ export const consistencyLevels = (constants: ConsistencyLevels) => {
     },
 
     witnesses: {
-      /** A client reads what the other has written. */
+      /** A client reads the other client's write. */
       seen: (s) => Operation.some((op) => clientOf(op) !== clientOf(write) && isNew(s, op)),
     },
 

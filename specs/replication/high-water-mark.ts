@@ -1,12 +1,13 @@
 /**
  * Leader-follower replication with truncation by high-water mark, which loses acknowledged writes.
  *
- * The protocol is that of leader-follower.ts, but a follower does not compare epochs with its leader. It keeps what it knows to be
- * stored by enough replicas, its high-water mark, and drops the rest. It learns the mark from the leader, and so later than the
- * client does. A follower that restarts in between drops an acknowledged write, and may then take over.
+ * The protocol is that of leader-follower.ts, except that a follower does not compare epochs with its leader. It truncates its
+ * log to its high-water mark, the prefix that it knows enough replicas have stored. It learns the mark from the leader, and so
+ * later than the client is acknowledged. A follower that restarts in between drops an acknowledged write, and may then become
+ * leader.
  *
  * Source:     Apache Kafka, KIP-101, 2017, scenario 1. lessons/kafka-truncation.ts has the flaw in its smallest form.
- * Simplified: The mark survives a crash. An older mark would only drop more.
+ * Simplified: The mark survives a crash. An older mark would only truncate more.
  */
 import { expectOneOf } from "../expect-one-of.ts";
 import { mapOf, range, record, spec } from "../language/index.ts";
@@ -14,7 +15,7 @@ import { initOf, variantOf, withFields } from "../variant.ts";
 import { type PlainLeaderFollower, plainLeaderFollower } from "./leader-follower.ts";
 
 export interface LeaderFollower extends PlainLeaderFollower {
-  /** How a follower finds the end of what it shares with the leader. Kafka used the high-water mark before version 0.11. */
+  /** How a follower decides where to truncate its log. Kafka used the high-water mark before version 0.11. */
   readonly truncation?: "epoch" | "high-water mark";
 }
 
@@ -28,7 +29,7 @@ export const leaderFollower = (constants: LeaderFollower) => {
 
   const Copy = record({
     ...plain.state.replica.values.fields,
-    /** How much of the log is known to be stored by enough replicas. Truncation by epoch does not need it. */
+    /** The length of the log prefix known to be stored by enough replicas. Truncation by epoch does not need it. */
     highWaterMark: range(0, byEpoch ? 0 : constants.writes),
   });
 
@@ -61,7 +62,7 @@ export const leaderFollower = (constants: LeaderFollower) => {
         },
       },
 
-      /** With the entry, or without one, the follower learns the leader's high-water mark. */
+      /** The follower copies the next entry, if there is one, and learns the leader's high-water mark. */
       followerCopies: {
         params: { r: Replica },
         by: "r",

@@ -1,4 +1,4 @@
-// The three modes, each with as many crashes as it survives, and with one more; and the mistakes that the properties exclude.
+// Instances of the three replication modes, each with as many crashes as it tolerates and with one more, and their mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { leaderFollower } from "./high-water-mark.ts";
 
@@ -60,7 +60,7 @@ export const semiAnswers = instance(
   { name: "semi-synchronous-slow-follower", expect: { states: 280, generated: 1_011, depth: 13 } },
 );
 
-/** The first leader crashed with a write that nobody else had, and so did the second: both are back, and the second leads. */
+/** The first two leaders each crashed with an unreplicated write. Both have restarted, and the second is the leader. */
 export const divergence = instance(
   leaderFollower,
   { mode: "semi-synchronous", replicas: 3, writes: 3, epochs: 4, down: 1 },
@@ -82,7 +82,7 @@ export const divergence = instance(
   },
 );
 
-/** What Kafka did, in the first scenario of KIP-101: a follower restarts, truncates too much, and is elected. */
+/** Kafka's bug in the first scenario of KIP-101: a follower restarts, truncates too much, and is elected. */
 export const highWaterMark = instance(
   leaderFollower,
   { mode: "synchronous", replicas: 2, writes: 1, epochs: 2, down: 1, truncation: "high-water mark" },

@@ -1,21 +1,21 @@
 /**
- * Leader-follower replication: one replica, the leader, takes all writes and appends them to its log. The followers copy the log,
- * and take over when the leader fails.
+ * Leader-follower replication: one replica, the leader, accepts all writes and appends them to its log. The followers copy the
+ * log, and one takes over when the leader fails.
  *
- * The mode says when a client is told that its write is stored. A synchronous leader waits for every follower, a semi-synchronous
- * one for one follower, an asynchronous one for nobody. So an acknowledged write survives the loss of all replicas but one, the
- * loss of any one replica, or none: only as long as the leader is up.
+ * The mode determines when a write is acknowledged. A synchronous leader waits for every follower, a semi-synchronous leader
+ * waits for one, and an asynchronous leader does not wait. An acknowledged write therefore survives, respectively, the loss of
+ * all replicas but one, the loss of any one replica, or only as long as the leader stays up.
  *
- * When the leader has crashed, the most advanced of the replicas that are up takes over: the one whose last entry has the latest
- * epoch, and of these the one with the longest log. Each leader has an epoch of its own and stamps its entries with it. A replica
- * that begins to follow a leader first truncates its log to where it agrees with the leader's, and then copies what follows.
+ * When the leader crashes, the most up-to-date live replica takes over: the one whose last entry has the highest epoch, with
+ * ties going to the longest log. Each leader has its own epoch and tags its entries with it. A replica that starts to follow a
+ * leader first truncates its log to the prefix that it shares with the leader, and then copies the rest.
  *
  * Source:     Kleppmann, "Designing Data-Intensive Applications", 2017, chapter 5, for the three modes; Apache Kafka, KIP-101,
  *             "Alter Replication Protocol to use Leader Epoch rather than High Watermark for Truncation", 2017, for epochs and
  *             for what went wrong before them (high-water-mark.ts).
- * Simplified: A service that does not fail detects a crash and appoints the next leader; the spec of raft does without one. A
- *             follower's request, the leader's answer and the follower's write to disk are one step, and the leader knows at once
- *             what a follower has stored. A crash keeps the log.
+ * Simplified: A reliable service detects crashes and appoints the next leader (the Raft spec needs no such service). A
+ *             follower's fetch, the leader's response and the follower's disk write are one step, and the leader immediately
+ *             knows what a follower has stored. The log survives a crash.
  */
 import { outagesOf } from "../faults.ts";
 import { boolean, ids, listOf, mapOf, optional, type Read, range, record, setOf, spec } from "../language/index.ts";
@@ -26,7 +26,7 @@ export interface PlainLeaderFollower {
   readonly mode: "synchronous" | "semi-synchronous" | "asynchronous";
   readonly replicas: number;
   readonly writes: number;
-  /** How many leaders there can be, one after the other. */
+  /** The maximum number of successive leaders. */
   readonly epochs: number;
   /** How many replicas can be down at the same time. */
   readonly down: number;
@@ -53,15 +53,15 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
     up: boolean,
     /** On disk. */
     log: listOf(record({ epoch: Epoch, write: Write }), { atMost: Write.size }),
-    /** It has truncated its log since it began to follow this leader, and may copy. */
+    /** Whether the replica has truncated its log for the current leader, and so may copy entries. */
     following: boolean,
   });
   const state = {
     replica: mapOf(Replica, Copy),
-    /** Who leads, and since which epoch; nobody after a crash of the leader. */
+    /** The current leader, or null after it has crashed. `epoch` is the epoch of the latest leader. */
     leader: optional(Replica),
     epoch: Epoch,
-    /** The writes from 1 to `sent` were sent. */
+    /** The client has sent the writes numbered 1 to `sent`. */
     client: record({ sent: range(0, Write.size), acknowledged: setOf(Write) }),
   };
   type State = Read<typeof state>;
@@ -83,7 +83,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
     },
 
     actions: {
-      // The leader takes writes, and tells the client when enough replicas have stored them.
+      // The leader accepts writes, and acknowledges each when enough replicas have stored it.
 
       leaderAppends: {
         guard: (s) => s.leader !== null && s.client.sent < constants.writes,
@@ -97,8 +97,8 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
         params: { write: Write },
         guard: {
           once: (s, { write }) => !s.client.acknowledged.has(write),
-          // The client of an earlier leader has lost its connection. Nor would it be safe to count copies of its entry: a log
-          // without the entry can be the more advanced one.
+          // The client of an earlier leader has lost its connection. Counting the copies of that leader's entry would also be
+          // unsafe, because a log without the entry can be more up to date.
           ofThisEpoch: (s, { write }) => leaderLog(s).some((entry) => entry.write === write && entry.epoch === s.epoch),
           stored: (s, { write }) => Replica.count((r) => holds(s.replica[r].log, write)) >= copiesNeeded,
         },
@@ -129,7 +129,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
         },
       },
 
-      // Crashes, and what is done about them.
+      // Crashes and failover.
 
       replicaCrashes: {
         environment: true,
@@ -142,7 +142,7 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
         },
       },
 
-      /** It comes back as a follower, whatever it was. */
+      /** A replica restarts as a follower, whatever its earlier role. */
       replicaRestarts: { ...restart, environment: true },
 
       failOver: {
@@ -163,35 +163,37 @@ export const plainLeaderFollower = (constants: PlainLeaderFollower) => {
     },
 
     invariants: {
-      /** Whoever leads has every write that a client was told to be stored. */
+      /** The current leader has every acknowledged write. */
       acknowledgedSurvives: implies(
         (s) => s.leader !== null && s.client.acknowledged.size > 0,
         (s) => s.client.acknowledged.every((write) => holds(leaderLog(s), write)),
       ),
 
-      /** Logs that have an entry of the same epoch at the same place are the same up to there. */
+      /** If two logs have an entry with the same epoch at the same index, they are identical up to that index. */
       logsMatch: (s) => Replica.every((one) => Replica.every((other) => match(s.replica[one].log, s.replica[other].log))),
     },
 
-    // Followers may crash again and again, and each copies at last if it could again and again.
+    // Followers may crash repeatedly. A follower that is able to copy infinitely often eventually does.
     fairness: { leaderAcknowledges: "weak", followerTruncates: { strong: ["r"] }, followerCopies: { strong: ["r"] } },
 
     liveness: {
-      /** Every write is acknowledged at last, while the leader is up. */
+      /** Every write is eventually acknowledged, provided that the leader stays up. */
       answers: when(leaderStays, eventuallyAlways(isAllAnswered)),
     },
 
     witnesses: {
       allAcknowledged: (s) => s.client.acknowledged.size === constants.writes,
-      /** A follower has taken over, and a write of its own is acknowledged. */
+      /** A follower has become leader, and a write that it accepted has been acknowledged. */
       nextLeaderServes: when(!leaderStays, (s) => leaderLog(s).some((e) => e.epoch > 1 && s.client.acknowledged.has(e.write))),
-      /** A write that nobody was told of is gone. */
+      /** An unacknowledged write has been lost. */
       unacknowledgedIsLost: when(!leaderStays, (s) =>
         Write.some((write) => write <= s.client.sent && Replica.every((r) => !holds(s.replica[r].log, write))),
       ),
     },
 
-    /** All is written, though what is not acknowledged may wait for replicas that are down; or there were enough leaders. */
+    /**
+     * All writes have been sent, though some may be waiting for replicas that are down, or the last allowed leader has crashed.
+     */
     terminal: (s) => s.client.sent === constants.writes || (s.leader === null && s.epoch === constants.epochs),
   });
 };

@@ -1,4 +1,4 @@
-// Both rules, with and without concurrent writes; clocks that differ; two titles; and the mistakes that the properties exclude.
+// Instances of both conflict resolution rules, with and without concurrent writes and clock skew, and their mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { latest, multiLeader } from "./multi-leader.ts";
 
@@ -17,19 +17,19 @@ export const two = instance(
   { name: "two-replicas", expect: { states: 97, generated: 161, depth: 7 } },
 );
 
-/** Of two concurrent writes one is lost. */
+/** One of two concurrent writes is lost. */
 export const lastWriter = instance(
   multiLeader,
   { rule: "last writer wins", replicas: 2, writes: 2 },
   { name: "last-writer-wins", expect: { verdict: "violated", breaks: "nothingIsLost", states: 17, generated: 19, depth: 4 } },
 );
-/** Without concurrent writes nothing is lost, */
+/** Without concurrent writes or clock skew, no write is lost. */
 export const inTurn = instance(
   multiLeader,
   { rule: "last writer wins", replicas: 3, writes: 2, inTurn: true },
   { name: "in-turn", expect: { states: 76, generated: 232, depth: 6 } },
 );
-/** unless a clock is ahead: a write that follows another is dropped where it is made. */
+/** If a clock is ahead, even a write that follows another is dropped by the replica that accepts it. */
 export const clockAhead = instance(
   multiLeader,
   { rule: "last writer wins", replicas: 2, writes: 2, inTurn: true, ahead: 2 },
@@ -37,7 +37,7 @@ export const clockAhead = instance(
 );
 
 const [first, second] = vectors.spec.state.replica.keys.values;
-/** Two titles, written on two of three replicas when their clocks showed 100 and 101. */
+/** An initial state with two versions of a title, written at two of three replicas at clock times 100 and 101. */
 const titles = {
   replica: (r: typeof first) => ({
     versions:
@@ -58,7 +58,7 @@ export const titlesByTime = instance(
     expect: { verdict: "violated", breaks: "nothingIsLost", states: 4, generated: 5, depth: 2 },
   },
 );
-/** Both are kept, and a third replaces them where both are known. */
+/** Both titles are kept, until a third write replaces them at a replica that has both. */
 export const titlesByVector = instance(
   multiLeader,
   { rule: "version vectors", replicas: 3, writes: 3, clock: 100 },

@@ -1,20 +1,20 @@
 /**
- * Multi-leader replication: several replicas take writes of the same key, and tell one another later. Two writes that did not
- * know of each other are a conflict, and each replica has to settle it as all others do.
+ * Multi-leader replication: several replicas accept writes to the same key and exchange them asynchronously. Concurrent writes
+ * conflict, and every replica must resolve the conflict in the same way.
  *
- * Last writer wins: each write carries the time of its replica's clock, and the latest one stays. All replicas agree, but one of
- * two concurrent writes is lost, though its client was told that it is stored. If a clock is ahead, even a write that follows
- * another is lost.
+ * Last writer wins: each write carries a timestamp from its replica's clock, and the latest is kept. The replicas converge, but
+ * one of two concurrent writes is lost even though it was acknowledged. If a clock is ahead, even a write that follows another
+ * can be lost.
  *
- * Version vectors: each write carries what its writer had seen. It replaces these versions and no others. Concurrent versions are
- * both kept, as siblings, until somebody reads them, merges them as the application can, and writes the result: two carts, for
- * example, become one that holds the items of both.
+ * Version vectors: each write records which versions its writer had seen, and replaces only those. Concurrent versions are kept
+ * as siblings until a client reads them, merges them in an application-specific way, and writes the result. For example, two
+ * shopping carts merge into one that holds the items of both.
  *
  * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, section 4.4; Parker et al.,
  *             "Detection of Mutual Inconsistency in Distributed Systems", IEEE TSE 9(3), 1983, for version vectors.
- * Simplified: One key. A client reads and writes at one replica in one step, so that each write has seen what its replica holds.
- *             A replica sends all that it holds and the other merges it in one step: a message that arrives late would bring
- *             nothing that is not held or replaced by then.
+ * Simplified: There is one key. A client reads and writes at one replica in one step, so each write has seen everything that
+ *             its replica holds. A replica sends all its versions and the receiver merges them in one step, since a delayed
+ *             message would carry only versions that are already held or replaced.
  */
 import {
   eventuallyAlways,
@@ -30,33 +30,33 @@ import {
   when,
 } from "../language/index.ts";
 
-// What a replica keeps of several versions of one key, which were written at different replicas.
+// Conflict resolution: which versions of a key a replica keeps when they were written at different replicas.
 
-/** As much of a version as the rules look at. */
+/** The fields of a version that conflict resolution uses. */
 export interface Stamped {
-  /** What the clock of its replica showed. */
+  /** The time on the writing replica's clock. */
   readonly time: number;
-  /** The number of the replica that took the write. */
+  /** The number of the replica that accepted the write. */
   readonly by: number;
-  /** How many writes of each replica its writer had seen, itself included. */
+  /** The version vector: how many writes of each replica the writer had seen, including this one. */
   readonly vector: readonly number[];
 }
 
-/** Last writer wins: the version with the latest time is kept, of equal times that of the last replica. */
+/** Last writer wins: keeps the version with the latest time. Ties go to the replica with the highest number. */
 export const latest = <V extends Stamped>(versions: readonly V[]): V[] =>
   versions.filter((one) => versions.every((other) => one.time > other.time || (one.time === other.time && one.by >= other.by)));
 
-/** Its writer had seen all that the other's writer had. */
+/** Returns whether the version vector `one` dominates or equals `other`. */
 export const includes = (one: readonly number[], other: readonly number[]): boolean =>
   other.every((count, replica) => one[replica] >= count);
 
-/** Version vectors: a version goes when the writer of another had seen it. What is left are siblings: concurrent versions. */
+/** Version vectors: drops every version that another dominates. The remaining, concurrent versions are the siblings. */
 export const siblings = <V extends Stamped>(versions: readonly V[]): V[] =>
   versions.filter((one) =>
     versions.every((other) => !includes(other.vector, one.vector) || includes(one.vector, other.vector)),
   );
 
-/** The vector of a write at a replica where these versions are seen, and replaced. */
+/** Returns the version vector of a write at replica `by` that replaces the versions in `seen`. */
 export const vectorAfter = (seen: readonly Stamped[], by: number, replicas: number): number[] =>
   Array.from(
     { length: replicas },
@@ -67,9 +67,9 @@ export interface MultiLeader {
   readonly rule: "last writer wins" | "version vectors";
   readonly replicas: number;
   readonly writes: number;
-  /** A client writes only where all earlier writes are known: none are concurrent. */
+  /** A client writes only at a replica that has all earlier writes, so no writes are concurrent. */
   readonly inTurn?: boolean;
-  /** What the clocks show at the first write. */
+  /** The clock time of the first write. */
   readonly clock?: number;
   /** How far the clock of the first replica is ahead of the others. */
   readonly ahead?: number;
@@ -82,16 +82,16 @@ export const multiLeader = (constants: MultiLeader) => {
   const Replica = orderedIds("replica", constants.replicas);
   const [first] = Replica.values;
   const numberOf = (r: typeof first) => Replica.values.indexOf(r);
-  /** Writes are numbered as they happen. */
+  /** Writes are numbered in the order in which they happen. */
   const Write = range(1, writes);
 
   const Version = record({
     write: Write,
-    /** What the clock of its replica showed. */
+    /** The time on the writing replica's clock. */
     time: range(clock, clock + writes - 1 + ahead),
     by: range(0, constants.replicas - 1),
     vector: listOf(range(0, writes), { atMost: constants.replicas }),
-    /** The write, and all that its writer had seen: what a cart holds to which each write adds an item. No rule looks at it. */
+    /** This write and all that its writer had seen, like a cart to which each write adds an item. The rules ignore it. */
     cart: subsets(Write),
   });
 
@@ -99,7 +99,7 @@ export const multiLeader = (constants: MultiLeader) => {
     replica: mapOf(Replica, record({ versions: setOf(Version, { atMost: writes }) })),
     written: range(0, writes),
   };
-  /** A version that includes the write is at the replica. */
+  /** Returns whether the replica holds a version that includes the write. */
   const isHeld = (s: Read<typeof state>, r: typeof first, write: number) =>
     s.replica[r].versions.some(({ cart }) => cart.includes(write));
 
@@ -145,12 +145,12 @@ export const multiLeader = (constants: MultiLeader) => {
     },
 
     invariants: {
-      /** Each write is held by a replica, or replaced by one that had seen it: no item is gone from all carts. */
+      /** Every write is held by some replica or replaced by a write that had seen it, so no item disappears from all carts. */
       nothingIsLost: (s) => Write.every((write) => write > s.written || Replica.some((r) => isHeld(s, r, write))),
     },
 
     steps: {
-      /** What a client has written is there. */
+      /** Right after a write, the replica that accepted it holds the new version. */
       writesTakeEffect: (before, after, action) =>
         action.name !== "clientWrites" || after.replica[action.args.r].versions.some(({ write }) => write > before.written),
     },
@@ -158,16 +158,16 @@ export const multiLeader = (constants: MultiLeader) => {
     fairness: { replicaSends: { weak: ["from", "to"] } },
 
     liveness: {
-      /** All replicas hold the same at last. */
+      /** All replicas eventually hold the same versions. */
       converges: eventuallyAlways((s) =>
         Replica.every((r) => s.replica[first].versions.every((version) => s.replica[r].versions.has(version))),
       ),
     },
 
     witnesses: {
-      /** Two concurrent carts are kept. */
+      /** A replica keeps two concurrent versions as siblings. */
       siblings: when(!isByTime && !inTurn, (s) => Replica.some((r) => s.replica[r].versions.size > 1)),
-      /** A replica has all writes. */
+      /** A replica holds a version that includes all writes. */
       allMerged: (s) => Replica.some((r) => s.replica[r].versions.some(({ cart }) => cart.length === writes)),
     },
 

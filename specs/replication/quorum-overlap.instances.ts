@@ -1,5 +1,5 @@
-// The overlap of quorums for the sizes that are spoken of most, and the mistakes that it excludes. That it holds exactly when
-// W + R > N is tested for every N up to five, every W and every R.
+// Instances of quorum overlap for common sizes, and its mutants. A test checks that quorums overlap exactly when W + R > N, for
+// every N up to five and every W and R.
 import { instancesOf, mutant } from "../language/index.ts";
 import { quorumOverlap } from "./quorum-overlap.ts";
 

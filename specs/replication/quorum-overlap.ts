@@ -1,9 +1,9 @@
 /**
- * The overlap of quorums: a writer chooses W replicas and a reader R, neither of them knowing of the other. They have a replica
- * in common, whichever they choose, exactly when W + R > N.
+ * Quorum overlap: a writer chooses W replicas and a reader independently chooses R. The two sets are guaranteed to intersect
+ * exactly when W + R > N.
  *
  * Source:     Gifford, "Weighted Voting for Replicated Data", SOSP 1979, with one vote each.
- * Simplified: The sum does not occur below. That it decides is what comes out when all W and R are tried.
+ * Simplified: The spec never mentions W + R > N. That condition emerges from checking every W and R.
  */
 import { ids, implies, setOf, spec, subsets } from "../language/index.ts";
 

@@ -1,4 +1,4 @@
-// What a quorum register is made of: its constants, its state, and the words in which its actions and promises are put.
+// The constants and state of the quorum register, and the helpers that its actions and properties use.
 
 import { planOf } from "../histories/plan.ts";
 import { register } from "../histories/register.ts";
@@ -22,27 +22,27 @@ import { versioned } from "./version.ts";
 
 export interface QuorumRegister {
   readonly replicas: number;
-  /** W: how many replicas must have stored what is written. */
+  /** W: the number of replicas that must store a write. */
   readonly write: number;
-  /** R: how many replicas must have answered a read. */
+  /** R: the number of replicas that must respond to a read. */
   readonly read: number;
-  /** What each client does, one operation after the other. */
+  /** The sequence of operations of each client. */
   readonly clients: readonly (readonly ("read" | "write")[])[];
-  /** A writer reads the version first, as it must where there are several. */
+  /** A writer first reads the current version, which is required when there are several writers. */
   readonly readFirst?: boolean;
-  /** A reader stores what it is about to return, as a writer would. */
+  /** A reader writes the value back to W replicas before returning it. */
   readonly writeBack?: boolean;
-  /** A reader that has returned sends what it returned to all replicas, and does not wait. */
+  /** A reader sends the value that it returns to all replicas, without waiting for them to store it. */
   readonly readRepair?: boolean;
-  /** Copies may arrive after their operation. */
+  /** Copies may arrive after their operation has completed. */
   readonly late?: boolean;
-  /** Clients forget what they were answered, and ask again. */
+  /** Clients may lose the responses that they have received, and retry. */
   readonly forgets?: boolean;
   /** Replicas crash and recover. */
   readonly crashes?: boolean;
-  /** Any of the replicas may be down for good, and operations complete as long as these are no more than so many. */
+  /** Any set of replicas may be permanently down. Operations must complete as long as at most this many are. */
   readonly tolerated?: number;
-  /** What is asked is answered at last: what is then bound to happen. */
+  /** Checks liveness, assuming that requests are eventually answered. */
   readonly live?: boolean;
   /** Every replica that crashes eventually recovers. */
   readonly recovers?: boolean;
@@ -56,12 +56,12 @@ export const registerState = (constants: QuorumRegister) => {
   const Writes = { of: Operation, from: () => Operation.values.filter(isWrite) };
 
   const Replica = ids("replica", constants.replicas);
-  /** What is written is the id of the write, so that it can be told which write a read has seen. */
+  /** A write stores its own id as the value, so each read identifies the write that it saw. */
   const Value = optional(Operation);
   const { copy, nothing, isNewer } = versioned(Value, Client, Writes.from().length, null);
   type Copy = typeof nothing;
 
-  /** What the clients see. */
+  /** The history that the clients observe. */
   const observed = registerHistory({ of: Operation, by: Client, value: Value });
 
   const state = {
@@ -69,7 +69,7 @@ export const registerState = (constants: QuorumRegister) => {
       Replica,
       record({
         up: boolean,
-        /** On disk before it is acknowledged: it outlives a crash. */
+        /** The stored copy. It is on disk before it is acknowledged, so it survives a crash. */
         copy: variants(copy),
       }),
     ),
@@ -79,15 +79,15 @@ export const registerState = (constants: QuorumRegister) => {
         phase: oneOf("waiting", "asking", "storing", "done"),
         /** The replicas that have answered in this phase. */
         answered: setOf(Replica),
-        /** The newest copy among the answers, or the one that is being stored. */
+        /** The newest copy among the responses, or the copy being stored. */
         copy: variants(copy),
       }),
     ),
-    /** Copies that may arrive at any time. They are never lost, but need never be received. */
+    /** Copies in flight, which may arrive at any time. They stay in this set, but need never be received. */
     messages: sentMessages(copy),
     history: ghost({
       observed: observed.type,
-      /** What each write wrote, with its version. */
+      /** The value and version of each write. */
       written: mapOf(Operation, variants(copy)),
     }),
   };
@@ -106,7 +106,7 @@ export const registerState = (constants: QuorumRegister) => {
     observed.invoke(s.history.observed, op, clientOf(op), isWrite(op) ? { type: "Write", value: op } : { type: "Read" });
   };
 
-  /** The client has what it wanted. What it no longer needs it forgets, lest it tell states apart. */
+  /** Completes the operation, and clears its working state so that leftovers do not multiply the states. */
   const respond = (s: Draft, op: Op): void => {
     const { value } = s.operation[op].copy;
     observed.respond(s.history.observed, op, isWrite(op) ? { type: "Written" } : { type: "Value", value });
@@ -115,7 +115,7 @@ export const registerState = (constants: QuorumRegister) => {
     s.operation[op].copy = nothing;
   };
 
-  /** The client begins to have a copy stored. */
+  /** Starts the phase in which the client has replicas store a copy. */
   const store = (s: Draft, op: Op, copy: Copy): void => {
     s.operation[op].phase = "storing";
     s.operation[op].answered.clear();
@@ -129,7 +129,7 @@ export const registerState = (constants: QuorumRegister) => {
     store(s, op, own);
   };
 
-  /** Fewer replicas are up than its phase needs. */
+  /** Returns whether fewer replicas are up than the operation's current phase needs. */
   const isStuck = (s: State, op: Op) => {
     const up = constants.replicas - down(s);
     return (isAsking(s, { op }) && up < constants.read) || (isStoring(s, { op }) && up < constants.write);
@@ -138,7 +138,7 @@ export const registerState = (constants: QuorumRegister) => {
   const down = (s: State) => Replica.count((r) => !s.replica[r].up);
   const isDone = (s: State, op: Op) => s.operation[op].phase === "done";
   const written = (s: State, value: Op | null) => (value === null ? nothing : s.history.written[value]);
-  /** What a read has returned; undefined of what is still to return, and of writes. */
+  /** Returns the result of a read, or undefined for a write or a read that has not returned. */
   const returned = (s: State, op: Op) => {
     const { result } = s.history.observed[op];
     return result.type === "Value" ? result.value : undefined;
@@ -171,7 +171,7 @@ export const registerState = (constants: QuorumRegister) => {
     neverInvoked: observed.empty,
     operations: (s: State) => observed.operations(s.history.observed),
     object: register<Op | null>(null),
-    /** The order of the writes, for those promises that need one. */
+    /** Orders writes by version, for the session guarantees. */
     byVersion: (s: State) => ({
       isUpdate: ({ id }: { id: Op }) => isWrite(id),
       precedes: (one: { id: Op }, other: { id: Op }) => isNewer(written(s, other.id), written(s, one.id)),

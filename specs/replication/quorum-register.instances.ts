@@ -1,5 +1,5 @@
-// Quorum registers: every W and R for up to three replicas, majorities of more, the options; and the mistakes that the
-// properties exclude.
+// Instances of the quorum register, and its mutants. They cover every W and R for up to three replicas, majorities of larger
+// clusters, and the options.
 import { crashes as crash, instancesOf, mutant, orderedIds, type Write } from "../language/index.ts";
 import { quorumRegister } from "./quorum-register.ts";
 
@@ -8,9 +8,9 @@ export { quorumRegister };
 
 const instance = instancesOf(import.meta.url);
 
-// Two writes and two reads, all of which may overlap, and copies that arrive late or never. Where W + R <= N, the shortest run to
-// a read that misses what was acknowledged has W + R + 4 actions: a write starts, W replicas store it, it is acknowledged; a read
-// starts, R others answer, it returns.
+// Two writes and two reads that may overlap, with copies that arrive late or never. When W + R <= N, the shortest run in which
+// a read misses an acknowledged write has W + R + 4 actions: a write starts, W replicas store it, it is acknowledged, a read
+// starts, R other replicas respond, and the read returns.
 
 const OVERLAPPING: readonly (readonly ("write" | "read")[])[] = [
   ["write", "write"],
@@ -42,7 +42,7 @@ export const n3w3r1 = sized(3, 3, 1, "verified", [5_070, 18_858, 17]);
 export const n3w3r2 = sized(3, 3, 2, "verified", [8_241, 33_681, 19]);
 export const n3w3r3 = sized(3, 3, 3, "verified", [9_112, 37_154, 21]);
 
-/** One write and one read, which leaves few enough states for more replicas. */
+/** Only one write and one read, which keeps the state space small enough for more replicas. */
 export const n5w3r3 = instance(
   quorumRegister,
   { replicas: 5, write: 3, read: 3, late: true, clients: [["write"], ["read"]] },
@@ -70,13 +70,13 @@ export const n5w3r3twoEach = instance(
 
 const majorities = { replicas: 3, write: 2, read: 2 };
 
-/** ABD: the write-back makes the register linearizable, though the two readers know nothing of each other. */
+/** ABD: the write-back makes the register linearizable, even though the two readers do not communicate. */
 export const writeBack = instance(
   quorumRegister,
   { ...majorities, writeBack: true, late: true, readRepair: true, clients: [["write"], ["read"], ["read"]] },
   { name: "write-back", expect: { states: 33_775, generated: 184_033, depth: 20 } },
 );
-/** One reader, who reads twice. */
+/** A single reader reads twice. */
 export const oneReader = instance(
   quorumRegister,
   { ...majorities, writeBack: true, clients: [["write"], ["read", "read"]] },
@@ -116,7 +116,7 @@ export const crashes = instance(
   { ...majorities, writeBack: true, crashes: true, clients: [["write"], ["read", "read"]] },
   { name: "crashes", expect: { states: 13_040, generated: 62_581, depth: 23 } },
 );
-/** What majorities of three tolerate: one of them down. */
+/** Majority quorums of three replicas tolerate one failure. */
 export const tolerance = instance(
   quorumRegister,
   { ...majorities, tolerated: 1, clients: [["write"], ["read"]] },
@@ -124,12 +124,12 @@ export const tolerance = instance(
 );
 
 const { replica, operation } = writeBack.spec.state;
-/** The write, in those plans that begin with one. */
+/** The write operation, in plans that begin with one. */
 const [theWrite] = operation.keys.values;
 const Replica = replica.keys;
 const nothing = { type: "Copy", counter: 0, writer: null, value: null } as const;
 
-// New, then old: a read that meets a write under way, and one after it that does not.
+// New-old inversion: one read sees a write in progress, and a later read does not.
 
 export const repairsOnly = mutant(writeBack, "a reader sends what it returns to all, but does not wait until it is stored", {
   actions: { clientWritesBack: { when: false }, clientReturns: { when: true } },
@@ -153,7 +153,7 @@ export const writesBackToFewer = mutant(oneReader, "a reader writes back to one 
   also: ["linearizable", "monotonicReads"],
 });
 
-// Quorums that are too small, and answers that are misunderstood.
+// Quorums that are too small, and responses that are handled incorrectly.
 
 export const readsFewer = mutant(n3w2r2, "a reader is content with one answer fewer", {
   actions: { clientReturns: { guard: { quorum: (s, { op }) => s.operation[op].answered.size >= 1 } } },
@@ -181,7 +181,7 @@ export const writesFewer = mutant(ownWrites, "a write is acknowledged by one rep
   also: ["readsSeeAcknowledged", "acknowledgedIsKept"],
 });
 
-// Replicas that do not keep what they were sent.
+// Replicas that lose data.
 
 export const losesInCrash = mutant(crashes, "a copy is acknowledged before it is on disk", {
   actions: { replicaCrashes: crash(crashes.spec.state.replica, ({ up }) => up, { up: false, copy: nothing }) },
@@ -201,7 +201,7 @@ export const keepsTheLast = mutant(n3w2r2, "a replica keeps the copy that arrive
 
 const [client1, client2] = orderedIds("client", 3).values;
 
-/** As a writer does it, with a version of its own making. */
+/** Starts storing a write, as a writer does, but with the given version. */
 const writesAs = (counter: number, writer: typeof client1, s: Write<typeof severalWriters.spec.state>, op: typeof theWrite) => {
   const copy = { type: "Copy", counter, writer, value: op } as const;
   s.history.written[op] = copy;
@@ -235,7 +235,7 @@ export const countsItsOwn = mutant(severalWriters, "each of several writers coun
   also: ["linearizable"],
 });
 
-// What would never be seen to happen.
+// Mutants that make a witness unreachable, or change how many failures are tolerated.
 
 export const answersNothing = mutant(n3w2r2, "a replica answers without telling what it holds", {
   actions: {

@@ -1,11 +1,11 @@
-// What the operations of a quorum register come to, when replicas answer; and what it takes.
+// Liveness instances of the quorum register, and mutants that show which assumptions liveness needs.
 import { instancesOf, mutant } from "../language/index.ts";
 import { quorumRegister } from "./quorum-register.ts";
 
-/** They can be found where all instances are. */
+/** Registers these instances under quorum-register.instances.ts, which re-exports them. */
 const instance = instancesOf(import.meta.url.replace("quorum-register.live.", "quorum-register.instances."));
 
-/** Any replicas are down from the beginning. */
+/** Any set of replicas may be down from the start. */
 export const live = instance(
   quorumRegister,
   {
@@ -20,13 +20,13 @@ export const live = instance(
   },
   { name: "live", outOfReach: ["tied"], expect: { states: 1_033, generated: 2_532, depth: 16 } },
 );
-/** Replicas go down and come up as they like. */
+/** Replicas crash and recover arbitrarily. */
 export const liveWithCrashes = instance(
   quorumRegister,
   { replicas: 3, write: 2, read: 2, crashes: true, writeBack: true, clients: [["write"], ["read"]], live: true },
   { name: "live-crashes", expect: { states: 3_456, generated: 16_473, depth: 16 } },
 );
-/** Replicas crash, and each one comes back. */
+/** Replicas crash, and each one eventually recovers. */
 export const liveWithRecovery = instance(
   quorumRegister,
   { replicas: 3, write: 2, read: 2, crashes: true, recovers: true, clients: [["write"], ["read"]], live: true },

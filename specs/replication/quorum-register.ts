@@ -1,23 +1,23 @@
 /**
- * A register kept by replicas: a write waits until W of them have stored it, a read until R of them have answered. Where every
- * R of the replicas meet every W, a read sees the latest write that was acknowledged before it began.
+ * A replicated register: a write waits until W replicas have stored it, and a read waits until R replicas have responded. If
+ * every read quorum intersects every write quorum, a read sees the latest write that was acknowledged before it began.
  *
- * Each copy carries a version, a counter and the client that wrote it, and a replica keeps the newest copy it was ever sent.
- * A single writer counts its writes; of several each first asks R replicas, and goes one beyond the greatest counter it
- * hears of. A read returns the newest copy among the answers. If it first writes that copy back, to W replicas, no later read
+ * Each copy carries a version, made of a counter and the writer's id, and a replica keeps the newest copy that it has received.
+ * A single writer counts its own writes. With several writers, each first queries R replicas and uses the highest counter plus
+ * one. A read returns the newest copy among the responses. If it first writes that copy back to W replicas, no later read
  * returns an older one, and the register is linearizable.
  *
  * Source:     Gifford, "Weighted Voting for Replicated Data", SOSP 1979, with one vote each; Attiya, Bar-Noy and Dolev,
  *             "Sharing Memory Robustly in Message-Passing Systems", JACM 42(1), 1995 (ABD): one writer, and the write-back;
  *             Lynch and Shvartsman, "Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts", FTCS 1997:
  *             several writers, who read the version first.
- * Simplified: A request, what the replica does with it, and its answer are one step. Nothing is lost by that: an answer tells
- *             its client what held at the replica when it was given, whenever it arrives; a question without an answer changes
- *             nothing; and a copy that is stored without an acknowledgment in time is one that arrives late (`late`). Without
- *             `late` copies arrive while their operation lasts, or never. Clients do not crash, but any of them may stop
- *             anywhere, since nothing makes it go on, and start over where it may (`forgets`).
- * Verified:   For every W and R of up to five replicas, and for majorities of seven: test/golden/quorum-table.txt. The counts
- *             are those of both engines where they are small; others' of this model are not known.
+ * Simplified: A request, its handling and its response are one step. This loses no behavior: a response describes the replica
+ *             when it was sent, however late it arrives; an unanswered query changes nothing; and a copy stored without a
+ *             timely acknowledgment is a late copy (`late`). Without `late`, a copy arrives during its operation or never.
+ *             Clients do not crash, but nothing forces them to continue, so any may stop at any point, and may start over where
+ *             that is allowed (`forgets`).
+ * Verified:   For every W and R with up to five replicas, and for majorities of seven: test/golden/quorum-table.txt. Both
+ *             engines agree on the counts of the small instances. No independent counts for this model are known.
  */
 import { linearizable, monotonicReads, readYourWrites, sequentiallyConsistent } from "../histories/consistency.ts";
 import {
@@ -59,7 +59,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
     },
 
     actions: {
-      // A client asks R replicas: a reader what they hold; a writer, where there are several, what version it is.
+      // Query phase: a client queries R replicas. A reader needs the value, and one of several writers needs the version.
 
       clientAsks: {
         params: { op: readFirst ? Operation : Reads },
@@ -85,8 +85,8 @@ export const quorumRegister = (constants: QuorumRegister) => {
       },
 
       /**
-       * What a client was answered is lost with whoever asked for it, and it asks again. A writer does so only before it has
-       * chosen a version: it has one at most.
+       * A client loses the responses that it has received, and queries again. A writer does so only before it has chosen a
+       * version, so each write has at most one.
        */
       clientAsksAgain: {
         when: constants.forgets ?? false,
@@ -109,7 +109,8 @@ export const quorumRegister = (constants: QuorumRegister) => {
         },
       },
 
-      // A client has W replicas store a copy: a writer its own; a reader, with write-back, the one that it will return.
+      // Store phase: a client sends a copy to W replicas. A writer sends its own, and a reader writes back the one it will
+      // return.
 
       clientWritesBack: {
         when: writeBack,
@@ -120,7 +121,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
         },
       },
 
-      /** The single writer knows how often it has written. */
+      /** The single writer starts a write, using its own count of writes as the version. */
       clientWrites: {
         when: !readFirst,
         params: { op: Writes },
@@ -161,9 +162,9 @@ export const quorumRegister = (constants: QuorumRegister) => {
         },
       },
 
-      // Replicas, and what befalls them.
+      // Late copies, crashes and recovery.
 
-      /** A copy arrives for which nobody waits any more. */
+      /** A replica stores a copy that no client is waiting for any more. */
       replicaStoresLate: {
         when: late || readRepair,
         params: { r: Replica, m: state.messages.any("Copy") },
@@ -191,7 +192,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
     },
 
     invariants: {
-      /** A read that starts after a write was acknowledged returns what was written, or something newer. */
+      /** A read that starts after a write was acknowledged returns that write or a newer one. */
       readsSeeAcknowledged: (s) =>
         Operation.every((op) => {
           const value = returned(s, op);
@@ -200,7 +201,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
           return value === undefined || !Operation.some(isMissed);
         }),
 
-      /** An acknowledged write, or something newer, is kept by W replicas. */
+      /** For every acknowledged write, at least W replicas hold that write or a newer one. */
       acknowledgedIsKept: (s) =>
         Operation.every((op) => {
           const kept = Replica.count((r) => !isNewer(written(s, op), s.replica[r].copy));
@@ -226,7 +227,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
 
       readYourWrites: (s) => readYourWrites(operations(s), object, byVersion(s)),
 
-      // Without write-back two reads may return a write that is under way, and then what was before: new, then old.
+      // These need write-back. Without it, one read may return a write in progress and a later read the older value.
 
       linearizable: when(writeBack, (s) => linearizable(operations(s), object)),
 
@@ -234,16 +235,17 @@ export const quorumRegister = (constants: QuorumRegister) => {
 
       monotonicReads: when(writeBack, (s) => monotonicReads(operations(s), object, byVersion(s))),
 
-      /** No operation completes that started with more replicas down than are tolerated; they are down for good. */
+      /** No operation completes if more replicas are permanently down from the start than are tolerated. */
       toleratesNoMore: when(tolerated !== undefined, (s) => !isAnyDone(s) || down(s) <= tolerated!),
     },
 
     steps: {
-      /** What a replica holds only ever becomes newer. */
+      /** A replica's copy is never replaced by an older one. */
       copiesBecomeNewer: (before, after) => Replica.every((r) => !isNewer(before.replica[r].copy, after.replica[r].copy)),
     },
 
-    // Nobody need ask; but each replica answers whom it could, be it now and then down, and a client with a quorum goes on.
+    // Clients need not start operations. A replica eventually responds, even if it crashes repeatedly, and a client that has a
+    // quorum eventually proceeds.
     fairness: {
       replicaAnswers: constants.crashes ? { strong: ["op", "r"] } : { weak: ["op", "r"] },
       replicaStores: constants.crashes ? { strong: ["op", "r"] } : { weak: ["op", "r"] },
@@ -255,7 +257,7 @@ export const quorumRegister = (constants: QuorumRegister) => {
     },
 
     liveness: {
-      /** What was begun is done at last, while a quorum is up. */
+      /** Every operation that starts eventually completes, provided that a quorum is up. */
       returns: when(
         constants.live ?? false,
         eventuallyAlways((s) =>
@@ -274,14 +276,17 @@ export const quorumRegister = (constants: QuorumRegister) => {
       /** A replica is down, so `replicasRecover` does not hold merely because nothing crashes. */
       crashed: when(constants.recovers ?? false, (s) => down(s) > 0),
 
-      /** A read returns what was acknowledged before it began. */
+      /** A read returns a write that was acknowledged before the read began. */
       readAcknowledged: (s) =>
         Operation.some((op) => Operation.some((other) => returned(s, op) === other && s.history.observed[op].after.has(other))),
 
-      /** A read returns what is not acknowledged yet. */
+      /** A read returns a write that has not been acknowledged yet. */
       readEarly: (s) => Operation.some((op) => Operation.some((other) => returned(s, op) === other && !isDone(s, other))),
 
-      /** A replica holds what its writer does not know it to hold: the copy was late, or from a reader. */
+      /**
+       * A replica holds a write that it has not acknowledged to the writer, because the copy arrived late or came from a
+       * reader.
+       */
       heldUnknown: when(late || readRepair, (s) =>
         Operation.some((op) => {
           const { phase, answered, copy } = s.operation[op];
@@ -302,11 +307,11 @@ export const quorumRegister = (constants: QuorumRegister) => {
         ),
       ),
 
-      /** One completes that started with as many down. */
+      /** An operation completes with exactly the tolerated number of replicas down. */
       toleratesAsMany: when(tolerated !== undefined, (s) => isAnyDone(s) && down(s) === tolerated),
     },
 
-    /** All is done, or what is left may need more replicas than are up. */
+    /** All operations are done, or the remaining ones may need more replicas than are up. */
     terminal: (s) =>
       Operation.every((op) => isDone(s, op)) || constants.replicas - down(s) < Math.max(constants.read, constants.write),
   });

@@ -1,4 +1,4 @@
-// A quorum register that loses a disk, and the shortcuts that lose a write with it.
+// Instances of a quorum register that loses a disk, and mutants whose shortcuts lose a write.
 import { instancesOf, mutant } from "../language/index.ts";
 import { quorumReplacement } from "./quorum-replacement.ts";
 
@@ -16,7 +16,7 @@ export const writeBack = instance(
   { replicas: 3, write: 2, read: 2, readFirst: true, writeBack: true, clients: [["write"], ["read"]] },
   { name: "write-back", expect: { states: 22_572, generated: 101_638, depth: 21 } },
 );
-/** Not all others have to tell. */
+/** With five replicas, the recovering replica does not need a response from every other. */
 export const five = instance(
   quorumReplacement,
   { replicas: 5, write: 3, read: 3, clients: [["write", "read"]] },

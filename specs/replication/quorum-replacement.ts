@@ -1,14 +1,15 @@
 /**
- * Replacement in a quorum register: a replica loses its disk, and catches up before it counts again.
+ * Replacement in a quorum register: a replica loses its disk, and catches up before it counts toward quorums again.
  *
- * It takes two rounds. First all clients stop counting what the replica has acknowledged. Whatever was complete by then, W - 1
- * others have stored. Then N - W + 1 others, one of these among them, tell what they hold. In one round it would not do: a write
- * could reach a replica that has told already, and be completed by the acknowledgment of the lost disk.
+ * Recovery takes two rounds. First, all clients stop counting the replica's acknowledgments. Every write completed by then is
+ * stored on W - 1 other replicas. Second, N - W + 1 other replicas report their copies, and they include one of those. A single
+ * round is not enough: a write could reach a replica that has already reported, and then complete by counting the lost disk's
+ * acknowledgment.
  *
- * Source:     quorum-register.ts, of which this has all actions. Why it is not enough to read from a quorum: Michael, Ports,
+ * Source:     All actions of quorum-register.ts are included. For why reading from a quorum is not enough, see Michael, Ports,
  *             Sharma and Szekeres, "Recovering Shared Objects Without Stable Storage", DISC 2017.
- * Simplified: One disk is lost, once. The first round is one step, at the moment when the last client has heard of it. The
- *             replica gets its copies as late ones.
+ * Simplified: One disk is lost, once. The first round is one step, taken when the last client learns of the loss. The
+ *             recovering replica receives its copies as late messages.
  */
 import { oneOf, optional, type Read, record, setOf, spec } from "../language/index.ts";
 import { quorumRegister } from "./quorum-register.ts";
@@ -29,9 +30,9 @@ export const quorumReplacement = (given: QuorumRegister) => {
     lost: record({
       replica: optional(Replica),
       phase: oneOf("none", "fencing", "recalling", "joined"),
-      /** What the lost disk held, as long as clients may count it. */
+      /** The copy that was on the lost disk, kept as long as clients may still count it. */
       held: Copy,
-      /** The newest copy that was told. */
+      /** The newest copy that the other replicas have reported. */
       copy: Copy,
       told: setOf(Replica),
     }),
@@ -62,7 +63,7 @@ export const quorumReplacement = (given: QuorumRegister) => {
         effect: (s, args) => replicaAnswers.effect(s, args),
       },
 
-      /** A reader takes an answer with the copy for an acknowledgment, so the lost disk counts until the first round is over. */
+      /** A reader treats a response with the copy as an acknowledgment, so the lost disk counts until the first round ends. */
       replicaStores: {
         params: { op: Operation, r: Replica },
         by: "r",
@@ -127,7 +128,7 @@ export const quorumReplacement = (given: QuorumRegister) => {
     invariants: {
       readsSeeAcknowledged: (s) => register.invariants!.readsSeeAcknowledged(s),
 
-      /** Once the replica counts again, W replicas have each acknowledged write, or something newer. */
+      /** Once the replica has rejoined, at least W replicas hold each acknowledged write or a newer one. */
       acknowledgedIsKept: (s) => s.lost.phase !== "joined" || register.invariants!.acknowledgedIsKept(s),
     },
 

@@ -1,4 +1,4 @@
-// Every write concern with every read concern. What each pair promises stands in docs/tables/read-concerns.md.
+// Instances for every pair of write and read concerns. docs/tables/read-concerns.md lists what each pair guarantees.
 import { instancesOf, mutant } from "../language/index.ts";
 import { readConcerns } from "./read-concerns.ts";
 

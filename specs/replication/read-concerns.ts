@@ -1,15 +1,17 @@
 /**
- * Read and write concerns of a store with a leader: a client says how well a write must be kept before it is acknowledged, and
- * how certain a read must be.
+ * Read and write concerns of a store with a leader: a client chooses how widely a write must be replicated before it is
+ * acknowledged, and what guarantee a read must provide.
  *
- * A write at "1" is acknowledged when the leader has it, one at "majority" when most members have. A read at "local" gives what
- * the member that it asks has, be it lost later; at "majority" what this member knows to be on most members; at "linearizable"
- * what the leader has, after a majority has confirmed that it still leads and has the same. For a leader that was replaced may
- * not know it yet.
+ * A write at "1" is acknowledged when the leader has it, and a write at "majority" when a majority of members have it. A read
+ * at "local" returns the queried member's value, which may later be rolled back. A read at "majority" returns the value that
+ * the member knows to be on a majority. A read at "linearizable" returns the leader's value, after a majority has confirmed
+ * that it is still the leader and that they have the same value. This is needed because a deposed leader may not know that it
+ * has been replaced.
  *
  * Source:     MongoDB manual, "Read Concern" and "Write Concern"; Schultz, Avitabile and Cabral, "Tunable Consistency in MongoDB",
  *             PVLDB 12(12), 2019.
- * Simplified: One client writes once and reads, another reads twice. There is one change of leaders. Members answer in one step.
+ * Simplified: One client writes once and then reads, and another reads twice. The leader changes once. Members respond in one
+ *             step.
  */
 import { linearizable, monotonicReads, readYourWrites } from "../histories/consistency.ts";
 import { planOf } from "../histories/plan.ts";
@@ -20,9 +22,9 @@ import { boolean, ghost, type Id, ids, majorities, mapOf, oneOf, type Read, rang
 export interface ReadConcerns {
   readonly write: "1" | "majority";
   readonly read: "local" | "majority" | "linearizable";
-  /** Whom a client reads from; linearizable reads go to the leader in any case. */
+  /** The members that a client may read from. Linearizable reads always go to the leader. */
   readonly from: "any" | "leader";
-  /** Default: 3. */
+  /** The number of members (default: 3). */
   readonly members?: number;
 }
 
@@ -43,12 +45,12 @@ export const readConcerns = (constants: ReadConcerns) => {
     member: mapOf(
       Member,
       record({
-        /** It believes that it leads. */
+        /** Whether the member believes that it is the leader. */
         leads: boolean,
-        /** The latest leader that it has heard of: the first or the second. */
+        /** The epoch of the latest leader that the member knows of: the first or the second. */
         epoch: range(1, 2),
         value: Value,
-        /** What it knows to be on most members. */
+        /** The value that the member knows to be on a majority. */
         committed: Value,
       }),
     ),
@@ -61,7 +63,7 @@ export const readConcerns = (constants: ReadConcerns) => {
   const isNext = (s: Omit<State, "history">, op: Op) =>
     s.operation[op].phase === "waiting" && before(op).every((other) => s.operation[other].phase === "done");
 
-  /** Most members follow it, and have what it has. */
+  /** Returns whether a majority of members have the leader's epoch and value. */
   const isConfirmed = (s: Members, leader: Id<"member">) =>
     2 * Member.count((m) => s.member[m].epoch === s.member[leader].epoch && s.member[m].value === s.member[leader].value) >
     Member.size;
@@ -121,7 +123,7 @@ export const readConcerns = (constants: ReadConcerns) => {
         },
       },
 
-      /** A member takes over what the leader has. What it had beyond that is lost. */
+      /** A member copies the leader's state, rolling back any write that the leader does not have. */
       memberFollows: {
         params: { m: Member, leader: Member },
         by: "m",
@@ -146,7 +148,10 @@ export const readConcerns = (constants: ReadConcerns) => {
         },
       },
 
-      /** Most members vote for one that has all they have. They hear no more of the first leader, which may not know. */
+      /**
+       * A majority elects a member that has all their writes. They then ignore the first leader, which may not know it is
+       * deposed.
+       */
       memberIsElected: {
         params: { m: Member, voters: majorities(Member) },
         by: "m",
@@ -172,7 +177,7 @@ export const readConcerns = (constants: ReadConcerns) => {
 
     witnesses: {
       allDone: (s) => Operation.every((op) => s.operation[op].phase === "done"),
-      /** Two members believe that they lead. */
+      /** Two members both believe that they are the leader. */
       twoLeaders: (s) => Member.count((m) => s.member[m].leads) > 1,
     },
 

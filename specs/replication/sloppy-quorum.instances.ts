@@ -1,4 +1,4 @@
-// Sloppy quorums beside strict ones; what they promise, what they lack, and the mistakes that the properties exclude.
+// Instances that compare the guarantees of sloppy and strict quorums, and their mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { sloppyQuorum } from "./sloppy-quorum.ts";
 
@@ -22,7 +22,7 @@ export const sloppy = instance(
   { name: "sloppy", expect: { states: 15_152, generated: 83_085, depth: 19 } },
 );
 
-/** W + R > N, and yet a read misses what was acknowledged: the write is on replica 1 and both fallbacks. */
+/** A read misses an acknowledged write even though W + R > N, because the write is on replica 1 and both fallbacks. */
 export const staleRead = instance(
   sloppyQuorum,
   { replicas: 3, fallbacks: 2, write: 3, read: 2, writes: 1 },
@@ -37,7 +37,7 @@ export const hintLost = instance(
   { name: "hint-lost", expect: { verdict: "violated", breaks: "acknowledgedIsKept", states: 408, generated: 1_519, depth: 7 } },
 );
 
-// Replicas are down for good.
+// Replicas that crash stay down.
 
 export const sloppyDown = instance(
   sloppyQuorum,

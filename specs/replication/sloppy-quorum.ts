@@ -1,15 +1,16 @@
 /**
- * Sloppy quorums and hinted handoff: writes are acknowledged though replicas are down, since other nodes stand in for them.
+ * Sloppy quorums and hinted handoff: writes are acknowledged even when replicas are down, because other nodes stand in for
+ * them.
  *
- * A key has a preference list of N replicas. A write goes to all of them and is acknowledged when W nodes have stored it. For a
- * replica that is down, a fallback node beyond the list takes the copy with a hint that says for whom it is, and hands it off
- * when the replica is back. So a write needs no replica to be up. But the W nodes of a write and the R replicas of a read need
- * not meet, even if W + R > N: a read can be stale until the hints are delivered.
+ * A key has a preference list of N replicas. A write goes to all of them and is acknowledged when W nodes have stored it. If a
+ * replica is down, a fallback node outside the list stores the copy with a hint that names the replica, and hands it off when
+ * the replica recovers. So a write can succeed with no replica up. But the W nodes of a write and the R replicas of a read need
+ * not intersect, even if W + R > N, so a read can be stale until the hints are delivered.
  *
  * Source:     DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", SOSP 2007, section 4.6.
- * Simplified: One client writes, one value after the other, and the number of the write is its version. A node stores and answers
- *             in one step. A read asks its R replicas at one moment: since copies only become newer, no other order of the
- *             questions would show it less. There is no read repair, and no anti-entropy beside the hints.
+ * Simplified: One client writes values in sequence, and a write's number is its version. A node stores and responds in one
+ *             step. A read queries its R replicas atomically. Since copies only get newer, no other timing would return an
+ *             older value. There is no read repair, and no anti-entropy other than the hints.
  */
 import { outagesOf } from "../faults.ts";
 import type { Id, Read } from "../language/index.ts";
@@ -18,13 +19,13 @@ import { boolean, eventuallyAlways, ids, mapOf, range, record, setOf, spec, subs
 export interface SloppyQuorum {
   /** N: the length of the preference list. */
   readonly replicas: number;
-  /** How many nodes can stand in. Without any, the quorums are strict. */
+  /** The number of fallback nodes. With none, the quorums are strict. */
   readonly fallbacks: number;
-  /** W: how many nodes must have stored a write. */
+  /** W: the number of nodes that must store a write. */
   readonly write: number;
-  /** R: how many replicas a read asks. Without it nobody reads. */
+  /** R: the number of replicas that a read queries. If omitted, there are no reads. */
   readonly read?: number;
-  /** How often the client writes. */
+  /** The number of writes that the client makes. */
   readonly writes: number;
   /** A replica that is down stays down. */
   readonly forGood?: boolean;
@@ -37,7 +38,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
   const isSloppy = constants.fallbacks > 0;
   const Replica = ids("replica", constants.replicas);
   const Fallback = ids("fallback", constants.fallbacks);
-  /** 0 is what there was before the first write. */
+  /** Version 0 is the initial value. */
   const Version = range(0, constants.writes);
 
   const state = {
@@ -46,10 +47,10 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
     fallback: mapOf(Fallback, record({ hints: mapOf(Replica, Version) })),
     client: record({
       written: Version,
-      /** The replicas that have stored the latest write, or for which a fallback has. */
+      /** The replicas whose copy of the latest write is stored, on the replica itself or on a fallback. */
       stored: setOf(Replica),
       acknowledged: Version,
-      /** What the latest read returned. */
+      /** The version that the latest read returned. */
       returned: Version,
     }),
   };
@@ -75,7 +76,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
     },
 
     actions: {
-      // The client writes, and goes on until there is a copy for every replica.
+      // The client writes, and keeps sending the write until a copy is stored for every replica.
 
       clientWrites: {
         guard: (s) => s.client.written < constants.writes && s.client.acknowledged === s.client.written,
@@ -99,7 +100,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
         when: isSloppy,
         params: { f: Fallback, r: Replica },
         by: "f",
-        // A fallback takes one copy of a write, so that W copies are on W nodes.
+        // A fallback stores at most one copy of a write, so that W copies are on W distinct nodes.
         guard: { asked, down, free: (s, { f }) => Replica.every((r) => s.fallback[f].hints[r] !== s.client.written) },
         effect: (s, { f, r }) => {
           s.fallback[f].hints[r] = s.client.written;
@@ -126,7 +127,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
         },
       },
 
-      // A fallback gives back what it keeps for others.
+      // Hinted handoff: a fallback delivers the copies that it holds for other replicas.
 
       fallbackHandsOff: {
         when: isSloppy && !forGood,
@@ -143,7 +144,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
 
       replicaRecovers: { ...restart, when: !forGood, by: "r" },
 
-      /** Its copy is on disk. */
+      /** A replica crashes. Its copy is on disk and survives. */
       replicaCrashes: crash,
 
       fallbackRestarts: {
@@ -157,7 +158,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
     },
 
     invariants: {
-      /** There are W copies of what was acknowledged, or of something newer. */
+      /** There are at least W copies of the acknowledged write or a newer one. */
       acknowledgedIsKept: (s) => Replica.count((r) => isKeptFor(s, r, s.client.acknowledged)) >= constants.write,
     },
 
@@ -165,7 +166,7 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
       readsSeeAcknowledged: when(read > 0, (before, after, { name }) => name !== "clientReads" || isFresh(before, after)),
     },
 
-    // Replicas crash as they like. Each recovers, and is asked at last if it could be again and again.
+    // Replicas may crash at any time, but eventually recover. One that is reachable infinitely often eventually gets its copy.
     fairness: {
       replicaRecovers: { weak: ["r"] },
       replicaStores: { strong: ["r"] },
@@ -175,25 +176,25 @@ export const sloppyQuorum = (constants: SloppyQuorum) => {
     },
 
     liveness: {
-      /** Every write is acknowledged at last. */
+      /** Every write is eventually acknowledged. */
       answers: eventuallyAlways((s) => s.client.acknowledged === s.client.written),
 
       hintsAreDelivered: when(isSloppy && !forGood, eventuallyAlways(hasNoHints)),
 
-      /** All replicas have the latest write at last. */
+      /** All replicas eventually have the latest write. */
       converges: when(!forGood, eventuallyAlways(hasConverged)),
     },
 
     witnesses: {
       allAcknowledged: (s) => s.client.acknowledged === constants.writes,
 
-      /** A write is acknowledged that no replica of the preference list has. */
+      /** A write is acknowledged although no replica in the preference list has it. */
       acknowledgedByFallbacks: when(isSloppy && constants.fallbacks >= constants.write, (s) =>
         Replica.every((r) => s.replica[r].copy < s.client.acknowledged),
       ),
     },
 
-    /** The client has written all, or waits for replicas that are down for good. */
+    /** All writes are acknowledged, or the client may be waiting for replicas that are permanently down. */
     terminal: (s) => s.client.acknowledged === constants.writes || forGood,
   });
 };

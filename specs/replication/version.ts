@@ -1,8 +1,8 @@
 import { type Domain, type OrderedIds, optional, range } from "../language/index.ts";
 
 /**
- * A value with the version it was written as: a counter, and the client that wrote it. Versions are ordered by their counters,
- * and where these are equal by their writers, so that no two clients ever write the same one.
+ * Defines a value tagged with a version, which is a counter and the writer's id. Versions are ordered by counter and then by
+ * writer, so two clients never produce the same version.
  */
 export const versioned = <Value, Writer>(
   values: Domain<Value>,
@@ -17,7 +17,7 @@ export const versioned = <Value, Writer>(
     (one.counter === other.counter &&
       one.writer !== null &&
       (other.writer === null || writers.precedes(other.writer, one.writer)));
-  /** What there is before anything is written. */
+  /** The initial copy, before any write. */
   const nothing: Copy = { type: "Copy", counter: 0, writer: null, value: initial };
   return { copy, nothing, isNewer };
 };

@@ -1,4 +1,4 @@
-// Counters that only grow, and that shrink, too; and the mistakes that the properties exclude.
+// Instances of the G-counter and the PN-counter, and their mutants.
 import { instancesOf, mutant } from "../../language/index.ts";
 import { crdtCounter, joined } from "./crdt-counter.ts";
 import { ignoresStates, losesLast, needNotArrive, replacesState, updatesInTurn } from "./state-based.mutants.ts";

@@ -1,20 +1,20 @@
 /**
- * Replicated counters: each replica counts its own updates, and the value is what all counts come to.
+ * Replicated counters: each replica counts its own updates, and the value is the sum of all counts.
  *
- * The G-counter only grows: the state is a vector with the number of increments that each replica has made, the merge takes the
- * greater number for each, and the value is the sum. A PN-counter is two of them, and its value is what was added less what was
- * removed.
+ * A G-counter only grows. Its state is a vector with each replica's number of increments, the merge takes the element-wise
+ * maximum, and the value is the sum. A PN-counter is a pair of G-counters, and its value is the increments minus the
+ * decrements.
  *
  * Source:     Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
  *             Types", INRIA RR-7506, 2011, section 3.1.
- * Simplified: Each update counts 1: larger amounts would merge in the same way. The replicas are fixed. They, their network and
- *             the properties are those of state-based.ts.
+ * Simplified: Each update counts 1, since larger amounts would merge in the same way. The set of replicas is fixed. The
+ *             replicas, network and properties are defined in state-based.ts.
  */
 import { range, record } from "../../language/index.ts";
 import { type Sizes, type StateBased, stateBased } from "./state-based.ts";
 
 export interface Counter extends Sizes {
-  /** PN; without decrements it is a G-counter. */
+  /** Allows decrements, which makes it a PN-counter instead of a G-counter. */
   readonly decrements?: boolean;
 }
 
@@ -24,7 +24,7 @@ export interface Counts {
   readonly removed: number;
 }
 
-/** The counts of two vectors for each replica, put together by `join`. */
+/** Combines two vectors of counts element-wise with `join`. */
 export const joined = (one: readonly Counts[], other: readonly Counts[], join: (a: number, b: number) => number): Counts[] => {
   const of = (counts: readonly Counts[], by: number) => counts.find((each) => each.by === by) ?? { by, added: 0, removed: 0 };
   const replicas = [...new Set([...one, ...other].map(({ by }) => by))].sort((a, b) => a - b);
@@ -43,7 +43,7 @@ export const counterType = ({
   updates,
   decrements = false,
 }: Counter): StateBased<Counts, "increment" | "decrement"> => {
-  // Twice what is needed: a merge that adds up has room to go wrong.
+  // The range is twice what is needed, so that a mutant whose merge adds the counts can exceed the correct value.
   const Count = range(0, 2 * updates);
   return {
     entry: record({ by: range(1, replicas), added: Count, removed: Count }),
@@ -54,7 +54,7 @@ export const counterType = ({
       return joined(state, [change], (a, b) => a + b);
     },
     merge: (one, other) => joined(one, other, Math.max),
-    /** Each update that was seen counts once. */
+    /** Each update that the replica has seen is counted exactly once. */
     isRight: (state, seen) => value(state) === seen.reduce((sum, { does }) => sum + (does === "increment" ? 1 : -1), 0),
   };
 };

@@ -1,4 +1,4 @@
-// A counter and a set by operations; what becomes of the set without causal order; and the mistakes that the properties exclude.
+// Instances of an operation-based counter and set, including the set without causal delivery, and their mutants.
 import { instancesOf, mutant } from "../../language/index.ts";
 import { crdtOperations } from "./crdt-operations.ts";
 
@@ -21,7 +21,7 @@ export const three = instance(
   { type: "set", order: "causal", replicas: 3, updates: 2 },
   { name: "set-three-replicas", expect: { states: 275, generated: 685, depth: 7 } },
 );
-/** A removal overtakes the addition that it is for. */
+/** Without causal delivery, a removal can overtake the addition that it removes. */
 export const overtaken = instance(
   crdtOperations,
   { type: "set", order: "any", replicas: 3, updates: 2 },

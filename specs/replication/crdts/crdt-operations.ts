@@ -1,22 +1,23 @@
 /**
- * Operation-based replicated data types: a replica that makes an update sends the operation, not its state, and the others
- * execute it. Operations are small, and need no tombstones; but the network has to do what the merge of states does otherwise.
+ * Operation-based replicated data types: a replica sends each update as an operation, not as its state, and the other replicas
+ * execute it. Operations are small and need no tombstones, but the network must provide the guarantees that a state merge
+ * otherwise would.
  *
- * A counter takes operations in any order, each exactly once. An observed-remove set needs them in causal order as well: a
- * removal names the additions that it takes away, and one that arrives before its addition takes away nothing.
+ * A counter needs exactly-once delivery, in any order. An observed-remove set also needs causal delivery: a removal lists the
+ * additions that it removes, so it has no effect if it arrives before them.
  *
  * Source:     Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
  *             Types", INRIA RR-7506, 2011, sections 3.1.1 and 3.3.5.
- * Simplified: The set can hold one element. An addition is named by the number of the update, which no other update has.
+ * Simplified: The set can hold one element. An addition is tagged with the unique number of its update.
  */
 import { eventuallyAlways, mapOf, oneOf, range, record, sentMessages, setOf, spec, subsets } from "../../language/index.ts";
 
 export interface Operations {
   readonly type: "counter" | "set";
-  /** Whether an operation waits for all that its replica had executed before. */
+  /** The delivery order. With "causal", an operation waits for everything that its source had executed before it. */
   readonly order: "causal" | "any";
   readonly replicas: number;
-  /** How many updates are made, wherever. */
+  /** The total number of updates across all replicas. */
   readonly updates: number;
 }
 
@@ -29,11 +30,11 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
     replica: mapOf(
       Replica,
       record({
-        /** The value of the counter. Twice what is needed: operations that are executed again have room to go wrong. */
+        /** The counter's value. The range is twice what is needed, so that repeated operations can exceed the correct value. */
         count: range(0, type === "counter" ? 2 * updates : 0),
-        /** The additions to the set that were not removed. */
+        /** The tags of the additions that have not been removed. */
         additions: setOf(Update),
-        /** The updates that it has executed. */
+        /** The updates that this replica has executed. */
         executed: setOf(Update),
       }),
     ),
@@ -42,9 +43,9 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
         Operation: {
           number: Update,
           does: Does,
-          /** What a removal takes away. */
+          /** The additions that a removal removes. */
           removes: subsets(Update),
-          /** What its replica had executed before. */
+          /** The updates that the source replica had executed before this one. */
           after: subsets(Update),
         },
       },
@@ -100,7 +101,7 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
     },
 
     invariants: {
-      /** The counter is as great as the number of updates; the set holds the additions that no removal had seen. */
+      /** The counter equals the number of executed updates. The set holds the additions that no executed removal observed. */
       showsWhatItHasSeen: (s) =>
         Replica.every((r) => {
           const { count, additions, executed } = s.replica[r];
@@ -112,7 +113,7 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
           );
         }),
 
-      /** Strong convergence: what a replica shows follows from the updates that it has executed. */
+      /** Strong convergence: replicas that have executed the same updates have the same state. */
       sameUpdatesSameState: (s) =>
         Replica.every((one) =>
           Replica.every((other) => {
@@ -133,7 +134,7 @@ export const crdtOperations = ({ type, order, replicas, updates }: Operations) =
     },
 
     witnesses: {
-      /** Two replicas have made updates that the other has not seen. */
+      /** Two replicas have made concurrent updates. */
       concurrent: (s) =>
         s.messages.some((one) => s.messages.some((other) => one.number > other.number && !one.after.includes(other.number))),
       allSeen: (s) => Replica.every((r) => s.replica[r].executed.size === updates),

@@ -1,4 +1,4 @@
-// Registers of which the last writer wins, and the mistakes that the properties exclude.
+// Instances of the last-writer-wins register, and its mutants.
 import { instancesOf } from "../../language/index.ts";
 import { crdtRegister } from "./crdt-register.ts";
 import { ignoresStates, losesLast, needNotArrive, replacesState, updatesInTurn } from "./state-based.mutants.ts";

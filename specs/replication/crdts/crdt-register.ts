@@ -1,10 +1,10 @@
 /**
- * The last-writer-wins register: of two writes the later one stays, at every replica.
+ * The last-writer-wins register: every replica keeps the write with the latest timestamp.
  *
- * The state is the latest value with its time and the replica that wrote it, and the merge keeps the later one. A write takes a
- * time beyond the one that it replaces, so that it wins against all that its writer had seen, whatever the clocks say. Of two
- * concurrent writes one is lost. So the register is for values that are replaced as a whole, such as a setting or a title. Where
- * no write may be lost, keep both, as multi-leader.ts does with version vectors.
+ * The state is the latest value with its timestamp and writer, and the merge keeps the later of two states. A write takes a
+ * timestamp greater than the one it replaces, so it wins over everything its writer has seen, regardless of physical clocks.
+ * One of two concurrent writes is lost, so the register suits values that are replaced as a whole, such as a setting or a
+ * title. If no write may be lost, keep both, as multi-leader.ts does with version vectors.
  *
  * For example, with each write as (time, writer, value):
  *
@@ -13,18 +13,18 @@
  *   each merges the other's state         both have (1, 2, green): the times are equal, and the higher writer wins
  *   replica 1 writes red again            1 has (2, 1, red), which wins wherever it arrives
  *
- * The replicas, their network and the properties are those of state-based.ts. This file gives the state, the update, the merge,
- * and what a replica must show after the writes that it has seen.
+ * The replicas, network and properties are defined in state-based.ts. This file defines the state, the update, the merge, and
+ * the value that a replica must have after the writes it has seen.
  *
  * Source:     Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
  *             Types", INRIA RR-7506, 2011, section 3.2.1.
- * Simplified: Time is a Lamport clock, since the source asks only for unique times that respect causality. multi-leader.ts shows
- *             what physical clocks lose. There are two values, which is enough for replicas to disagree.
+ * Simplified: Time is a Lamport clock, since the paper requires only unique timestamps that respect causality. multi-leader.ts
+ *             shows how physical clocks lose writes. There are two values, which is enough for replicas to disagree.
  */
 import { oneOf, range, record } from "../../language/index.ts";
 import { type Made, type Sizes, type StateBased, stateBased } from "./state-based.ts";
 
-/** The state is a list of one write, or of none before the first. */
+/** A write. The register's state is a list that holds one write, or is empty before the first. */
 export interface Written {
   readonly time: number;
   /** The writer breaks ties. Without it, two replicas that wrote at the same time would each keep their own value. */
@@ -33,7 +33,7 @@ export interface Written {
 }
 export type Colour = "red" | "green";
 
-/** Of one value or none each, the later one. */
+/** Returns the later of two states, each of which holds at most one write. */
 export const later = (one: readonly Written[], other: readonly Written[]): Written[] => {
   const [a] = one;
   const [b] = other;
@@ -41,7 +41,7 @@ export const later = (one: readonly Written[], other: readonly Written[]): Writt
   return a.time > b.time || (a.time === b.time && a.by >= b.by) ? [a] : [b];
 };
 
-/** No other write that was seen replaces it. */
+/** Returns whether no other write in `seen` supersedes this one. */
 const isLatest = (write: Made<Colour>, seen: readonly Made<Colour>[]) =>
   !seen.some(({ after }) => after.includes(write.number));
 
@@ -51,7 +51,7 @@ export const registerType = ({ replicas, updates }: Sizes): StateBased<Written, 
   updates: ["red", "green"],
   update: ([replaced], value, { by }) => [{ time: (replaced?.time ?? 0) + 1, by, value }],
   merge: later,
-  /** The register is empty until a write is seen. Then it has the value of a write that no other has replaced. */
+  /** The register is empty until it sees a write. After that it holds the value of a write that no other has superseded. */
   isRight: (state, seen) =>
     state.length === Math.min(seen.length, 1) &&
     state.every(({ value }) => seen.some((write) => write.does === value && isLatest(write, seen))),

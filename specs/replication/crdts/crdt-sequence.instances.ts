@@ -1,4 +1,4 @@
-// Sequences that several edit, and the mistakes that the properties exclude.
+// Instances of the replicated growable array, and its mutants.
 import { instancesOf, mutant } from "../../language/index.ts";
 import { crdtSequence, sequenceType } from "./crdt-sequence.ts";
 import { ignoresStates, losesLast, needNotArrive, replacesState, updatesInTurn } from "./state-based.mutants.ts";

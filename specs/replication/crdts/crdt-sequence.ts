@@ -1,16 +1,16 @@
 /**
- * The replicated growable array (RGA): a text that several edit, each its own copy.
+ * The replicated growable array (RGA): a text that several users edit, each on their own replica.
  *
- * Each character knows after which other it was inserted. Of several that were inserted at the same place the latest stands
- * first. What is deleted stays as a tombstone, since others may have inserted after it.
+ * Each character records the character that it was inserted after. Characters inserted at the same position are ordered latest
+ * first. A deleted character remains as a tombstone, since other replicas may have inserted after it.
  *
  * The property `validExecution` is the strong list specification of histories/list-specification.ts.
  *
  * Source:     Roh, Jeon, Kim and Lee, "Replicated abstract data types: Building blocks for collaborative applications", Journal of
  *             Parallel and Distributed Computing 71(3), 2011; as a tree in Attiya, Burckhardt, Gotsman, Morrison, Yang and
  *             Zawirski, "Specification and Complexity of Collaborative Text Editing", PODC 2016.
- * Simplified: A character is its name, which is the time and the replica of its insertion. Users insert at the beginning or at the end,
- *             with `middle` also in the middle, and delete the first character.
+ * Simplified: A character is just its id: the time and replica of its insertion. Users insert at the beginning or the end (with
+ *             `middle`, also in the middle), and delete the first character.
  */
 
 import { type ListView, meetsListSpecification } from "../../histories/list-specification.ts";
@@ -43,7 +43,7 @@ const POSITIONS: Readonly<Record<Edit, (length: number) => number>> = {
 
 const isSame = (one: Character, other: Character) => one.time === other.time && one.by === other.by;
 
-/** In the order of the text: after each character come those that were inserted there, the latest first. */
+/** Sorts characters into text order: each is followed by those inserted after it, latest first. */
 const inOrder = (characters: readonly Character[], time = 0, by = 0): Character[] =>
   characters
     .filter((character) => character.afterTime === time && character.afterBy === by)
@@ -83,7 +83,7 @@ const createSequenceType = <U extends Edit>({ replicas, updates }: Sizes, edits:
     return inOrder([...text, { time, by, ...place, deleted: false }]);
   },
   merge: merged,
-  /** Each insertion that was seen is there once, and no more are deleted than deletions were seen. */
+  /** Each insertion seen appears once, and there are no more tombstones than deletions seen. */
   isRight: (text, seen) =>
     text.length === seen.filter(({ does }) => does !== "delete first").length &&
     text.filter(({ deleted }) => deleted).length <= seen.filter(({ does }) => does === "delete first").length,

@@ -1,4 +1,4 @@
-// Observed-remove sets, two ways to get them wrong, and the mistakes that the properties exclude.
+// Instances of the observed-remove set, two flawed variants of it, and its mutants.
 import { instancesOf } from "../../language/index.ts";
 import { crdtSet } from "./crdt-set.ts";
 import { ignoresStates, losesLast, needNotArrive, replacesState, updatesInTurn } from "./state-based.mutants.ts";
@@ -18,7 +18,7 @@ export const three = instance(
   { name: "three-replicas", expect: { states: 640, generated: 3_913, depth: 7 } },
 );
 
-/** What was removed cannot be added again. */
+/** In a two-phase set, a removed element cannot be added again. */
 export const twoPhase = instance(
   crdtSet,
   { replicas: 2, updates: 3, twoPhase: true },
@@ -27,7 +27,7 @@ export const twoPhase = instance(
     expect: { verdict: "violated", breaks: "showsWhatItHasSeen", states: 129, generated: 181, depth: 4 },
   },
 );
-/** A replica that has lost its count gives a new addition the name of one that was removed. */
+/** A replica that has lost its counter reuses the dot of an addition that was removed. */
 export const dotReused = instance(
   crdtSet,
   { replicas: 2, updates: 3, forgetsCount: true },

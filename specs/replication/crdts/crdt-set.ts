@@ -1,22 +1,22 @@
 /**
- * The observed-remove set: a removal takes away only what its replica has seen to be added.
+ * The observed-remove set: a removal affects only the additions that its replica has observed.
  *
- * Each addition has a name of its own, a dot: the replica, and how many updates it has made. A removal leaves a tombstone for
- * each addition that it takes away. So an addition that is concurrent with a removal stays, and what was removed can be added
- * again. That suits a shopping cart or a list of members, where a lost addition is worse than a lost removal.
+ * Each addition has a unique tag, called a dot: the replica and its number of updates so far. A removal leaves a tombstone for
+ * each addition that it removes. So an addition wins over a concurrent removal, and a removed element can be added again. This
+ * suits a shopping cart or a membership list, where a lost addition is worse than a lost removal.
  *
- * The replicas, their network and the properties are those of state-based.ts.
+ * The replicas, network and properties are defined in state-based.ts.
  *
  * Source:     Shapiro, Preguiça, Baquero and Zawirski, "A comprehensive study of Convergent and Commutative Replicated Data
  *             Types", INRIA RR-7506, 2011, section 3.3.5, and 3.3.2 for the two-phase set, which has one tombstone for each element.
- * Simplified: The set can hold one element: what is done to one has no effect on another. Tombstones stay for ever, since
- *             an old state may arrive at any time.
+ * Simplified: The set can hold one element, since operations on different elements are independent. Tombstones are kept
+ *             forever, since an old state may arrive at any time.
  */
 import { boolean, range, record } from "../../language/index.ts";
 import { type Dot, type Sizes, type StateBased, stateBased } from "./state-based.ts";
 
 export interface ObservedRemoveSet extends Sizes {
-  /** All additions have the same name: a two-phase set, in which what was removed is gone for good. */
+  /** Gives all additions the same tag. This makes a two-phase set, in which a removal is permanent. */
   readonly twoPhase?: boolean;
 }
 
@@ -26,7 +26,7 @@ export interface Addition extends Dot {
 
 const isSame = (one: Dot, other: Dot) => one.by === other.by && one.count === other.count;
 
-/** All additions of both, each once, and removed if it is in either. */
+/** Returns the union of two sets of additions. An addition is removed if it is removed in either. */
 const union = (one: readonly Addition[], other: readonly Addition[]): Addition[] => {
   const all = [...one, ...other.filter((dot) => !one.some((each) => isSame(each, dot)))];
   return all
@@ -47,7 +47,7 @@ export const setType = ({
     return union(state, [{ ...(twoPhase ? { by: 0, count: 0 } : dot), removed: false }]);
   },
   merge: union,
-  /** The element is in the set if an addition was seen, and no removal that had seen this addition. */
+  /** The element is in the set exactly if the replica has seen an addition that none of the removals it has seen observed. */
   isRight: (state, seen) =>
     state.some(({ removed }) => !removed) ===
     seen.some(

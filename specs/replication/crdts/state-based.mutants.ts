@@ -1,4 +1,4 @@
-// Mistakes that can be made with any type of data that is replicated by state.
+// Mutants that apply to any state-based replicated data type.
 import { type Instance, mutant } from "../../language/index.ts";
 import type { Sizes, stateBased } from "./state-based.ts";
 

@@ -1,13 +1,13 @@
 /**
- * State-based replicated data types: each replica updates its own copy at once, sends the whole state to the others, and merges
- * what it receives. The merge is a least upper bound, so that messages may be lost, late, repeated or out of order: replicas that
- * have seen the same updates are in the same state.
+ * State-based replicated data types: each replica updates its own copy immediately, sends its whole state to the others, and
+ * merges the states that it receives. The merge is a least upper bound, so messages may be lost, delayed, duplicated or
+ * reordered. Replicas that have seen the same updates have the same state.
  *
- * Source:     Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free Replicated Data Types", SSS 2011; what a value
- *             has to be, given the updates that were seen, as in Burckhardt, Gotsman, Yang and Zawirski, "Replicated Data Types:
+ * Source:     Shapiro, Preguiça, Baquero and Zawirski, "Conflict-free Replicated Data Types", SSS 2011. The correct value for a
+ *             set of visible updates is specified as in Burckhardt, Gotsman, Yang and Zawirski, "Replicated Data Types:
  *             Specification, Verification, Optimality", POPL 2014.
- * Simplified: A replica sends its state after each of its own updates, and no other time. What it sent can be received at any time,
- *             again and again, or never.
+ * Simplified: A replica sends its state only after each of its own updates. A sent state can be received at any time,
+ *             repeatedly, or never.
  */
 import {
   eventuallyAlways,
@@ -25,14 +25,14 @@ import {
 } from "../../language/index.ts";
 import type { ValueType } from "../../language/type.ts";
 
-/** An update, and which updates had been seen where it was made. */
+/** An update, with the updates that its replica had seen when it was made. */
 export interface Made<U> {
   readonly number: number;
   readonly does: U;
   readonly after: readonly number[];
 }
 
-/** A unique name for an update: the replica, and how many updates it had made. */
+/** A unique tag for an update: the replica and its number of updates so far. */
 export interface Dot {
   readonly by: number;
   readonly count: number;
@@ -50,14 +50,14 @@ export interface AppliedUpdate<E, U> extends Snapshot<E> {
   readonly does: U;
 }
 
-/** A type of data. Its state is a list of entries in an order that follows from them, so that equal states are equal lists. */
+/** A state-based data type. Its state is a list of entries in canonical order, so that equal states are equal lists. */
 export interface StateBased<E, U extends string> {
   readonly entry: ValueType<E>;
   readonly atMost: number;
   readonly updates: readonly U[];
   readonly update: (state: readonly E[], does: U, dot: Dot) => E[];
   readonly merge: (one: readonly E[], other: readonly E[]) => E[];
-  /** Whether the state shows what it has to after these updates. */
+  /** Returns whether the state is correct for a replica that has seen these updates. */
   readonly isRight: (state: readonly E[], seen: readonly Made<U>[]) => boolean;
   /** A specification of the whole execution, for types where `seen` alone does not determine the right state. */
   readonly isValidExecution?: (updates: readonly AppliedUpdate<E, U>[], replicas: readonly Snapshot<E>[]) => boolean;
@@ -65,7 +65,7 @@ export interface StateBased<E, U extends string> {
 
 export interface Sizes {
   readonly replicas: number;
-  /** How many updates are made, wherever. */
+  /** The total number of updates across all replicas. */
   readonly updates: number;
   /** A replica restarts, and numbers its updates from 1 again. */
   readonly forgetsCount?: boolean;
@@ -84,9 +84,9 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
       Replica,
       record({
         state: State,
-        /** How many updates it has made. */
+        /** The number of updates that this replica has made. */
         count: range(0, constants.updates),
-        /** The updates that its state includes. Only the properties look at them, here and in messages. */
+        /** The updates that the state includes. Only properties use this field, here and in messages. */
         seen: setOf(Update),
       }),
     ),
@@ -175,7 +175,9 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
           ),
         ),
 
-      /** Strong convergence: it does not matter in which order, how often and by which way the updates came. */
+      /**
+       * Strong convergence: replicas that have seen the same updates have the same state, however the updates were delivered.
+       */
       sameUpdatesSameState: (s) =>
         Replica.every((one) =>
           Replica.every(
@@ -188,7 +190,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
       ...executionInvariants(),
     },
 
-    // Each state that was sent arrives everywhere at last.
+    // Every state that is sent eventually reaches every replica.
     fairness: { replicaMerges: { weak: ["r", "m"] } },
 
     liveness: {
@@ -196,7 +198,7 @@ export const stateBased = <E, U extends string>(name: string, constants: Sizes, 
     },
 
     witnesses: {
-      /** Two replicas have made updates that the other has not seen. */
+      /** Two replicas have each seen an update that the other has not. */
       concurrent: (s) =>
         Replica.some((one) =>
           Replica.some(

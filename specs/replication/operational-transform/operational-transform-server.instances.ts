@@ -1,4 +1,4 @@
-// Two and three sites with a server between them, and the mistakes that the properties exclude.
+// Instances with a server and two or three sites, and their mutants.
 import { instancesOf, mutant } from "../../language/index.ts";
 import { operationalTransformServer } from "./operational-transform-server.ts";
 
@@ -17,7 +17,7 @@ export const twoLonger = instance(
   { name: "two-sites-three-edits", expect: { states: 7_736, generated: 14_299, depth: 13 } },
 );
 
-/** Where three sites without a server come to different texts. */
+/** Without a server, three sites diverge on a text of this length. */
 export const three = instance(
   operationalTransformServer,
   { sites: 3, length: 1, edits: 3 },

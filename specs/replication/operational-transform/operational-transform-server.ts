@@ -1,17 +1,17 @@
 /**
- * Operational transformation with a server: it puts the edits of all sites into one order.
+ * Operational transformation with a server: the server puts the edits of all sites into a single order.
  *
- * A site executes its own edit at once, sends it with the number of edits that it knows from the server, and waits for it to come
- * back before it sends the next. The server transforms it against what came in between, and appends it. A site executes the
- * server's edits in their order, each transformed against the one of its own that is still on its way.
+ * A site applies its own edit immediately and sends it with its revision, the number of server edits that it has seen. It waits
+ * for the edit to come back before sending the next. The server transforms the edit against those after that revision, and
+ * appends it. A site applies the server's edits in order, transforming each against its own pending edit.
  *
- * So there are never more than two orders of the same edits, the server's and the site's, and TP1 is enough for any number of
+ * The same edits are therefore applied in at most two orders, the server's and the site's, so TP1 is enough for any number of
  * sites.
  *
  * Source:     Nichols, Curtis, Dixon and Lamping, "High-Latency, Low-Bandwidth Windowing in the Jupiter Collaboration System",
  *             UIST 1995; one edit on its way, as in Wang, Mah and Lassen, "Google Wave Operational Transformation", 2010.
- * Simplified: A site does not edit while an edit of its own is on its way, where others would collect what is typed meanwhile. The server's
- *             edits are read from its list, at any time.
+ * Simplified: A site does not edit while it has a pending edit, whereas real systems buffer what is typed meanwhile. Sites read
+ *             the server's edits directly from its list, at any time.
  */
 import {
   eventuallyAlways,
@@ -29,9 +29,9 @@ import { type Edit, editType, executed, lettersOf, original, transformed } from 
 
 export interface OperationalTransformServer {
   readonly sites: number;
-  /** How many characters there are at first: three at most. */
+  /** The length of the initial text, at most eight. */
   readonly length: number;
-  /** How many edits are made, wherever. */
+  /** The total number of edits across all sites. */
   readonly edits: number;
 }
 
@@ -47,11 +47,11 @@ export const operationalTransformServer = ({ sites, length, edits }: Operational
       Site,
       record({
         text: listOf(lettersOf(sites, length), { atMost: longest }),
-        /** How many of the server's edits it knows. */
+        /** The number of server edits that the site has seen. */
         revision: Revision,
-        /** Its own edit until it comes back, as it would have to be executed now. */
+        /** The site's own edit until the server returns it, transformed against the edits received since. */
         pending: listOf(Edits, { atMost: 1 }),
-        /** The same on its way to the server, as it was made. */
+        /** The same edit in its original form, in flight to the server. */
         sent: listOf(record({ edit: Edits, revision: Revision }), { atMost: 1 }),
       }),
     ),
@@ -59,7 +59,7 @@ export const operationalTransformServer = ({ sites, length, edits }: Operational
   };
   type State = Read<typeof state>;
 
-  /** It knows all edits of the server, and has none of its own. */
+  /** Returns whether the site has seen all server edits and has no pending edit. */
   const isUpToDate = (s: State, site: Id<"site">) =>
     s.site[site].revision === s.server.edits.length && s.site[site].pending.length === 0;
 
@@ -121,7 +121,7 @@ export const operationalTransformServer = ({ sites, length, edits }: Operational
     },
 
     invariants: {
-      /** Sites that have no edit on its way, and know the same of the server's, have the same text. */
+      /** Sites with the same revision and no pending edit have the same text. */
       sameEditsSameText: (s) =>
         Site.every((one) =>
           Site.every(
@@ -141,7 +141,7 @@ export const operationalTransformServer = ({ sites, length, edits }: Operational
     },
 
     witnesses: {
-      /** All sites have an edit on its way. */
+      /** Every site has an edit in flight. */
       allAtOnce: (s) => Site.every((site) => s.site[site].sent.length > 0),
       allDone: (s) => s.made === edits && Site.every((site) => isUpToDate(s, site)),
     },

@@ -1,4 +1,4 @@
-// Two sites, which is as far as it goes; three; and the mistakes that the properties exclude.
+// Instances with two sites, which converge, and three sites, which do not, and their mutants.
 import { instancesOf, mutant } from "../../language/index.ts";
 import { executed } from "./edit.ts";
 import { operationalTransform } from "./operational-transform.ts";
@@ -18,7 +18,7 @@ export const longText = instance(
   { name: "long-text", expect: { states: 1_225, generated: 1_803, depth: 5 }, default: false },
 );
 
-/** One deletes the character between two insertions: whoever executes that first has both insertions at the same place. */
+/** One site deletes the character between two insertions. A site that applies the deletion first sees both at one position. */
 export const three = instance(
   operationalTransform,
   { sites: 3, length: 1 },

@@ -1,15 +1,16 @@
 /**
- * Operational transformation without a server: several sites edit a text at the same time, each its own copy, and tell one
- * another. An edit that arrives was made for the text as it was before the others. So a site transforms it against each edit that
- * it has executed already: an insertion further to the left moves it to the right by one, for example.
+ * Operational transformation without a server: several sites concurrently edit their own copies of a text and exchange the
+ * edits. An incoming edit was made on the original text, so a site transforms it against each edit that it has already applied.
+ * For example, an insertion further to the left shifts it right by one.
  *
- * Two sites execute their edits in different orders and come to the same text (this is called TP1). For three sites that is not
- * enough: an edit must also be transformed to the same whichever of two others came first (TP2), and that does not hold.
+ * Two sites that apply their edits in different orders reach the same text (transformation property TP1). Three sites also need
+ * TP2: transforming an edit against two others must give the same result in either order. TP2 does not hold here.
  *
  * Source:     Ellis and Gibbs, "Concurrency Control in Groupware Systems", SIGMOD 1989; Ressel, Nitsche-Ruhland and Gunzenhäuser,
  *             "An Integrating, Transformation-Oriented Approach to Concurrency Control and Undo in Group Editors", CSCW 1996, for TP1
  *             and TP2.
- * Simplified: Each site makes one edit at most, before it hears of any other: all are concurrent. An edit arrives once, in any order.
+ * Simplified: Each site makes at most one edit, before it receives any other, so all edits are concurrent. Edits are delivered
+ *             once, in any order.
  */
 import {
   eventuallyAlways,
@@ -28,7 +29,7 @@ import { type Edit, editType, executed, letterOf, lettersOf, original, transform
 
 export interface OperationalTransform {
   readonly sites: number;
-  /** How many characters there are at first: three at most. */
+  /** The length of the initial text, at most eight. */
   readonly length: number;
 }
 
@@ -42,9 +43,9 @@ export const operationalTransform = ({ sites, length }: OperationalTransform) =>
       Site,
       record({
         text: listOf(lettersOf(sites, length), { atMost: longest }),
-        /** Its own edit, as it was made. */
+        /** The site's own edit, in its original form. */
         made: listOf(editType(sites, longest), { atMost: 1 }),
-        /** The sites whose edits it has executed, and these edits, as they were executed. */
+        /** The sites whose edits this site has applied. `executed` holds those edits in their transformed form. */
         from: setOf(Site),
         executed: listOf(editType(sites, longest), { atMost: sites }),
       }),
@@ -103,7 +104,7 @@ export const operationalTransform = ({ sites, length }: OperationalTransform) =>
           ),
         ),
 
-      /** What was inserted is there, once, and what was deleted is not. */
+      /** Each inserted character appears exactly once, and each deleted character is gone. */
       editsTakeEffect: (s) =>
         Site.every((site) =>
           s.site[site].from.every((from) => {
@@ -121,7 +122,7 @@ export const operationalTransform = ({ sites, length }: OperationalTransform) =>
     },
 
     witnesses: {
-      /** All sites have edited, and have all edits. */
+      /** Every site has made an edit and has applied all edits. */
       allEdited: (s) => Site.every((site) => s.site[site].from.size === sites),
     },
 
