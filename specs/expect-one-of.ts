@@ -1,6 +1,6 @@
 import { SpecError } from "./language/index.ts";
 
-/** Refuses a misspelt constant, which would otherwise check another variant than the one asked for. */
+/** Rejects a misspelled constant, which would otherwise silently select the wrong variant of a spec. */
 export const expectOneOf = (constant: string, given: unknown, allowed: readonly string[]): void => {
   if (allowed.includes(given as string)) return;
   const values = allowed.map((value) => JSON.stringify(value));

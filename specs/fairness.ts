@@ -1,3 +1,3 @@
-/** Weak fairness of several actions, each for every value of the parameters: `...weakFor(["site"], ["vote", "commit"])`. */
+/** Declares weak fairness for several actions, for each value of the parameters: `...weakFor(["site"], ["vote", "commit"])`. */
 export const weakFor = <const P extends string, const A extends string>(params: readonly P[], actions: readonly A[]) =>
   Object.fromEntries(actions.map((action) => [action, { weak: params }])) as Record<A, { readonly weak: readonly P[] }>;

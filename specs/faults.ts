@@ -1,9 +1,10 @@
-// Faults that specs share. Unlike those of the language they see the whole state, so a spec can add conditions of its own.
+// Fault models shared by several specs. Unlike the language's built-in faults, these see the whole state, so a spec can add its
+// own conditions.
 import { type Domain, type Read, range, setOf, subsetsOfSize, type Write } from "./language/index.ts";
 
 /**
- * Processes that go down and come back, and forget nothing. `outagesOf("replica", "r", Replica)` has conditions and actions for
- * `s.replica[r].up`.
+ * Models processes that crash and restart without losing state. `outagesOf("replica", "r", Replica)` returns conditions and
+ * actions for `s.replica[r].up`.
  */
 export const outagesOf = <V extends string, N extends string, P extends PropertyKey>(
   variable: V,
@@ -29,7 +30,10 @@ export const outagesOf = <V extends string, N extends string, P extends Property
   };
 };
 
-/** A network that splits into two halves, and heals. Each split uses up one of the `faults`, as other faults of the spec may. */
+/**
+ * Models a network that splits into two halves and heals. Each split uses up one of `faults`, a budget that the spec's other
+ * faults may share.
+ */
 export const partitionsOf = <P>(Process: Domain<P>, faults: number) => {
   const state = {
     /** The processes on one side of a partition. */

@@ -1,7 +1,8 @@
-// The catalogue: every protocol, by family. A protocol's module holds its spec, its instances and its mutants, and is loaded when asked for.
+// The catalogue lists every protocol by family. Each protocol's module exports its spec, instances and mutants, and is loaded
+// on demand.
 
 export interface Protocol {
-  /** The name of its spec, with which the names of its instances begin. */
+  /** The name of the spec, which is also the prefix of its instances' names. */
   readonly protocol: string;
   readonly family: string;
   load(): Promise<Record<string, unknown>>;
@@ -188,7 +189,7 @@ export const catalogue: readonly Protocol[] = [
   { protocol: "lamport-mutex", family: "clocks", load: () => import("./clocks/lamport-mutex.instances.ts") },
   { protocol: "logical-clocks", family: "clocks", load: () => import("./clocks/logical-clocks.instances.ts") },
 
-  // Published flaws of real systems, and their fixes. docs/lessons.md tells their stories.
+  // Published bugs of real systems, and their fixes. docs/lessons.md describes them.
   { protocol: "redlock", family: "lessons", load: () => import("./lessons/redlock.instances.ts") },
   { protocol: "kafka-truncation", family: "lessons", load: () => import("./lessons/kafka-truncation.instances.ts") },
   { protocol: "single-server-change", family: "lessons", load: () => import("./lessons/single-server-change.instances.ts") },

@@ -1,4 +1,4 @@
-// How logs are compared. Entries are equal if they are identical, unless `isSame` says otherwise.
+// Helpers for comparing logs. Entries are compared by identity unless `isSame` is given.
 
 type Same<E> = (one: E, other: E) => boolean;
 
@@ -13,11 +13,11 @@ export const sharedLength = <E>(one: readonly E[], other: readonly E[], isSame: 
 export const isPrefix = <E>(one: readonly E[], other: readonly E[], isSame?: Same<E>): boolean =>
   one.length === 0 || (one.length <= other.length && sharedLength(one, other, isSame) === one.length);
 
-/** One of the logs is a prefix of the other. */
+/** Returns whether one of the logs is a prefix of the other. */
 export const agree = <E>(one: readonly E[], other: readonly E[], isSame?: Same<E>): boolean =>
   isPrefix(one, other, isSame) || isPrefix(other, one, isSame);
 
-/** Compares by the first number that differs, as elections compare logs: for example by the last epoch, and then by length. */
+/** Compares lexicographically, as elections compare logs: for example by last epoch, then by length. */
 export const isAtLeast = (one: readonly number[], other: readonly number[]): boolean => {
   const shared = sharedLength(one, other);
   return shared === other.length || one[shared] > other[shared];

@@ -1,7 +1,7 @@
-// How one essay builds on another.
+// Helpers for building a spec as a variant of another.
 import type { AnySpec, Fields, Initial, Spec } from "./language/index.ts";
 
-/** A variant keeps all properties of the plain protocol, and adds its own. It must have the plain protocol's variables. */
+/** Adds all properties of the base protocol to a variant's own. The variant must have the base protocol's variables. */
 export const variantOf = <S extends Fields, A, P extends string, More extends string>(
   plain: Omit<AnySpec, "properties"> & { readonly properties: readonly P[] },
   variant: Spec<S, A, More>,
@@ -19,7 +19,7 @@ export const variantOf = <S extends Fields, A, P extends string, More extends st
 /** The initial state of a spec that has only one. */
 export const initOf = <S extends Fields>(plain: { readonly state: S; readonly init: unknown }) => plain.init as Initial<S>;
 
-/** The initial value of a map of records, to which a variant adds fields. */
+/** Adds a variant's extra fields to the initial value of a map of records. */
 export const withFields =
   <K, R extends object, const More>(initial: R | ((key: K) => R), more: More) =>
   (key: K): R & More => ({ ...(typeof initial === "function" ? initial(key) : initial), ...more });

@@ -1,4 +1,4 @@
-// Lamport's mutual exclusion among two and three processes, and the mistakes that its properties exclude.
+// Instances of Lamport's mutual exclusion with two and three processes, and its mutants.
 import { type Bounds, instancesOf, mutant, range, unordered } from "../language/index.ts";
 import { lamportMutex } from "./lamport-mutex.ts";
 
@@ -6,7 +6,7 @@ export { lamportMutex };
 
 const instance = instancesOf(import.meta.url);
 
-/** As LamportMutex.tla does with its ClockConstraint. */
+/** Bounds the clocks, like ClockConstraint in LamportMutex.tla. */
 const bounds = ({ maxClock }: { readonly maxClock: number }): Bounds<ReturnType<typeof lamportMutex>> => ({
   within: { clock: (s) => Object.values<{ readonly clock: number }>(s.process).every(({ clock }) => clock <= maxClock) },
 });
@@ -23,14 +23,14 @@ export const threeShort = instance(
   { processes: 3, maxClock: 4 },
   { name: "3-short", bounds, expect: { states: 70_472, generated: 276_114, depth: 41 } },
 );
-/** As TLC counts MCLamportMutex.cfg: tlaplus/Examples, lamport_mutex/manifest.json. */
+/** The counts match TLC's for MCLamportMutex.cfg (tlaplus/Examples, lamport_mutex/manifest.json). */
 export const three = instance(
   lamportMutex,
   { processes: 3, maxClock: 6 },
   { name: "3", default: false, expect: { states: 724_274, generated: 2_729_079, depth: 61 }, bounds },
 );
 
-/** Every process asks twice. Nothing is cut, so what fair runs come to can be decided. */
+/** Every process makes two requests. No bound cuts off the search, so liveness can be checked. */
 export const live = instance(
   lamportMutex,
   { processes: 2, maxClock: 6, requests: 2 },
@@ -39,7 +39,10 @@ export const live = instance(
 
 const { keys: Process } = two.spec.state.process;
 
-/** The shortest run is often told in six steps. Here the two processes enter in steps of their own, after the last acknowledgement. */
+/**
+ * The shortest counterexample is often described in six steps. Here it takes two more, because entering is a separate step
+ * after the last acknowledgement.
+ */
 export const overtaking = mutant(live, "messages overtake one another", {
   networks: {
     network: unordered({

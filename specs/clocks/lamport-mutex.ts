@@ -1,26 +1,26 @@
 /**
- * Mutual exclusion by Lamport's clocks: processes enter a critical section one at a time, in the order of their requests, and nobody
- * is in charge.
+ * Mutual exclusion by Lamport's clocks: processes enter a critical section one at a time, in the order of their requests,
+ * without a coordinator.
  *
- * A process that wants to enter sends its clock to all others, who remember the request and acknowledge it. It enters when all have
- * acknowledged and its request is older than every other that it knows of; of two with the same clock, the lesser process goes
- * first. When it leaves, it tells the others to forget the request. Messages between two processes must not overtake one another:
- * then an acknowledgement shows that no older request is still on its way.
+ * A process that wants to enter sends a timestamped request to all others, which record and acknowledge it. It enters when all
+ * have acknowledged and its request is older than every other request it knows of. Ties go to the process with the lower id.
+ * When it leaves, it sends a release message to the others. Channels must be FIFO, so that an acknowledgement proves that no
+ * older request from its sender is still in flight.
  *
- * Source:     Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978;
- *             LamportMutex.tla by Merz, in tlaplus/Examples, whose actions and messages these are.
- * Simplified: As there, a process acknowledges every request, and its clock advances only when it receives one.
- * Verified:   724,274 states, 2,729,079 generated and depth 61 with 3 processes and clocks up to 6, as by TLC (manifest.json of
- *             tlaplus/Examples).
+ * Source:     Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978. The actions and
+ *             messages are those of LamportMutex.tla by Merz, in tlaplus/Examples.
+ * Simplified: As in LamportMutex.tla, a process acknowledges every request, and its clock advances only when it receives one.
+ * Verified:   724,274 states, 2,729,079 generated and depth 61 with 3 processes and clocks up to 6, which matches TLC
+ *             (manifest.json of tlaplus/Examples).
  */
 import type { Id, Read } from "../language/index.ts";
 import { boolean, forEach, leadsTo, mapOf, ordered, orderedIds, range, record, setOf, spec, when } from "../language/index.ts";
 
 export interface LamportMutex {
   readonly processes: number;
-  /** The greatest clock; an instance stays within it. */
+  /** The highest clock value. An instance must stay within it. */
   readonly maxClock: number;
-  /** How often each process asks to enter; without it, there is no end. */
+  /** The number of requests that each process makes (default: unlimited). */
   readonly requests?: number;
 }
 
@@ -31,7 +31,7 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
   const network = ordered({
     between: Process,
     messages: { Request: { clock: Clock }, Acknowledge: {}, Release: {} },
-    // A queue never holds more than three; limited requests leave room for what mistakes would send.
+    // A queue never holds more than three messages. When requests are limited, there is extra capacity for what mutants send.
     atMost: 3 * Math.max(requests, 1),
   });
 
@@ -40,12 +40,12 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
       Process,
       record({
         clock: Clock,
-        /** The clock of each request that it knows of, its own included; 0 where there is none. */
+        /** The timestamp of each process's known request, including this process's own, or 0 if there is none. */
         request: mapOf(Process, Clock),
-        /** Who has acknowledged its own request. */
+        /** The processes that have acknowledged this process's request. */
         acknowledged: setOf(Process),
         critical: boolean,
-        /** How often it has asked, where that is limited. */
+        /** The number of requests made so far. It is counted only when requests are limited. */
         asked: range(0, requests),
       }),
     ),
@@ -56,7 +56,7 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
 
   const others = (p: P) => Process.values.filter((q) => q !== p);
 
-  /** Whether a request comes before another: by the clock, and then by the process. */
+  /** Orders requests by timestamp, then by process id. */
   const isOlder = (clock: number, p: P, other: number, q: P) => clock < other || (clock === other && Process.precedes(p, q));
 
   const isFirst = (s: Pick<State, "process">, p: P) => {
@@ -147,7 +147,7 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
     },
 
     steps: {
-      /** A process that enters made the oldest of all requests, including those that it has not heard of. */
+      /** A process that enters has the oldest of all requests, including those that it has not received. */
       oldestEnters: (before, _after, { name, args }) =>
         name !== "enter" ||
         others(args.p).every((q) => {
@@ -156,7 +156,8 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
         }),
     },
 
-    // Nobody has to ask. But messages arrive, and a process that can enter or leave does so.
+    // No process has to make a request. Messages are eventually delivered, and a process that can enter or leave eventually
+    // does.
     fairness: {
       acknowledge: { weak: ["m"] },
       receiveAcknowledgement: { weak: ["m"] },
@@ -166,7 +167,7 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
     },
 
     liveness: {
-      /** Every process that asks enters at last. */
+      /** Every process that requests the critical section eventually enters it. */
       enters: when(
         requests > 0,
         forEach(Process, (p) =>
@@ -180,14 +181,14 @@ export const lamportMutex = ({ processes, maxClock, requests = 0 }: LamportMutex
 
     witnesses: {
       entered: (s) => Process.some((p) => s.process[p].critical),
-      /** Two processes ask at the same time by their clocks. */
+      /** Two processes have requests with the same timestamp. */
       tied: (s) =>
         Process.some(
           (p) => s.process[p].request[p] > 0 && others(p).some((q) => s.process[q].request[q] === s.process[p].request[p]),
         ),
     },
 
-    /** Everybody has asked as often as it may, and has been in the section. */
+    /** Every process has made all its requests and has left the critical section. */
     terminal: (s) => requests > 0 && Process.every((p) => s.process[p].asked === requests && s.process[p].request[p] === 0),
   });
 };

@@ -1,4 +1,4 @@
-// Lamport's clock, vector clocks and hybrid clocks, and the mistakes that their properties exclude.
+// Instances of Lamport clocks, vector clocks and hybrid logical clocks, and their mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { eventsOf, logicalClocks } from "./logical-clocks.ts";
 
@@ -23,7 +23,7 @@ export const three = instance(
   { name: "vector-3", expect: { states: 971, generated: 2_053, depth: 7 } },
 );
 
-/** Events that know nothing of each other have stamps of which one is less. */
+/** Lamport clocks also order concurrent events, so a smaller timestamp does not imply happened-before. */
 export const converse = instance(
   logicalClocks,
   { ...TWO, promised: "converse" },

@@ -1,26 +1,26 @@
 /**
- * Logical clocks: nodes stamp their events so that whatever could have influenced an event has a lesser stamp. Physical clocks do
- * not promise that, since they disagree.
+ * Logical clocks: nodes timestamp their events so that an event that happened before another has a smaller timestamp. Physical
+ * clocks cannot guarantee this, because they disagree.
  *
- * A message carries the stamp of its sending, and the receiver's clock goes beyond it. Lamport's clock is one counter; two events
- * that know nothing of each other are ordered all the same. A vector clock has a counter for each node, and its order is exactly
- * that of influence. A hybrid clock stays near the physical time.
+ * A message carries the timestamp of its send event, and the receiver advances its clock past it. A Lamport clock is a single
+ * counter, so it also orders concurrent events. A vector clock has one counter per node, and its order is exactly the
+ * happened-before relation. A hybrid logical clock stays close to physical time.
  *
  * Source:     Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978; Fidge, "Timestamps in
  *             Message-Passing Systems That Preserve the Partial Ordering", 1988, and Mattern, "Virtual Time and Global States of
  *             Distributed Systems", 1989, for vectors; Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, for the hybrid.
- * Simplified: Every event is the sending or the receipt of a message. An event without a message is a sending that nobody hears.
+ * Simplified: Every event sends or receives a message. A local event is modeled as a send that no node receives.
  */
 import type { Id, Read, Write } from "../language/index.ts";
 import { ghost, ids, listOf, mapOf, range, record, sentMessages, setOf, spec, when } from "../language/index.ts";
 import { isAtLeast } from "../prefixes.ts";
 
-/** One number (Lamport), one for each node (vector), or a physical time and a counter (hybrid). */
+/** A timestamp: one counter (Lamport), one counter per node (vector), or a physical time and a counter (hybrid). */
 export type Stamp = readonly number[];
 
 export interface Stamping {
   readonly first: Stamp;
-  /** The stamp of a node's next event: after its last one, and after that of the message received, if there is one. */
+  /** Returns the timestamp of a node's next event, which is later than its last event and than the received message, if any. */
   next(last: Stamp, received: Stamp | undefined, node: number, physical: number): Stamp;
   isLess(one: Stamp, other: Stamp): boolean;
 }
@@ -31,14 +31,14 @@ export const lamportClock: Stamping = {
   isLess: (one, other) => !isAtLeast(one, other),
 };
 
-/** Counts the events of each node that are known. Of two stamps neither may be less. */
+/** Counts the known events of each node. Two timestamps may be incomparable. */
 export const vectorClock = (nodes: number): Stamping => ({
   first: Array<number>(nodes).fill(0),
   next: (last, received, node) => last.map((count, i) => Math.max(count, received?.[i] ?? 0) + (i === node ? 1 : 0)),
   isLess: (one, other) => one.every((count, i) => count <= other[i]) && one.some((count, i) => count < other[i]),
 });
 
-/** Shows the physical time, as far as that does not go back; events with the same time are counted. */
+/** Follows physical time but never goes backward. A counter orders events with the same time. */
 export const hybridClock: Stamping = {
   first: [0, 0],
   next: (last, received = [0, 0], _node, physical) => {
@@ -52,15 +52,15 @@ export const hybridClock: Stamping = {
 export interface LogicalClocks {
   readonly clock: "lamport" | "vector" | "hybrid";
   readonly nodes: number;
-  /** The events of each node. */
+  /** The number of events per node. */
   readonly events: number;
-  /** The greatest physical time. */
+  /** The highest physical time. */
   readonly time?: number;
-  /** What was promised, if it is more than the clock gives. */
+  /** Also checks the converse of the clock condition, even if the clock does not guarantee it. */
   readonly promised?: "converse";
 }
 
-/** The events of a few nodes, with their stamps, and what truly happened before each. */
+/** Models the nodes' events, with their timestamps and the true happened-before relation. */
 export const eventsOf = ({ clock, nodes, events, time = 0 }: LogicalClocks) => {
   const Node = ids("node", nodes);
   const Event = ids("event", nodes * events);
@@ -71,10 +71,10 @@ export const eventsOf = ({ clock, nodes, events, time = 0 }: LogicalClocks) => {
     node: mapOf(Node, record({ stamp, done: range(0, events), physical: range(0, time) })),
     messages: sentMessages({ Message: { event: Event, stamp } }, { atMost: nodes * events }),
     history: ghost({
-      /** Those that have happened. */
+      /** The events that have happened. */
       happened: setOf(Event),
       stamp: mapOf(Event, stamp),
-      /** What happened before each event: on the same node, before a message that it received was sent, and so on. */
+      /** The events that happened before each event: the transitive closure of local order and send-receive order. */
       before: mapOf(Event, setOf(Event)),
     }),
   };
@@ -82,7 +82,7 @@ export const eventsOf = ({ clock, nodes, events, time = 0 }: LogicalClocks) => {
   type N = Id<"node">;
   type E = Id<"event">;
 
-  /** The i-th event of a node. */
+  /** Returns the i-th event of a node. */
   const eventOf = (n: N, i: number): E => Event.values[Node.values.indexOf(n) * events + i];
 
   return {
@@ -94,7 +94,7 @@ export const eventsOf = ({ clock, nodes, events, time = 0 }: LogicalClocks) => {
     nextStamp: (s: Pick<State, "node">, n: N, received?: Stamp): Stamp =>
       stamping.next(s.node[n].stamp, received, Node.values.indexOf(n), s.node[n].physical),
 
-    /** A node's next event happens, after the event that a message told of, if there was one. */
+    /** Records a node's next event. For a receive event, `cause` is the matching send event. */
     happen: (s: Write<typeof state>, n: N, stamped: Stamp, cause?: E): E => {
       const { done } = s.node[n];
       const event = eventOf(n, done);
@@ -150,7 +150,7 @@ export const logicalClocks = (constants: LogicalClocks) => {
         },
       },
 
-      /** Physical clocks go on as they like. */
+      /** Physical clocks advance independently of one another. */
       tick: {
         when: clock === "hybrid",
         environment: true,
@@ -163,13 +163,13 @@ export const logicalClocks = (constants: LogicalClocks) => {
     },
 
     invariants: {
-      /** The clock condition: what happened before an event has a lesser stamp. */
+      /** The clock condition: an event that happened before another has a smaller timestamp. */
       beforeIsLess: (s) =>
         Event.every((e) =>
           [...s.history.before[e]].every((earlier) => stamping.isLess(s.history.stamp[earlier], s.history.stamp[e])),
         ),
 
-      /** Its converse: an event with a lesser stamp happened before. */
+      /** The converse of the clock condition: an event with a smaller timestamp than another happened before it. */
       lessIsBefore: when(clock === "vector" || promised === "converse", (s) =>
         s.history.happened.every((e) =>
           s.history.happened.every(
@@ -178,7 +178,7 @@ export const logicalClocks = (constants: LogicalClocks) => {
         ),
       ),
 
-      /** A hybrid clock is never ahead of every physical clock. */
+      /** A hybrid clock is never ahead of the fastest physical clock. */
       nearPhysicalTime: when(clock === "hybrid", (s) =>
         Node.every((n) => Node.some((other) => s.node[n].stamp[0] <= s.node[other].physical)),
       ),
@@ -191,7 +191,7 @@ export const logicalClocks = (constants: LogicalClocks) => {
           s.history.happened.some((other) => e !== other && !s.history.before[e].has(other) && !s.history.before[other].has(e)),
         ),
 
-      /** An event was influenced by all others. */
+      /** All other events happened before one event. */
       heardOfAll: (s) => Event.some((e) => s.history.before[e].size === Event.size - 1),
     },
 

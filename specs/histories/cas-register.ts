@@ -6,7 +6,10 @@ type Call<V> =
   | { readonly type: "cas"; readonly expected: V; readonly value: V };
 type Result<V> = { readonly type: "value" | "different"; readonly value: V };
 
-/** A register with compare-and-set: the new value is written only if the old one is as expected. Results tell the value left. */
+/**
+ * A compare-and-set register: `cas` writes only if the current value is the expected one. Each result carries the value that
+ * the register holds afterward.
+ */
 export const casRegister = <V>(initial: V): Sequential<V, Call<V>, Result<V>> => ({
   initial,
   apply: (state, call) => {

@@ -1,7 +1,7 @@
 /**
- * What a history may promise of an object. All four promises ask for the same: an order of operations, one at a time, in which
- * the object as it is when used alone gives the results that the clients were given. They differ in which operations must be in
- * the order, and in what of it is fixed.
+ * Consistency models for the history of an object. All four require a sequential order of operations in which the object's
+ * sequential specification returns the results that the clients observed. They differ in which operations the order must
+ * contain and in which ordering constraints it must respect.
  *
  * Source: Herlihy and Wing, "Linearizability: A Correctness Condition for Concurrent Objects", ACM TOPLAS 12(3), 1990;
  *         Lamport, "How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs", 1979;
@@ -11,7 +11,7 @@
 import { explainMisfit } from "./explain-misfit.ts";
 import { isBefore, type Operation } from "./history.ts";
 
-/** An object as one client alone sees it: what each call gives, and what it leaves behind. */
+/** The sequential specification of an object: the result of each call and the state that follows it. */
 export interface Sequential<State, Call, Result> {
   readonly initial: State;
   readonly apply: (state: State, call: Call) => { readonly state: State; readonly result: Result };
@@ -22,13 +22,13 @@ type ObjectOf<O extends AnyOperation, State> = Sequential<State, O["call"], NonN
 type Order<O> = (one: O, other: O) => boolean;
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Calls and results hold values, so that they are the same when their fields are. */
+/** Compares calls or results field by field, since they are plain values. */
 const isSame = (one: object, other: object) =>
   Object.keys(one).every((field) => (one as Fields)[field] === (other as Fields)[field]);
 
 /**
- * An order of the operations that keeps what `precedes` says, and in which the object gives each its result. A pending operation may
- * have happened or not, and may still give anything. All orders are tried: in a model they are few.
+ * Finds an order of the operations that respects `precedes` and in which the object returns each observed result. A pending
+ * operation may or may not have taken effect, and may return anything. All orders are tried, since a model has few.
  */
 const orderOf = <O extends AnyOperation, State>(
   operations: readonly O[],
@@ -53,7 +53,7 @@ const orderOf = <O extends AnyOperation, State>(
   return continued(object.initial, []);
 };
 
-/** Whether there is such an order. If not, the explanation names an operation without which there would be one. */
+/** Returns whether a valid order exists. If not, the explanation names an operation whose removal would allow one. */
 export const isExplained = <O extends AnyOperation, State>(
   operations: readonly O[],
   object: ObjectOf<O, State>,
@@ -66,24 +66,24 @@ export const isExplained = <O extends AnyOperation, State>(
 
 const isEarlierOfSame = <O extends AnyOperation>(one: O, other: O) => one.client === other.client && isBefore(one, other);
 
-/** Each operation takes effect at one moment between its invocation and its response. */
+/** Each operation takes effect atomically at some point between its invocation and its response. */
 export const linearizable = <O extends AnyOperation, State>(operations: readonly O[], object: ObjectOf<O, State>): boolean =>
   isExplained(operations, object, isBefore);
 
-/** There is one order for all, in which each client finds its own operations as it made them; what it shows may be out of date. */
+/** One total order explains all results and respects each client's program order. Reads may be stale. */
 export const sequentiallyConsistent = <O extends AnyOperation, State>(
   operations: readonly O[],
   object: ObjectOf<O, State>,
 ): boolean => isExplained(operations, object, isEarlierOfSame);
 
-/** What session guarantees need to know: who changes the object, and in which order the changes take effect. */
+/** Tells the session guarantees which operations are updates, and in which order the updates take effect. */
 export interface Updates<O> {
   readonly isUpdate: (operation: O) => boolean;
-  /** Between updates, such as that of their versions. Their results must tell nothing of the object. */
+  /** The order of updates, for example by version. The result of an update must not depend on the object's state. */
   readonly precedes: Order<O>;
 }
 
-/** Each client alone finds an order of all updates and its own reads, in which its operations stand as the guarantee wants them. */
+/** Checks for each client that all updates and its own reads have a valid order that respects the guarantee. */
 const forEachSession = <O extends AnyOperation, State>(
   operations: readonly O[],
   object: ObjectOf<O, State>,
@@ -99,14 +99,14 @@ const forEachSession = <O extends AnyOperation, State>(
     ),
   );
 
-/** A client's reads show all that it has written before. */
+/** A client's reads reflect all of its earlier writes. */
 export const readYourWrites = <O extends AnyOperation, State>(
   operations: readonly O[],
   object: ObjectOf<O, State>,
   updates: Updates<O>,
 ): boolean => forEachSession(operations, object, updates, (one, other) => updates.isUpdate(one) && !updates.isUpdate(other));
 
-/** A client's reads never show less than those before. */
+/** A client's reads never return an older state than its earlier reads did. */
 export const monotonicReads = <O extends AnyOperation, State>(
   operations: readonly O[],
   object: ObjectOf<O, State>,

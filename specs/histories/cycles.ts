@@ -1,11 +1,11 @@
-// Cycles in a small graph of labelled edges, the shortest first.
+// Finds cycles in a small graph with labeled edges, shortest first.
 
 export interface Edge<N> {
   readonly from: N;
   readonly to: N;
 }
 
-/** Whether following the edges never leads back to the start: removes nodes that nothing leads to until none is left. */
+/** Returns whether the graph has no cycle, by repeatedly removing the nodes that have no incoming edge. */
 export const isAcyclic = <N>(edges: readonly Edge<N>[]): boolean => {
   let left = edges;
   while (left.length > 0) {
@@ -17,14 +17,14 @@ export const isAcyclic = <N>(edges: readonly Edge<N>[]): boolean => {
   return true;
 };
 
-/** Whether a node comes back to itself, going from each to its successors. Null leads nowhere. */
+/** Returns whether a node can reach itself through `successors`. Null successors are ignored. */
 export const isOnCycle = <N>(node: N, successors: (from: N) => readonly (N | null)[]): boolean => {
   const reached = new Set(successors(node));
   for (const other of reached) if (other !== null) for (const further of successors(other)) reached.add(further);
   return reached.has(node);
 };
 
-/** The shortest cycle that is `wanted`. It visits no node twice; its last edge leads to where its first begins. */
+/** Returns the edges of the shortest simple cycle that `wanted` accepts. The last edge ends where the first begins. */
 export const shortestCycle = <E extends Edge<unknown>>(
   edges: readonly E[],
   wanted: (cycle: readonly E[]) => boolean,

@@ -1,23 +1,23 @@
 /**
- * How the committed transactions of a history depend on one another. An edge from `one` to `other` means that `one` comes first in
- * every serial order that explains what was read and written.
+ * The dependency graph of a history's committed transactions. An edge means that `from` precedes `to` in every serial order
+ * that explains the reads and writes.
  *
  * Source: Adya, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions", MIT, 1999,
  *         chapter 3.
  */
 
-/** The version of a key that a transaction found. */
+/** The version of a key that a transaction read. */
 export interface VersionRead<T, K> {
   readonly key: K;
   /** The transaction that wrote it; null for the initial version. */
   readonly from: T | null;
-  /** Found by a scan for the rows that match a predicate, and not by key. A row that does not exist yet has its initial version. */
+  /** True if it was read by a predicate scan, not by key. A row that does not exist yet has its initial version. */
   readonly scanned?: boolean;
 }
 
 export interface Committed<T, K> {
   readonly id: T;
-  /** What it read of others. A key appears twice if it found two versions of it. */
+  /** The transaction's reads, except of its own writes. A key appears twice if two versions of it were read. */
   readonly reads: readonly VersionRead<T, K>[];
   /** The transactions that had committed before it began. */
   readonly after: ReadonlySet<T>;
@@ -33,7 +33,10 @@ export interface TransactionHistory<T, K> {
 }
 
 export interface Dependency<T, K> {
-  /** ww: `to` overwrote what `from` wrote. wr: `to` read it. rw: `to` overwrote what `from` had read. time: `from` ended before `to` began. */
+  /**
+   * The type of the edge. ww: `to` overwrote a write of `from`. wr: `to` read a write of `from`. rw: `to` overwrote a version
+   * that `from` read. time: `from` ended before `to` began.
+   */
   readonly kind: "ww" | "wr" | "rw" | "time";
   readonly from: T;
   readonly to: T;
@@ -63,6 +66,6 @@ export const dependenciesOf = <T, K>({ committed, versions }: TransactionHistory
   return found;
 };
 
-/** The order in real time, which counts only for strict serializability. */
+/** Returns the real-time edges. Strict serializability is the only level that uses them. */
 export const timeBetween = <T, K>({ committed }: TransactionHistory<T, K>): Dependency<T, K>[] =>
   committed.flatMap(({ id, after }) => [...after].map((earlier) => ({ kind: "time" as const, from: earlier, to: id })));

@@ -1,10 +1,10 @@
-// Why a history breaks its promise, in words: the cycle, with transactions, keys and kinds of dependency.
+// Explains why a history violates an isolation level: prints the cycle with its transactions, keys and dependency types.
 import { explain } from "../language/index.ts";
 import type { Dependency, TransactionHistory, VersionRead } from "./dependencies.ts";
 
 type Names<T> = Pick<TransactionHistory<T, unknown>, "nameOf">;
 
-/** `writeSkew` as `write skew`. */
+/** Turns `writeSkew` into `write skew`. */
 const words = (name: string): string => name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
 
 const edgeText = <T, K>({ kind, from, to, key, scanned }: Dependency<T, K>, { nameOf }: Names<T>): string => {
@@ -17,7 +17,7 @@ const edgeText = <T, K>({ kind, from, to, key, scanned }: Dependency<T, K>, { na
     : `${one} read ${what}, and ${other} overwrote what it had read (rw)`;
 };
 
-/** `t1 -rw(x)-> t2 -rw(y)-> t1`. */
+/** Formats a cycle as `t1 -rw(x)-> t2 -rw(y)-> t1`. */
 const cycleText = <T, K>(cycle: readonly Dependency<T, K>[], { nameOf }: Names<T>): string =>
   [
     nameOf(cycle[0].from),

@@ -1,4 +1,4 @@
-// Why no order explains a history, in words: the operation that fits nowhere, and an order of the others.
+// Explains why a history has no valid order: prints an operation that cannot be placed, and a valid order of the others.
 import { explain } from "../language/index.ts";
 import type { Operation } from "./history.ts";
 
@@ -6,7 +6,7 @@ type AnyOperation = Operation<unknown, unknown, unknown, object>;
 
 const textOf = ({ id, call, text }: AnyOperation): string => text?.() ?? `${String(id)} (${JSON.stringify(call)})`;
 
-/** Those that began last are tried first: what came before them was explained. */
+/** Tries the most recently invoked operations first, since the history before them was still valid. */
 export const explainMisfit = <O extends AnyOperation>(
   operations: readonly O[],
   orderOf: (operations: readonly O[]) => readonly O[] | undefined,

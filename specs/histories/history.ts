@@ -1,5 +1,5 @@
-// What clients see of an object: which operations they invoked, what came back, and which had come back before. It is kept as
-// ghost state, by operation id, so that any spec can say of its clients what linearizability and its kin say.
+// The client-visible history of an object: the operations invoked, their results and their real-time order. It is ghost state,
+// indexed by operation id, so that any spec can check linearizability and related consistency models.
 import {
   type Domain,
   mapOf,
@@ -19,22 +19,22 @@ export interface Operation<Id, Client, Call, Result> {
   readonly id: Id;
   readonly client: Client;
   readonly call: Call;
-  /** None while it is pending. */
+  /** Undefined while the operation is pending. */
   readonly result: Result | undefined;
-  /** The operations that had come back when it was invoked: what time says of their order, and all that it says. */
+  /** The operations that had returned when this one was invoked. This fully captures the real-time order. */
   readonly after: ReadonlySet<Id>;
-  /** The operation in words, for an explanation. */
+  /** Describes the operation for an explanation. */
   readonly text?: () => string;
 }
 
-/** The one came back before the other was invoked. */
+/** Returns whether `one` returned before `other` was invoked. */
 export const isBefore = <O extends Operation<unknown, unknown, unknown, unknown>>(one: O, other: O): boolean =>
   other.after.has(one.id);
 
-/** What stands for a call that was not made yet, and for a result that is still to come. */
+/** The placeholder for a call that has not been made, or a result that has not arrived. */
 const none = { None: {} };
 
-/** `Write(a)`, with values as reports show them. */
+/** Formats a call or result as `Write(a)`, showing values as reports do. */
 const shown = (shapes: Shapes, { type, ...fields }: { readonly type: PropertyKey }): string => {
   const texts = Object.entries(fields).map(([name, value]) => {
     const domain = shapes[String(type)][name] as Partial<Domain<unknown>>;
@@ -45,18 +45,18 @@ const shown = (shapes: Shapes, { type, ...fields }: { readonly type: PropertyKey
 };
 
 interface Kinds<Id, Client, C, R> {
-  /** The ids of the operations: each is invoked once at most. */
+  /** The operation ids. Each is invoked at most once. */
   readonly of: Domain<Id>;
   readonly by: Domain<Client>;
-  /** What can be asked, as the variants of a union: `{ Read: {}, Write: { value: Value } }`. */
+  /** The possible calls, as the variants of a union: `{ Read: {}, Write: { value: Value } }`. */
   readonly calls: C;
   readonly results: R;
 }
 
 /**
- * The history of an object's operations: a type for a field of a ghost, its initial value, and what is done with it. It holds
- * no clock and no list of events. Of two operations it keeps whether the one came back before the other was invoked, since that is
- * all that real time decides, and a list would tell histories apart, and multiply states, that no property can.
+ * Defines the history of an object's operations: a type for a ghost field, its initial value, and functions to use it. The
+ * history has no clock and no event list. It only records whether one operation returned before another was invoked, which is
+ * all that real time determines. An event list would multiply states by distinguishing histories that no property can.
  */
 export const historyOf = <Id extends PropertyKey, Client, const C extends Shapes, const R extends Shapes>(
   kinds: Kinds<Id, Client, C, R>,
@@ -75,7 +75,7 @@ export const historyOf = <Id extends PropertyKey, Client, const C extends Shapes
   type Result = VariantOf<R>;
   type Draft = Write<{ of: typeof type }>["of"];
   type History = Read<{ of: typeof type }>["of"];
-  /** Here the fields of calls and results are not known, and nothing is done with them. */
+  /** An entry of the history, typed without the fields of calls and results, which this code does not need. */
   interface Entry {
     client: Client | null;
     call: { type: PropertyKey };
@@ -86,10 +86,10 @@ export const historyOf = <Id extends PropertyKey, Client, const C extends Shapes
 
   return {
     type,
-    /** Nothing was invoked yet. */
+    /** The initial value, in which no operation has been invoked. */
     empty: { client: null, call: { type: "None" }, result: { type: "None" }, after: [] } as never,
 
-    /** A client invokes an operation. */
+    /** Records that a client invokes an operation. */
     invoke(history: Draft, id: Id, client: Client, call: Call): void {
       const entry = entryOf(history, id);
       entry.client = client;
@@ -97,12 +97,12 @@ export const historyOf = <Id extends PropertyKey, Client, const C extends Shapes
       entry.after.assign(of.values.filter((other) => entryOf(history, other).result.type !== "None"));
     },
 
-    /** An operation comes back. */
+    /** Records that an operation returns. */
     respond(history: Draft, id: Id, result: Result): void {
       entryOf(history, id).result = result as never;
     },
 
-    /** The operations that were invoked. */
+    /** Returns the operations that have been invoked. */
     operations(history: History): Operation<Id, Client, Call, Result>[] {
       return of.values
         .filter((id) => entryOf(history, id).call.type !== "None")

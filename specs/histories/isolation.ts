@@ -1,12 +1,12 @@
 /**
- * Isolation levels: what a history of transactions promises. Each level is defined by the dependencies that must not form a cycle.
- * A transaction that did not commit leaves no trace, so only committed ones count.
+ * Isolation levels as predicates on transaction histories. Each level is defined by the dependency cycles that it forbids. Only
+ * committed transactions count, since the others leave no trace.
  *
  * Source:     Adya, "Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed Transactions", MIT, 1999,
  *             for PL-1 (readUncommitted), PL-2 (readCommitted), PL-2.99 (repeatableRead) and PL-3 (serializable); Cerone and
  *             Gotsman, "Analysing Snapshot Isolation", PODC 2016, for snapshotIsolation and parallelSnapshotIsolation.
- * Simplified: A transaction writes a key once, so nobody can read an intermediate version. Each write of a row changes what a
- *             scan for rows finds.
+ * Simplified: A transaction writes each key once, so there are no intermediate reads. Every write to a row changes the result
+ *             of a predicate scan.
  */
 import { anomalyOf, dirtyReadOf } from "./anomalies.ts";
 import { shortestCycle } from "./cycles.ts";
@@ -32,14 +32,14 @@ const readsCommitted: Level = (history) => {
   return dirty === undefined;
 };
 
-/** Of two transactions that write the same keys, one overwrites the other everywhere. */
+/** If two transactions write the same keys, their writes are in the same order on every key. */
 export const readUncommitted: Level = (history) => without(history, (cycle) => cycle.every(({ kind }) => kind === "ww"));
 
-/** Only what was committed is read, and no two transactions have each seen something of the other. */
+/** Transactions read only committed data, and no two transactions have each observed the other's writes. */
 export const readCommitted: Level = (history) =>
   readsCommitted(history) && without(history, (cycle) => cycle.every(({ kind }) => kind !== "rw"));
 
-/** What was read by key does not change until the transaction ends. A scan may find new rows. */
+/** A value read by key does not change until the transaction ends. A scan may still find new rows. */
 export const repeatableRead: Level = (history) =>
   readsCommitted(history) &&
   without(history, (cycle) => {
@@ -47,23 +47,23 @@ export const repeatableRead: Level = (history) =>
     return overwritten.length === 0 || overwritten.some(({ scanned }) => !scanned);
   });
 
-/** As snapshot isolation at each site, but two sites may show independent transactions in different orders. */
+/** Each site provides snapshot isolation, but two sites may see independent transactions in different orders. */
 export const parallelSnapshotIsolation: Level = (history) =>
   readsCommitted(history) && without(history, (cycle) => cycle.filter(({ kind }) => kind === "rw").length <= 1);
 
-/** Each reads from one snapshot, and of two that write the same key one sees the other. */
+/** Each transaction reads from one snapshot. If two transactions write the same key, one of them sees the other. */
 export const snapshotIsolation: Level = (history) =>
   readsCommitted(history) &&
   without(history, (cycle) => !cycle.some(({ kind }, i) => kind === "rw" && cycle[(i + 1) % cycle.length].kind === "rw"));
 
-/** The same result as if the transactions had run one after the other. */
+/** The history is equivalent to a serial execution of the transactions. */
 export const serializable: Level = (history) => readsCommitted(history) && without(history, () => true);
 
-/** As if they had run one after the other, each between its beginning and its end. */
+/** The history is equivalent to a serial execution that respects real-time order. */
 export const strictSerializable: Level = (history) =>
   readsCommitted(history) && without(history, () => true, timeBetween(history));
 
-/** The same result as if the transactions had run in this order. */
+/** The history is equivalent to a serial execution in the given order. */
 export const serializableInOrder = <T, K>(
   history: TransactionHistory<T, K>,
   precedes: (one: T, other: T) => boolean,

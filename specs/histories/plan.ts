@@ -1,9 +1,9 @@
 import { type Id, ids, orderedIds } from "../language/index.ts";
 
 /**
- * What clients will do, each one operation after the other, such as `[["write"], ["read", "read"]]`: an id for every operation,
- * and for every client. A plan bounds a model more tightly than a number of operations would, and each run of it can still
- * stop anywhere.
+ * Defines a fixed sequence of operations for each client, such as `[["write"], ["read", "read"]]`, and gives every operation
+ * and client an id. A plan bounds a model more tightly than a limit on the number of operations, and a run can still stop at
+ * any point.
  */
 export const planOf = <K extends string>(clients: readonly (readonly K[])[]) => {
   const Client = orderedIds("client", clients.length);
@@ -18,7 +18,7 @@ export const planOf = <K extends string>(clients: readonly (readonly K[])[]) => 
     Operation,
     clientOf: (op: Id<"operation">) => entryOf(op).client,
     kindOf: (op: Id<"operation">) => entryOf(op).kind,
-    /** What the same client does before. */
+    /** Returns the earlier operations of the same client. */
     before: (op: Id<"operation">) =>
       Operation.filter((other) => entryOf(other).client === entryOf(op).client && entryOf(other).turn < entryOf(op).turn),
   };

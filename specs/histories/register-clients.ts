@@ -7,7 +7,9 @@ import { registerHistory } from "./register-history.ts";
 
 type Plan = ReturnType<typeof planOf<"write" | "read">>;
 
-/** Clients that write and read a register as planned. What they see is kept in the spec's variable `history`. */
+/**
+ * Models clients that write and read a register according to a plan. The spec's `history` variable records their operations.
+ */
 export const registerClients = <V>({ Client, Operation, clientOf, kindOf }: Plan, Value: Domain<V>, initial: NoInfer<V>) => {
   for (const op of Operation) expectOneOf("clients", kindOf(op), ["write", "read"]);
   const observed = registerHistory({ of: Operation, by: Client, value: Value });
@@ -18,7 +20,7 @@ export const registerClients = <V>({ Client, Operation, clientOf, kindOf }: Plan
     state,
     init: { history: { observed: observed.empty } },
 
-    /** The value is what the operation writes, if it is a write. */
+    /** Records an invocation. `value` is the value to write, and is ignored for a read. */
     invoke: (s: Write<typeof state>, op: Id<"operation">, value: V): void =>
       observed.invoke(
         s.history.observed,
@@ -27,7 +29,7 @@ export const registerClients = <V>({ Client, Operation, clientOf, kindOf }: Plan
         kindOf(op) === "write" ? { type: "Write", value } : { type: "Read" },
       ),
 
-    /** The value is what the operation returns, if it is a read. */
+    /** Records a response. `value` is the value read, and is ignored for a write. */
     respond: (s: Write<typeof state>, op: Id<"operation">, value: V): void =>
       observed.respond(s.history.observed, op, kindOf(op) === "write" ? { type: "Written" } : { type: "Value", value }),
 

@@ -18,7 +18,7 @@ interface Kinds<T, K> {
   readonly keys: Domain<K>;
 }
 
-/** A key, the transaction that wrote the version found, and how it was found. */
+/** A key, the transaction that wrote the version read, and whether it was read by key or by a scan. */
 type Found<T, K> = readonly [K, T | null, "read" | "scan"];
 interface FoundSet<T, K> extends Iterable<Found<T, K>> {
   add(found: Found<T, K>): void;
@@ -29,7 +29,7 @@ interface TxnSet<T> extends Iterable<T> {
   has(t: T): boolean;
   assign(all: Iterable<T>): void;
 }
-/** The history while the types of transactions and keys are not known: the language's own types cannot be followed then. */
+/** A structural type for the history. The language's own types cannot be resolved while T and K are generic. */
 interface Open<T extends PropertyKey, K extends PropertyKey> {
   readonly committed: TxnSet<T>;
   readonly aborted: TxnSet<T>;
@@ -39,18 +39,20 @@ interface Open<T extends PropertyKey, K extends PropertyKey> {
 }
 
 /**
- * The history of transactions, as a spec keeps it for its properties: a ghost, its initial value, and what is done with it. A value
- * in the store is the transaction that wrote it, so that a read says whose version it found.
+ * Defines the transaction history that a spec keeps for its properties: a ghost type, its initial value, and functions to use
+ * it. A stored value is the id of the transaction that wrote it, so each read identifies the version that it saw.
  */
 export const transactionsOf = <T extends PropertyKey, K extends PropertyKey>({ transactions, keys }: Kinds<T, K>) => {
   const fields = {
     committed: setOf(transactions),
     aborted: setOf(transactions),
-    /** What a transaction found of others: by key, or in a scan for rows. */
+    /** The versions that each transaction read by key or by a scan, except its own writes. */
     reads: mapOf(transactions, setOf(tuple(keys, optional(transactions), oneOf("read", "scan")))),
-    /** Who had committed when it began. Empty if the spec does not call `begin`; then real time plays no part. */
+    /**
+     * The transactions that had committed when each one began. Empty if the spec never calls `begin`, which ignores real time.
+     */
     after: mapOf(transactions, setOf(transactions)),
-    /** Who wrote each key, oldest version first. */
+    /** The writers of each key, oldest version first. */
     versions: mapOf(keys, listOf(transactions, { atMost: transactions.size })),
   };
   const type = ghost(fields);
@@ -60,7 +62,7 @@ export const transactionsOf = <T extends PropertyKey, K extends PropertyKey>({ t
 
   return {
     type,
-    /** The same for a spec whose guards decide by the history, and not only its properties. */
+    /** The same type as ordinary state, for a spec whose guards also read the history. */
     visible: record(fields),
     empty: { committed: [], aborted: [], reads: [], after: [], versions: [] } as never,
 
@@ -68,17 +70,19 @@ export const transactionsOf = <T extends PropertyKey, K extends PropertyKey>({ t
       open(history).after[t].assign(open(history).committed);
     },
 
-    /** The transaction finds the version that `from` wrote, or the initial one. What it finds of its own says nothing. */
+    /**
+     * Records a read of the version that `from` wrote, or of the initial one. Reads of a transaction's own writes are ignored.
+     */
     read(history: Draft, t: T, key: K, from: T | null): void {
       if (from !== t) open(history).reads[t].add([key, from, "read"]);
     },
 
-    /** The same in a scan. A row that does not exist is found in its initial version. */
+    /** Like `read`, but for a scan. A row that does not exist is read in its initial version. */
     scan(history: Draft, t: T, key: K, from: T | null): void {
       if (from !== t) open(history).reads[t].add([key, from, "scan"]);
     },
 
-    /** The transaction writes the newest version of the key, or the one before the version of `next`. */
+    /** Records a write as the newest version of the key, or as the version just before that of `next`. */
     write(history: Draft, t: T, key: K, next?: T): void {
       const { versions } = open(history);
       const place = next === undefined ? versions[key].length : versions[key].indexOf(next);
@@ -89,7 +93,7 @@ export const transactionsOf = <T extends PropertyKey, K extends PropertyKey>({ t
       open(history).committed.add(t);
     },
 
-    /** What the transaction did is forgotten. */
+    /** Records an abort, and discards the transaction's reads and writes. */
     abort(history: Draft, t: T): void {
       const { aborted, reads, after, versions } = open(history);
       aborted.add(t);
@@ -98,7 +102,9 @@ export const transactionsOf = <T extends PropertyKey, K extends PropertyKey>({ t
       for (const key of keys.values) versions[key] = versions[key].filter((other) => other !== t);
     },
 
-    /** The history as isolation levels judge it, or as it would be if one more transaction committed, or aborted. */
+    /**
+     * Returns the history in the form that isolation levels check, optionally as if one more transaction committed or aborted.
+     */
     of(history: History, next: { readonly commits?: T; readonly aborts?: T } = {}): TransactionHistory<T, K> {
       const { reads, after, versions } = open(history);
       const committed = transactions.values.filter((t) => open(history).committed.has(t) || t === next.commits);

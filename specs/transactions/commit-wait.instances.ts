@@ -1,4 +1,4 @@
-// Commit wait with clocks that are off by as much as they say, and by more.
+// Instances of commit wait, with clock errors within and beyond the declared uncertainty, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { commitWait } from "./commit-wait.ts";
 

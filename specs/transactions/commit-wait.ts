@@ -1,16 +1,15 @@
 /**
- * Commit wait: transactions get timestamps from clocks that disagree, and still, if one has committed before another begins, its
- * timestamp is smaller. Clients see that as external consistency: whatever they tell one another, nobody finds an order of
- * timestamps that contradicts it.
+ * Commit wait: a transaction that commits before another begins has the smaller timestamp, even though clocks disagree. This
+ * gives clients external consistency: however they communicate, they never observe an order that contradicts the timestamps.
  *
- * A clock answers with an interval that is sure to contain the true time. A transaction takes the latest end of it as its
- * timestamp, and does not say that it has committed until the earliest end has passed that: then its timestamp is in the past
- * for every clock. So it waits for about twice the uncertainty.
+ * A clock returns an interval that is guaranteed to contain the true time. A transaction takes the interval's upper bound as
+ * its timestamp, and does not report its commit until the lower bound has passed that timestamp. By then the timestamp is in
+ * the past for every clock. The wait is about twice the uncertainty.
  *
  * Source:     Corbett et al., "Spanner: Google's Globally-Distributed Database", OSDI 2012, section 4.1.2.
- * Simplified: Only the timestamps of transactions are modelled, not what they read and write. A clock is off by a constant: as
- *             far ahead as the error allows, or as far behind. A transaction begins and gets its timestamp in one step, since to
- *             take it later would only make it greater.
+ * Simplified: Only timestamps are modeled, not reads and writes. Each clock has a constant offset: the full error, either ahead
+ *             or behind. A transaction begins and gets its timestamp in one step, since taking it later would only make it
+ *             greater.
  */
 import {
   ghost,
@@ -31,9 +30,9 @@ import {
 export interface CommitWait {
   readonly transactions: number;
   readonly nodes: number;
-  /** The error that a clock admits, in either direction. */
+  /** The error bound that a clock reports, in either direction. */
   readonly uncertainty: number;
-  /** The error that every clock has. */
+  /** The actual error of every clock. */
   readonly error: number;
   /** The true time at which the model ends. */
   readonly time: number;
@@ -43,7 +42,7 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
   const Txn = ids("t", transactions);
   const Node = ids("node", nodes);
   const Time = range(-error - uncertainty, time + error + uncertainty);
-  /** The longest that a transaction waits. */
+  /** The longest possible commit wait. */
   const longest = 2 * uncertainty + 1;
 
   const state = {
@@ -51,7 +50,7 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
     node: mapOf(Node, record({ ahead: range(-error, error) })),
     txn: mapOf(Txn, record({ state: oneOf("waiting", "running", "committed"), node: Node, timestamp: Time })),
     history: ghost({
-      /** Who had committed when a transaction began. */
+      /** The transactions that had committed when each transaction began. */
       after: mapOf(Txn, setOf(Txn)),
     }),
   };
@@ -121,14 +120,14 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
       externalConsistency: (s) =>
         Txn.every((t) => [...s.history.after[t]].every((earlier) => s.txn[earlier].timestamp < s.txn[t].timestamp)),
 
-      /** When clients hear of a commit, its timestamp is in the past: nobody will be given one before it. */
+      /** When a commit is reported, its timestamp is in the past, so no later transaction can get a smaller one. */
       timestampPassed: (s) => Txn.every((t) => s.txn[t].state !== "committed" || s.txn[t].timestamp < s.now),
     },
 
     fairness: { timePasses: "weak", commit: { weak: ["t"] } },
 
     liveness: {
-      /** The wait comes to an end. */
+      /** Every commit wait eventually ends. */
       commits: leadsTo(
         (s) => Txn.some((t) => s.txn[t].state === "running"),
         (s) => Txn.every((t) => s.txn[t].state !== "running"),
@@ -138,7 +137,7 @@ export const commitWait = ({ transactions, nodes, uncertainty, error, time }: Co
     witnesses: {
       allCommit: (s) => Txn.every((t) => s.txn[t].state === "committed"),
 
-      /** Of two transactions that overlap, the one that began later may have the smaller timestamp. */
+      /** Two transactions overlap, and the one that began later has the smaller timestamp. */
       overtaken: when(nodes > 1, (s) =>
         Txn.some((t) =>
           Txn.some(

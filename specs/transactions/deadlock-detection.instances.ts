@@ -1,4 +1,4 @@
-// Deadlocks between two and three transactions over two sites, found in three ways, and the mistakes that the properties exclude.
+// Instances of three deadlock detection methods, mostly with two or three transactions at two sites, and their mutants.
 import { type Id, instancesOf, mutant, type Read } from "../language/index.ts";
 import { deadlockDetection } from "./deadlock-detection.ts";
 
@@ -21,13 +21,13 @@ export const probes = instance(
   { name: "probes", expect: { states: 260, generated: 459, depth: 14 } },
 );
 
-/** Each site sees one edge of the cycle, so a probe has to be passed on. */
+/** Each site sees one edge of the cycle, so a probe has to be forwarded. */
 export const threeSites = instance(
   deadlockDetection,
   { ...CIRCLE, sites: ["x", "y", "z"], detection: "probes" },
   { name: "three-sites", expect: { states: 260, generated: 459, depth: 14 } },
 );
-/** Nobody looks for deadlocks. */
+/** Without detection, the transactions stay deadlocked. */
 export const circle = instance(
   deadlockDetection,
   { ...CIRCLE, detection: "none" },
@@ -51,14 +51,14 @@ export const victim3 = instance(
   { name: "victim-t3", expect: { states: 215, generated: 676, depth: 12 } },
 );
 
-/** A transaction that waits may be aborted though the lock was about to come free. */
+/** A timeout may abort a waiting transaction even though the lock was about to be released. */
 export const timeouts = instance(
   deadlockDetection,
   { ...PAIR, detection: "timeouts" },
   { name: "timeouts", expect: { verdict: "violated", breaks: "onlyDeadlocks", states: 12, generated: 13, depth: 4 } },
 );
 
-/** A user has aborted one of the two, and the centre, which does not know it yet, aborts the other. */
+/** A phantom deadlock: a user aborts one transaction, and the central detector, using stale reports, aborts the other. */
 export const phantom = instance(
   deadlockDetection,
   { ...PAIR, detection: "central", aborts: true },
@@ -72,7 +72,7 @@ export const larger = instance(
 );
 
 const { keys: Txn } = central.spec.state.txn;
-/** The key that each transaction of the circle locks last. */
+/** The key that each transaction in the cycle locks last. */
 const SECOND_KEY = new Map(Txn.values.map((t, i) => [t, ["y", "z", "x"][i]]));
 
 export const remembersVictim = mutant(central, "the centre does not forget what it knew of the victim", {
@@ -94,7 +94,10 @@ export const allPassOn = mutant(probes, "every transaction passes on every probe
   after: 11,
 });
 
-/** The edge that closes the cycle is added after the probe has passed. */
+/**
+ * Returns the transaction that `t` waits for. In `probesOnce`, the edge that closes the cycle appears after the probe has
+ * passed.
+ */
 const waitsFor = (s: Read<typeof probes.spec.state>, t: Id<"t">) =>
   s.txn[t].state === "running" && s.txn[t].done === 1 ? s.lock[SECOND_KEY.get(t)!] : null;
 export const probesOnce = mutant(probes, "a probe is sent once, and lost where the receiver does not wait yet", {

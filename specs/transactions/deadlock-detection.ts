@@ -1,17 +1,17 @@
 /**
- * Deadlock detection: transactions that lock keys at several sites may wait for one another in a circle, which no site sees alone.
- * One of them, the victim, has to be aborted.
+ * Deadlock detection: transactions that lock keys at several sites can form a wait-for cycle that no single site sees. One of
+ * them, the victim, has to be aborted.
  *
- * central:  each site reports who waits for whom there, and a centre looks for cycles in all reports together.
- * probes:   a transaction that waits sends a probe to the one it waits for, which passes it on. If it comes back, there is a cycle.
- *           Only the last transaction of a cycle may find it, or each would abort itself.
- * timeouts: a transaction that has waited for long is aborted, in a deadlock or not.
- * none:     transactions wait for ever.
+ * central:  each site reports its local wait-for graph, and a central detector looks for cycles in their union.
+ * probes:   a waiting transaction sends a probe to the one it waits for, which forwards it. A probe that returns reveals a
+ *           cycle. Only the cycle's highest transaction may detect it, or all of them would abort themselves.
+ * timeouts: a transaction that has waited too long is aborted, whether or not it is deadlocked.
+ * none:     transactions wait forever.
  *
  * Source:     Chandy, Misra and Haas, "Distributed Deadlock Detection", ACM TOCS 1(2), 1983, for the probes; Knapp, "Deadlock
  *             Detection in Distributed Databases", ACM Computing Surveys 19(4), 1987, for the others, and for how easily they fail.
- * Simplified: Locks are exclusive and held until the transaction has ended. A report is taken and received in one step, and then
- *             grows old; a probe may arrive at any time.
+ * Simplified: Locks are exclusive and held until the transaction ends. A report is created and received in one step, and may
+ *             then become stale. A probe may arrive at any time.
  */
 import { weakFor } from "../fairness.ts";
 import { isOnCycle } from "../histories/cycles.ts";
@@ -24,7 +24,7 @@ export interface DeadlockDetection {
   /** The keys of each site: `["xy", "z"]`. */
   readonly sites: readonly string[];
   readonly detection: "central" | "probes" | "timeouts" | "none";
-  /** The transaction that the centre always makes the victim, counted from 1. Without it, any transaction of a cycle may be. */
+  /** The transaction that the central detector always picks as victim, counted from 1 (default: any in the cycle). */
   readonly victim?: number;
   /** Users may abort their transactions. */
   readonly aborts?: boolean;
@@ -35,14 +35,14 @@ export const deadlockDetection = ({ programs, sites, detection, victim, aborts =
   const Site = ids("site", sites.length);
   const isAt = (site: Id<"site">, key?: string) => key !== undefined && sites[Site.values.indexOf(site)].includes(key);
 
-  /** A transaction has sent its probe to another, directly or through others. */
+  /** A probe from the transaction `from` has reached `to`, directly or by forwarding. */
   const probes = sentMessages({ Probe: { from: Txn, to: Txn } });
 
   const state = {
     txn: mapOf(Txn, record({ state: oneOf("running", "committed", "aborted"), done: Done })),
-    /** Who holds the lock of a key. */
+    /** The holder of each key's lock. */
     lock: mapOf(Key, optional(Txn)),
-    /** For whom each transaction waits, as each site has last reported. */
+    /** The wait-for edges that each site last reported. */
     reported: mapOf(Site, mapOf(Txn, optional(Txn))),
     probes,
   };
@@ -99,7 +99,7 @@ export const deadlockDetection = ({ programs, sites, detection, victim, aborts =
         effect: (s, { t }) => end(s, t, "aborted"),
       },
 
-      // The centre.
+      // Central detection.
 
       report: {
         when: detection === "central",
@@ -110,7 +110,7 @@ export const deadlockDetection = ({ programs, sites, detection, victim, aborts =
         },
       },
 
-      /** Any transaction of the cycle will do. The centre forgets what it knew of the victim. */
+      /** The central detector aborts any transaction in a reported cycle, and drops the victim's edges from its reports. */
       abortVictim: {
         when: detection === "central",
         params: { t: Txn },
@@ -169,7 +169,7 @@ export const deadlockDetection = ({ programs, sites, detection, victim, aborts =
     },
 
     steps: {
-      /** A victim is in a deadlock at the moment when it is aborted. */
+      /** A victim is really deadlocked at the moment it is aborted. */
       onlyDeadlocks: (before, _after, { name, args }) =>
         (name !== "abortVictim" && name !== "abortSelf" && name !== "timeOut") || isDeadlocked(before, args.t),
     },
@@ -182,7 +182,7 @@ export const deadlockDetection = ({ programs, sites, detection, victim, aborts =
     },
 
     liveness: {
-      /** Every deadlock is found. */
+      /** Every deadlock is eventually resolved. */
       deadlocksEnd: when(detection !== "none", leadsTo(someDeadlock, noDeadlock)),
     },
 

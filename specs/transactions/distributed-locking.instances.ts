@@ -1,4 +1,4 @@
-// Locks at two sites, with coordinators that may crash, and the mistakes that the properties exclude.
+// Instances of distributed locking, with and without coordinator crashes, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { distributedLocking } from "./distributed-locking.ts";
 
@@ -17,7 +17,7 @@ export const threeSites = instance(
   { programs: ["r(x) w(y)", "r(y) w(z)", "r(z) w(x)"], sites: ["x", "y", "z"] },
   { name: "three-sites", expect: { states: 10_139, generated: 32_428, depth: 22 } },
 );
-/** A coordinator crashes after the votes, and y stays locked for ever. */
+/** A coordinator crashes after the votes, and y stays locked forever. */
 export const crashes = instance(
   distributedLocking,
   { programs: ["r(x) w(y)", "w(y)"], sites: ["x", "y"], crashes: true },

@@ -1,15 +1,15 @@
 /**
- * Strict two-phase locking at several sites: each site locks its own keys, and all of them commit a transaction, or none. A site
- * that has prepared keeps the transaction's locks until it hears the decision, since what it has written may still be undone.
+ * Strict two-phase locking at several sites: each site locks its own keys, and a transaction commits at all sites or at none. A
+ * prepared site keeps the transaction's locks until it learns the decision, since the writes may still be rolled back.
  *
- * If the coordinator crashes between the votes and its decision, the sites may neither commit nor abort alone. The locks stay, and
- * transactions that need them wait until the coordinator is back.
+ * If the coordinator crashes between the votes and its decision, the sites can neither commit nor abort unilaterally. The locks
+ * stay held, and transactions that need them block until the coordinator recovers.
  *
  * Source:     Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, chapters 3
  *             and 7.
- * Simplified: Locks and programs are those of two-phase-locking.ts, and messages and their arrival are one step, as the commit
- *             itself is the matter of two-phase-commit-recovery. Each transaction has a coordinator of its own. One that has crashed
- *             stays down.
+ * Simplified: Locks and programs are as in two-phase-locking.ts. A message is sent and received in one step, since
+ *             two-phase-commit-recovery covers the commit protocol itself. Each transaction has its own coordinator. A crashed
+ *             coordinator stays down.
  */
 import { readCommitted, strictSerializable } from "../histories/isolation.ts";
 import type { Id, Read, Write } from "../language/index.ts";
@@ -54,7 +54,7 @@ export const distributedLocking = ({ programs, sites, crashes = false }: Distrib
   const isFree = (s: Visible, t: Txn, key: string, kind: string) => (kind === "read" ? canShare : canExclude)(s, t, key);
   const someSite = (s: Visible, t: Txn, is: "prepared" | "committed" | "aborted") => Site.some((at) => s.txn[t].at[at] === is);
 
-  /** A site ends a transaction: it undoes the writes, if it has to, and releases the locks. */
+  /** Ends a transaction at one site: rolls back its writes if it aborted, and releases its locks. */
   const end = (s: Write<typeof state>, t: Txn, site: Site, outcome: "committed" | "aborted") => {
     s.txn[t].at[site] = outcome;
     for (const key of keysAt(site)) {
@@ -135,7 +135,7 @@ export const distributedLocking = ({ programs, sites, crashes = false }: Distrib
         effect: (s, { t, site }) => end(s, t, site, s.txn[t].decision === "commit" ? "committed" : "aborted"),
       },
 
-      /** A site that has not prepared may abort alone when the coordinator is silent. */
+      /** A site that has not prepared may abort unilaterally when the coordinator is down. */
       abortAlone: {
         when: crashes,
         params: { t: Txn, site: Site },
@@ -163,11 +163,11 @@ export const distributedLocking = ({ programs, sites, crashes = false }: Distrib
 
       strictSerializable: (s) => strictSerializable(transactions.of(s.history)),
 
-      /** No site aborts what another commits. */
+      /** No site aborts a transaction that another site commits. */
       atomic: (s) => Txn.every((t) => !(someSite(s, t, "committed") && someSite(s, t, "aborted"))),
     },
 
-    // A coordinator that waits for a lock gives up in the end.
+    // A coordinator that is waiting for a lock eventually aborts.
     fairness: {
       prepare: { weak: ["t", "site"] },
       decideCommit: { weak: ["t"] },
@@ -177,7 +177,7 @@ export const distributedLocking = ({ programs, sites, crashes = false }: Distrib
     },
 
     liveness: {
-      /** Every exclusive lock is released at last. */
+      /** Every exclusive lock is eventually released. */
       released: forEach(Key, (key) =>
         leadsTo(
           (s: State) => s.lock[key].exclusive !== null,
@@ -188,7 +188,7 @@ export const distributedLocking = ({ programs, sites, crashes = false }: Distrib
 
     witnesses: {
       allCommit: (s) => Txn.every((t) => sitesOf(t).every((site) => s.txn[t].at[site] === "committed")),
-      /** One site has released its locks, and another has not heard the decision yet. */
+      /** One site has committed and released its locks, while another has not learned the decision yet. */
       halfReleased: (s) => Txn.some((t) => someSite(s, t, "committed") && someSite(s, t, "prepared")),
     },
 

@@ -1,4 +1,5 @@
-// Each isolation level, with the transactions that could show an anomaly. docs/tables/isolation-levels.md is made from these.
+// One instance per isolation level, with transactions that could exhibit each anomaly. docs/tables/isolation-levels.md is
+// generated from these.
 import type { Anomaly } from "../histories/anomalies.ts";
 import { instancesOf, mutant } from "../language/index.ts";
 import { isolationLevels } from "./isolation-levels.ts";
@@ -51,11 +52,11 @@ export const larger = instance(
   { name: "strict-serializable-writer", default: false, expect: { states: 25_535, generated: 83_385, depth: 14 } },
 );
 
-/** Strict serializability, for the transactions that could show one anomaly. */
+/** Returns a strictly serializable instance that runs only the transactions for one anomaly. */
 const only = (anomaly: Anomaly) =>
   instance(isolationLevels, { level: "strictSerializable", anomalies: [anomaly] }, { name: `strict-${anomaly}` });
 
-/** A store that does not look at the history. */
+/** A store that commits without checking its isolation level. */
 const careless = { actions: { commit: { guard: { keepsLevel: () => true } } } };
 
 export const dirtyWrite = mutant(only("dirtyWrite"), "transactions commit that have overwritten each other", {

@@ -1,12 +1,13 @@
 /**
- * Isolation levels: which anomalies each of them allows. A store keeps all versions of its keys, lets transactions read any of
- * them and write at will, and refuses only commits that would break its level. So it does everything that the level allows.
+ * Isolation levels: which anomalies each level allows. The store keeps all versions of its keys, lets transactions read any
+ * version and write freely, and rejects only commits that would violate its level. It therefore exhibits every behavior that
+ * the level allows.
  *
- * Each initial state has transactions that could show one of the anomalies.
+ * Each initial state selects transactions that could exhibit one of the anomalies.
  *
  * Source:     For the levels and the anomalies see isolation.ts and anomalies.ts in specs/histories.
- * Simplified: The keys are x and y, and at most four transactions run beside the `writers`. That is enough for each anomaly
- *             to appear, and to show that it does not appear with these transactions, not that it never could.
+ * Simplified: The keys are x and y, and at most four transactions run in addition to the `writers`. This is enough to produce
+ *             each anomaly. If an anomaly does not appear, that holds only for these transactions, not in general.
  */
 import { ANOMALIES, type Anomaly, isFreeOf } from "../histories/anomalies.ts";
 import { type IsolationLevel, LEVELS } from "../histories/isolation.ts";
@@ -14,7 +15,7 @@ import { transactionsOf } from "../histories/transactions.ts";
 import { mapOf, oneOf, optional, type Read, record, spec, type Write } from "../language/index.ts";
 import { type Operation, programsOf, type Txn } from "./programs.ts";
 
-/** What transactions do that could show an anomaly. */
+/** For each anomaly, the transaction programs that could exhibit it. */
 const PROGRAMS: Readonly<Record<Anomaly, readonly string[]>> = {
   dirtyWrite: ["w(x) w(y)", "w(x) w(y)"],
   dirtyRead: ["w(x)", "r(x)"],
@@ -32,7 +33,7 @@ export interface IsolationLevels {
   readonly level: IsolationLevel;
   /** The anomalies whose transactions run (default: all). */
   readonly anomalies?: readonly Anomaly[];
-  /** How many more transactions run beside them, each writing both keys. */
+  /** The number of additional transactions, each of which writes both keys. */
   readonly writers?: number;
 }
 
@@ -45,7 +46,7 @@ export const isolationLevels = ({ level, anomalies = ANOMALIES, writers = 0 }: I
   const transactions = transactionsOf({ transactions: Txn, keys: Key });
 
   const state = {
-    /** The anomaly that the transactions could show. */
+    /** The anomaly that this run's transactions could exhibit. */
     situation: Situation,
     txn: mapOf(Txn, record({ state: oneOf("running", "committed", "aborted"), done: Done })),
     history: transactions.visible,
@@ -58,7 +59,7 @@ export const isolationLevels = ({ level, anomalies = ANOMALIES, writers = 0 }: I
   };
   const hasBegun = (s: Pick<State, "txn">, t: Txn) => s.txn[t].state === "running" && s.txn[t].done > 0;
 
-  /** Real time plays a part in stale reads alone; to keep it for the others would only multiply the states. */
+  /** Records real-time order only for stale reads. For the other anomalies it would only multiply the states. */
   const begin = (s: Write<typeof state>, t: Txn) => {
     if (s.situation === "staleRead" && s.txn[t].done === 0) transactions.begin(s.history, t);
   };
@@ -76,7 +77,7 @@ export const isolationLevels = ({ level, anomalies = ANOMALIES, writers = 0 }: I
     },
 
     actions: {
-      /** Any version of the key will do, committed or not. */
+      /** A transaction reads any version of the key, committed or not. */
       read: {
         params: { t: Txn, from: optional(Txn) },
         by: "t",
@@ -118,8 +119,8 @@ export const isolationLevels = ({ level, anomalies = ANOMALIES, writers = 0 }: I
       },
 
       /**
-       * An abort leaves nothing behind, so that it matters only to those who have read what is undone. If one of them has committed,
-       * the level may forbid the abort.
+       * A transaction aborts, which affects only the transactions that read its writes. If one of those has committed, the
+       * level may forbid the abort.
        */
       abort: {
         params: { t: Txn },
@@ -152,7 +153,7 @@ export const isolationLevels = ({ level, anomalies = ANOMALIES, writers = 0 }: I
       allCommit: (s) => Txn.every((t) => s.txn[t].state === "committed" || !programs.get(s.situation)!.Txn.values.includes(t)),
     },
 
-    // A store that refuses commits may leave a transaction that can neither commit nor abort.
+    // Because the store rejects commits, a transaction may end up unable to commit or abort.
     terminal: () => true,
   });
 };

@@ -1,4 +1,4 @@
-// A lock service for two and three clients, with and without fencing, and the mistakes that its properties exclude.
+// Instances of the lock service with two to four clients, with and without fencing, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { lockService } from "./lock-service.ts";
 
@@ -23,7 +23,7 @@ export const four = instance(
   { name: "4", expect: { states: 18_056, generated: 46_289, depth: 20 }, default: false },
 );
 
-/** A paused client writes after its lease has ended. */
+/** A paused client writes after its lease has expired. */
 export const unfenced = instance(
   lockService,
   { clients: 2, fencing: false },
@@ -60,7 +60,7 @@ export const sameToken = mutant(two, "a lease has the token of the last one", {
   also: ["nobodyBetween", "allWrite"],
 });
 
-/** That makes it a plain lock: a client that has crashed keeps it. */
+/** Without expiry the lease is an ordinary lock, which a crashed client holds forever. */
 export const neverEnds = mutant(two, "a lease does not end by itself", {
   actions: { leaseEnds: { when: false } },
   breaks: "granted",

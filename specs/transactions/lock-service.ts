@@ -1,29 +1,29 @@
 /**
- * A lock service for a shared disk: one client at a time reads the disk and writes it back. The service grants the lock as a lease,
- * which ends by itself, so that a client that has crashed does not keep the others out for ever.
+ * A lock service for a shared disk: one client at a time reads the disk and writes it back. The service grants the lock as a
+ * lease that expires, so a crashed client cannot block the others forever.
  *
- * The service cannot take a lease back from a client that is paused. When that client wakes up it still believes that it holds the
- * lock, and its write may arrive after another client's. So each lease has a fencing token, one greater than the last, and the
- * disk refuses a client that shows a smaller token than the disk has already seen.
+ * A paused client does not notice that its lease has expired. When it resumes, it still believes that it holds the lock, and
+ * its write may arrive after another client's. So each lease has a fencing token, one greater than the last, and the disk
+ * rejects any request whose token is smaller than one it has already seen.
  *
  * Source:     Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache Consistency", SOSP 1989;
  *             Burrows, "The Chubby Lock Service for Loosely-Coupled Distributed Systems", OSDI 2006, section 2.4 (sequencers);
  *             Kleppmann, "How to Do Distributed Locking", 2016, for the name and the example.
- * Simplified: The service itself does not fail, and a message and its arrival are one step: a pause before the step stands for any
- *             delay. A lease may end at any time, which covers every clock. Each client asks for the lock once.
+ * Simplified: The service itself does not fail. A message is sent and received in one step, and a pause before that step models
+ *             any delay. A lease may expire at any time, which covers all clock behavior. Each client requests the lock once.
  */
 import { forEach, type Id, ids, leadsTo, mapOf, oneOf, optional, type Read, range, record, spec } from "../language/index.ts";
 
 export interface LockService {
   readonly clients: number;
-  /** Whether the disk looks at the tokens. */
+  /** Whether the disk checks fencing tokens. */
   readonly fencing: boolean;
 }
 
 export const lockService = ({ clients, fencing }: LockService) => {
   const Client = ids("client", clients);
   type C = Id<"client">;
-  /** Tokens count the leases from 1. */
+  /** Tokens number the leases, starting at 1. */
   const Token = range(0, clients);
 
   const state = {
@@ -31,17 +31,17 @@ export const lockService = ({ clients, fencing }: LockService) => {
     client: mapOf(
       Client,
       record({
-        /** What the client believes: it does not notice when its lease ends. */
+        /** The client's own view. It does not notice when its lease expires. */
         state: oneOf("idle", "waiting", "holding", "done"),
         token: Token,
-        /** The version that it has read from the disk. */
+        /** The version that the client read from the disk. */
         read: optional(Token),
       }),
     ),
     disk: record({
-      /** The greatest token that it was shown. */
+      /** The highest token that the disk has seen. */
       seen: Token,
-      /** What is on the disk: the token of whoever wrote it. */
+      /** The disk's content, represented by the token of the last writer. */
       version: Token,
     }),
   };
@@ -86,7 +86,7 @@ export const lockService = ({ clients, fencing }: LockService) => {
         },
       },
 
-      /** The lease runs out, whatever the holder is doing. */
+      /** The lease expires, regardless of what the holder is doing. */
       leaseEnds: {
         guard: (s) => s.service.holder !== null,
         effect: (s) => {
@@ -94,7 +94,10 @@ export const lockService = ({ clients, fencing }: LockService) => {
         },
       },
 
-      /** A read shows the token, too. Otherwise an older holder could still write between this read and the write that follows. */
+      /**
+       * A read also presents the token. Otherwise an earlier holder could still write between this read and the following
+       * write.
+       */
       read: {
         params: { c: Client },
         by: "c",
@@ -123,7 +126,7 @@ export const lockService = ({ clients, fencing }: LockService) => {
         },
       },
 
-      /** The disk refuses the client, which learns in this way that its lease is over. */
+      /** The disk rejects the client's token, which tells the client that its lease has expired. */
       giveUp: {
         when: fencing,
         params: { c: Client },
@@ -144,15 +147,15 @@ export const lockService = ({ clients, fencing }: LockService) => {
     },
 
     steps: {
-      /** Mutual exclusion at the disk: nobody writes between a client's read and its write. */
+      /** Mutual exclusion at the disk: no other client writes between a client's read and its write. */
       nobodyBetween: (before, _after, { name, args }) => name !== "write" || before.client[args.c].read === before.disk.version,
     },
 
-    // A client that holds the lock need not do anything: it may have crashed.
+    // A client that holds the lock need not make progress, since it may have crashed.
     fairness: { grant: { strong: ["c"] }, leaseEnds: "weak" },
 
     liveness: {
-      /** Every client that waits for the lock gets it. */
+      /** Every client that waits for the lock eventually gets it. */
       granted: forEach(Client, (c) =>
         leadsTo(
           (s: State) => s.client[c].state === "waiting",

@@ -1,4 +1,4 @@
-// Keys with shared and exclusive locks, and the history of what transactions do with them.
+// A key-value store with shared and exclusive locks, which records the transaction history.
 import { transactionsOf } from "../histories/transactions.ts";
 import { type Domain, listOf, mapOf, optional, type Read, record, setOf, type Write } from "../language/index.ts";
 import type { Txn } from "./programs.ts";
@@ -8,7 +8,7 @@ export const lockedStore = (Txn: Domain<Txn>, Key: Domain<string>) => {
 
   const state = {
     lock: mapOf(Key, record({ shared: setOf(Txn), exclusive: optional(Txn) })),
-    /** Whose writes of a key stand, the latest last: an abort takes its own out. */
+    /** The writers of each key, latest last. An abort removes the transaction's own writes. */
     store: mapOf(Key, listOf(Txn, { atMost: Txn.size })),
     history: transactions.type,
   };

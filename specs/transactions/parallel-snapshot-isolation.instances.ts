@@ -1,4 +1,4 @@
-// Parallel snapshot isolation at two sites, the long fork, and the mistakes that its properties exclude.
+// Instances of parallel snapshot isolation, including the long fork, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { parallelSnapshotStore } from "./parallel-snapshot-isolation.ts";
 
@@ -13,7 +13,7 @@ export const update = instance(
   { name: "update", outOfReach: ["apart"], expect: { states: 29, generated: 39, depth: 7 } },
 );
 
-/** t2 follows from t1, and t3 reads at the other site. */
+/** t2 causally depends on t1, and t3 reads at the other site. */
 export const causal = instance(
   parallelSnapshotStore,
   { programs: ["w(x)", "r(x) w(y)", "r(x) r(y)"], at: [1, 1, 2] },
@@ -28,7 +28,7 @@ export const threeSites = instance(
 
 const FORK = ["w(x)", "w(y)", "r(x) r(y)", "r(x) r(y)"];
 
-/** Each reader sees the transaction of its own site, and not yet the other. */
+/** Each reader sees the write from its own site, but not yet the write from the other site. */
 export const longFork = instance(
   parallelSnapshotStore,
   { programs: FORK, at: [1, 2, 1, 2], promised: "snapshotIsolation" },
@@ -38,7 +38,7 @@ export const longFork = instance(
   },
 );
 
-/** At one site it is snapshot isolation. */
+/** With a single site, the protocol provides snapshot isolation. */
 export const oneSite = instance(
   parallelSnapshotStore,
   { programs: ["r(x) w(x)", "r(x) w(x) w(y)", "r(x) r(y)"], at: [1, 1, 1], promised: "snapshotIsolation" },

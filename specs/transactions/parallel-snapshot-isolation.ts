@@ -1,15 +1,15 @@
 /**
- * Parallel snapshot isolation: sites far apart, each of which takes transactions and answers at once from what it holds, and sends its
- * commits to the others later.
+ * Parallel snapshot isolation: distant sites each run transactions against their local data and replicate commits to the others
+ * asynchronously.
  *
- * A transaction reads what its site had applied when it began. It commits unless another has committed a write to the same key that it
- * has not seen, so no update is lost. A site applies a transaction only after all that the transaction has seen. Two
- * transactions that know nothing of each other may arrive in any order, and two readers may see them in opposite orders: a long
- * fork, which snapshot isolation excludes.
+ * A transaction reads the snapshot that its site had applied when it began. It commits unless a transaction outside that
+ * snapshot has committed a write to a key that it also writes, so no update is lost. A site applies a transaction only after
+ * everything in that transaction's snapshot. Concurrent transactions may arrive in any order, so two readers may see them in
+ * opposite orders. This is a long fork, which snapshot isolation forbids.
  *
  * Source:     Sovran, Power, Aguilera and Li, "Transactional Storage for Geo-Replicated Systems", SOSP 2011.
- * Simplified: A transaction reads all its keys when it begins, which comes to the same as later reads of the same snapshot. Whether a
- *             write conflicts is decided in one step; the paper asks the preferred site of each key.
+ * Simplified: A transaction reads all its keys when it begins, which is equivalent to reading the same snapshot later. Write
+ *             conflicts are detected in one step, whereas the paper contacts the preferred site of each key.
  */
 import { isFreeOf } from "../histories/anomalies.ts";
 import { parallelSnapshotIsolation, snapshotIsolation } from "../histories/isolation.ts";
@@ -21,7 +21,7 @@ export interface ParallelSnapshotIsolation {
   readonly programs: readonly string[];
   /** The number of each transaction's site, from 1. */
   readonly at: readonly number[];
-  /** What clients were told, if it is more than the sites give. */
+  /** Also checks snapshot isolation, which is stronger than the protocol guarantees. */
   readonly promised?: "snapshotIsolation";
 }
 
@@ -35,7 +35,7 @@ export const parallelSnapshotStore = ({ programs, at, promised }: ParallelSnapsh
       Txn,
       record({
         state: oneOf("waiting", "running", "committed", "aborted"),
-        /** The transactions whose writes it can see. */
+        /** The transactions whose writes this one can see. */
         snapshot: setOf(Txn),
       }),
     ),

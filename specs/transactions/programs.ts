@@ -1,6 +1,6 @@
 import { type Domain, type Id, oneOf, orderedIds, range, SpecError } from "../language/index.ts";
 
-/** One operation of a transaction. Only a scan has several keys: it searches all the rows that they name. */
+/** One operation of a transaction. Only a scan has several keys, which name the rows that it searches. */
 export interface Operation {
   readonly kind: "read" | "write" | "scan";
   readonly keys: readonly string[];
@@ -22,8 +22,8 @@ const parse = (program: string): Operation[] =>
     });
 
 /**
- * What transactions do, in the notation of the textbooks: `["r(x) w(x)", "r(x) w(y)"]` are two transactions, t1 and t2, that read
- * and write the keys x and y, in this order. A program bounds a model tightly; `s(xy)` searches the rows x and y.
+ * Parses transaction programs in textbook notation. `["r(x) w(x)", "r(x) w(y)"]` defines two transactions, t1 and t2, which
+ * read and write the keys x and y in the given order. `s(xy)` scans the rows x and y. Fixed programs keep a model small.
  */
 export const programsOf = (programs: readonly string[]) => {
   const operations = programs.map(parse);
@@ -33,11 +33,11 @@ export const programsOf = (programs: readonly string[]) => {
   return {
     Txn,
     Key,
-    /** How many operations a transaction has done. */
+    /** The number of operations that a transaction has completed. */
     Done: range(0, Math.max(0, ...operations.map(({ length }) => length))),
-    /** What a transaction does after the operations it has done; undefined at its end. */
+    /** Returns a transaction's next operation, or undefined if it has finished. */
     next: (t: Txn, done: number): Operation | undefined => programOf.get(t)![done],
-    /** What is left for it to do. */
+    /** Returns a transaction's remaining operations. */
     rest: (t: Txn, done: number): readonly Operation[] => programOf.get(t)!.slice(done),
   };
 };

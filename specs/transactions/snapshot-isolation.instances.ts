@@ -1,4 +1,4 @@
-// Snapshot isolation, the anomalies that it allows, and the mistakes that its properties exclude.
+// Instances of snapshot isolation, including the anomalies that it allows, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { snapshotIsolationStore } from "./snapshot-isolation.ts";
 
@@ -6,14 +6,14 @@ export { snapshotIsolationStore };
 
 const instance = instancesOf(import.meta.url);
 
-/** Both change the same key. */
+/** Both transactions update the same key. */
 export const update = instance(
   snapshotIsolationStore,
   { programs: ["r(x) w(x)", "r(x) w(x)"], nodes: 1, level: "snapshot" },
   { name: "update", expect: { states: 61, generated: 93, depth: 9 } },
 );
 
-/** Each reads both keys and writes one. One after the other, the second would have seen what the first wrote. */
+/** Each transaction reads both keys and writes one. In a serial execution, the second would see the first one's write. */
 const SKEW = ["r(x) r(y) w(x)", "r(x) r(y) w(y)"];
 
 export const writeSkew = instance(
@@ -22,7 +22,7 @@ export const writeSkew = instance(
   { name: "write-skew", expect: { verdict: "violated", breaks: "serializable", states: 91, generated: 149, depth: 9 } },
 );
 
-/** Only the third, which writes nothing, shows that the other two were not one after the other. */
+/** Only the third transaction, which is read-only, makes the history non-serializable. */
 const READER = ["r(x) r(y) w(x)", "r(y) w(y)", "r(x) r(y)"];
 
 export const readOnlyAnomaly = instance(
@@ -46,7 +46,7 @@ export const noReadOnlyAnomaly = instance(
   { name: "serializable-reader", expect: { states: 1_202, generated: 2_499, depth: 15 } },
 );
 
-/** A reader asks one node for x and another for y, while both lag behind the commits. */
+/** A reader reads x from one node and y from another, while both nodes lag behind the commits. */
 export const replicas = instance(
   snapshotIsolationStore,
   { programs: ["w(x) w(y)", "r(x) r(y)"], nodes: 2, level: "snapshot" },
@@ -84,7 +84,7 @@ export const readsUncommitted = mutant(update, "a read finds what another transa
   also: ["snapshotIsolation", "noLostUpdate", "oneSnapshot"],
 });
 
-/** The reader finds x as it was before the other transaction, and y as it was after. */
+/** The reader sees x from before the other transaction and y from after it. */
 export const readsLatest = mutant(replicas, "a read finds the latest version, not that of the snapshot", {
   actions: {
     read: {
@@ -122,7 +122,7 @@ export const readsNotValidated = mutant(noWriteSkew, "what a transaction read is
   also: ["strictSerializable"],
 });
 
-/** It is as if the reader had come first, though it began last. */
+/** The reader is serialized first, even though it began last. */
 export const oldSnapshot = mutant(noReadOnlyAnomaly, "transactions that write nothing read an old snapshot", {
   actions: {
     begin: {

@@ -1,18 +1,18 @@
 /**
- * Snapshot isolation: a transaction reads the versions that were the latest when it began, and commits unless another has
- * committed a version of what it writes since then (the first committer wins). Reads never wait for writes, nor writes for reads.
+ * Snapshot isolation: a transaction reads the versions that were current when it began, and commits unless another transaction
+ * has since committed a write to a key that it writes (first committer wins). Reads and writes never block each other.
  *
- * Updates are not lost, but two transactions may each read what the other writes (write skew), so it is not serializable. It is
- * when a transaction must also have read nothing that was written since it began.
+ * No update is lost, but two transactions may each read what the other writes (write skew), so this is not serializable. It
+ * becomes serializable if a commit also validates that nothing the transaction read has been written since it began.
  *
- * Commits have consecutive timestamps, and every node applies them in this order. Up to the timestamp that a node has applied, its
- * safe time, it can answer for any snapshot; for a later one it must wait.
+ * Commits have consecutive timestamps, and every node applies them in that order. A node's safe time is the last timestamp that
+ * it has applied. It can serve any snapshot up to its safe time, and must wait before serving a later one.
  *
  * Source:     Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995; Fekete, O'Neil and O'Neil, "A Read-Only
  *             Transaction Anomaly Under Snapshot Isolation", SIGMOD Record 33(3), 2004; Corbett et al., "Spanner: Google's
  *             Globally-Distributed Database", OSDI 2012, section 4.1, for the safe time.
- * Simplified: Every node holds all keys. A commit is validated and gets its timestamp in one step, wherever it is done. The reads
- *             of a program come before its writes, which are kept back until the commit.
+ * Simplified: Every node holds all keys. A commit is validated and gets its timestamp in one step, wherever it runs. A
+ *             program's reads come before its writes, which are buffered until the commit.
  */
 import { isFreeOf } from "../histories/anomalies.ts";
 import { readCommitted, serializable, snapshotIsolation, strictSerializable } from "../histories/isolation.ts";
@@ -26,7 +26,7 @@ export interface SnapshotIsolation {
   readonly nodes: number;
   /** Whether a commit also validates what the transaction has read. */
   readonly level: "snapshot" | "serializable";
-  /** What clients were told, if it is more than the level gives. */
+  /** Also checks serializability, even if the level does not guarantee it. */
   readonly promised?: "serializable";
 }
 
@@ -41,12 +41,12 @@ export const snapshotIsolationStore = ({ programs, nodes, level, promised }: Sna
       Txn,
       record({
         state: oneOf("waiting", "running", "committed", "aborted"),
-        /** It reads what was committed up to this timestamp. */
+        /** The transaction reads what was committed up to this timestamp. */
         snapshot: Timestamp,
         done: Done,
       }),
     ),
-    /** Who has committed; the place in this list is the timestamp. */
+    /** The committed transactions. A transaction's position in this list is its commit timestamp. */
     commits: listOf(Txn, { atMost: programs.length }),
     node: mapOf(Node, record({ safeTime: Timestamp })),
     history: transactions.type,
@@ -56,7 +56,7 @@ export const snapshotIsolationStore = ({ programs, nodes, level, promised }: Sna
   const keysOf = (t: Txn, kind: "read" | "write") => rest(t, 0).flatMap((each) => (each.kind === kind ? each.keys : []));
   const isReading = (s: Pick<State, "txn">, t: Txn) => s.txn[t].state === "running" && next(t, s.txn[t].done)?.kind === "read";
 
-  /** Nobody who committed since the transaction began has written any of the keys. */
+  /** Returns whether no transaction that committed since `t` began has written any of the keys. */
   const isUnchanged = (s: Pick<State, "txn" | "commits">, t: Txn, keys: readonly string[]) =>
     !s.commits.slice(s.txn[t].snapshot).some((other) => keysOf(other, "write").some((key) => keys.includes(key)));
 
@@ -142,7 +142,7 @@ export const snapshotIsolationStore = ({ programs, nodes, level, promised }: Sna
 
       noLostUpdate: (s) => isFreeOf(transactions.of(s.history), "lostUpdate"),
 
-      /** Wherever a transaction reads, it finds the state of the one snapshot that it began with. */
+      /** Every read of a transaction, at any node, comes from the snapshot that the transaction began with. */
       oneSnapshot: (s) =>
         Txn.every((t) =>
           [...s.history.reads[t]].every(([key, from]) => {
@@ -160,7 +160,7 @@ export const snapshotIsolationStore = ({ programs, nodes, level, promised }: Sna
 
     witnesses: {
       allCommit: (s) => s.commits.length === programs.length,
-      /** One node has applied what another has not. */
+      /** One node has applied a commit that another has not. */
       apart: when(nodes > 1, (s) => Node.some((n) => Node.some((m) => s.node[n].safeTime < s.node[m].safeTime))),
     },
 

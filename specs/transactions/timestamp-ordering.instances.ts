@@ -1,4 +1,4 @@
-// Timestamp ordering of two and three transactions, and the mistakes that its properties exclude.
+// Instances of timestamp ordering with two and three transactions, and its mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { timestampOrdering } from "./timestamp-ordering.ts";
 

@@ -1,17 +1,17 @@
 /**
- * Timestamp ordering: each transaction gets a timestamp when it begins, and the result is as if they had run one after the other in
- * the order of their timestamps. Nothing is locked: a transaction that comes too late for a key is aborted.
+ * Timestamp ordering: each transaction gets a timestamp when it begins, and the result is equivalent to a serial execution in
+ * timestamp order. There are no locks. A transaction that accesses a key too late is aborted.
  *
- * A timestamp is the Lamport clock of the node where the transaction began, and, of two with the same clock, the lesser node goes
- * first. A key remembers the latest transactions that have read and written it. A read is too late if a later transaction has written
- * the key, and a write if a later one has read or written it. A read waits until the last writer has ended, which has an
- * earlier timestamp, so that nobody waits in a circle.
+ * A timestamp is the Lamport clock of the node where the transaction began, with ties going to the lower node id. Each key
+ * records its latest reader and writer. A read is too late if a later transaction has written the key. A write is too late if a
+ * later transaction has read or written it. A read waits until the last writer has ended. That writer has an earlier timestamp,
+ * so there can be no deadlock.
  *
  * Source:     Bernstein and Goodman, "Concurrency Control in Distributed Database Systems", ACM Computing Surveys 13(2), 1981,
  *             section 4; Thomas, "A Majority Consensus Approach to Concurrency Control for Multiple Copy Databases", ACM TODS 4(2),
  *             1979, for the rule that a write which is too late for other writes can be ignored.
- * Simplified: Every transaction has a node of its own, whose clock may show anything when it begins. Nobody tries again, which would
- *             be another transaction. A transaction may abort at any time, also when it is not too late.
+ * Simplified: Every transaction has its own node, whose clock may have any value when it begins. There are no retries, since a
+ *             retry would be a new transaction. A transaction may abort at any time, even if it is not too late.
  */
 import { readCommitted, serializable, serializableInOrder } from "../histories/isolation.ts";
 import { transactionsOf } from "../histories/transactions.ts";
@@ -20,9 +20,9 @@ import { programsOf, type Txn } from "./programs.ts";
 
 export interface TimestampOrdering {
   readonly programs: readonly string[];
-  /** The greatest clock. */
+  /** The highest clock value. */
   readonly clocks: number;
-  /** Thomas's write rule. */
+  /** Enables the Thomas write rule. */
   readonly ignoresLateWrites?: boolean;
 }
 
@@ -39,9 +39,9 @@ export const timestampOrdering = ({ programs, clocks, ignoresLateWrites = false 
     key: mapOf(
       Key,
       record({
-        /** Whose writes stand, the latest last: an abort takes its own out. */
+        /** The writers of the key, latest last. An abort removes the transaction's own writes. */
         writers: listOf(Txn, { atMost: Txn.size }),
-        /** Of those who have read it, the one with the latest timestamp. */
+        /** The reader with the latest timestamp. */
         reader: optional(Txn),
       }),
     ),
@@ -116,7 +116,9 @@ export const timestampOrdering = ({ programs, clocks, ignoresLateWrites = false 
         },
       },
 
-      /** Had the write come in time, it would have been overwritten by now. That is certain only once the later writer has committed. */
+      /**
+       * The Thomas write rule skips a write that would already be overwritten. This is safe only once the later writer commits.
+       */
       ignoreWrite: {
         when: ignoresLateWrites,
         params: { t: Txn },
@@ -172,7 +174,7 @@ export const timestampOrdering = ({ programs, clocks, ignoresLateWrites = false 
     witnesses: {
       allCommit: (s) => Txn.every((t) => s.txn[t].state === "committed"),
 
-      /** A transaction cannot go on, whatever the others do. */
+      /** A transaction can never perform its next write, because a later transaction has read the key. */
       tooLate: (s) => Txn.some((t) => nextIs(s, t, "write") && !notAfter(s, s.key[nextKey(s, t)].reader, t)),
     },
 

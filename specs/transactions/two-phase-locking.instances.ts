@@ -1,4 +1,4 @@
-// Two-phase locking of two and three transactions, strict and not, and the mistakes that its properties exclude.
+// Instances of basic and strict two-phase locking with two to four transactions, and their mutants.
 import { instancesOf, mutant } from "../language/index.ts";
 import { twoPhaseLocking } from "./two-phase-locking.ts";
 
@@ -6,7 +6,7 @@ export { twoPhaseLocking };
 
 const instance = instancesOf(import.meta.url);
 
-/** Each reads what the other writes: the pattern of a write skew. */
+/** Each transaction reads what the other writes, which is the pattern of write skew. */
 const SKEW = ["r(x) r(y) w(x)", "r(x) r(y) w(y)"];
 
 export const strict = instance(
@@ -27,21 +27,21 @@ export const four = instance(
   { name: "four", expect: { states: 2_353, generated: 4_999, depth: 13 }, default: false },
 );
 
-/** Nobody aborts, so transactions that wait for one another wait for ever. */
+/** Without aborts, transactions that wait for one another stay deadlocked. */
 export const deadlock = instance(
   twoPhaseLocking,
   { programs: SKEW },
   { name: "deadlock", expect: { verdict: "deadlocked", states: 17, generated: 22, depth: 6 } },
 );
 
-/** Locks may go before the transaction ends. Nobody aborts, and nobody deadlocks, since all lock x before y. */
+/** Locks may be released early. There are no aborts, and no deadlocks because every transaction locks x before y. */
 export const early = instance(
   twoPhaseLocking,
   { programs: ["r(x) w(y)", "w(x) w(y)"], early: true },
   { name: "early", expect: { states: 51, generated: 97, depth: 9 } },
 );
 
-/** What is read before its writer has decided may be undone. */
+/** With early release, a transaction can read a write that is later rolled back. */
 export const dirtyRead = instance(
   twoPhaseLocking,
   { programs: ["w(x)", "r(x) w(y)"], early: true, aborts: true },

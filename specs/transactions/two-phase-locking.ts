@@ -1,17 +1,18 @@
 /**
- * Two-phase locking: a transaction locks what it reads (shared) and what it writes (exclusive), and takes no lock once it has
- * released one. Then the order in which transactions have all their locks is an order in which they could have run alone.
+ * Two-phase locking: a transaction takes shared locks to read and exclusive locks to write, and acquires no lock after it has
+ * released one. The order in which transactions acquire their last lock is then a valid serial order.
  *
- * Strict two-phase locking holds every lock until the transaction has ended, so that nobody reads what may still be undone. Locks
- * can deadlock: each transaction waits for one that waits for it, until one of them is aborted.
+ * Strict two-phase locking holds every lock until the transaction ends, so no transaction reads a write that may still be
+ * rolled back. Locking can deadlock: transactions wait for one another until one of them is aborted.
  *
- * A scan for rows locks what it searches (a predicate lock), also where no row is yet. If it locks only the rows that are there, a second
- * scan may find another one, a phantom.
+ * A scan takes a predicate lock, which also covers rows that do not exist yet. If it locks only existing rows, a second scan
+ * may find a new row, called a phantom.
  *
  * Source:     Eswaran, Gray, Lorie and Traiger, "The Notions of Consistency and Predicate Locks in a Database System", CACM 19(11),
  *             1976; Bernstein, Hadzilacos and Goodman, "Concurrency Control and Recovery in Database Systems", 1987, chapter 3.
- * Simplified: Programs are fixed, and taking a lock and using it is one step. A value is the transaction that wrote it. A
- *             transaction may abort at any time before it commits, which stands for users, timeouts and victims of deadlocks alike.
+ * Simplified: Programs are fixed, and a lock is acquired and used in one step. A value is the id of the transaction that wrote
+ *             it. A transaction may abort at any time before it commits, which models user aborts, timeouts and deadlock
+ *             victims.
  */
 import { readCommitted, serializable, strictSerializable } from "../histories/isolation.ts";
 import { mapOf, oneOf, type Read, record, spec } from "../language/index.ts";
@@ -49,11 +50,11 @@ export const twoPhaseLocking = ({ programs, early = false, aborts = false, rowLo
   const isWaiting = (s: State, t: Txn) =>
     (nextIs(s, t, "read") && !canShare(s, t, nextKey(s, t))) || (nextIs(s, t, "write") && !canExclude(s, t, nextKey(s, t)));
 
-  /** What a scan locks. */
+  /** Returns the keys that a scan locks. */
   const scanned = (s: Pick<State, "txn" | "store">, t: Txn) =>
     next(t, s.txn[t].done)!.keys.filter((key) => !rowLocks || s.store[key].length > 0);
 
-  /** A shared lock does not do for a write. */
+  /** Returns whether the transaction holds every lock that it still needs. A shared lock is not enough for a write. */
   const needsNoLock = (s: Locks & Pick<State, "txn">, t: Txn) =>
     rest(t, s.txn[t].done).every(({ kind, keys: [key] }) => (kind === "read" ? holds(s, t, key) : s.lock[key].exclusive === t));
 
@@ -111,7 +112,7 @@ export const twoPhaseLocking = ({ programs, early = false, aborts = false, rowLo
         },
       },
 
-      /** The second phase, in which locks are only released. Strict locking has none: all locks go at the end. */
+      /** The shrinking phase, in which locks are only released. Strict locking instead releases all locks at the end. */
       release: {
         when: early,
         params: { t: Txn, key: Key },
@@ -155,12 +156,15 @@ export const twoPhaseLocking = ({ programs, early = false, aborts = false, rowLo
       /** An exclusive lock excludes every other lock on its key. */
       locksExclude: (s) => Key.every((key) => s.lock[key].exclusive === null || canExclude(s, s.lock[key].exclusive, key)),
 
-      /** Nobody commits after reading what is then undone. */
+      /** No transaction commits after reading a write that is rolled back. */
       readCommitted: (s) => readCommitted(transactions.of(s.history)),
 
       serializable: (s) => serializable(transactions.of(s.history)),
 
-      /** A transaction has all its locks at one moment between its beginning and its end. */
+      /**
+       * The history is strictly serializable, because a transaction holds all its locks at some point between its start and
+       * end.
+       */
       strictSerializable: (s) => strictSerializable(transactions.of(s.history)),
     },
 
