@@ -1,5 +1,5 @@
 /**
- * Anomalies of concurrent transactions, each defined as a pattern of cycle in the dependency graph.
+ * Anomalies of concurrent transactions, each defined by the shape of a cycle in the dependency graph.
  *
  * Source: Berenson et al., "A Critique of ANSI SQL Isolation Levels", SIGMOD 1995, for the names; Adya, "Weak Consistency", 1999,
  *         for most of the cycles; Fekete, O'Neil and O'Neil, "A Read-Only Transaction Anomaly Under Snapshot Isolation", SIGMOD

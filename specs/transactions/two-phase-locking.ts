@@ -20,7 +20,7 @@ import { lockedStore } from "./locked-store.ts";
 import { programsOf, type Txn } from "./programs.ts";
 
 export interface TwoPhaseLocking {
-  /** What each transaction does: `["r(x) w(y)", "w(x)"]`. */
+  /** The program of each transaction, such as `["r(x) w(y)", "w(x)"]`. */
   readonly programs: readonly string[];
   /** Locks may be released before the end, once the transaction needs no other lock. */
   readonly early?: boolean;
