@@ -103,7 +103,7 @@ export interface FairnessSuggestion {
 }
 
 /** One fairness constraint of a refined spec. */
-export interface AbstractFair {
+export interface AbstractFairnessConstraint {
   /** The name of the refined spec. */
   readonly of: string;
   readonly fairness: "weak" | "strong";
@@ -130,7 +130,7 @@ export interface Why {
    * For a refinement that an infinite run violates: the abstract spec's fairness constraint that
    * fails.
    */
-  readonly abstractFairness?: AbstractFair;
+  readonly abstractFairness?: AbstractFairnessConstraint;
   /** For liveness made by `forEach`: the values for which it is violated. */
   readonly choice?: readonly Json[];
   /**

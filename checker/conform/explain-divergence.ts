@@ -3,7 +3,7 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { GuardCondition } from "../model/definition/model.ts";
 import { argumentsToJson, stateToJson } from "../model/semantics/json.ts";
-import { enabled, findFailedCondition, listArguments } from "../model/semantics/step.ts";
+import { findFailedCondition, isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import type { Json } from "../result.ts";
 import type {
   Attempt,
@@ -124,7 +124,7 @@ const describeCondition = ({
 const listEnabledSteps = ({ model }: SpecStateCache, { state }: SpecState): readonly NamedStep[] =>
   model.actions.flatMap((action) =>
     listArguments(model, action, state)
-      .filter((args) => enabled(model, action, state, args))
+      .filter((args) => isActionEnabled(model, action, state, args))
       .map((args) => toNamedStep(action, args)),
   );
 

@@ -2,7 +2,7 @@
 
 import { evaluatePredicate } from "../model/call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
-import { applyAction, enabled, listArguments } from "../model/semantics/step.ts";
+import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
@@ -112,7 +112,7 @@ export class SpecStateCache {
     const { action } = expected;
     const steps: SpecStep[] = [];
     for (const args of this.listArguments(before, expected)) {
-      if (!enabled(this.model, action, before.state, args)) continue;
+      if (!isActionEnabled(this.model, action, before.state, args)) continue;
       steps.push({
         action,
         args,

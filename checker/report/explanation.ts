@@ -2,7 +2,14 @@
 import { match } from "ts-pattern";
 import type { AnySpec } from "../../specs/language/index.ts";
 import type { Schema } from "../model/schema/schema.ts";
-import type { AbstractFair, Because, DisabledAction, Part, Trace, Why } from "../result.ts";
+import type {
+  AbstractFairnessConstraint,
+  Because,
+  DisabledAction,
+  Part,
+  Trace,
+  Why,
+} from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import type { Definition } from "./source/definitions.ts";
 import { decodeEscapes } from "./source/original-text.ts";
@@ -73,7 +80,12 @@ const formatHeadline = ({ property = "(unnamed)", kind, why }: Trace): string =>
     .exhaustive();
 };
 
-const formatFairnessViolation = ({ of, fairness, actions, args }: AbstractFair): string => {
+const formatFairnessViolation = ({
+  of,
+  fairness,
+  actions,
+  args,
+}: AbstractFairnessConstraint): string => {
   const steps = actions.map((action) => formatAction(action, args)).join(" or ");
   const when = fairness === "weak" ? "stays enabled" : "is enabled infinitely often";
   return `this trace is fair, but violates the ${fairness} fairness of ${of}: ${steps} ${when}, but is never taken`;

@@ -4,7 +4,7 @@
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import type { NetworkSchema } from "../model/schema/schema.ts";
 import { argumentsFromJson, stateFromJson, stateToJson } from "../model/semantics/json.ts";
-import { applyAction, enabled } from "../model/semantics/step.ts";
+import { applyAction, isActionEnabled } from "../model/semantics/step.ts";
 import type { Json, Trace, TraceStep } from "../result.ts";
 import { getValueAtPath, isSameJson, type Process, subtractValues } from "./state-shape.ts";
 
@@ -216,7 +216,7 @@ export class TraceEvents {
     try {
       const state = stateFromJson(variables, { ...before, [network]: messages });
       const args = argumentsFromJson(action, step.args);
-      if (!enabled(this.#model, action, state, args)) return false;
+      if (!isActionEnabled(this.#model, action, state, args)) return false;
       const after = stateToJson(variables, applyAction(this.#model, action, state, args));
       const sent = subtractValues(after[network] as readonly Json[], messages);
       const withoutNetwork = (all: State) => ({ ...all, [network]: null });

@@ -9,7 +9,7 @@ import { CURRENT } from "../engines/compiled/state/encoding/words.ts";
 import type { Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import { argumentsFromJson, argumentsToJson, stateToJson } from "../model/semantics/json.ts";
-import { applyAction, enabled } from "../model/semantics/step.ts";
+import { applyAction, isActionEnabled } from "../model/semantics/step.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { Trace, TraceStep } from "../result.ts";
@@ -43,7 +43,7 @@ export class TraceRecorder {
     const action = actions.find((one) => one.name === name)!;
     const json = argumentsToJson(action, args);
     const decoded = argumentsFromJson(action, json);
-    if (!enabled(this.#model, action, this.#state, decoded))
+    if (!isActionEnabled(this.#model, action, this.#state, decoded))
       throw new Error(
         `internal error in ${target}: a run took a step that is not enabled. Please report it with the spec.`,
       );

@@ -13,9 +13,9 @@ import {
 import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import {
   applyAction,
-  enabled,
   findFailedCondition,
   formatStep,
+  isActionEnabled,
   listArguments,
 } from "../model/semantics/step.ts";
 import { buildState } from "../model/state/build-state.ts";
@@ -214,7 +214,7 @@ const listEnabledLabels = (model: Model, labels: StepLabels, state: PlainState):
   const found = new Set<number>();
   for (const action of model.actions) {
     for (const args of listArguments(model, action, state)) {
-      if (!enabled(model, action, state, args)) continue;
+      if (!isActionEnabled(model, action, state, args)) continue;
       if (getStateKey(model.variables, applyAction(model, action, state, args)) !== key)
         found.add(labels.intern(action.index, args));
     }
@@ -345,7 +345,9 @@ const canAct = (model: Model, state: PlainState): boolean =>
   model.actions.some(
     (action) =>
       !action.environment &&
-      listArguments(model, action, state).some((args) => enabled(model, action, state, args)),
+      listArguments(model, action, state).some((args) =>
+        isActionEnabled(model, action, state, args),
+      ),
   );
 
 /** Checks and expands the state as a search would. Returns the spec's error, if it throws one. */
@@ -362,7 +364,7 @@ const findSpecError = (
     evaluator.findWitnesses(state);
     for (const action of model.actions) {
       for (const args of listArguments(model, action, state)) {
-        if (enabled(model, action, state, args))
+        if (isActionEnabled(model, action, state, args))
           evaluateStep(evaluator, state, applyAction(model, action, state, args), {
             name: action.name,
             args,

@@ -3,7 +3,7 @@
 
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
-import { applyAction, enabled, listArguments } from "../model/semantics/step.ts";
+import { applyAction, isActionEnabled, listArguments } from "../model/semantics/step.ts";
 import { buildState } from "../model/state/build-state.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
@@ -74,7 +74,7 @@ const findStepTo = (
   let fallback: RunStep | undefined;
   for (const action of model.actions) {
     for (const args of listArguments(model, action, before)) {
-      if (!allowed(action, args) || !enabled(model, action, before, args)) continue;
+      if (!allowed(action, args) || !isActionEnabled(model, action, before, args)) continue;
       const after = applyAction(model, action, before, args);
       const step = { name: action.name, args };
       if (!isTarget(after) || evaluator.findFailedAllow(before, after, step) !== undefined)

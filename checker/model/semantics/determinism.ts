@@ -4,7 +4,7 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
-import { applyAction, enabled, formatStep } from "./step.ts";
+import { applyAction, formatStep, isActionEnabled } from "./step.ts";
 
 /** Takes a step again, and throws a SpecError unless it is still enabled and leads to `after`. */
 export const assertDeterministicStep = (
@@ -21,7 +21,8 @@ export const assertDeterministicStep = (
       `${formatStep(model, action, args)} is not deterministic: when run twice on the same state, ${difference}. ${advice}`,
     );
   };
-  if (!enabled(model, action, state, args)) reject("the guard was first true and then false");
+  if (!isActionEnabled(model, action, state, args))
+    reject("the guard was first true and then false");
   if (
     getStateKey(model.variables, applyAction(model, action, state, args)) !==
     getStateKey(model.variables, after)

@@ -54,7 +54,7 @@ export const findFailedCondition = (
   return undefined;
 };
 
-export const enabled = (
+export const isActionEnabled = (
   model: Model,
   action: ModelAction,
   state: PlainState,

@@ -3,7 +3,7 @@ import type { Arguments, Model } from "../definition/model.ts";
 import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
-import { applyAction, enabled, listArguments } from "./step.ts";
+import { applyAction, isActionEnabled, listArguments } from "./step.ts";
 
 /** One step of a `TransitionSystem`. */
 export interface Transition<State, Args = unknown, Action extends string = string> {
@@ -49,7 +49,7 @@ function* listSuccessors(
 ): Iterable<Transition<PlainState, Arguments>> {
   for (const action of model.actions) {
     for (const args of listArguments(model, action, state)) {
-      if (enabled(model, action, state, args))
+      if (isActionEnabled(model, action, state, args))
         yield { action: action.name, args, state: applyAction(model, action, state, args) };
     }
   }

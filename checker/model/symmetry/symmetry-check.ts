@@ -9,7 +9,7 @@ import {
   type Model,
   type ModelAction,
 } from "../definition/model.ts";
-import { applyAction, enabled, formatStep, listArguments } from "../semantics/step.ts";
+import { applyAction, formatStep, isActionEnabled, listArguments } from "../semantics/step.ts";
 import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import {
@@ -266,7 +266,7 @@ export class SymmetryCheck {
     this.compared.states++;
     return model.actions.flatMap((action) => {
       const choices = listArguments(model, action, state);
-      const possible = choices.filter((args) => enabled(model, action, state, args));
+      const possible = choices.filter((args) => isActionEnabled(model, action, state, args));
       this.compared.choices += choices.length;
       this.compared.steps += possible.length;
       return possible.map((args) => ({

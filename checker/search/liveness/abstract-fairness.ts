@@ -5,10 +5,10 @@
 import type { Arguments, Model, ModelAction, Refinement } from "../../model/definition/model.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
-import { applyAction, enabled, listArguments } from "../../model/semantics/step.ts";
+import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
-import type { AbstractFair } from "../../result.ts";
+import type { AbstractFairnessConstraint } from "../../result.ts";
 import type { LivenessTable } from "../liveness-table.ts";
 import { StepLabels } from "./labels.ts";
 
@@ -31,7 +31,7 @@ export class AbstractFairness {
   readonly #imagesByKey = new Map<string, AbstractState>();
   /** The image of each concrete state. */
   readonly #images: AbstractState[] = [];
-  readonly #descriptions: AbstractFair[] = [];
+  readonly #descriptions: AbstractFairnessConstraint[] = [];
   bytes = 0;
 
   constructor(model: Model, refinement: Refinement) {
@@ -49,7 +49,7 @@ export class AbstractFairness {
   }
 
   /** The constraints that some added state enables. The others cannot be violated. */
-  get constraints(): readonly AbstractFair[] {
+  get constraints(): readonly AbstractFairnessConstraint[] {
     return this.#descriptions;
   }
 
@@ -90,7 +90,7 @@ export class AbstractFairness {
       )
         continue;
       for (const args of listArguments(abstractModel, action, state)) {
-        if (!enabled(abstractModel, action, state, args)) continue;
+        if (!isActionEnabled(abstractModel, action, state, args)) continue;
         const successor = this.#intern(applyAction(abstractModel, action, state, args));
         // A step that changes nothing does not count for fairness.
         if (successor === image) continue;
@@ -107,7 +107,7 @@ export class AbstractFairness {
     }
   }
 
-  #describe(constraint: number, action: ModelAction, args: Arguments): AbstractFair {
+  #describe(constraint: number, action: ModelAction, args: Arguments): AbstractFairnessConstraint {
     const { abstractModel } = this.#check;
     const { kind, actions } = this.#labels.declarationOf(constraint);
     const { by } = actions.find((fair) => fair.action === action.index)!;

@@ -42,12 +42,12 @@ export const toHints = (choices: readonly Choice[]): Hints => {
 };
 
 /** Actions that must have happened. */
-export const required = (...sequence: ActionSequence): Choice => [sequence];
+export const mustHappen = (...sequence: ActionSequence): Choice => [sequence];
 /**
  * Actions that may have happened. The spec sends each message only once, so a repeated send is no
  * action. The view decides which alternative fits.
  */
-export const optional = (...sequence: ActionSequence): Choice => [sequence, []];
+export const mayHappen = (...sequence: ActionSequence): Choice => [sequence, []];
 
 /** Returns the transaction's messages that leave the node in this step, without duplicates. */
 export const releasedMessages = ({ names, node, before, after, step }: NodeStep) => {
@@ -66,7 +66,7 @@ export const participantChoices = (nodeStep: NodeStep): readonly Choice[] => {
   const p = names.participant(node);
   const hasDurableRecord = viewLog(names, after, node).stable.length > 0 && !names.isReader(node);
   if (step.action === "restart")
-    return hasDurableRecord ? [required({ action: "participantRestarts", args: { p } })] : [];
+    return hasDurableRecord ? [mustHappen({ action: "participantRestarts", args: { p } })] : [];
   return [
     ...flushChoices(nodeStep),
     ...appendChoices(nodeStep),
@@ -74,7 +74,7 @@ export const participantChoices = (nodeStep: NodeStep): readonly Choice[] => {
       .filter(({ message }) => !(isDecidedBeforeFlush(nodeStep) && isSentInDoubt(message)))
       .map(({ to, message }) => participantSendChoice(nodeStep, to, message)),
     ...(step.action === "crash" && hasDurableRecord
-      ? [required({ action: "participantCrashes", args: { process: p } })]
+      ? [mustHappen({ action: "participantCrashes", args: { process: p } })]
       : []),
   ];
 };
@@ -89,17 +89,17 @@ const flushChoices = (nodeStep: NodeStep): readonly Choice[] => {
   const flush = { action: "participantFlushes", args: { p } } as const;
   const isFirst = viewLog(names, before, node).stable.length === 0;
   return flushedRecords(names, before, after, node).flatMap((record, i): readonly Choice[] => {
-    if (!isFirst) return [names.isReader(node) ? optional(flush) : required(flush)];
+    if (!isFirst) return [names.isReader(node) ? mayHappen(flush) : mustHappen(flush)];
     if (i > 0)
       return [
         ...staleSendChoices(nodeStep),
         learnDecisionChoice(nodeStep, record),
-        required(flush),
+        mustHappen(flush),
       ];
     if (record === "prepared")
-      return [required({ action: "participantPrepares", args: { p } }, flush)];
+      return [mustHappen({ action: "participantPrepares", args: { p } }, flush)];
     const aborts = { action: "participantAborts", args: { p } } as const;
-    return [names.isReader(node) ? optional(aborts, flush) : required(aborts, flush)];
+    return [names.isReader(node) ? mayHappen(aborts, flush) : mustHappen(aborts, flush)];
   });
 };
 
@@ -161,11 +161,11 @@ const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: M
   const p = names.participant(node);
   switch (message.type) {
     case "Vote":
-      if (message.vote === "yes") return optional({ action: "participantVotesYes", args: { p } });
-      if (message.vote === "no") return optional({ action: "participantVotesNo", args: { p } });
+      if (message.vote === "yes") return mayHappen({ action: "participantVotesYes", args: { p } });
+      if (message.vote === "no") return mayHappen({ action: "participantVotesNo", args: { p } });
       // If all stores are writers, the spec has no action for a read-only vote.
       return names.participants.some(names.isReader)
-        ? optional({ action: "participantVotesReadOnly", args: { p } })
+        ? mayHappen({ action: "participantVotesReadOnly", args: { p } })
         : [[]];
     case "Ack": {
       const ack = (decision: "commit" | "abort"): ActionSequence => [
@@ -174,7 +174,7 @@ const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: M
       return [ack("commit"), ack("abort"), []];
     }
     case "Inquiry":
-      return optional({ action: "participantInquires", args: { p } });
+      return mayHappen({ action: "participantInquires", args: { p } });
     case "Answer": {
       const m = { type: "Inquiry", from: names.participant(to) } as const;
       const { decision } = message;
@@ -188,10 +188,10 @@ const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: M
       return names.areTransferred ? [answers, tells, []] : [answers, []];
     }
     case "TakeOver":
-      return optional({ action: "participantTakesOver", args: { c: p } });
+      return mayHappen({ action: "participantTakesOver", args: { c: p } });
     case "Agreement": {
       const m = { type: "TakeOver", by: names.participant(to) } as const;
-      return optional({ action: "participantAgrees", args: { q: p, m } });
+      return mayHappen({ action: "participantAgrees", args: { q: p, m } });
     }
     default:
       throw new RangeError(
@@ -204,7 +204,7 @@ const participantSendChoice = ({ names, node }: NodeStep, to: NodeId, message: M
 export const coordinatorChoices = (nodeStep: NodeStep): readonly Choice[] => {
   const { names, node, before, after, step } = nodeStep;
   const flushes = flushedRecords(names, before, after, node).map(() =>
-    required({ action: "coordinatorFlushes" }),
+    mustHappen({ action: "coordinatorFlushes" }),
   );
   if (step.action === "crash")
     return [...flushes, ...ifRequested(nodeStep, { action: "coordinatorCrashes" })];
@@ -224,14 +224,14 @@ type CrashAction = { readonly action: "coordinatorCrashes" | "coordinatorRestart
 
 /** A crash or restart matters to the spec only once a client has requested the transfer. */
 const ifRequested = ({ names, before }: NodeStep, action: CrashAction): readonly Choice[] =>
-  names.isAsked(before) ? [required(action)] : [];
+  names.isAsked(before) ? [mustHappen(action)] : [];
 
 const prepareChoices = ({ names, node, before, after, step }: NodeStep): readonly Choice[] => {
   const written = names.words(
     step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])),
   );
   const choices: Choice[] = written.includes("collecting")
-    ? [required({ action: "coordinatorInitiates" })]
+    ? [mustHappen({ action: "coordinatorInitiates" })]
     : [];
   const previous = coordinatorTransaction(names, before);
   const current = coordinatorTransaction(names, after) ?? previous;
@@ -243,7 +243,7 @@ const prepareChoices = ({ names, node, before, after, step }: NodeStep): readonl
     !isDurable(after, node, current.asksAfter)
   )
     return choices;
-  return [...choices, required({ action: "coordinatorAsksForVotes" })];
+  return [...choices, mustHappen({ action: "coordinatorAsksForVotes" })];
 };
 
 /** Covers received votes and acknowledgements, and the vote timeout. */
@@ -252,25 +252,26 @@ const receiveChoices = ({ names, before, after, step }: NodeStep): readonly Choi
   const current = coordinatorTransaction(names, after);
   if (previous === undefined) return [];
   const decides = previous.outcome === null && (current === undefined || current.outcome !== null);
-  if (step.action === "timer") return decides ? [required({ action: "coordinatorTimesOut" })] : [];
+  if (step.action === "timer")
+    return decides ? [mustHappen({ action: "coordinatorTimesOut" })] : [];
   if (step.action !== "deliver" || !names.isIts(step.args.message.tx)) return [];
   const { from, message } = step.args;
   const p = names.participant(from);
   if (message.type === "Ack") {
     const isNew = previous.outcome !== null && !previous.done.includes(from);
     return isNew
-      ? [required({ action: "coordinatorReceivesAck", args: { m: { type: "Ack", from: p } } })]
+      ? [mustHappen({ action: "coordinatorReceivesAck", args: { m: { type: "Ack", from: p } } })]
       : [];
   }
   if (message.type !== "Vote" || previous.outcome !== null) return [];
   const m = { type: "Vote", from: p, vote: message.vote } as const;
-  if (message.vote === "no") return [required({ action: "coordinatorReceivesNo", args: { m } })];
+  if (message.vote === "no") return [mustHappen({ action: "coordinatorReceivesNo", args: { m } })];
   const isDuplicate = (message.vote === "yes" ? previous.yes : previous.done).includes(from);
   const receives =
     message.vote === "yes" ? "coordinatorReceivesYes" : "coordinatorReceivesReadOnly";
   return [
-    ...(isDuplicate ? [] : [required({ action: receives, args: { m } })]),
-    ...(decides ? [required({ action: "coordinatorDecidesCommit" })] : []),
+    ...(isDuplicate ? [] : [mustHappen({ action: receives, args: { m } })]),
+    ...(decides ? [mustHappen({ action: "coordinatorDecidesCommit" })] : []),
   ];
 };
 
@@ -287,7 +288,7 @@ const sendChoices = (nodeStep: NodeStep): readonly Choice[] => {
     if (command.type !== "transfer" || !names.isTransfer(command)) return [];
     if (result.type !== "committed" && result.type !== "aborted") return [];
     const decision = result.type === "committed" ? "commit" : "abort";
-    return [required({ action: "coordinatorTellsClient", args: { decision } })];
+    return [mustHappen({ action: "coordinatorTellsClient", args: { decision } })];
   });
   const decisions = releasedMessages(nodeStep).flatMap(({ to, message }) =>
     message.type === "Decision" ? [sendDecisionChoice(nodeStep, to, message)] : [],
@@ -305,8 +306,8 @@ const sendDecisionChoice = (
   const isKnown =
     coordinatorTransaction(names, before) !== undefined ||
     coordinatorTransaction(names, after) !== undefined;
-  if (isKnown) return optional({ action: "coordinatorSendsDecision", args: { p, decision } });
-  return optional({ action: "coordinatorPresumes", args: { m: { type: "Inquiry", from: p } } });
+  if (isKnown) return mayHappen({ action: "coordinatorSendsDecision", args: { p, decision } });
+  return mayHappen({ action: "coordinatorPresumes", args: { m: { type: "Inquiry", from: p } } });
 };
 
 const endChoices = ({ names, before, after, step }: NodeStep): readonly Choice[] => {
@@ -315,5 +316,7 @@ const endChoices = ({ names, before, after, step }: NodeStep): readonly Choice[]
   const written = names.words(
     step.effects.flatMap((one) => (one.kind === "append" ? one.records : [])),
   );
-  return [required({ action: written.includes("end") ? "coordinatorEnds" : "coordinatorForgets" })];
+  return [
+    mustHappen({ action: written.includes("end") ? "coordinatorEnds" : "coordinatorForgets" }),
+  ];
 };

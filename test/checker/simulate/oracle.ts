@@ -1,7 +1,11 @@
 // What random runs come to, computed exactly on the reference engine: the oracle of what is drawn.
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { PropertyEvaluator } from "../../../checker/model/semantics/property-evaluator.ts";
-import { applyAction, enabled, listArguments } from "../../../checker/model/semantics/step.ts";
+import {
+  applyAction,
+  isActionEnabled,
+  listArguments,
+} from "../../../checker/model/semantics/step.ts";
 import { buildState } from "../../../checker/model/state/build-state.ts";
 import type { PlainState } from "../../../checker/model/state/plain-state.ts";
 import { getStateKey } from "../../../checker/model/state/state-key.ts";
@@ -25,7 +29,7 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
     if (known !== undefined) return known;
     const found = model.actions.flatMap((action) =>
       listArguments(model, action, state).flatMap((args): Step[] => {
-        if (!enabled(model, action, state, args)) return [];
+        if (!isActionEnabled(model, action, state, args)) return [];
         const to = applyAction(model, action, state, args);
         const isCut =
           judge.findFailedAllow(state, to, { name: action.name, args }) !== undefined ||

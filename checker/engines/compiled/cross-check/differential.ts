@@ -5,7 +5,12 @@
 // samples feed property-check.ts (impure properties) and ghost-check.ts (actions that read ghosts).
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
-import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
+import {
+  applyAction,
+  formatStep,
+  isActionEnabled,
+  listArguments,
+} from "../../../model/semantics/step.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { EnabledStep } from "../../../model/symmetry/symmetry-check.ts";
 import { createStateDecoder } from "../state/encoding/decode.ts";
@@ -66,9 +71,9 @@ export class DifferentialCheck {
         const taken = recorded[next];
         const isTaken =
           taken?.action === action.index && this.#areSameArguments(action, taken.args, args);
-        const isEnabled = enabled(this.#model, action, state, args);
+        const isEnabled = isActionEnabled(this.#model, action, state, args);
         // Guards are cheap, so run it twice: one that counts its calls could agree across engines.
-        if (isEnabled !== enabled(this.#model, action, state, args))
+        if (isEnabled !== isActionEnabled(this.#model, action, state, args))
           this.#fail(
             action,
             args,
@@ -109,7 +114,7 @@ export class DifferentialCheck {
     this.#compareGuard(
       action,
       args,
-      enabled(this.#model, action, state, args),
+      isActionEnabled(this.#model, action, state, args),
       after !== undefined,
     );
     if (after !== undefined) this.#compareStep(action, args, state, parent, after);

@@ -3,7 +3,12 @@
 // that is taken. The samples also cover ghost values with which an action is never taken.
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import type { Schema, Untyped } from "../../../model/schema/schema.ts";
-import { applyAction, enabled, formatStep, listArguments } from "../../../model/semantics/step.ts";
+import {
+  applyAction,
+  formatStep,
+  isActionEnabled,
+  listArguments,
+} from "../../../model/semantics/step.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import { createPlainMap, createPlainRecord } from "../../../model/state/plain-state.ts";
 import { getStateKey } from "../../../model/state/state-key.ts";
@@ -108,7 +113,7 @@ export class GhostCheck {
       return listArguments(this.#model, action, state).map((args) => ({
         action,
         args,
-        after: enabled(this.#model, action, state, args)
+        after: isActionEnabled(this.#model, action, state, args)
           ? applyAction(this.#model, action, state, args)
           : undefined,
       }));

@@ -3,7 +3,7 @@ import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model } from "../../../model/definition/model.ts";
 import { restoreRefinements } from "../../../model/definition/model.ts";
 import { PropertyEvaluator } from "../../../model/semantics/property-evaluator.ts";
-import { applyAction, enabled, listArguments } from "../../../model/semantics/step.ts";
+import { applyAction, isActionEnabled, listArguments } from "../../../model/semantics/step.ts";
 import type { PlainState } from "../../../model/state/plain-state.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { TraceReader } from "./trace-reader.ts";
@@ -48,7 +48,7 @@ const evaluateState = (evaluator: PropertyEvaluator, state: PlainState): void =>
 const evaluateSteps = (model: Model, evaluator: PropertyEvaluator, state: PlainState): void => {
   for (const action of model.actions) {
     for (const args of listArguments(model, action, state)) {
-      if (!enabled(model, action, state, args)) continue;
+      if (!isActionEnabled(model, action, state, args)) continue;
       const after = applyAction(model, action, state, args);
       const step = { name: action.name, args };
       evaluator.findFailedAllow(state, after, step);

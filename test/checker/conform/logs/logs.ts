@@ -2,7 +2,11 @@
 import type { LogEntry, LogEvent } from "../../../../checker/conform/logs/read-log.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/json.ts";
-import { applyAction, enabled, listArguments } from "../../../../checker/model/semantics/step.ts";
+import {
+  applyAction,
+  isActionEnabled,
+  listArguments,
+} from "../../../../checker/model/semantics/step.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";
 import type { Json } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
@@ -19,7 +23,7 @@ export const randomRun = (
   while (events.length < steps) {
     const possible = model.actions.flatMap((action) =>
       listArguments(model, action, state)
-        .filter((args) => enabled(model, action, state, args))
+        .filter((args) => isActionEnabled(model, action, state, args))
         .map((args) => ({ action, args })),
     );
     if (possible.length === 0) break;

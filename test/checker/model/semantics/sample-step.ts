@@ -1,6 +1,10 @@
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
-import { applyAction, enabled, listArguments } from "../../../../checker/model/semantics/step.ts";
+import {
+  applyAction,
+  isActionEnabled,
+  listArguments,
+} from "../../../../checker/model/semantics/step.ts";
 import { createTransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
 import {
   boolean,
@@ -69,7 +73,7 @@ export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = ()
     action,
     args,
     take: () => applyAction(model, action, before, args),
-    ask: () => enabled(model, action, before, args),
+    ask: () => isActionEnabled(model, action, before, args),
   };
 };
 /** What it was refused with. */

@@ -98,7 +98,10 @@ export class OneThread implements WorkerPool {
       this.storedEarly += control[CONTROL.storedEarly] - control[CONTROL.stored];
     for (const member of this.#members) this.#mishaps.push(...member.runPhase(duty));
     if (control[CONTROL.activeChunks] < kept)
-      [control[CONTROL.cursor], control[CONTROL.activeChunks]] = [control[CONTROL.activeChunks], kept];
+      [control[CONTROL.cursor], control[CONTROL.activeChunks]] = [
+        control[CONTROL.activeChunks],
+        kept,
+      ];
   }
   waitForPhase(): boolean {
     return true;
