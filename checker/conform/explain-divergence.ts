@@ -1,4 +1,7 @@
 // Builds a `Divergence`: the steps that the spec could follow, and why it cannot follow the next.
+//
+// A candidate is a spec state that is consistent with the run so far. A hint names the spec actions
+// that an observed step may stand for. A stutter is a step that leaves the spec's state unchanged.
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { GuardCondition } from "../model/definition/model.ts";

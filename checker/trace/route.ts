@@ -85,7 +85,10 @@ export const buildRoute = (model: Model, [{ state }, ...steps]: readonly TraceSt
     const built = buildState(model.variables, initial, `${model.spec.name}: init`);
     return JSON.stringify(stateToJson(model.variables, built)) === text;
   });
-  if (from < 0) throw new SpecError(`${model.target}: the run does not start in an initial state.`);
+  if (from < 0)
+    throw new SpecError(
+      `${model.target}: the run does not start in an initial state of this instance. Check that it was recorded with the same spec and constants.`,
+    );
   const walker = new Walker(model, from);
   const run = steps.map(({ action, args }) => {
     const wanted = JSON.stringify(args);

@@ -98,7 +98,7 @@ const join = ({ text, changes }: TextServer, name: string): TextSite => {
     throw new TypeError("the site has no name. Give each site a unique, non-empty string.");
   if (changes.some(({ by }) => by === name))
     throw new RangeError(
-      `the name ${name} has been used for this text. A site that joins again needs a new one.`,
+      `a site named ${name} has already edited this text. Join with a new name, even when rejoining.`,
     );
   return {
     name,

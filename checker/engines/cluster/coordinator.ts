@@ -43,11 +43,11 @@ export const validateClusterOptions = (
     throw new SpecError("a cluster cannot use the reference engine. Remove the engine option.");
   if (workers > 1)
     throw new SpecError(
-      "a cluster cannot be combined with workers. Instead, start `quorate worker` once for each core.",
+      "a cluster cannot be combined with the workers option. Instead, start `quorate worker` once for each core.",
     );
   if (memory !== undefined)
     throw new SpecError(
-      "a cluster cannot be combined with memory. Instead, pass --memory to `quorate worker`.",
+      "a cluster cannot be combined with the memory option. Instead, pass --memory to `quorate worker`.",
     );
   for (const option of ["checkpoint", "compress", "hash", "profile"] as const)
     if (options[option])

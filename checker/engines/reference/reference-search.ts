@@ -3,7 +3,7 @@
 // It is slow but easy to follow, and the compiled engine is tested against it. The meaning of a
 // step and of a property comes from model/semantics/; this file adds the queue and the counters.
 // The search is a generator, so that `advance` can pause it when a time slice ends or a limit is
-// visited. coverage-tally.ts records what the search exercised.
+// reached. coverage-tally.ts records what the search exercised.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";

@@ -1,9 +1,9 @@
 // Lets a node that lost its disk rejoin, although it has forgotten its promises and votes.
 //
-// It counts again only after it has led phase 1 with promises from all other nodes, not just a
-// majority. That ends every ballot that its forgotten replies may have supported. Any value chosen
-// with its forgotten votes also has a vote from another node, and it adopts those votes as its own
-// before it sends anything.
+// The node counts toward quorums again only after it has led phase 1 with promises from all other
+// nodes, not just a majority. That ends every ballot that its forgotten replies may have supported.
+// Any value chosen with its forgotten votes also has a vote from another node. The rejoining node
+// adopts those votes as its own before it sends anything.
 import { becomeLeader, entriesToRepropose, startPhase1 } from "./leader.ts";
 import { isMajority, type MultiPaxosNode } from "./schema.ts";
 

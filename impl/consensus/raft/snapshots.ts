@@ -87,7 +87,10 @@ export const receivedLength = (
   { term, index }: Pick<SnapshotChunk, "term" | "index">,
 ): number => (received?.term === term && received.index === index ? lengthOfLong(received) : 0);
 
-/** A truncated log may begin mid-snapshot if a later one is complete. Such chunks are ignored. */
+/**
+ * Adds a chunk to the snapshot that is being received. A chunk that does not continue it is ignored:
+ * once a later snapshot is complete, the log may be truncated in the middle of an earlier one.
+ */
 export const applySnapshotChunk = (state: RaftState, chunk: SnapshotChunk): void => {
   const { term, index, at, text } = chunk;
   if (at === 0) state.received = { term, index, text };
@@ -135,7 +138,7 @@ export const restoreFromSnapshot = (
 
 // Checkpoints.
 
-/** In characters. */
+/** The most characters of a snapshot that one log record holds. */
 const MAX_CHUNK_RECORD_LENGTH = 262_144;
 
 interface InstalledRecord {

@@ -66,8 +66,8 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
     {
       initial: ({ mode, nodes }, self): LeaderFollowerState => ({
         copies: countRequiredCopies(mode, nodes.length),
-        // The node whose name sorts first is the initial leader.
         epoch: 0,
+        // The node whose name sorts first is the initial leader.
         leads: [...nodes].sort()[0] === self,
         log: { base: { index: 0, term: 0 }, entries: [], configurations: [] },
         committed: 0,
@@ -81,7 +81,7 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
       start: (node) => {
         if (node.state.leads) startClaim(node, []);
       },
-      // A node serves requests even without a leader, so that it can be sent `promote`.
+      // There is no `isServing`: a node must accept clients without a leader, to receive `promote`.
 
       apply: {
         Epoch: (state, { epoch, leads }) => {

@@ -37,7 +37,9 @@ export const trackMembership = <P extends Protocol>(
     transport.left(peer);
     onLeft(peer);
   };
+  /** Whether a peer said that this node is not a member, while no other peer was connected. */
   let isRefused = false;
+  /** The number of consecutive heartbeat intervals in which this node could not serve clients. */
   let idleBeats = 0;
   const updateClientAccess = (): void => {
     const isMember = members?.some(({ id }) => id === self) ?? true;

@@ -1,4 +1,5 @@
-// Decides whether to accept a hello, and defines the refusal that tells the other side why not.
+// Decides whether to accept a hello (the first message on a connection, which identifies its
+// sender), and defines the refusal that tells the other side why not.
 import { isMatching, P } from "ts-pattern";
 import type { Lsn, NodeId } from "../core.ts";
 import { supersedes } from "../incarnation.ts";
@@ -28,9 +29,9 @@ export type RefusalCode = (typeof REFUSAL_CODES)[number];
 export interface Refusal {
   readonly code: RefusalCode;
   readonly why: string;
-  /** The refused node has lost promises that it made, and must not count in any quorum. */
+  /** The refused node has lost data that it acknowledged, and must not count in any quorum. */
   readonly forgot?: true;
-  /** Its folder is an older copy of a known log, and the original is not connected. */
+  /** The refused node runs on an older copy of a known log, and the original is not connected. */
   readonly isOlder?: true;
 }
 
@@ -45,7 +46,7 @@ export const encodeRefusal = (refusal: Refusal): Uint8Array => encodePayload(ref
 
 export const decodeRefusal = (payload: Uint8Array): Refusal => {
   const value = decodePayload(payload);
-  if (!isRefusal(value)) throw new Malformed("a refusal has no reason");
+  if (!isRefusal(value)) throw new Malformed("a refusal lacks a valid code or reason");
   const { code, why, forgot, isOlder } = value;
   return { code, why, ...(forgot && { forgot }), ...(isOlder && { isOlder }) };
 };
@@ -60,6 +61,9 @@ export interface HelloExpectations extends ClusterIdentity {
   incarnationOf?(node: NodeId): string | undefined;
 }
 
+const REPLACE_ADVICE =
+  "start the node on an empty folder with --replace, if its protocol supports that";
+
 /** Returns a refusal, or undefined if the hello is acceptable. */
 export const checkHello = (hello: Hello, expected: HelloExpectations): Refusal | undefined =>
   checkCluster(hello, expected) ??
@@ -72,17 +76,17 @@ const checkCluster = (
   if (hello.cluster !== cluster)
     return createRefusal(
       "cluster",
-      `cluster ${quote(hello.cluster)} met cluster ${quote(cluster)}`,
+      `cluster ${quote(hello.cluster)} does not match cluster ${quote(cluster)}; check the address and the cluster name`,
     );
   if (hello.protocol !== protocol)
     return createRefusal(
       "protocol",
-      `protocol ${quote(hello.protocol)} met protocol ${quote(protocol)}`,
+      `protocol ${quote(hello.protocol)} does not match protocol ${quote(protocol)}; check the address and the protocol`,
     );
   if (hello.version !== version)
     return createRefusal(
       "version",
-      `version ${hello.version} of ${protocol} met version ${version}: run one version everywhere`,
+      `version ${hello.version} of ${protocol} does not match version ${version}; run the same version on all nodes and clients`,
     );
   return undefined;
 };
@@ -95,15 +99,15 @@ const checkNodeIdentity = (
     return createRefusal(
       "self",
       incarnation === self.incarnation
-        ? `node ${quote(node)} reached itself: its address stands for another node's`
-        : `two nodes call themselves ${quote(node)}: give each a name of its own`,
+        ? `node ${quote(node)} connected to itself, because its own address is listed for another node; check the peer addresses`
+        : `two nodes are named ${quote(node)}; give each a unique name`,
     );
   if (isMember && !isMember(node)) return unknownNodeRefusal(node);
   const previous = incarnationOf?.(node);
   if (previous !== undefined && previous !== incarnation && !supersedes(incarnation, previous))
     return lostStateRefusal(
-      `node ${quote(node)} was known as incarnation ${previous} and comes as ${incarnation}: its disk is another one, which does not ` +
-        "know what the node promised; bring the old one back, or start it on an empty folder with --replace, if its protocol can catch up",
+      `node ${quote(node)} had incarnation ${previous} and now has ${incarnation}: its disk was wiped or replaced, so it has lost ` +
+        `data that it acknowledged; restore the original disk, or ${REPLACE_ADVICE}`,
     );
   return undefined;
 };
@@ -113,7 +117,7 @@ export const unknownNodeRefusal = (node: NodeId): Refusal =>
 
 /**
  * Refuses a node whose log was truncated or restored from a backup. Its log is known to have
- * reached record `known`, which the run `writer` wrote.
+ * reached record `known`. `writer` identifies the run (one start of the node) that wrote it.
  */
 export const checkLogProgress = (
   { node, lsn = 0, starts }: NodeHello,
@@ -125,11 +129,11 @@ export const checkLogProgress = (
   if (lsn >= known && !hasOtherWriter) return undefined;
   const evidence =
     lsn < known
-      ? `has a log up to record ${lsn}, and had one up to ${known}`
-      : `has another record ${known} than it had`;
+      ? `has a log that ends at record ${lsn}, but it had reached record ${known}`
+      : `has a log whose record ${known} differs from the one it had before`;
   return lostStateRefusal(
-    `node ${quote(node)} ${evidence}: its folder is an older copy, or was cut; bring the newest one back, or start it on an empty ` +
-      "folder with --replace, if its protocol can catch up",
+    `node ${quote(node)} ${evidence}: its folder is an older copy, or was truncated; ` +
+      `restore the newest copy, or ${REPLACE_ADVICE}`,
   );
 };
 

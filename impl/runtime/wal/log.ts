@@ -251,7 +251,7 @@ const requireAppended = (upTo: Lsn, last: Lsn): void => {
   if (Number.isSafeInteger(upTo) && upTo <= last) return;
   throw new LogError(
     "misuse",
-    `Cannot discard with record ${upTo}: the last appended record is ${last}. Append the records that replace the discarded ones first.`,
+    `Cannot discard: the call refers to record ${upTo}, but the last appended record is ${last}. Append the records that replace the discarded ones first.`,
   );
 };
 

@@ -293,7 +293,7 @@ test("a bank: what its clients are told", async () => {
   ]);
   expect(await said("get", "bob", ...at("west"), "--timeout", "5")).toEqual([
     3,
-    expect.stringContaining('protocol "quorum-store" met protocol "two-phase-commit"'),
+    expect.stringContaining('protocol "quorum-store" does not match protocol "two-phase-commit"'),
   ]);
 
   await kill(nodes.west);

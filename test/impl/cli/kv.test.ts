@@ -113,6 +113,8 @@ test("nodes of another protocol are asked what they run", async () => {
   expect(await kv("get", "colour", ...there)).toEqual([1, 'quorate: there is no key "colour"\n']);
   expect(refused).toEqual([
     3,
-    expect.stringContaining('protocol "raft-key-value" met protocol "multi-paxos-key-value"'),
+    expect.stringContaining(
+      'protocol "raft-key-value" does not match protocol "multi-paxos-key-value"',
+    ),
   ]);
 });

@@ -209,7 +209,7 @@ test.each([
       const site = textSite.edit(textSite.join(server, "a"), 0, 0, "x");
       return textSite.join(textServer.submit(server, site.sent!), "a");
     },
-    "the name a has been used",
+    "a site named a has already edited",
   ],
   ["a change of another text", () => apply("ab", [3]), "the change is for a text of 3 characters"],
   ["changes of different texts", () => transform([3], [2], true), "different lengths"],

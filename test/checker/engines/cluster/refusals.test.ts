@@ -26,8 +26,8 @@ writeFileSync(file, "");
 
 test.for<[string, CheckOptions]>([
   ["the reference engine", { engine: "reference" }],
-  ["combined with workers", { workers: 2 }],
-  ["combined with memory", { memory: 100 }],
+  ["combined with the workers option", { workers: 2 }],
+  ["combined with the memory option", { memory: 100 }],
   ["combined with hash", { hash: true }],
   ["combined with checkpoint", { checkpoint: "kept" }],
   ["needs a Redis address and a shared folder", { cluster: { ...cluster, store: "" } }],

@@ -26,7 +26,7 @@ test("a coordinator on an empty folder is refused and says what to do; the balan
   await till.close();
   const { node } = await open("till", "empty");
   expect((await node.ended)?.message).toMatch(
-    /its disk is another one.*--replace.*quorate in-doubt list/,
+    /its disk was wiped or replaced.*--replace.*quorate in-doubt list/,
   );
   expect(await bank.balance({ account: "ann" })).toEqual({ type: "balance", amount: 5 });
 });

@@ -170,14 +170,14 @@ describe("a disk", () => {
     const wiped = await startAdder("b", join(data, "b"), { initialise: true });
     wiped.node.moved("a", a.node.address);
     expect(await wiped.node.ended).toMatchObject({
-      message: expect.stringContaining("its disk is another one"),
+      message: expect.stringContaining("its disk was wiped or replaced"),
     });
     await a.node.stop();
     const again = await startAdder("a", join(data, "a"));
     const rewiped = await startAdder("b", join(data, "b"));
     rewiped.node.moved("a", again.node.address);
     expect(await rewiped.node.ended).toMatchObject({
-      message: expect.stringContaining("its disk is another one"),
+      message: expect.stringContaining("its disk was wiped or replaced"),
     });
     expect(again.node.connected()).toEqual([]);
   });
@@ -196,7 +196,7 @@ describe("a disk", () => {
     const restored = await startAdder("b", join(data, "copy"));
     restored.node.moved("a", a.node.address);
     expect((await restored.node.ended)?.message).toMatch(
-      /^node "b" has a log up to record 0, and had one up to \d+: its folder is an older copy/,
+      /^node "b" has a log that ends at record 0, but it had reached record \d+: its folder is an older copy/,
     );
   });
 

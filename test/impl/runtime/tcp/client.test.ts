@@ -235,7 +235,7 @@ describe("a client that no node wants", () => {
     const error = await failure(asking.request(say("hello"), { timeoutMs: 60_000 }));
     expect(error.outcome).toBe("not-sent");
     expect(error.message).toMatch(
-      /^every node refused this client \(127.0.0.1:\d+: refused: cluster "zoo" met cluster "aviary"\)/,
+      /^every node refused this client \(127.0.0.1:\d+: refused: cluster "zoo" does not match cluster "aviary"; check the address and the cluster name\)/,
     );
   });
 

@@ -10,13 +10,23 @@ const incarnation = "another disk";
 
 describe("a hello that is refused is told why, and the connection closed", () => {
   test.each<[string, Partial<NodeHello | ClientHello>, string, string]>([
-    ["another cluster", { cluster: "zoo" }, "cluster", 'cluster "zoo" met cluster "aviary"'],
-    ["another protocol", { protocol: "raft" }, "protocol", 'protocol "raft" met protocol "parrot"'],
+    [
+      "another cluster",
+      { cluster: "zoo" },
+      "cluster",
+      'cluster "zoo" does not match cluster "aviary"; check the address and the cluster name',
+    ],
+    [
+      "another protocol",
+      { protocol: "raft" },
+      "protocol",
+      'protocol "raft" does not match protocol "parrot"; check the address and the protocol',
+    ],
     [
       "another version",
       { version: 2 },
       "version",
-      "version 2 of parrot met version 1: run one version everywhere",
+      "version 2 of parrot does not match version 1; run the same version on all nodes and clients",
     ],
     [
       "a node of no member's name",
@@ -28,20 +38,20 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       "a member with another disk",
       { incarnation },
       "incarnation",
-      'node "bob" was known as incarnation disk of bob and comes as',
+      'node "bob" had incarnation disk of bob and now has',
     ],
-    ["itself", { node: "ann", incarnation: "disk of ann" }, "self", 'node "ann" reached itself'],
     [
-      "another one of its name",
-      { node: "ann", incarnation },
+      "itself",
+      { node: "ann", incarnation: "disk of ann" },
       "self",
-      'two nodes call themselves "ann"',
+      'node "ann" connected to itself',
     ],
+    ["another one of its name", { node: "ann", incarnation }, "self", 'two nodes are named "ann"'],
     [
       "a client of another cluster",
       { role: "client", session: "s", cluster: "zoo" },
       "cluster",
-      'cluster "zoo" met',
+      'cluster "zoo" does not match',
     ],
   ])("%s", async (_, hello, code, why) => {
     const ann = await parrot("ann", { met: new Map([["bob", "disk of bob"]]) });
@@ -122,7 +132,10 @@ describe("who dials checks who answers", () => {
     );
     expect(ann.events.find((event) => event.kind === "unreachable" && event.refusal)).toMatchObject(
       {
-        refusal: { code: "cluster", why: 'cluster "aviary" met cluster "zoo"' },
+        refusal: {
+          code: "cluster",
+          why: 'cluster "aviary" does not match cluster "zoo"; check the address and the cluster name',
+        },
       },
     );
     expect(bob.heard).toEqual([]);
