@@ -56,7 +56,7 @@ export const formatMutantResult = (
     breaks.padEnd(columns.breaks),
     formatDetection(result).padEnd(DETECTION_WIDTH),
     colors.dim(`states=${states} seconds=${seconds.toFixed(1)}`),
-    ...(also.found.length > 0 ? [`also breaks ${also.found.join(", ")}`] : []),
+    ...(also.found.length > 0 ? [`also ${also.found.join(", ")}`] : []),
   ];
   return [
     row.join("  ").trimEnd(),

@@ -167,9 +167,10 @@ export const withPeer = (
     return new Map(peers).set(node, incarnation);
   throw new LogError(
     "peer-replaced",
-    `Node ${node} says that it is incarnation ${incarnation}; it was ${known} when it was met first. So its disk was wiped or ` +
-      "exchanged, and it may have forgotten what it promised. Give the node its old data directory back, or have it take its own " +
-      `place with an empty one (--replace), if its protocol can. If the cluster has agreed to take it as new, forget the old one: it is in ${join(directory, PEERS_FILE)}.`,
+    `Node ${node} had incarnation ${known} and now has ${incarnation}: its disk was wiped or ` +
+      "replaced, so it may have forgotten its promises. Restore the node's data directory, or " +
+      "start it on an empty one with --replace if its protocol supports that. If the cluster has " +
+      `agreed to treat it as a new node, remove its entry from ${join(directory, PEERS_FILE)}.`,
     { file: join(directory, PEERS_FILE) },
   );
 };

@@ -285,7 +285,7 @@ test("a bank: what its clients are told", async () => {
   ]);
   expect(await said("account", "balance", "carol", ...at("west"))).toEqual([
     1,
-    expect.stringContaining("is no account"),
+    expect.stringContaining("is not an account"),
   ]);
   expect(await said("account", "balance", "bob", ...at("bank"))).toEqual([
     1,

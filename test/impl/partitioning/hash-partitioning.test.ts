@@ -199,6 +199,6 @@ test("a router finds rows while their range is split and merged", async () => {
     ),
   );
   expect(large.filter(({ type }) => type === "refused")).toEqual([
-    { type: "refused", why: expect.stringContaining("it is full") },
+    { type: "refused", why: expect.stringContaining("the key is full") },
   ]);
 });

@@ -106,7 +106,7 @@ describe("what can never become a frame is refused at once", () => {
   };
   const unknown = encodeFrame("beat", new Uint8Array());
   test.each([
-    ["a length too small for version and type", header(1), "a frame has length 1; the least is 2"],
+    ["a length too small for version and type", header(1), "a frame has length 1; the minimum is 2"],
     [
       "a length above the limit, from four bytes",
       header(MOST + 3),
@@ -116,7 +116,7 @@ describe("what can never become a frame is refused at once", () => {
     [
       "another version, before the rest has come",
       header(100, 0, 0, 0, 0, 9),
-      "a frame has version 9; this side knows 1",
+      "a frame has version 9; this side supports version 1",
     ],
     ["text of another protocol", Buffer.from("GET / HTTP/1.1\r\n\r\n"), "here the most is 4096"],
     [

@@ -95,8 +95,8 @@ describe("after a hello", () => {
       request([1, { type: "Shout" }]),
       "not a valid command of parrot",
     ],
-    ["a request without a number", request(say("psst")), "not a number and what goes with it"],
-    ["a number that is none", request([0.5, say("psst")]), "not a number and what goes with it"],
+    ["a request without a number", request(say("psst")), "a pair of a number and a payload"],
+    ["a number that is none", request([0.5, say("psst")]), "a pair of a number and a payload"],
     ["a message", message(heard("psst")), "a message from a client"],
     [
       "a megabyte and one byte",

@@ -97,7 +97,7 @@ test("whoever has no certificate gets none by taking up a session again", async 
   const { text, ticket } = await said();
   expect(text).toContain("not trusted: it has none");
   expect(ticket).toBeDefined();
-  expect((await said(ticket)).text).toMatch(/not trusted|taken up again/);
+  expect((await said(ticket)).text).toMatch(/not trusted|cannot be resumed/);
 });
 
 test("a node that others can reach says that it uses no TLS", () => {
