@@ -1,6 +1,7 @@
 // The catalogue lists every protocol by family. Each protocol's module exports its spec, instances and mutants, and is loaded
 // on demand.
 
+/** A protocol of the catalogue, whose module is loaded on demand. */
 export interface Protocol {
   /** The name of the spec, which is also the prefix of its instances' names. */
   readonly protocol: string;
@@ -8,6 +9,7 @@ export interface Protocol {
   load(): Promise<Record<string, unknown>>;
 }
 
+/** Every protocol that Quorate specifies, grouped by family. */
 export const catalogue: readonly Protocol[] = [
   { protocol: "transaction-commit", family: "commit", load: () => import("./commit/transaction-commit.instances.ts") },
   { protocol: "two-phase-commit", family: "commit", load: () => import("./commit/two-phase-commit.instances.ts") },

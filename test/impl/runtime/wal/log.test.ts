@@ -286,7 +286,7 @@ describe("peers", () => {
     const error = await refusal(() => log.rememberPeer("a", "second"));
     expect(error).toMatchObject({
       code: "peer-replaced",
-      message: expect.stringMatching(/incarnation second; it was first/),
+      message: expect.stringMatching(/had incarnation first and now has second/),
     });
     expect([log.failure, [...log.peers]]).toEqual([undefined, [["a", "first"]]]);
     await log.close();
