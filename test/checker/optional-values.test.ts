@@ -93,5 +93,7 @@ test("a field that they do not have is an error with its place", async () => {
       },
     });
   const { message } = await check(instance(misread, {}));
-  expect(message).toBe("misread.go(): at has no field trem; did you mean term? The fields are node, term.");
+  expect(message).toBe(
+    "misread.go(): at has no field trem; did you mean term? The fields are node, term.",
+  );
 });

@@ -106,7 +106,11 @@ describe("what can never become a frame is refused at once", () => {
   };
   const unknown = encodeFrame("beat", new Uint8Array());
   test.each([
-    ["a length too small for version and type", header(1), "a frame has length 1; the minimum is 2"],
+    [
+      "a length too small for version and type",
+      header(1),
+      "a frame has length 1; the minimum is 2",
+    ],
     [
       "a length above the limit, from four bytes",
       header(MOST + 3),
