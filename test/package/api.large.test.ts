@@ -1,12 +1,12 @@
 // Compares the named entry points with the committed report. After a deliberate change, `npm run api` rewrites the report.
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig } from "@microsoft/api-extractor";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { textOf, top } from "../architecture/walk.ts";
+import { textOf } from "../architecture/walk.ts";
 import { expectGolden } from "../golden.ts";
-import { packageDist } from "./dist.ts";
+import { buildCopy } from "./dist.ts";
 
 const exported: Record<string, { types: string }> = JSON.parse(textOf("package.json")).exports;
 const entries = Object.entries(exported).filter(
@@ -26,12 +26,8 @@ const combinedEntry = entries
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "quorate-api-"));
-  cpSync(packageDist(), join(folder, "dist"), {
-    recursive: true,
-    filter: (file) => !/\.(js|map)$/.test(file),
-  });
-  cpSync(join(top, "package.json"), join(folder, "package.json"));
-  symlinkSync(join(top, "node_modules"), join(folder, "node_modules"), "dir");
+  // Not the cached build: below node_modules, the compiler writes other import paths for some types.
+  buildCopy(folder);
   writeFileSync(join(folder, "api.d.ts"), combinedEntry);
   const compilerOptions = {
     strict: true,

@@ -13,19 +13,25 @@ const isCurrent = (dist: string): boolean => {
   return SOURCES.every((source) => changed(join(top, source)) < begun);
 };
 
+/** Copies the sources into the folder, and builds the package there. */
+export const buildCopy = (folder: string): void => {
+  mkdirSync(folder, { recursive: true });
+  for (const source of SOURCES)
+    cpSync(join(top, source), join(folder, source), { recursive: true });
+  symlinkSync(join(top, "node_modules"), join(folder, "node_modules"), "dir");
+  const { status, stdout, stderr } = spawnSync(process.execPath, [".build/build.js", "--noCheck"], {
+    cwd: folder,
+    encoding: "utf8",
+  });
+  if (status !== 0) throw new Error(`the package does not build:\n${stdout}${stderr}`);
+};
+
 /** That of `npm ci` or `npm run build`, unless something has changed since. */
 export const packageDist = (): string => {
   const dist = join(copy, "dist");
   const found = [join(top, "dist"), dist].find(isCurrent);
   if (found !== undefined) return found;
   rmSync(copy, { recursive: true, force: true });
-  mkdirSync(copy, { recursive: true });
-  for (const source of SOURCES) cpSync(join(top, source), join(copy, source), { recursive: true });
-  symlinkSync(join(top, "node_modules"), join(copy, "node_modules"), "dir");
-  const { status, stdout, stderr } = spawnSync(process.execPath, [".build/build.js", "--noCheck"], {
-    cwd: copy,
-    encoding: "utf8",
-  });
-  if (status !== 0) throw new Error(`the package does not build:\n${stdout}${stderr}`);
+  buildCopy(copy);
   return dist;
 };
