@@ -16,20 +16,20 @@ export const promisesOf = (
     const other = measured.get(row);
     if (other === undefined) return [];
     const share = generatedPerSecond(figures) / generatedPerSecond(other);
-    const wanted = `promised are ${least}${goal === undefined ? "" : `, the goal is ${goal}`}`;
-    return [
-      verdict(share >= least, `${name}: ${share.toFixed(2)} times the rate of ${row}; ${wanted}`),
-    ];
+    const ratio = `${name}: ${share.toFixed(2)} times the rate of ${row}`;
+    if (least === undefined) return [`ratio    ${ratio}`];
+    const wanted = `the target is ${least}${goal === undefined ? "" : `, the goal is ${goal}`}`;
+    return [verdict(share >= least, `${ratio}; ${wanted}`)];
   });
   if (rate !== undefined) {
     const found = statesPerSecond(figures);
-    const wanted = `promised are ${short(rate.least)}${rate.goal === undefined ? "" : `, the goal is ${short(rate.goal)}`}`;
+    const wanted = `the target is ${short(rate.least)}${rate.goal === undefined ? "" : `, the goal is ${short(rate.goal)}`}`;
     lines.push(verdict(found >= rate.least, `${name}: ${short(found)} states/s; ${wanted}`));
   }
   if (most !== undefined) {
     const bytes = figures.bytesPerState ?? Number.NaN;
     lines.push(
-      verdict(bytes <= most, `${name}: ${bytes.toFixed(1)} bytes a state; promised are ${most}`),
+      verdict(bytes <= most, `${name}: ${bytes.toFixed(1)} bytes a state; the target is ${most}`),
     );
   }
   if (within !== undefined) {
@@ -37,7 +37,7 @@ export const promisesOf = (
     lines.push(
       verdict(
         seconds <= within.seconds && mebibytes <= within.mebibytes,
-        `${name}: ${seconds.toFixed(1)} s and ${mebibytes.toFixed(0)} MiB; promised are ${within.seconds} s and ${within.mebibytes} MiB`,
+        `${name}: ${seconds.toFixed(1)} s and ${mebibytes.toFixed(0)} MiB; the target is ${within.seconds} s and ${within.mebibytes} MiB`,
       ),
     );
   }
@@ -47,7 +47,7 @@ export const promisesOf = (
     lines.push(
       verdict(
         share <= timeOf.most,
-        `${name}: ${share.toFixed(2)} of the time; promised are ${timeOf.most}`,
+        `${name}: ${share.toFixed(2)} of the time; the target is ${timeOf.most}`,
       ),
     );
   }

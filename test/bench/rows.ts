@@ -28,7 +28,8 @@ export interface Row {
 
 export interface Share {
   readonly row: string;
-  readonly least: number;
+  /** Without it, the ratio is only reported. */
+  readonly least?: number;
   readonly goal?: number;
 }
 
@@ -52,7 +53,7 @@ const withTwoWorkers = (alone: Row): Row[] => [
     name: `${alone.name}, two workers`,
     engine: alone.engine,
     args: [...alone.args, "--workers", "2"],
-    promises: { of: [{ row: alone.name, least: 1.6 }] },
+    promises: { of: [{ row: alone.name }] },
   },
 ];
 

@@ -6,8 +6,9 @@ export const table = (rows: readonly (readonly string[])[]): string => {
   return rows.map((row) => row.map(aligned).join("   ").trimEnd()).join("\n");
 };
 
-/** 28700000 as `28.7 M`. */
+/** 28700000 as `28.7 M`, and a billion or more as `4.8e21`. */
 export const short = (figure: number): string => {
+  if (figure >= 1e9) return figure.toExponential(1).replace("+", "");
   if (figure >= 1e6) return `${(figure / 1e6).toFixed(1)} M`;
   if (figure >= 1e3) return `${(figure / 1e3).toFixed(1)} k`;
   return figure.toFixed(0);
