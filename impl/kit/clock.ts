@@ -10,12 +10,17 @@ import type { FieldTypes, Variants } from "./schema.ts";
  */
 export const clock: z.ZodOptional<z.ZodInt> = z.int().min(0).optional();
 
+/** A command field that lets `clock` set a store's time back. Only a node may set it. */
+export const clockRewind: z.ZodOptional<z.ZodLiteral<true>> = z.literal(true).optional();
+
 /** A node whose clock differs from the majority's by more than this uses their time instead. */
 export const MAX_CLOCK_SKEW_MS = 5_000;
 
 /** Returns the fields that the client must supply. */
 export const withoutClock = (fields: FieldTypes): FieldTypes =>
-  Object.fromEntries(Object.entries(fields).filter(([, type]) => type !== clock));
+  Object.fromEntries(
+    Object.entries(fields).filter(([, type]) => type !== clock && type !== clockRewind),
+  );
 
 /** Wraps a core so that the `clock` fields of each request are filled in on arrival. */
 export const withRequestTime = <P extends RuntimeProtocol>(

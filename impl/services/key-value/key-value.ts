@@ -5,7 +5,7 @@
 // `read`) through `execute.ts` and the `*-commands.ts` tables. `store.ts` holds the data for both.
 // `store-chunks.ts` streams it, `admission.ts` checks writes before they are logged, and `watch.ts`
 // follows its changes. `redis/` is the server that speaks the Redis protocol.
-import { clock } from "../../kit/clock.ts";
+import { clock, clockRewind } from "../../kit/clock.ts";
 import { feedCursor } from "../../kit/feed.ts";
 import { name, natural, text, z } from "../../kit/fields.ts";
 import { replicated } from "../../kit/state-machine.ts";
@@ -41,7 +41,7 @@ const version = natural;
 const ttl = natural.min(1).optional().describe("milliseconds after which the key expires");
 const now = clock;
 /** Lets `now` set the store's time back. See `admitWrite`. */
-const rewind = z.literal(true).optional().describe("set only by nodes, to correct the time");
+const rewind = clockRewind;
 
 const cursor = z.tuple([natural, natural]).readonly();
 const change: z.ZodType<Change> = z.union([

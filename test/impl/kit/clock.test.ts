@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { clock, withoutClock, withRequestTime } from "../../../impl/kit/clock.ts";
+import { clock, clockRewind, withoutClock, withRequestTime } from "../../../impl/kit/clock.ts";
 import { natural } from "../../../impl/kit/fields.ts";
 
 const commands = { put: { key: natural, now: clock }, get: { key: natural } };
@@ -22,5 +22,5 @@ test("the node that is asked says what time it is, whatever the client gives", (
 });
 
 test("nobody is asked for the time", () => {
-  expect(withoutClock(commands.put)).toEqual({ key: natural });
+  expect(withoutClock({ ...commands.put, rewind: clockRewind })).toEqual({ key: natural });
 });
