@@ -115,10 +115,10 @@ export class Database {
       [...this.tables.keys()].map((name) => [name, this.listRows(name)]),
     );
     if (this.transactions.size === 0 && this.open.size === 0) return { tables };
-    const transactions = [...this.transactions].map(({ readTables, overwrittenBy, ...fields }) => ({
+    const transactions = [...this.transactions].map(({ readTables, staleReaders, ...fields }) => ({
       ...fields,
       readTables: [...readTables],
-      overwrittenBy: [...overwrittenBy].map(({ id }) => id),
+      staleReaders: [...staleReaders].map(({ id }) => id),
     }));
     const versions = [...this.tables.values()].map((table) =>
       table.versions.map(({ row, creator, remover, next, locks }) => ({
@@ -133,7 +133,7 @@ export class Database {
   }
 
   private finishCommit(transaction: Transaction): void {
-    prepareCommit(this.transactions, transaction);
+    prepareCommit(transaction);
     transaction.status = "committed";
     transaction.commitNumber = ++this.commits;
     for (const table of this.tables.values()) table.release(transaction);

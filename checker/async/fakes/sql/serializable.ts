@@ -35,17 +35,22 @@ const addConflict = (
   reader: Transaction,
   writer: Transaction,
 ): void => {
-  if (reader.overwrittenBy.has(writer)) return;
+  if (writer.staleReaders.has(reader)) return;
   const isUnsafe =
-    [...writer.overwrittenBy].some((last) => isDangerous(reader, writer, last)) ||
-    [...all].some(
-      (first) =>
-        isTracked(first) && first.overwrittenBy.has(reader) && isDangerous(first, reader, writer),
+    [...all].some((last) => last.staleReaders.has(writer) && isDangerous(reader, writer, last)) ||
+    [...reader.staleReaders].some(
+      (first) => isTracked(first) && isDangerous(first, reader, writer),
     );
   if (isUnsafe && (writer === running || writer.status === "committed")) throw createFailure();
   writer.isDoomed ||= isUnsafe;
-  reader.overwrittenBy.add(writer);
+  writer.staleReaders.add(reader);
 };
+
+/** Lists the transactions that have read a table, in the order of their first reads. */
+const listReaders = (all: Iterable<Transaction>, table: string): Transaction[] =>
+  [...all]
+    .filter(({ readTables }) => readTables.has(table))
+    .sort((a, b) => a.readTables.get(table)! - b.readTables.get(table)!);
 
 export const recordRead = (
   all: Iterable<Transaction>,
@@ -54,7 +59,7 @@ export const recordRead = (
   versions: readonly Version[],
 ): void => {
   if (reader.isolation !== "serializable") return;
-  reader.readTables.add(table);
+  if (!reader.readTables.has(table)) reader.readTables.set(table, listReaders(all, table).length);
   if (versions.length > 0) throwIfDoomed(reader);
   for (const { creator, remover } of versions) {
     const writer = reader.sees(creator) ? remover : creator;
@@ -71,17 +76,18 @@ export const recordWrite = (
   writer.hasWritten = true;
   if (writer.isolation !== "serializable") return;
   throwIfDoomed(writer);
-  for (const reader of all)
-    if (isTracked(reader) && reader.readTables.has(table) && !writer.sees(reader))
-      addConflict(all, writer, reader, writer);
+  for (const reader of listReaders(all, table))
+    if (isTracked(reader) && !writer.sees(reader)) addConflict(all, writer, reader, writer);
 };
 
-/** The transaction is about to commit, so it becomes the `last` of every chain that leads to it. */
-export const prepareCommit = (all: Iterable<Transaction>, last: Transaction): void => {
+/**
+ * The transaction is about to commit, so it becomes the `last` of every chain that leads to it.
+ * Dooming one pivot can save the next, so they are visited in the same order as in PostgreSQL.
+ */
+export const prepareCommit = (last: Transaction): void => {
   throwIfDoomed(last);
-  const active = [...all].filter((each) => each.status === "active");
-  for (const pivot of active)
+  for (const pivot of last.staleReaders)
     pivot.isDoomed ||=
-      pivot.overwrittenBy.has(last) &&
-      active.some((first) => isTracked(first) && first.overwrittenBy.has(pivot));
+      pivot.status === "active" &&
+      [...pivot.staleReaders].some((first) => first.status === "active" && isTracked(first));
 };

@@ -16,10 +16,10 @@ export class Transaction {
   hasWritten = false;
   /** Set when serializable isolation has picked it to fail. */
   isDoomed = false;
-  /** The tables that it has read under serializable isolation. */
-  readonly readTables = new Set<string>();
-  /** The transactions that changed what it read, without its seeing that. */
-  readonly overwrittenBy = new Set<Transaction>();
+  /** The tables that it has read under serializable isolation, with its place among their readers. */
+  readonly readTables = new Map<string, number>();
+  /** The transactions that read what it changed without seeing that, in the order of discovery. */
+  readonly staleReaders = new Set<Transaction>();
 
   constructor(
     readonly id: string,

@@ -197,6 +197,17 @@ export const ANOMALIES: Record<string, Step[]> = {
     [0, write(1, 0)],
     [0, "commit"],
   ],
+  "a commit that endangers two transactions": [
+    [2, read()],
+    [0, ["select", "u", {}, {}]],
+    [2, ["select", "u", {}, {}]],
+    [1, ["update", "u", { id: 2 }, { value: 21 }]],
+    [0, insert(3)],
+    [2, ["insert", "u", { id: 4 }, {}]],
+    [1, "commit"],
+    [0, read()],
+    [2, read()],
+  ],
   "FOR UPDATE": [
     [0, read({ id: 1 }, { lock: "update" })],
     [1, read({ id: 1 }, { lock: "update" })],

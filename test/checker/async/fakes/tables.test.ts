@@ -21,6 +21,7 @@ test.each<[string, number, string[]]>([
   ["write skew (G2-item)", 5, ["COMMIT", "COMMIT", "40001"]],
   ["read-only anomaly", 5, ["1=0a", "1=0a", "40001"]],
   ["duplicate key after a read", 3, ["waits, 23505", "waits, 23505", "waits, 40001"]],
+  ["a commit that endangers two transactions", 7, ["1=10a,2=20,3=30", "1=10a,2=20,3=30", "40001"]],
   ["SKIP LOCKED", 1, ["2=20", "2=20", "2=20"]],
 ])("%s", async (name, step, expected) => {
   const outcomes = [];

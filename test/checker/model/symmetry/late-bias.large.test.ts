@@ -4,8 +4,8 @@ import { type AnySpec, ids, instance, range, spec } from "../../../../specs/lang
 import { type Bias, lateBias } from "./late-bias.ts";
 
 const NAMED: Readonly<Record<Bias, string>> = {
-  guard: "late.work() is not symmetric: with",
-  effect: "late.work() is not symmetric: with",
+  guard: "late.work() is not symmetric: when",
+  effect: "late.work() is not symmetric: when",
   invariant: "late: free is not symmetric: its result changes when",
   step: "late: kept is not symmetric: its result changes when",
   witness: "late: led is not symmetric: its result changes when",
