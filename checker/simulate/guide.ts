@@ -75,8 +75,11 @@ const createSwarmPicker = (cache: StateCache): StepPicker => {
 };
 
 /** Messages are weighted by their type. All other objects share one weight. */
-const toWeightKey = (value: unknown): unknown =>
-  typeof value === "object" && value !== null ? (value as { readonly type?: unknown }).type : value;
+const toWeightKey = (value: unknown): unknown => {
+  if (typeof value !== "object" || value === null) return value;
+  // Reading a missing field of a record throws.
+  return "type" in value ? value.type : undefined;
+};
 
 /** Prefers steps to states that earlier runs visited less often. */
 const createFreshPicker = (cache: StateCache, visits: VisitCounts): StepPicker =>

@@ -6,7 +6,7 @@ import type { SimulateResult } from "../../../checker/simulate/simulate-result.t
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
-import { instance, oneOf, range, spec } from "../../../specs/language/index.ts";
+import { instance, oneOf, range, record, spec } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { endless, erroneous, good } from "../cli/specs/counters.ts";
 import { UNSTEADY } from "../engines/compiled/constructs/unsteady.ts";
@@ -15,6 +15,29 @@ import { expectedOf } from "./oracle.ts";
 
 /** All that does not depend on the clock. */
 const facts = ({ seconds: _, stepsPerSecond: __, ...rest }: SimulateResult) => rest;
+
+test.for(["uniform", "rare", "swarm", "fresh", "mixed"] as const)(
+  "the guide %s takes an action whose argument is a record without a field `type`",
+  async (guide) => {
+    const Point = record({ x: range(0, 1) });
+    const moves = () =>
+      spec({
+        name: "moves",
+        state: { x: range(0, 1) },
+        init: { x: 0 },
+        actions: {
+          move: {
+            params: { to: Point },
+            effect: (s, { to }) => {
+              s.x = to.x;
+            },
+          },
+        },
+      });
+    const result = await simulate(instance(moves, {}), { guide, seed: 1, runs: 8, depth: 4 });
+    expect(result).toMatchObject({ verdict: "incomplete", runs: 8 });
+  },
+);
 
 describe("a seed", () => {
   // Mixed runs are drawn in all the ways by turns.
