@@ -10,12 +10,13 @@ import {
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { builtCommand } from "../../build.setup.ts";
+import { packageDist } from "../../package/dist.ts";
 import { top } from "../cli/quorate.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "quorate-runners-"));
+const command = join(cwd, "node_modules/quorate/dist/checker/cli/main.js");
 afterAll(() => rmSync(cwd, { recursive: true }));
 
 const run = (args: readonly string[], env = {}) => {
@@ -38,7 +39,7 @@ beforeAll(() => {
   mkdirSync(join(cwd, "node_modules"));
   for (const name of ["vitest", "jest", "tsx"])
     symlinkSync(join(top, "node_modules", name), join(cwd, "node_modules", name));
-  symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
+  symlinkSync(dirname(packageDist()), join(cwd, "node_modules/quorate"));
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
   copyFileSync(join(top, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
   writeFileSync(
@@ -71,9 +72,12 @@ test("breaks", () => expect(commitsEarly).toBreak("consistent"));
 test("fails", () => expect(commitsEarly).toHold());
 `,
   );
-  const { status, text } = run(["node_modules/jest/bin/jest.js", "--rootDir", "."], {
-    NODE_OPTIONS: "--experimental-vm-modules",
-  });
+  const { status, text } = run(
+    ["node_modules/jest/bin/jest.js", "--rootDir", ".", "commit.spec.js"],
+    {
+      NODE_OPTIONS: "--experimental-vm-modules",
+    },
+  );
   expect(status, text).toBe(1);
   expect(text).toContain("1 failed, 3 passed, 4 total");
   expect(text).toContain("× the invariant commitNeedsAll does not hold");
@@ -84,19 +88,19 @@ test.each([
   ["vitest", ["node_modules/vitest/vitest.mjs", "run", "--root", ".", "run.test.ts"]],
 ])(
   "a counterexample runs as a test in %s",
-  (runner, command) => {
-    const checked = run([builtCommand, "check", "./lamp.ts#nine"]);
+  (runner, runnerArgs) => {
+    const checked = run([command, "check", "./lamp.ts#nine"]);
     const [, saved] = /quorate replay (\S+)/.exec(checked.text)!;
     const { stdout } = spawnSync(
       process.execPath,
-      [builtCommand, "replay", saved, "--emit-test", runner],
+      [command, "replay", saved, "--emit-test", runner],
       {
         cwd,
         encoding: "utf8",
       },
     );
     writeFileSync(join(cwd, "run.test.ts"), stdout);
-    const broken = run(command);
+    const broken = run(runnerArgs);
     expect(broken.status).toBe(1);
     expect(broken.text).toContain("× the invariant low does not hold ");
     const lamp = readFileSync(join(cwd, "lamp.ts"), "utf8");
@@ -104,7 +108,7 @@ test.each([
       join(cwd, "lamp.ts"),
       lamp.replace("low: (s) => s.n <= 3", "low: (s) => s.n <= 9"),
     );
-    const mended = run(command);
+    const mended = run(runnerArgs);
     writeFileSync(join(cwd, "lamp.ts"), lamp);
     expect(mended.status, mended.text).toBe(0);
   },
