@@ -61,7 +61,7 @@ export class InPlaceState {
   readonly #drafts = new WeakMap<object, { readonly place: Place; readonly draft: Untyped }>();
   readonly #containers = new WeakMap<object, object>();
   /** Validates what the running effect has written. */
-  #checks: (() => void)[] = [];
+  #checks: [place: Place, check: () => void][] = [];
   /** What the latest effect has overwritten. */
   readonly #log = new WriteLog();
 
@@ -69,7 +69,7 @@ export class InPlaceState {
     this.#model = model;
     this.#schema = { kind: "record", fields: getVariableSchemas(model.variables) };
     this.state = copyContainer(start);
-    this.#root = this.#getDraft(this.state, this.#schema, undefined, () => "");
+    this.#root = this.#getDraft(this.state, this.#schema, undefined, "", () => "");
   }
 
   /** Runs the action's effect. If that throws, the state stays as it was. */
@@ -106,7 +106,7 @@ export class InPlaceState {
         args,
       );
       if (returned !== undefined) rejectEffectResult(returned);
-      for (const check of this.#checks) check();
+      for (const [place, check] of this.#checks) if (!isReplaced(place)) check();
     };
     try {
       attempt(action.effect);
@@ -114,6 +114,10 @@ export class InPlaceState {
       const root = getDraftPath(this.#model.variables, action.upon);
       retryWithRecordEdits(error, action.effect, root, attempt);
     }
+  }
+
+  #checkAfterEffect(place: Place, check: () => void): void {
+    this.#checks.push([place, check]);
   }
 
   /** Whether the effect writes something else if it sees rivals (see rival-objects.ts). */
@@ -140,11 +144,12 @@ export class InPlaceState {
     container: Untyped,
     schema: Schema,
     parent: Place | undefined,
+    name: string,
     getPath: () => string,
   ): Untyped {
     let known = this.#drafts.get(container);
     if (known === undefined) {
-      const place = { container, path: getPath(), parent };
+      const place = { container, path: getPath(), parent, name };
       known = { place, draft: isCollection(schema) ? container : this.#createProxy(schema, place) };
       this.#drafts.set(container, known);
     }
@@ -183,7 +188,7 @@ export class InPlaceState {
         return true;
       }
       container[name] = isImmutable(part) ? normalize(part, value) : value;
-      this.#checks.push(() => {
+      this.#checkAfterEffect(place, () => {
         container[name] = validateAssignment(part, NEVER_ASSIGNED, container[name], getPath());
       });
       return true;
@@ -196,7 +201,7 @@ export class InPlaceState {
         if (part === undefined || isImmutable(part)) return value;
         if (Object.isFrozen(value))
           container[name] = isCollection(part) ? toTreeCollection(value) : copyContainer(value);
-        return this.#getDraft(container[name], part, place, () =>
+        return this.#getDraft(container[name], part, place, name, () =>
           formatPartPath(schema, path, name),
         );
       },
@@ -212,7 +217,7 @@ export class InPlaceState {
     /** A doubtful write is often undone: `pop` deletes the last element, then shortens the list. */
     const checkLater = (list: unknown[], index: number) => {
       const shiftsBefore = shifts;
-      this.#checks.push(() => {
+      this.#checkAfterEffect(place, () => {
         const now = index - (shifts - shiftsBefore);
         const isValid = now < 0 || now >= list.length || isValueOf(schema.of, list[now]);
         if (!isValid || list.length > schema.atMost)
@@ -266,6 +271,10 @@ export class InPlaceState {
 
 /** Stands for the previous value where a value must be validated whatever it replaced. */
 const NEVER_ASSIGNED = Symbol("never assigned");
+
+/** What an effect wrote to a list or map no longer matters once it has assigned a new one. */
+const isReplaced = ({ container, parent, name }: Place): boolean =>
+  parent !== undefined && (parent.container[name] !== container || isReplaced(parent));
 
 const isCollection = ({ kind }: Schema): boolean => kind === "set" || kind === "network";
 

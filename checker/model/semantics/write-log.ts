@@ -8,6 +8,8 @@ export interface Place {
   readonly container: Untyped;
   readonly path: string;
   readonly parent: Place | undefined;
+  /** The field or key under which the parent holds the container. */
+  readonly name: string;
 }
 
 /** The value that an effect has left in a field, entry or element. */

@@ -173,6 +173,31 @@ test("an invalid element is found after a shift has moved it, unless it was shif
   expect(errors).toEqual(["bound", "bound", undefined]);
 });
 
+test.for<[string, (s: Untyped) => unknown, string | undefined]>([
+  ["a list that is too long", (s) => s.log.push(0, 0) && (s.log = s.log.slice(2)), undefined],
+  ["an invalid element", (s) => s.log.push(9) && (s.log = [1]), undefined],
+  ["an invalid entry", (s) => (s.counts[0] = 9) && (s.counts = [1, 1]), undefined],
+  ["an element that is copied", (s) => s.log.push(9) && (s.log = [...s.log]), "bound"],
+  ["an entry that is copied", (s) => (s.counts[0] = 9) && (s.counts = [s.counts[0], 1]), "bound"],
+])("after its container is replaced, only the new one counts: %s", ([, write, error]) => {
+  const definition: Untyped = {
+    name: "replaced",
+    state: { log: listOf(Value, { atMost: 2 }), counts: mapOf(Node, Value) },
+    init: { log: [1], counts: 0 },
+    actions: { write: { effect: (s: Untyped) => void write(s) } },
+  };
+  const model = buildModel(
+    instance(() => spec(definition), {}),
+    [],
+  );
+  const start = buildState(model.variables, model.initials[0], "init");
+  const inPlace = new InPlaceState(model, start);
+  const slow = attempt(() => applyAction(model, model.actions[0], start, {}));
+  const fast = attempt(() => inPlace.apply(model.actions[0], {}));
+  expect([slow.error, fast.error], slow.message).toEqual([error, error]);
+  expect(inPlace.snapshot()).toStrictEqual(slow.value ?? start);
+});
+
 test("the state before a step shares what has not changed, and cannot be written", () => {
   const model = createMixedModel([(s) => s.node[0].seen.add(s.log[0] + s.node[1].seen.size)]);
   const inPlace = new InPlaceState(model, buildState(model.variables, model.initials[0], "init"));
