@@ -30,7 +30,6 @@ const createViewServerMapper = (names: Names) => {
   let lastReady = 0;
 
   return ({ after: { state }, take }: Step): void => {
-    if (state.isReady) lastReady = Math.max(lastReady, state.view.number);
     const replica = getViewServerState(state);
     if (replica.view.number > latest.view.number) {
       // One step can apply an acknowledgement and the next change. Only `holders` shows the first.
@@ -47,6 +46,8 @@ const createViewServerMapper = (names: Names) => {
       take({ action: "acknowledgeView", args: { v } });
       latest = replica;
     }
+    // This comes last, because being ready in a new view says nothing about the one it replaced.
+    if (state.isReady) lastReady = Math.max(lastReady, state.view.number);
   };
 };
 
