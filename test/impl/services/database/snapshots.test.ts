@@ -16,7 +16,7 @@ test("a shard of 2.4 MB is streamed to a node that lags, and survives its restar
     });
   const getShard = ({ node }: Awaited<ReturnType<typeof run>>) =>
     node.state.state.shard[0].machine as Shard;
-  const [a] = await Promise.all([run("a"), run("b")]);
+  const [a, b] = await Promise.all([run("a"), run("b")]);
   const db = connectDatabase({ at: at[0], timeoutMs: 60_000 });
   onTestFinished(db.close);
   // Half of the values are history, which must arrive too.
@@ -25,9 +25,19 @@ test("a shard of 2.4 MB is streamed to a node that lags, and survives its restar
       for (let j = i; j < i + 5; j++) await tx.put(`k${j % 20}`, String(j).padEnd(60_000, "v"));
     });
 
+  // A new leader may have taken a small snapshot for c, and then retains the log after it for a
+  // while. Writes to another key make both nodes drop the entries above.
+  const getRaft = ({ node }: typeof a) => node.state.state.shard[0];
+  const lastWrite = Math.max(getRaft(a).commitIndex, getRaft(b).commitIndex);
+  await eventually(async () => {
+    await db.transaction((tx) => tx.put("other", ""));
+    for (const one of [a, b]) expect(getRaft(one).log.base.index).toBeGreaterThan(lastWrite);
+  });
+
   const expectCaughtUp = (late: typeof a) =>
     eventually(() => {
-      expect(getShard(late).rows.flatMap(({ versions }) => versions)).toHaveLength(40);
+      const rows = getShard(late).rows.filter(({ key }) => key !== "other");
+      expect(rows.flatMap(({ versions }) => versions)).toHaveLength(40);
       expect(getShard(late)).toEqual(getShard(a));
     });
   const late = await run("c");
