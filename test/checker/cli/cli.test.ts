@@ -286,7 +286,8 @@ const begun = (name) => {
 
   // Two threads search only after some seconds.
   test.runIf(isLarge)("ends all threads of a search as well", async () => {
-    const { child, ended } = start(cwd, "check", "two-phase-commit/9", "--workers", "2", "--json");
+    const target = ["two-phase-commit", "--constants", '{"resourceManagers":11}'];
+    const { child, ended } = start(cwd, "check", ...target, "--workers", "2", "--json");
     setTimeout(() => child.kill("SIGINT"), 10_000);
     const { status, stdout, stderr } = await ended;
     expect(JSON.parse(stdout)).toMatchObject({

@@ -13,7 +13,7 @@ import { refinements } from "../compiled/specimens/refinements.ts";
 import { sets } from "../compiled/specimens/sets.ts";
 import { values } from "../compiled/specimens/values.ts";
 import { violations } from "../compiled/specimens/violations.ts";
-import { compared } from "./compared.ts";
+import { compared, REFUSED } from "./compared.ts";
 import { looseSpec } from "./loose-specs.ts";
 
 const MOST_STATES = 50_000;
@@ -22,14 +22,20 @@ const MOST_RUNS = 20_000;
 
 /** Of how many of the models there was a proof, and of how many a step was left out. */
 const agree = (models: readonly Model[]) => {
-  const counts = { proven: 0, reduced: 0 };
+  const counts = { proven: 0, reduced: 0, refused: 0 };
   models.forEach((model, i) => {
     const both = compared(model, MOST_STATES, MOST_RUNS);
     if (both === undefined) return;
+    // This documented error needs a cut step. The full search may have ended in an error before it.
+    if (both.reduced === REFUSED && (both.hasCuts || both.full === "SpecError")) {
+      counts.refused++;
+      return;
+    }
     expect(both.reduced, `${model.target}, number ${i}`).toEqual(both.full);
     counts.proven++;
     if (both.skipped > 0) counts.reduced++;
   });
+  expect(counts.refused).toBeLessThanOrEqual(models.length / 100);
   return counts;
 };
 

@@ -4,11 +4,15 @@ import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { Search } from "../../../../checker/search/search.ts";
 import { ended, PACES, UNLIMITED } from "../compiled/summary.ts";
 
+/** The result of a reduced search that met a cut step which does not fit the types. */
+export const REFUSED = "refused";
+
 /** What a reduction must keep, when every property is decided. Of several errors either may come first. */
 const kept = (search: Search, states: number) => {
   const limits = { ...UNLIMITED, states };
   let came = ended(search, limits);
   for (; came === "violated"; came = ended(search, limits)) search.continueAfterViolation();
+  if (came.includes("which partial order reduction needs")) return REFUSED;
   if (came !== "exhausted") return came.split(":")[0];
   const { valuesNeverSeen, variablesNeverChanged, mappingsNeverChanged } = search.coverage();
   const never = (counts: Search["cut"]) => Object.keys(counts).filter((name) => counts[name] === 0);
@@ -35,6 +39,7 @@ export const compared = (model: Model, states: number, mostRuns?: number) => {
   return {
     full,
     reduced: kept(search, states),
+    hasCuts: Object.values(whole.cut).some((count) => count > 0),
     states: [whole.states, search.states],
     ...reduction(),
   };
