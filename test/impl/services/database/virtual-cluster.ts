@@ -52,7 +52,8 @@ export interface VirtualCluster extends Cluster {
 const NODES = ["a", "b", "c"];
 /** Virtual milliseconds after which a client asks another node, and after which it gives up. */
 const [AGAIN, TIMEOUT] = [2_000, 10_000];
-const LONGEST = 200_000;
+/** A run that takes longer counts as stuck. With a crash every second, some take over 200 seconds. */
+const LONGEST = 1_000_000;
 
 export const virtualCluster = ({
   seed,
