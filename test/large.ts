@@ -1,2 +1,9 @@
-/** `npm run conformance` runs everything at full depth; `npm test` what fits into minutes. */
+/** Whether this is the long suite, which uses larger instances and more seeds. */
 export const isLarge: boolean = process.env.CONFORMANCE === "large";
+
+const seedFactor = Number(process.env.SEED_FACTOR || 1);
+if (!Number.isInteger(seedFactor) || seedFactor < 1)
+  throw new Error(`SEED_FACTOR must be a positive integer, but is "${process.env.SEED_FACTOR}".`);
+
+/** The number of random runs for a test of the long suite. `SEED_FACTOR` multiplies it. */
+export const seedCount = (count: number): number => count * seedFactor;

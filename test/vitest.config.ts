@@ -10,6 +10,7 @@ const large = isLarge || process.env.CONFORMANCE === "coverage" ? [] : ["test/**
  * so that `npm test` stays within five minutes. CI runs both.
  */
 const slow = [
+  "test/**/*.ci.test.ts",
   "test/architecture/arrows.test.ts",
   "test/checker/cli/run.test.ts",
   "test/checker/engines/cluster/agreement.test.ts",

@@ -8,7 +8,7 @@ import { raft } from "../../impl/consensus/raft/raft.ts";
 import { backup } from "../../impl/kit/backup.ts";
 import { keyValue } from "../../impl/services/key-value/key-value.ts";
 import { newBackupFile, startNode } from "../impl/runtime/backup/clusters.ts";
-import { temporaryFolder } from "../impl/temporary-folder.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { blocksOf, textOf } from "./pages.ts";
 
 test("the openssl commands give leaves with the roles that the page names", async () => {

@@ -7,8 +7,8 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { newBackupFile, planCluster, startNode } from "../runtime/backup/clusters.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
 
 const config = { election: [5, 10] as [number, number] };
 

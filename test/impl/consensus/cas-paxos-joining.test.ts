@@ -8,10 +8,10 @@ import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { isLarge } from "../../large.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/until.ts";
 import { historyOf, type Lost } from "../kit/lost-disk.ts";
 import { register } from "../kit/register.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
-import { until } from "../until.ts";
 
 const plan: Lost<typeof casPaxos.schema> = {
   steps: 600,

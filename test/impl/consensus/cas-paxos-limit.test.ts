@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { casPaxos, connect, start } from "../../../impl/entries/cas-paxos.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 test.each([
   [65_536, {}],

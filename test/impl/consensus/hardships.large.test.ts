@@ -11,8 +11,8 @@ import { replicated } from "../../../impl/kit/state-machine.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
 import { realEnvironment } from "../../../impl/runtime/wal/open-log.ts";
+import { until } from "../../support/until.ts";
 import { folder } from "../processes/quorate-run.ts";
-import { until } from "../until.ts";
 
 const counter = replicated({
   name: "counter",

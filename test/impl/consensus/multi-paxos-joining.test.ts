@@ -12,9 +12,9 @@ import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { isLarge } from "../../large.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { until } from "../../support/until.ts";
 import { historyOf, type Lost } from "../kit/lost-disk.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
-import { until } from "../until.ts";
 
 const protocol = multiPaxos(keyValue);
 const model = alone(keyValue);

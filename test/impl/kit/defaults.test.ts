@@ -8,7 +8,7 @@ import { protocol } from "../../../impl/kit/protocol.ts";
 import { schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const words = schema({
   ...{ config: {}, messages: {}, records: {}, timers: {} },

@@ -7,7 +7,7 @@ import { ringElection } from "../../../impl/consensus/leader-election/ring.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const started = async <W extends Schema, S>(protocol: Protocol<W, S>, config: object = {}) => {
   const home = temporaryFolder();

@@ -4,7 +4,7 @@ import { buildNodeOptions, resolveStartOptions } from "../../../impl/kit/start.t
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import { lockDirectory } from "../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../impl/runtime/wal/real-files.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 test("while its disk stalls a node answers that nothing is known", async () => {
   let stall = Promise.resolve();

@@ -11,8 +11,8 @@ import {
 import { hashPartitioningMapping } from "../../../impl/partitioning/hash-partitioning/hash-partitioning.mapping.ts";
 import { getSlotStatus } from "../../../impl/partitioning/hash-partitioning/schema.ts";
 import { hashPartitioning as spec } from "../../../specs/partitioning/hash-partitioning.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
 
 const slot = 0;
 const KEYS = Array.from({ length: 2_000 }, (_, i) => `k${i}`)

@@ -7,7 +7,7 @@ import { connectStore } from "../../../impl/entries/quorum-store.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { until } from "../until.ts";
+import { until } from "../../support/until.ts";
 import { type Fault, suffer } from "./faults.ts";
 import { linked } from "./linked.ts";
 import { type Registers, registerClients } from "./register-clients.ts";

@@ -1,6 +1,6 @@
 // What goes wrong while clients are at work, one after the other; after each, and during it, they get on.
 import { setTimeout as sleep } from "node:timers/promises";
-import { until } from "../until.ts";
+import { until } from "../../support/until.ts";
 import type { Linked } from "./linked.ts";
 import type { Clients } from "./register-clients.ts";
 

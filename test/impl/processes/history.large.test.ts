@@ -2,7 +2,7 @@
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
 import { checkHistory, type HistoryEvent, historyText } from "../../../checker/index.ts";
-import { until } from "../until.ts";
+import { until } from "../../support/until.ts";
 import { kill } from "./processes.ts";
 import { operated } from "./quorate-run.ts";
 

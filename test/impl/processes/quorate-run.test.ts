@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { isLarge } from "../../large.ts";
-import { until } from "../until.ts";
+import { until } from "../../support/until.ts";
 import { bankAt, SITES } from "./bank.ts";
 import { decisionsIn } from "./decisions.ts";
 import { kill } from "./processes.ts";

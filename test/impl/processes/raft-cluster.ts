@@ -8,7 +8,7 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { until } from "../until.ts";
+import { until } from "../../support/until.ts";
 import { type Cuttable, cuttable } from "./cuttable.ts";
 import { kill, type Process } from "./processes.ts";
 import { folder, quorate, ready } from "./quorate-run.ts";

@@ -11,8 +11,8 @@ import {
   recoveryDisks,
 } from "../../../impl/storage/raid-format.ts";
 import * as spec from "../../../specs/storage/raid-layout.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { drawn } from "../runtime/wal/choices.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
 import { FakeDisks } from "./fake-disks.ts";
 
 const LEVELS = [

@@ -13,9 +13,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
 import { replaceFile, saveAs } from "../../../impl/storage/shadow-copy.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { everyChoice } from "../runtime/wal/choices.ts";
 import { FakeDisk } from "../runtime/wal/fake-disk.ts";
-import { temporaryFolder } from "../temporary-folder.ts";
 
 const PATH = "folder/settings";
 const [OLD, NEW] = [

@@ -5,7 +5,7 @@ import {
   type CommitNodeOptions,
   startCommitNode,
 } from "../../../../impl/commit/two-phase-commit/embedded.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 test("a coordinator on an empty folder is refused and says what to do; the balances can be read", async () => {
   const home = temporaryFolder();

@@ -7,8 +7,8 @@ import {
   startCommitNode,
 } from "../../../../impl/entries/two-phase-commit.ts";
 import { isLarge } from "../../../large.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
-import { until } from "../../until.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { until } from "../../../support/until.ts";
 
 /** Goods that are sold once. What it holds outlives its node. */
 class Shop implements ResourceManager {

@@ -9,7 +9,7 @@ import { zab } from "../../../../impl/consensus/zab/zab.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { isLarge } from "../../../large.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the tests run many machines on many protocols.
 export type Untyped = any;

@@ -14,8 +14,8 @@ import {
 } from "../../../../impl/replication/quorum-store/validation.ts";
 import { type RunningNode, startNode } from "../../../../impl/runtime/server/start-node.ts";
 import { connect } from "../../../../impl/runtime/tcp/client.ts";
+import { until } from "../../../support/until.ts";
 import { loopback, nowhere, quick } from "../../runtime/tcp/parrots.ts";
-import { until } from "../../until.ts";
 
 const names = ["a", "b", "c"];
 const cluster = "store";

@@ -15,7 +15,7 @@ import { writeFolder } from "../../../../impl/runtime/backup/write-folder.ts";
 import { BackupError } from "../../../../impl/runtime/backup-error.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { isLarge } from "../../../large.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, startNode } from "./clusters.ts";
 
 const SAMPLE = join(import.meta.dirname, "stored/raft-format-1.backup");

@@ -16,8 +16,8 @@ import { leaderFollower } from "../../../../impl/replication/leader-follower/lea
 import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { isLarge } from "../../../large.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
-import { until } from "../../until.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { until } from "../../../support/until.ts";
 import { authority } from "../tcp/certificates.ts";
 import {
   newBackupFile,

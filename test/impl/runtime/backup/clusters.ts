@@ -7,7 +7,7 @@ import type { Protocol } from "../../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../../impl/kit/schema.ts";
 import { type StartOptions, start } from "../../../../impl/kit/start.ts";
 import { formatAddress } from "../../../../impl/runtime/tcp/address.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /** Names, addresses and folders for the nodes of a cluster. */
 export const planCluster = async <const Id extends string>(...ids: Id[]) => {

@@ -6,8 +6,8 @@ import {
   type DatabaseOptions,
   startDatabase,
 } from "../../../../impl/services/database/embedded.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
-import { until } from "../../until.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { until } from "../../../support/until.ts";
 import { newBackupFile, planCluster, stopAll } from "./clusters.ts";
 
 const startNode = async (options: DatabaseOptions) => {

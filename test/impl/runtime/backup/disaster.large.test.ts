@@ -8,7 +8,7 @@ import { connect } from "../../../../impl/kit/client.ts";
 import { natural, z } from "../../../../impl/kit/fields.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import {
   newBackupFile,
   type Plan,

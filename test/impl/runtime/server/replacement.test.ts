@@ -8,8 +8,8 @@ import { type CommonStartOptions, start } from "../../../../impl/kit/start.ts";
 import { startStore } from "../../../../impl/replication/quorum-store/embedded.ts";
 import { realEnvironment } from "../../../../impl/runtime/wal/open-log.ts";
 import { setAside } from "../../../../impl/runtime/wal/set-aside.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
-import { until } from "../../until.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { until } from "../../../support/until.ts";
 
 const startPaxos = (options: CommonStartOptions) => start(casPaxos, options);
 type Node = Awaited<ReturnType<typeof startStore | typeof startPaxos>>;

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { isLarge } from "../../../large.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { add, adderClient, folder, sum } from "./nodes.ts";
 import { type NodeProcess, startProcess } from "./processes.ts";
 

@@ -5,7 +5,7 @@ import { startNode } from "../../../../impl/runtime/server/start-node.ts";
 import type { Files } from "../../../../impl/runtime/wal/files.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../../impl/runtime/wal/real-files.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { nowhere } from "../tcp/parrots.ts";
 import { helloFrame, stranger } from "../tcp/stranger.ts";
 import { add, adderClient, folder, introduce, optionsOf, startAdder, sum } from "./nodes.ts";

@@ -6,8 +6,8 @@ import { start } from "../../../../impl/kit/start.ts";
 import { serveMetrics } from "../../../../impl/runtime/server/metrics.ts";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
-import { until } from "../../until.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { until } from "../../../support/until.ts";
 
 const nodesOf = async () => {
   const home = temporaryFolder();

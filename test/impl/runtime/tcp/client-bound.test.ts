@@ -1,7 +1,7 @@
 // Requests that belong to different nodes, under way at the same time.
 import { expect, test } from "vitest";
 import type { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { client, type Parroting, parrot, say } from "./parrots.ts";
 
 const textsOf = ({ asked }: Parroting) => asked.map(({ text }) => text);

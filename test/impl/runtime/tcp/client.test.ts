@@ -3,7 +3,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { createFrameDecoder, encodeFrame, type Frame } from "../../../../impl/runtime/tcp/frame.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { client, loopback, nowhere, parrot, say } from "./parrots.ts";
 import { relay } from "./relay.ts";
 import { helloFrame } from "./stranger.ts";

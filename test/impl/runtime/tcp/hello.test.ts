@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { loopback, parrot } from "./parrots.ts";
 import { clientHello, helloFrame, stranger } from "./stranger.ts";
 

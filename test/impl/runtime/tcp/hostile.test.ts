@@ -5,7 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { client, heard, nowhere, type Parroting, pair, say } from "./parrots.ts";
 import { clientHello, helloFrame, type Stranger, stranger } from "./stranger.ts";
 

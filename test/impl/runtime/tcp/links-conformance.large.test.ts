@@ -7,9 +7,9 @@ import { start } from "../../../../impl/kit/start.ts";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { type Links, links } from "../../../../specs/dissemination/links.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { until } from "../../../support/until.ts";
 import { observer } from "../../storage/observer.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
-import { until } from "../../until.ts";
 import { client, common, heard, parrot, say } from "./parrots.ts";
 import { relay } from "./relay.ts";
 

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
 import { loadTlsCredentials, type TlsOptions } from "../../../../impl/runtime/tcp/tls.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { authority } from "./certificates.ts";
 import { client, parrot } from "./parrots.ts";
 

@@ -6,7 +6,7 @@ import { z } from "../../../../impl/kit/fields.ts";
 import { formatIssues } from "../../../../impl/kit/schema.ts";
 import { toAddresses } from "../../../../impl/runtime/tcp/address.ts";
 import { loadTlsCredentials } from "../../../../impl/runtime/tcp/tls.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { authority } from "./certificates.ts";
 
 /** With its stack, cause and fields. */

@@ -11,7 +11,7 @@ import {
 import { encodeHello, type Hello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { decodeRefusal, type Refusal } from "../../../../impl/runtime/tcp/refusal.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { common } from "./parrots.ts";
 
 export interface Stranger {

@@ -11,7 +11,7 @@ import {
   loadTlsCredentials,
   type TlsOptions,
 } from "../../../../impl/runtime/tcp/tls.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { authority } from "./certificates.ts";
 
 test("peers, clients and operators prove who they are, and others get nothing", {

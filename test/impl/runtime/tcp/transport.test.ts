@@ -2,7 +2,7 @@ import { type AddressInfo, Server, type Socket } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MultipartAssembler } from "../../../../impl/runtime/tcp/frame.ts";
 import { LongMessageThrottle } from "../../../../impl/runtime/tcp/peer-link.ts";
-import { until } from "../../until.ts";
+import { until } from "../../../support/until.ts";
 import { client, heard, loopback, pair, parrot, quick, say } from "./parrots.ts";
 import { relay } from "./relay.ts";
 import { stranger } from "./stranger.ts";

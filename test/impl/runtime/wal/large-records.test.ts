@@ -35,7 +35,7 @@ import { estimateSize, freezeDeeply } from "../../../../impl/kit/values.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 // Snapshots take the form for states that exceed a string, whatever their size.
 vi.mock("../../../../impl/kit/long-json.ts", async (original) => {

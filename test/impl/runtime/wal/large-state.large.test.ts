@@ -7,7 +7,7 @@ import { start } from "../../../../impl/kit/start.ts";
 import { replicated } from "../../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../../impl/replication/leader-follower/leader-follower.ts";
 import { formatAddress } from "../../../../impl/runtime/tcp/address.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const MB = 1_000_000;
 const BLOCK = "x".repeat(MB);

@@ -8,7 +8,7 @@ import { start } from "../../../../impl/kit/start.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { fileDisks } from "../../../../impl/storage/disks.ts";
 import { replaceFile } from "../../../../impl/storage/shadow-copy.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const pretendPlatform = (value: NodeJS.Platform): void => {
   const real = process.platform;

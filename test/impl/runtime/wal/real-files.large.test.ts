@@ -2,7 +2,7 @@ import { appendFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { realFiles } from "../../../../impl/runtime/wal/real-files.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 test("a file of more than 2 GiB is read to its end", async () => {
   const path = join(temporaryFolder(), "sparse");

@@ -19,8 +19,8 @@ import { connectDatabase, startDatabase } from "../../../../impl/services/databa
 import type { Shard } from "../../../../impl/services/database/shard-tables.ts";
 import { onKey } from "../../../../impl/transactions/lock-manager.ts";
 import { isLarge } from "../../../large.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, planCluster } from "../../runtime/backup/clusters.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
 import { moveRanges } from "./moving-ranges.ts";
 import { type VirtualCluster, type VirtualOptions, virtualCluster } from "./virtual-cluster.ts";
 

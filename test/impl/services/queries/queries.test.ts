@@ -6,7 +6,7 @@ import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { STRATEGIES } from "../../../../impl/services/queries/strategies.ts";
 import type { TablesFile } from "../../../../impl/services/queries/table.ts";
 import { isLarge } from "../../../large.ts";
-import { temporaryFolder } from "../../temporary-folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { compare } from "./same-rows.ts";
 
 let database: PGlite;

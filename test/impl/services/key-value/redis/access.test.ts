@@ -13,8 +13,8 @@ import {
   type RedisOptions,
   startRedis,
 } from "../../../../../impl/services/key-value/redis/start-redis.ts";
+import { temporaryFolder } from "../../../../support/temporary-folder.ts";
 import { authority } from "../../../runtime/tcp/certificates.ts";
-import { temporaryFolder } from "../../../temporary-folder.ts";
 import { served } from "./served.ts";
 
 const serve = async (options?: RedisOptions) => {

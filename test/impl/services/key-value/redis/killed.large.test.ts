@@ -1,9 +1,9 @@
 // Three processes that serve clients of Redis, killed with kill -9 in turn, and so the leader among them.
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
+import { until } from "../../../../support/until.ts";
 import { kill } from "../../../processes/processes.ts";
 import { operated } from "../../../processes/quorate-run.ts";
-import { until } from "../../../until.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 

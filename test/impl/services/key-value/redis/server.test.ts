@@ -5,7 +5,7 @@ import { Redis } from "ioredis";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { bytesToText } from "../../../../../impl/services/key-value/binary-text.ts";
 import { CommandReader } from "../../../../../impl/services/key-value/redis/command-reader.ts";
-import { until } from "../../../until.ts";
+import { until } from "../../../../support/until.ts";
 import { answers } from "./real-server.ts";
 import { type Served, served } from "./served.ts";
 
