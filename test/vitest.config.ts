@@ -2,43 +2,23 @@ import { defineConfig } from "vitest/config";
 import { boundImports } from "./bound-imports.ts";
 import { isLarge } from "./large.ts";
 
-/** Tests that take minutes, of all seeds and of large instances, are left to `npm run conformance`. */
-const large = isLarge || process.env.CONFORMANCE === "coverage" ? [] : ["test/**/*.large.test.ts"];
+/** A file's name gives its tier. See "Write tests" in docs/explanation/contributing.md. */
+const CI_TESTS = "test/**/*.ci.test.ts";
+const LARGE_TESTS = "test/**/*.large.test.ts";
 
-/**
- * Each of these takes over five seconds even at its smallest size. `npm run test:slow` runs them,
- * so that `npm test` stays within five minutes. CI runs both.
- */
-const slow = [
-  "test/**/*.ci.test.ts",
-  "test/architecture/arrows.test.ts",
-  "test/checker/cli/run.test.ts",
-  "test/checker/engines/cluster/agreement.test.ts",
-  "test/checker/engines/compiled/constructs.test.ts",
-  "test/checker/engines/compiled/kernel/wasm/{agreement,graph}.test.ts",
-  "test/checker/engines/compiled/state/message-index.test.ts",
-  "test/checker/engines/compiled/threads/early.test.ts",
-  "test/checker/engines/symbolic/{agreement,sums,symbolic}.test.ts",
-  "test/checker/model/symmetry/symmetry.test.ts",
-  "test/checker/search/checkpoint/edited.test.ts",
-  "test/checker/search/watchdog.test.ts",
-  "test/docs/{command-line,docs}.test.ts",
-  "test/impl/consensus/cas-paxos.test.ts",
-  "test/impl/processes/{coordinator-gone,quorate-run,raft}.test.ts",
-  "test/impl/replication/quorum-store/toured.test.ts",
-  "test/impl/runtime/simulator/simulate.test.ts",
-  "test/impl/services/queries/{expressions,queries}.test.ts",
-  "test/specs/lessons/single-server-change.test.ts",
+/** `npm test` sets this to "fast", and `npm run test:slow` to "slow". Without it, both tiers run. */
+const speed = process.env.TEST_SPEED;
+const includesLarge = isLarge || process.env.CONFORMANCE === "coverage";
+const testFiles = speed === "slow" ? "*.ci.test.ts" : "*.test.ts";
+const otherTiers = [
+  ...(speed === "fast" ? [CI_TESTS] : []),
+  ...(includesLarge ? [] : [LARGE_TESTS]),
 ];
 
-/** `TEST_SPEED` is set by the two scripts. Without it, fast and slow tests both run. */
-const speed = process.env.TEST_SPEED;
-const skipped = speed === "fast" ? [...large, ...slow] : large;
+const TIMEOUT_MS = isLarge ? 3_600_000 : 900_000;
 
-const LONG = isLarge ? 3_600_000 : 900_000;
-
-/** They change the process that they run in: its folder, its modules, its clock or its signals. Each has one of its own. */
-const alone = [
+/** These tests change the directory, modules, clock or signals of their process, so each file gets its own. */
+const isolated = [
   "test/docs/**",
   "test/checker/async/**",
   "test/checker/cli/**",
@@ -58,12 +38,13 @@ const execArgv = [
   ...(!isLarge && process.versions.node.startsWith("20.") ? ["--interrupt-budget=1000000"] : []),
 ];
 
-const isAlone = (file: string): boolean =>
-  alone.some((pattern) => file.startsWith(pattern.replace(/\*\*$/, "")));
+/** The tests of the selected tier that match an entry of `isolated`. */
+const selectTests = (pattern: string): string[] => {
+  if (pattern.endsWith("**")) return [`${pattern}/${testFiles}`];
+  return speed === "slow" && !pattern.endsWith(".ci.test.ts") ? [] : [pattern];
+};
 
-const testsIn = (pattern: string): string => pattern.replace(/\*\*$/, "**/*.test.ts");
-
-// Two forks, since the machines that run this in earnest have two cores, and a check that fills both slows every other test.
+// Two workers, because CI has two cores.
 export default defineConfig({
   // Coverage needs the columns as they are.
   plugins: process.env.CONFORMANCE === "coverage" ? [] : [boundImports],
@@ -73,17 +54,17 @@ export default defineConfig({
     execArgv,
     globalSetup: "test/build.setup.ts",
     setupFiles: ["test/seed.setup.ts", ...(process.env.TEST_COSTS ? ["test/cost.setup.ts"] : [])],
-    // For what hangs: no test should fail because the machine is busy.
-    testTimeout: LONG,
-    hookTimeout: LONG,
+    // The timeout only ends a hang. No test should fail because the machine is busy.
+    testTimeout: TIMEOUT_MS,
+    hookTimeout: TIMEOUT_MS,
     projects: [
       {
         // Many files share a process, and with it the modules as V8 has compiled them.
         extends: true,
         test: {
           name: "shared",
-          include: speed === "slow" ? slow : ["test/**/*.test.ts"],
-          exclude: [...alone, ...skipped],
+          include: selectTests("test/**"),
+          exclude: [...isolated, ...otherTiers],
           isolate: false,
           restoreMocks: true,
           maxWorkers: 2,
@@ -92,9 +73,9 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          name: "alone",
-          include: speed === "slow" ? slow.filter(isAlone) : alone.map(testsIn),
-          exclude: skipped,
+          name: "isolated",
+          include: isolated.flatMap(selectTests),
+          exclude: otherTiers,
           maxWorkers: 2,
         },
       },
