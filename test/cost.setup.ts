@@ -1,4 +1,4 @@
-// `TEST_COSTS=costs.jsonl npm test` notes the processor time of each test file, with that of the processes that it started and that
+// `TEST_COSTS=costs.jsonl npm test` records the CPU time of each test file, with that of the processes that it started and that
 // have ended. It says more than a duration where other work runs on the machine.
 import { appendFileSync, readFileSync } from "node:fs";
 import { relative } from "node:path";
@@ -7,7 +7,7 @@ import { afterAll, expect } from "vitest";
 const file = process.env.TEST_COSTS;
 
 /** Seconds of this process, and of its children: fields 14 to 17 of `/proc/self/stat`, in hundredths. */
-const spent = (): readonly [own: number, children: number] => {
+const readCpuSeconds = (): readonly [own: number, children: number] => {
   const fields = readFileSync("/proc/self/stat", "utf8")
     .replace(/^.*\) /, "")
     .split(" ")
@@ -16,11 +16,11 @@ const spent = (): readonly [own: number, children: number] => {
   return [(fields[0] + fields[1]) / 100, (fields[2] + fields[3]) / 100];
 };
 
-const [own, children] = spent();
+const [own, children] = readCpuSeconds();
 
 afterAll(() => {
   if (!file) return;
-  const now = spent();
+  const now = readCpuSeconds();
   const path = relative(process.cwd(), expect.getState().testPath ?? "");
   appendFileSync(
     file,

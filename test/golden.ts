@@ -1,4 +1,4 @@
-// Transcripts kept as files: `UPDATE_GOLDEN=1 npx vitest run ...` rewrites them. Commit a changed one only when you can say why.
+// Golden files hold expected output: `UPDATE_GOLDEN=1 npx vitest run ...` rewrites them. Commit a changed one only when you can say why.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -7,8 +7,8 @@ import { expect } from "vitest";
 const FOLDER = resolve(dirname(fileURLToPath(import.meta.url)), "golden");
 
 /**
- * Holds a text against the transcript of that name, as far as it is `comparable`. A missing transcript is a failure, not an
- * invitation to write one.
+ * Compares a text with the named golden file, after applying `comparable` to both. Fails if the
+ * file is missing.
  */
 export const expectGolden = (
   name: string,
@@ -25,7 +25,7 @@ export const expectGolden = (
   expect(comparable(text)).toBe(comparable(readFileSync(file, "utf8")));
 };
 
-/** What differs between two runs of the same thing: how long they took, and on which machine. */
+/** Replaces durations, folders and replay codes, which differ between runs, with placeholders. */
 export const normalised = (text: string, folders: Readonly<Record<string, string>> = {}): string =>
   Object.entries(folders)
     .reduce((left, [name, folder]) => left.replaceAll(folder, `<${name}>`), text)

@@ -12,7 +12,7 @@ export interface TableRuns {
     result: Result,
     property: string,
   ): string;
-  /** Holds the page against its file. */
+  /** Compares the page with its file. */
   expectPage(): void;
 }
 
@@ -24,7 +24,7 @@ export const runsOfTable = (table: string): TableRuns => {
       const violation = result.violations.find((each) => each.property === property);
       if (violation === undefined) throw new Error(`${target}: no run breaks ${property}`);
       const lines = resultText({ ...result, violations: [violation] }, instance).split("\n");
-      // What follows the property's name can be read in the spec.
+      // The property's source is left out, because it is in the spec.
       const run = lines.slice(0, lines.findIndex((line) => line.startsWith("  ×")) + 1).join("\n");
       const heading = `${target} breaks ${property}${mutant === undefined ? "" : ` if ${mutant}`}`;
       const command = `npx quorate check ${target}${mutant === undefined ? "" : ` --mutant "${mutant}"`} --property ${property}`;

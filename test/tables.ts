@@ -1,11 +1,11 @@
-// Tables of the manual that are made from what the checker finds: `UPDATE_GOLDEN=1 npx vitest run ...` rewrites them.
+// Tables of the manual that are generated from the checker's results: `UPDATE_GOLDEN=1 npx vitest run ...` rewrites them.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { expect } from "vitest";
 
 const FOLDER = resolve(import.meta.dirname, "../docs/explanation/tables");
 
-/** Holds a page against `docs/explanation/tables/NAME.md`. */
+/** Compares a page with `docs/explanation/tables/NAME.md`. */
 export const expectTable = (name: string, page: string): void => {
   const file = resolve(FOLDER, `${name}.md`);
   if (process.env.UPDATE_GOLDEN) {

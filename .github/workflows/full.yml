@@ -1,0 +1,47 @@
+# Runs the long suite every night, with one job for each part.
+name: full
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+    inputs:
+      seed-factor:
+        description: Multiplies the number of random runs
+        default: "1"
+
+permissions:
+  contents: read
+
+jobs:
+  list:
+    runs-on: ubuntu-latest
+    outputs:
+      parts: ${{ steps.list.outputs.parts }}
+    steps:
+      - uses: actions/checkout@v4
+      - id: list
+        run: echo "parts=$(.ci/full --list | jq --raw-input . | jq --slurp --compact-output .)" >> "$GITHUB_OUTPUT"
+
+  run:
+    needs: list
+    runs-on: ubuntu-latest
+    strategy:
+      fail-fast: false
+      matrix:
+        part: ${{ fromJSON(needs.list.outputs.parts) }}
+    steps:
+      # Tests of upgrades build earlier releases from the history.
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+          cache: npm
+      - if: matrix.part == 'versions'
+        uses: mamba-org/setup-micromamba@v2
+      - run: npm ci --no-audit --no-fund
+      - run: .ci/full "$PART"
+        env:
+          PART: ${{ matrix.part }}
+          SEED_FACTOR: ${{ inputs.seed-factor }}
