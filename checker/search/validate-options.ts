@@ -2,6 +2,7 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { CheckOptions } from "../result.ts";
+import { rejectConflicts } from "./option-conflicts.ts";
 
 /** Each thread owns at least one region of the state table's index, which has this many. */
 export const MAX_WORKERS = 16;
@@ -33,7 +34,6 @@ export const validateOptions = (options: CheckOptions): void => {
   rejectUnknownMembers("the options of check", options, OPTIONS);
   const { states, memory, seconds, workers, engine, properties, checkpoint } = options;
   validatePropertyNames(properties);
-  if (options.partialOrder) validateReductionOptions(options);
   validateLimits({ states, memory, seconds });
   if (
     workers !== undefined &&
@@ -41,10 +41,6 @@ export const validateOptions = (options: CheckOptions): void => {
   )
     throw new SpecError(
       `the option workers must be an integer from 1 to ${MAX_WORKERS}, but it is ${formatOptionValue(workers)}.`,
-    );
-  if (options.compress && ((workers ?? 1) > 1 || engine === "reference"))
-    throw new SpecError(
-      "compress does not work with several workers or with the reference engine. Remove one of these options.",
     );
   if (checkpoint !== undefined && (typeof checkpoint !== "string" || checkpoint === ""))
     throw new SpecError(
@@ -54,51 +50,7 @@ export const validateOptions = (options: CheckOptions): void => {
     throw new SpecError(
       `unknown engine "${String(engine)}". Use "compiled", "reference" or "symbolic".`,
     );
-  if (engine === "symbolic") validateSymbolicOptions(options);
-};
-
-const NOT_SYMBOLIC = [
-  "symmetry",
-  "partialOrder",
-  "checkpoint",
-  "cluster",
-  "compress",
-  "hash",
-  "profile",
-] as const;
-
-const validateSymbolicOptions = (options: CheckOptions): void => {
-  const conflicting =
-    (options.workers ?? 1) > 1 ? "workers" : NOT_SYMBOLIC.find((name) => options[name]);
-  if (conflicting !== undefined)
-    throw new SpecError(
-      `the symbolic engine cannot be combined with ${conflicting}. Remove one of these options.`,
-    );
-};
-
-const validateReductionOptions = ({
-  workers = 1,
-  engine,
-  checkpoint,
-  cluster,
-  compress,
-  hash,
-  profile,
-}: CheckOptions): void => {
-  const conflicting = {
-    workers: workers > 1,
-    "the reference engine": engine === "reference",
-    checkpoint,
-    cluster,
-    compress,
-    hash,
-    profile,
-  };
-  for (const [name, isSet] of Object.entries(conflicting))
-    if (isSet)
-      throw new SpecError(
-        `partial order reduction cannot be combined with ${name}. Remove one of these options.`,
-      );
+  rejectConflicts(options);
 };
 
 /** Throws a SpecError unless every limit is absent or a positive number. */

@@ -27,33 +27,13 @@ import { ParquetStore } from "./store.ts";
 
 const CLUSTER_OPTIONS = listMembers<ClusterOptions>({ redis: true, store: true, onNotice: true });
 
-/** Throws a SpecError for options and properties that a cluster does not support. */
-export const validateClusterOptions = (
-  model: Model,
-  cluster: ClusterOptions,
-  options: CheckOptions,
-): void => {
+/** Throws a SpecError for invalid cluster settings, and for properties that it cannot check. */
+const validateClusterOptions = (model: Model, cluster: ClusterOptions): void => {
   if ([cluster?.redis, cluster?.store].some((text) => typeof text !== "string" || text === ""))
     throw new SpecError(
       'a cluster needs a Redis address and a shared folder: { redis: "redis://HOST:PORT", store: "DIR" }.',
     );
   rejectUnknownMembers("the options of a cluster", cluster, CLUSTER_OPTIONS);
-  const { engine, workers = 1, memory } = options;
-  if (engine === "reference")
-    throw new SpecError("a cluster cannot use the reference engine. Remove the engine option.");
-  if (workers > 1)
-    throw new SpecError(
-      "a cluster cannot be combined with the workers option. Instead, start `quorate worker` once for each core.",
-    );
-  if (memory !== undefined)
-    throw new SpecError(
-      "a cluster cannot be combined with the memory option. Instead, pass --memory to `quorate worker`.",
-    );
-  for (const option of ["checkpoint", "compress", "hash", "profile"] as const)
-    if (options[option])
-      throw new SpecError(
-        `a cluster cannot be combined with ${option}. Remove one of these options.`,
-      );
   if (hasLiveness(model)) throw createLivenessError(model);
 };
 
@@ -93,7 +73,7 @@ export const runClusterCheck = async (
   cluster: ClusterOptions,
   options: CheckOptions,
 ): Promise<ClusterOutcome> => {
-  validateClusterOptions(model, cluster, options);
+  validateClusterOptions(model, cluster);
   const plan = createPlan(model, options);
   const { redis, store, onNotice = () => {} } = cluster;
   const name = `search-${randomUUID()}`;
@@ -129,7 +109,12 @@ export const runClusterCheck = async (
       if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
       if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY))
         stop.abort("time" satisfies Stop);
-      options.onProgress?.(buildProgress(search, seconds()));
+      try {
+        options.onProgress?.(buildProgress(search, seconds()));
+      } catch (thrown) {
+        // An exception in a timer would end the process.
+        stop.abort({ thrown } satisfies SearchOutcome);
+      }
     };
     const timer = setInterval(poll, POLL_INTERVAL_MS);
     cleanups.push(() => clearInterval(timer));
@@ -138,7 +123,7 @@ export const runClusterCheck = async (
       .run(queue.dispatch, options)
       .catch(
         (thrown: unknown): SearchOutcome =>
-          thrown === stop.signal.reason ? (thrown as Stop) : { thrown },
+          thrown === stop.signal.reason ? (thrown as SearchOutcome) : { thrown },
       );
     return { search, ending, seconds: seconds() };
   } finally {

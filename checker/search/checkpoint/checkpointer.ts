@@ -32,10 +32,6 @@ export class Checkpointer {
 
   /** Throws a SpecError when the checkpoint is damaged, or belongs to another search. */
   constructor(search: Search, model: Model, folder: string, target: string) {
-    if (search.checkpoint === undefined)
-      throw new SpecError(
-        `the ${search.engine} engine does not support checkpoints. Remove the engine option or the checkpoint option.`,
-      );
     this.#search = search;
     this.#spec = digestSpec(model);
     this.#folder = new CheckpointFolder(folder, target);
