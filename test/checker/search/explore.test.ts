@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import { type ExploreOptions, explore } from "../../../checker/search/explore.ts";
 
-/** Two jugs, and a wish: no model of ours. */
+/** The water jug puzzle, as a transition system that does not use the spec language. */
 const jugs: TransitionSystem<readonly [number, number], null> = {
   initial: () => [
     [0, 0],
@@ -20,7 +20,7 @@ const jugs: TransitionSystem<readonly [number, number], null> = {
     yield { action: "pour back", args: null, state: [small + back, big - back] };
   },
 };
-const found = (options: ExploreOptions<readonly [number, number], null> = {}) => {
+const exploreJugs = (options: ExploreOptions<readonly [number, number], null> = {}) => {
   const { ended, states, generated, depth, wrong } = explore(jugs, options);
   return {
     ended,
@@ -35,8 +35,8 @@ const found = (options: ExploreOptions<readonly [number, number], null> = {}) =>
   };
 };
 
-test("explores all there is, breadth first, and counts what it generates", () => {
-  expect(found()).toEqual({
+test("explore visits every state breadth first, and counts the generated states", () => {
+  expect(exploreJugs()).toEqual({
     ended: "exhausted",
     states: 16,
     generated: 2 + 16 * 6,
@@ -45,8 +45,8 @@ test("explores all there is, breadth first, and counts what it generates", () =>
   });
 });
 
-test("finds a shortest run to what is wrong with a state", () => {
-  const { run, ended, depth } = found({
+test("explore finds a shortest trace to an invalid state", () => {
+  const { run, ended, depth } = exploreJugs({
     wrongState: ([, big]) => (big === 4 ? "four litres" : undefined),
   });
   expect([ended, depth, run]).toEqual([
@@ -65,24 +65,27 @@ test("finds a shortest run to what is wrong with a state", () => {
   ]);
 });
 
-test("finds what is wrong with a step, also with one back to a known state", () => {
-  const { run } = found({
+test("explore finds an invalid step, even if it leads to a known state", () => {
+  const { run } = exploreJugs({
     wrongStep: (before, step) =>
       before[0] > 0 && step.state.join() === "0,0" ? "wasted" : undefined,
   });
   expect(run).toEqual(["wasted", [0, 0], ["fill small", [3, 0]], ["empty small", [0, 0]]]);
 });
 
-test("says when it has not seen all: by states, by depth, by a signal", () => {
-  expect(found({ states: 5 })).toMatchObject({ ended: "bounded", states: 5 });
-  expect(found({ states: 16 })).toMatchObject({ ended: "exhausted" });
-  expect(found({ depth: 3 })).toMatchObject({ ended: "bounded", depth: 3 });
-  expect(found({ depth: 9 })).toMatchObject({ ended: "exhausted" });
-  expect(found({ signal: AbortSignal.abort() })).toMatchObject({ ended: "bounded", states: 1 });
+test("explore reports when a state limit, a depth limit or a signal stopped it", () => {
+  expect(exploreJugs({ states: 5 })).toMatchObject({ ended: "bounded", states: 5 });
+  expect(exploreJugs({ states: 16 })).toMatchObject({ ended: "exhausted" });
+  expect(exploreJugs({ depth: 3 })).toMatchObject({ ended: "bounded", depth: 3 });
+  expect(exploreJugs({ depth: 9 })).toMatchObject({ ended: "exhausted" });
+  expect(exploreJugs({ signal: AbortSignal.abort() })).toMatchObject({
+    ended: "bounded",
+    states: 1,
+  });
 });
 
-test("knows an initial state that is wrong", () => {
-  expect(found({ wrongState: () => "dry" })).toMatchObject({
+test("explore reports an invalid initial state", () => {
+  expect(exploreJugs({ wrongState: () => "dry" })).toMatchObject({
     ended: "wrong",
     run: ["dry", [0, 0]],
   });

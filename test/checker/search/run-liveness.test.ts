@@ -6,57 +6,60 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { runLiveness, SLICE_MS } from "../../../checker/search/run-search.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
 import { ended } from "../engines/compiled/summary.ts";
-import { named } from "./liveness/mutex.ts";
+import { mutexInstance } from "./liveness/mutex.ts";
 
-const model = buildModel(named("unfair"));
+const model = buildModel(mutexInstance("unfair"));
 
-/** Interrupted as soon as the graph is asked for the nth time: the first is to decide, the second to tell what would keep a promise. */
-const interruptedAt = async (nth: number) => {
+/**
+ * Aborts the check when the graph is built for the nth time. The first graph decides the
+ * properties, and the second is used to suggest fairness.
+ */
+const interruptAt = async (nth: number) => {
   const search = createReferenceSearch(model);
   ended(search);
   const controller = new AbortController();
-  let asked = 0;
+  let calls = 0;
   const graph: typeof search.buildGraph = function* (labelOf) {
-    if (++asked === nth) {
+    if (++calls === nth) {
       controller.abort();
       for (const until = performance.now() + 2 * SLICE_MS; performance.now() < until; );
     }
     return yield* search.buildGraph(labelOf);
   };
   const interrupted = Object.assign(Object.create(search) as typeof search, { buildGraph: graph });
-  const {
-    findings,
-    isComplete: isThrough,
-    ending,
-  } = await runLiveness(model, interrupted, 0, {
+  const { findings, isComplete, ending } = await runLiveness(model, interrupted, 0, {
     signal: controller.signal,
   });
   return {
-    isThrough,
+    isComplete,
     ending,
-    broken: findings.map(({ property, sufficient }) => ({ property, sufficient })),
+    violations: findings.map(({ property, sufficient }) => ({ property, sufficient })),
   };
 };
 
-test("nothing is said of what was not decided when a limit came", async () => {
-  expect(await interruptedAt(1)).toEqual({ isThrough: false, ending: "interrupted", broken: [] });
+test("runLiveness reports no violation if it is interrupted before it decides", async () => {
+  expect(await interruptAt(1)).toEqual({
+    isComplete: false,
+    ending: "interrupted",
+    violations: [],
+  });
 });
 
-test("what is broken stands, though a limit came before it was known what would keep it", async () => {
-  const broken = ["someoneEnters", "firstEnters", "entered", "settled"].map((property) => ({
+test("runLiveness keeps its violations if it is interrupted while it looks for fairness to suggest", async () => {
+  const violations = ["someoneEnters", "firstEnters", "entered", "settled"].map((property) => ({
     property,
     sufficient: [],
   }));
-  expect(await interruptedAt(2)).toEqual({ isThrough: false, ending: "interrupted", broken });
-  const whole = await interruptedAt(3);
-  expect(whole.isThrough).toBe(true);
-  expect(whole.broken[0]).toEqual({
+  expect(await interruptAt(2)).toEqual({ isComplete: false, ending: "interrupted", violations });
+  const uninterrupted = await interruptAt(3);
+  expect(uninterrupted.isComplete).toBe(true);
+  expect(uninterrupted.violations[0]).toEqual({
     property: "someoneEnters",
     sufficient: [{ action: "enter", fairness: "weak" }],
   });
 });
 
-test("the steps that are taken again for the graph are not counted, wherever a limit ends the check", () => {
+test("building the graph never changes the count of generated states", () => {
   const search = createCompiledSearch(model);
   ended(search);
   const { generated } = search;
@@ -67,7 +70,7 @@ test("the steps that are taken again for the graph are not counted, wherever a l
   expect(new Set(atPauses)).toEqual(new Set([generated]));
 });
 
-const counting = (isDone: (s: { n: number }) => boolean) =>
+const createCounter = (isDone: (s: { n: number }) => boolean) =>
   instance(
     () =>
       spec({
@@ -82,7 +85,7 @@ const counting = (isDone: (s: { n: number }) => boolean) =>
     {},
   );
 
-test("invariants are decided, though a limit came while liveness was", async () => {
+test("invariants stay verified if the liveness check is interrupted", async () => {
   const controller = new AbortController();
   const isDone = ({ n }: { n: number }) => {
     if (!controller.signal.aborted)
@@ -91,7 +94,7 @@ test("invariants are decided, though a limit came while liveness was", async () 
     return n === 2;
   };
   expect(
-    await check(counting(isDone), { engine: "reference", signal: controller.signal }),
+    await check(createCounter(isDone), { engine: "reference", signal: controller.signal }),
   ).toMatchObject({
     verdict: "incomplete",
     stoppedBy: "interrupted",
@@ -103,9 +106,9 @@ test("invariants are decided, though a limit came while liveness was", async () 
   });
 });
 
-test("invariants stay open when an error came while liveness was decided", async () => {
+test("invariants are incomplete if the liveness check throws", async () => {
   const throws = () => JSON.parse("");
-  expect(await check(counting(throws), { engine: "reference" })).toMatchObject({
+  expect(await check(createCounter(throws), { engine: "reference" })).toMatchObject({
     verdict: "error",
     states: 3,
     properties: { small: { verdict: "incomplete" } },

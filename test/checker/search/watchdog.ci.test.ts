@@ -1,4 +1,4 @@
-// A recipe or a property that goes round for ever holds the thread.
+// The watchdog stops a guard, effect or property that blocks the thread with an endless loop.
 import { expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../checker/engines/compiled/compiled-search.ts";
 import { createReferenceSearch } from "../../../checker/engines/reference/reference-search.ts";
@@ -10,19 +10,19 @@ import { runWithWatchdog, WatchdogTimeout } from "../../../checker/search/watchd
 import { simulateWithWatchdog } from "../../../checker/simulate/simulate.ts";
 import { type AnySpec, eventually, instance, range, spec } from "../../../specs/language/index.ts";
 
-const PATIENCE = 400;
-/** Longer than what else is done in a slice would take. */
-const LONG = 1_000;
+const TIMEOUT_MS = 400;
+/** This is longer than the normal work of a slice takes. */
+const LONG_TIMEOUT_MS = 1_000;
 
-const forEver = (): never => {
+const hang = (): never => {
   for (;;);
 };
 
-type Where = "guard" | "effect" | "invariant" | "bound" | "promise" | "nowhere";
+type Where = "guard" | "effect" | "invariant" | "bound" | "liveness" | "nowhere";
 
-/** Counts to nine, and goes round for ever at four. */
-const counting = (where: Where) => {
-  const at = (here: Where, n: number) => (here === where && n === 4 ? forEver() : true);
+/** Counts to nine. The part named by `where` hangs when the count is four. */
+const createCounter = (where: Where) => {
+  const visit = (here: Where, n: number) => (here === where && n === 4 ? hang() : true);
   return instance(
     () =>
       spec({
@@ -31,20 +31,20 @@ const counting = (where: Where) => {
         init: { n: 0 },
         actions: {
           count: {
-            guard: (s) => at("guard", s.n) && s.n < 9,
+            guard: (s) => visit("guard", s.n) && s.n < 9,
             effect: (s) => {
               s.n++;
-              at("effect", s.n);
+              visit("effect", s.n);
             },
           },
         },
-        invariants: { small: (s) => at("invariant", s.n) },
-        liveness: { ends: eventually((s) => s.n === 9 || !at("promise", s.n)) },
+        invariants: { small: (s) => visit("invariant", s.n) },
+        liveness: { ends: eventually((s) => s.n === 9 || !visit("liveness", s.n)) },
         fairness: { count: "weak" },
         terminal: (s) => s.n === 9,
       }) as AnySpec,
     {},
-    { within: { few: (s) => at("bound", (s as unknown as { n: number }).n) } },
+    { within: { few: (s) => visit("bound", (s as unknown as { n: number }).n) } },
   );
 };
 
@@ -54,55 +54,52 @@ const engines: [string, (model: Model) => Search][] = [
 ];
 
 test.each(engines)(
-  "the %s engine says where it did not come back, and leads there",
+  "the %s engine names the function that hangs, and gives a trace to it",
   async (_, engine) => {
-    for (const [where, place, last] of [
+    for (const [where, location, last] of [
       ["guard", /^counting\.count\b/, 4],
       ["effect", /^counting\.count\b/, 3],
       ["invariant", /^counting\b/, 3],
       ["bound", /^counting\b/, 3],
     ] as const) {
-      const search = engine(buildModel(counting(where)));
-      const { ending, seconds } = await runSearch(search, {}, PATIENCE);
-      // The clock of the thread that ends it is another, and may be somewhat ahead.
-      expect(seconds).toBeGreaterThan(0.9 * (PATIENCE / 1_000));
+      const search = engine(buildModel(createCounter(where)));
+      const { ending, seconds } = await runSearch(search, {}, TIMEOUT_MS);
+      // The watchdog's thread has its own clock, which may be slightly ahead.
+      expect(seconds).toBeGreaterThan(0.9 * (TIMEOUT_MS / 1_000));
       const { message } = (ending as { readonly thrown: Error }).thrown;
-      expect(message).toMatch(place);
+      expect(message).toMatch(location);
       expect(message).toContain(
         "has run for 0.4 seconds without returning. Does it contain an endless loop?",
       );
       expect(search.failure?.run().at(-1)).toEqual({ n: last });
     }
-    expect((await runSearch(engine(buildModel(counting("nowhere"))), {}, PATIENCE)).ending).toBe(
-      "exhausted",
-    );
+    expect(
+      (await runSearch(engine(buildModel(createCounter("nowhere"))), {}, TIMEOUT_MS)).ending,
+    ).toBe("exhausted");
   },
 );
 
-test.each(engines)(
-  "what is promised may never come back, either: by the %s engine",
-  async (_, engine) => {
-    const model = buildModel(counting("promise"));
-    const search = engine(model);
-    const { ending: searched } = await runSearch(search, {}, PATIENCE);
-    // The compiled engine asks on the way, too.
-    const ending =
-      searched === "exhausted"
-        ? (await runLiveness(model, search, 0, {}, PATIENCE)).ending
-        : searched;
-    expect(ending).toMatchObject({
-      thrown: { message: expect.stringMatching(/^counting\b.* has run for 0\.4 seconds/) },
-    });
-  },
-);
+test.each(engines)("the %s engine reports a liveness property that hangs", async (_, engine) => {
+  const model = buildModel(createCounter("liveness"));
+  const search = engine(model);
+  const { ending: searchEnding } = await runSearch(search, {}, TIMEOUT_MS);
+  // The compiled engine already evaluates the property during the search.
+  const ending =
+    searchEnding === "exhausted"
+      ? (await runLiveness(model, search, 0, {}, TIMEOUT_MS)).ending
+      : searchEnding;
+  expect(ending).toMatchObject({
+    thrown: { message: expect.stringMatching(/^counting\b.* has run for 0\.4 seconds/) },
+  });
+});
 
-// Whoever waits for something uses no processor, as a process that is suspended.
-test.each(engines)("a process that was suspended goes on: by the %s engine", async (_, engine) => {
-  const found = async (suspendedAt: readonly string[]) => {
+// Atomics.wait uses no CPU time, so it looks like a suspended process.
+test.each(engines)("the %s engine continues after the process was suspended", async (_, engine) => {
+  const runWithSuspensions = async (suspendedAt: readonly string[]) => {
     const left = new Set(suspendedAt);
-    const at = (where: string) => {
+    const visit = (where: string) => {
       if (left.delete(where))
-        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LONG);
+        Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2 * LONG_TIMEOUT_MS);
       return true;
     };
     const grid = spec({
@@ -110,15 +107,15 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
       state: { x: range(0, 9), y: range(0, 9) },
       init: { x: 0, y: 0 },
       actions: {
-        right: { guard: (s) => at(`guard ${s.x}`) && s.x < 9, effect: (s) => void s.x++ },
-        up: { guard: (s) => s.y < 9, effect: (s) => void (at(`effect ${s.y}`) && s.y++) },
+        right: { guard: (s) => visit(`guard ${s.x}`) && s.x < 9, effect: (s) => void s.x++ },
+        up: { guard: (s) => s.y < 9, effect: (s) => void (visit(`effect ${s.y}`) && s.y++) },
       },
-      invariants: { inside: (s) => at(`invariant ${s.x + s.y}`) && s.x + s.y < 19 },
+      invariants: { inside: (s) => visit(`invariant ${s.x + s.y}`) && s.x + s.y < 19 },
       witnesses: { corner: (s) => s.x + s.y === 18 },
       terminal: (s) => s.x + s.y === 18,
     });
     const search = engine(buildModel(instance(() => grid, {})));
-    const { ending } = await runSearch(search, {}, LONG);
+    const { ending } = await runSearch(search, {}, LONG_TIMEOUT_MS);
     const { states, generated, depth, taken } = search;
     return {
       ending,
@@ -130,40 +127,48 @@ test.each(engines)("a process that was suspended goes on: by the %s engine", asy
       corner: search.witnessed.get("corner")?.run().length,
     };
   };
-  expect(await found(["guard 0", "invariant 7", "effect 5"])).toEqual(await found([]));
-  expect(await found([])).toMatchObject({ ending: "exhausted", states: 100, generated: 181 });
+  expect(await runWithSuspensions(["guard 0", "invariant 7", "effect 5"])).toEqual(
+    await runWithSuspensions([]),
+  );
+  expect(await runWithSuspensions([])).toMatchObject({
+    ending: "exhausted",
+    states: 100,
+    generated: 181,
+  });
 });
 
-test("a broken search may take longer to resume than a slice may", async () => {
-  const search = createCompiledSearch(buildModel(counting("nowhere")));
+test("the watchdog does not limit how long a search takes to recover", async () => {
+  const search = createCompiledSearch(buildModel(createCounter("nowhere")));
   const resume = search.recover.bind(search);
   vi.spyOn(search, "advance").mockReturnValueOnce("broken");
   const resumed = vi.spyOn(search, "recover").mockImplementation(() => {
-    for (const until = performance.now() + 1.5 * PATIENCE; performance.now() < until; );
+    for (const until = performance.now() + 1.5 * TIMEOUT_MS; performance.now() < until; );
     resume();
   });
-  expect((await runSearch(search, {}, PATIENCE)).ending).toBe("exhausted");
+  expect((await runSearch(search, {}, TIMEOUT_MS)).ending).toBe("exhausted");
   expect(resumed).toHaveBeenCalledOnce();
 });
 
-test("random runs say so, too", async () => {
+test("a simulation reports a function that hangs", async () => {
   for (const where of ["guard", "effect", "invariant"] as const)
-    expect(await simulateWithWatchdog(counting(where), {}, PATIENCE)).toMatchObject({
+    expect(await simulateWithWatchdog(createCounter(where), {}, TIMEOUT_MS)).toMatchObject({
       verdict: "error",
       message: expect.stringMatching(/^counting.*has run for 0\.4 seconds/),
     });
-  expect(await simulateWithWatchdog(counting("nowhere"), { runs: 5 }, PATIENCE)).toMatchObject({
+  expect(
+    await simulateWithWatchdog(createCounter("nowhere"), { runs: 5 }, TIMEOUT_MS),
+  ).toMatchObject({
     verdict: "incomplete",
   });
 });
 
-test("what comes back gives what it gives, and throws what it throws", () => {
+test("runWithWatchdog passes on results and errors, and times out even when nested", () => {
   expect(runWithWatchdog(() => runWithWatchdog(() => 3) + 1)).toBe(4);
   expect(() =>
     runWithWatchdog(() => {
       throw new TypeError("its own");
     }),
   ).toThrow(new TypeError("its own"));
-  expect(() => runWithWatchdog(forEver, 50)).toThrow(WatchdogTimeout);
-  expect(() => runWithWatchdog(() => runWithWatchdog(forEver, 50))).toThrow(WatchdogTimeout);
+  expect(() => runWithWatchdog(hang, 50)).toThrow(WatchdogTimeout);
+  expect(() => runWithWatchdog(() => runWithWatchdog(hang, 50))).toThrow(WatchdogTimeout);
 });

@@ -5,7 +5,7 @@ import { buildTrace } from "../../../checker/trace/build-trace.ts";
 import { reconstructRun } from "../../../checker/trace/reconstruct-run.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { counter, counting } from "../counter.ts";
-import { searched } from "../searched.ts";
+import { searchWithReference } from "../search-with-reference.ts";
 
 const states = (...numbers: readonly number[]) => numbers.map((n) => ({ n }));
 
@@ -69,7 +69,7 @@ describe("a run of states", () => {
 describe("a trace", () => {
   const trace = (property: string, kind: "invariant" | "step" | "deadlock", most = 6) => {
     const of = counting(most);
-    return buildTrace(buildModel(of, [property]), searched(of, [property]).runs[0], {
+    return buildTrace(buildModel(of, [property]), searchWithReference(of, [property]).runs[0], {
       verdict: "violated",
       kind,
       property,

@@ -11,13 +11,13 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { counter, counting } from "../../counter.ts";
-import { searched } from "../../searched.ts";
+import { searchWithReference } from "../../search-with-reference.ts";
 
 const none: readonly string[] = [];
 
 describe("counts", () => {
   test("every enabled action is generated, repeats included", () => {
-    const { ended, counts, taken } = searched(counting(3), none);
+    const { ended, counts, taken } = searchWithReference(counting(3), none);
     // 0: +1 +2; 1: +1 +2 -1; 2: +1 -1; 3: -1; and the initial state.
     expect([ended, counts, taken]).toEqual(["exhausted", [4, 9, 3], { up: 5, down: 3 }]);
   });
@@ -28,16 +28,16 @@ describe("counts", () => {
       { most: 3 },
       { init: { params: { a: range(0, 1), b: range(0, 1) }, state: ({ a, b }) => ({ n: a * b }) } },
     );
-    expect(searched(several, none).counts).toEqual([4, 4 + 8, 2]);
+    expect(searchWithReference(several, none).counts).toEqual([4, 4 + 8, 2]);
   });
 
   test("a state outside within has its invariants and its step checked, and that is all", () => {
     const bounded = counting(4, { within: (s) => s.n < 3 });
-    const { ended, counts, cut, witnessed } = searched(bounded, ["three", "small"]);
+    const { ended, counts, cut, witnessed } = searchWithReference(bounded, ["three", "small"]);
     // 0: 1 2; 1: 2 (3) 0; 2: (3) (4) 1, and 4 is not small.
     expect([ended, counts, cut, witnessed]).toEqual(["violated", [3, 9, 2], { within: 3 }, {}]);
-    expect(searched(bounded, ["small"]).findings).toEqual([["small", 3]]);
-    expect(searched(bounded, ["slow"]).findings).toEqual([["slow", 2]]);
+    expect(searchWithReference(bounded, ["small"]).findings).toEqual([["small", 3]]);
+    expect(searchWithReference(bounded, ["slow"]).findings).toEqual([["slow", 2]]);
   });
 
   test("an initial state outside within is cut, too", () => {
@@ -45,7 +45,7 @@ describe("counts", () => {
       init: { n: 3 },
       within: { low: (s) => s.n < 3, lower: (s) => s.n < 2 },
     });
-    const { ended, counts, cut } = searched(outside, none);
+    const { ended, counts, cut } = searchWithReference(outside, none);
     expect([ended, counts, cut]).toEqual(["exhausted", [0, 1, 0], { low: 1, lower: 0 }]);
   });
 
@@ -54,7 +54,7 @@ describe("counts", () => {
       within: { most: (s) => s.n < 3, low: (s) => s.n < 2, least: () => true },
     });
     // 0: 1 (2); 1: (2) (3) 0.
-    expect(searched(named, none)).toMatchObject({
+    expect(searchWithReference(named, none)).toMatchObject({
       counts: [2, 6, 2],
       cut: { most: 1, low: 2, least: 0 },
     });
@@ -62,7 +62,7 @@ describe("counts", () => {
 
   test("a step that is not allowed counts as generated, and is neither taken nor checked", () => {
     const refused = counting(3, { allow: { single: (before, after) => after.n - before.n < 2 } });
-    const { ended, counts, cut, taken, findings } = searched(refused, ["slow"]);
+    const { ended, counts, cut, taken, findings } = searchWithReference(refused, ["slow"]);
     expect([ended, counts, cut, taken, findings]).toEqual([
       "exhausted",
       [4, 9, 4],
@@ -75,7 +75,11 @@ describe("counts", () => {
 
 describe("violations", () => {
   test("the depth being expanded is finished, nothing deeper is begun, and each property is found once, at its first", () => {
-    const { ended, counts, findings, runs } = searched(counting(6), ["small", "even", "slow"]);
+    const { ended, counts, findings, runs } = searchWithReference(counting(6), [
+      "small",
+      "even",
+      "slow",
+    ]);
     expect(ended).toBe("violated");
     // 1 is odd and comes first; the step to 2 is the same depth.
     expect(findings).toEqual([
@@ -90,12 +94,16 @@ describe("violations", () => {
   });
 
   test("of several at one step the properties' declared order decides: invariants, steps, refinements", () => {
-    const { findings } = searched(counting(6, { init: { n: 2 } }), ["upwards", "even", "slow"]);
+    const { findings } = searchWithReference(counting(6, { init: { n: 2 } }), [
+      "upwards",
+      "even",
+      "slow",
+    ]);
     expect(findings.map(([name]) => name)).toEqual(["even", "slow", "upwards"]);
   });
 
   test("in an initial state ends the search before anything is expanded", () => {
-    const { ended, counts, findings } = searched(counting(9, { init: { n: 5 } }), [
+    const { ended, counts, findings } = searchWithReference(counting(9, { init: { n: 5 } }), [
       "small",
       "even",
     ]);
@@ -118,18 +126,18 @@ describe("violations", () => {
         actions: { stay: { effect: () => undefined } },
         steps: { moves: (before, after) => before.n !== after.n },
       });
-    const { findings, runs, counts } = searched(instance(idle, {}));
+    const { findings, runs, counts } = searchWithReference(instance(idle, {}));
     expect([findings, runs, counts]).toEqual([[["moves", 2]], [[{ n: 0 }, { n: 0 }]], [1, 2, 1]]);
   });
 });
 
 describe("deadlock", () => {
   test("is a state in which only the environment can act, and a shorter run than what is found beyond it", () => {
-    const { findings, runs } = searched(counting(3), ["deadlock", "small"]);
+    const { findings, runs } = searchWithReference(counting(3), ["deadlock", "small"]);
     expect(findings).toEqual([["deadlock", 3]]);
     // 3 cannot go up; it is reached by 1, 2 or by 2, 1.
     expect(runs).toEqual([[{ n: 0 }, { n: 1 }, { n: 3 }]]);
-    const both = searched(counting(2, { init: { n: 2 } }), ["deadlock", "upwards"]);
+    const both = searchWithReference(counting(2, { init: { n: 2 } }), ["deadlock", "upwards"]);
     expect(both.findings).toEqual([
       ["deadlock", 1],
       ["upwards", 2],
@@ -138,10 +146,12 @@ describe("deadlock", () => {
 
   test("is none where an action is enabled but cut, or changes nothing", () => {
     expect(
-      searched(counting(3, { within: (s) => s.n < 2, init: { n: 1 } }), ["deadlock"]).findings,
+      searchWithReference(counting(3, { within: (s) => s.n < 2, init: { n: 1 } }), ["deadlock"])
+        .findings,
     ).toEqual([]);
     expect(
-      searched(counting(3, { allow: (_before, after) => after.n < 2 }), ["deadlock"]).findings,
+      searchWithReference(counting(3, { allow: (_before, after) => after.n < 2 }), ["deadlock"])
+        .findings,
     ).toEqual([]);
     const idle = () =>
       spec({
@@ -150,7 +160,7 @@ describe("deadlock", () => {
         init: { n: 0 },
         actions: { stay: { effect: () => undefined } },
       });
-    expect(searched(instance(idle, {})).findings).toEqual([]);
+    expect(searchWithReference(instance(idle, {})).findings).toEqual([]);
   });
 
   test("is none in a terminal state, nor where the instance allows it", () => {
@@ -162,10 +172,13 @@ describe("deadlock", () => {
         actions: { end: { guard: (s) => s.n === 0, effect: (s) => void (s.n = 1) as undefined } },
         terminal: (s) => constants.right && s.n === 1,
       });
-    expect(searched(instance(ends, { right: true })).findings).toEqual([]);
-    expect(searched(instance(ends, { right: false })).findings).toEqual([["deadlock", 2]]);
+    expect(searchWithReference(instance(ends, { right: true })).findings).toEqual([]);
+    expect(searchWithReference(instance(ends, { right: false })).findings).toEqual([
+      ["deadlock", 2],
+    ]);
     expect(
-      searched(instance(ends, { right: false }, { deadlockAllowed: "it is over" })).findings,
+      searchWithReference(instance(ends, { right: false }, { deadlockAllowed: "it is over" }))
+        .findings,
     ).toEqual([]);
   });
 });
@@ -200,12 +213,14 @@ describe("refinement", () => {
     });
 
   test("each step is one of the other spec, whose bounds do not apply, or leaves it unchanged", () => {
-    const { ended, counts, findings } = searched(instance(clock, { from: 0, jump: 1 }));
+    const { ended, counts, findings } = searchWithReference(instance(clock, { from: 0, jump: 1 }));
     expect([ended, counts, findings]).toEqual(["exhausted", [8, 9, 8], []]);
   });
 
   test("an initial state must be one of the other's", () => {
-    expect(searched(instance(clock, { from: 4, jump: 1 })).findings).toEqual([["light", 1]]);
+    expect(searchWithReference(instance(clock, { from: 4, jump: 1 })).findings).toEqual([
+      ["light", 1],
+    ]);
   });
 
   test("a step that the other does not have is found", () => {
@@ -220,7 +235,7 @@ describe("refinement", () => {
         },
         terminal: (s) => s.n === 2,
       });
-    const { findings, runs } = searched(instance(third, {}));
+    const { findings, runs } = searchWithReference(instance(third, {}));
     expect([findings, runs]).toEqual([[["counter", 3]], [[{ n: 0 }, { n: 1 }, { n: 2 }]]]);
   });
 });
@@ -251,7 +266,7 @@ describe("coverage", () => {
         },
         terminal: () => true,
       });
-    const { coverage, taken } = searched(instance(lazy, {}));
+    const { coverage, taken } = searchWithReference(instance(lazy, {}));
     expect(taken).toEqual({ start: 4, repair: 0 });
     expect(coverage).toEqual({
       guardsAlwaysTrue: ["start.whole", "start.never"],
@@ -272,7 +287,7 @@ describe("limits", () => {
     expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
     expect(search.advance(1_000, { states: 100, bytes: all })).toBe("exhausted");
     expect([search.states, search.generated, search.queue]).toEqual([
-      ...searched(counting(9), none).counts.slice(0, 2),
+      ...searchWithReference(counting(9), none).counts.slice(0, 2),
       0,
     ]);
   });

@@ -19,12 +19,12 @@ import {
   setOf,
   when,
 } from "../../../../specs/language/index.ts";
-import { modelled, network, P, sample } from "./sample.ts";
+import { buildSampleModel, createNetwork, P, sampleSpec } from "./sample.ts";
 
-describe("a model", () => {
-  test("has its optional parts settled", () => {
-    const inner = instance(sample() as Untyped, {} as Untyped) as Untyped;
-    const { actions, invariants, steps, refinements, witnesses } = modelled({
+describe("buildModel", () => {
+  test("leaves out the actions and properties whose when is false", () => {
+    const inner = instance(sampleSpec() as Untyped, {} as Untyped) as Untyped;
+    const { actions, invariants, steps, refinements, witnesses } = buildSampleModel({
       actions: {
         no: { when: false, effect: () => undefined },
         yes: { when: true, effect: () => undefined },
@@ -81,10 +81,10 @@ describe("a model", () => {
     expect(refinements[0].mapping({ n: 1 })).toEqual({ n: 1 });
   });
 
-  test("knows variables by identity: of faults, of messages drawn, and of a network that a mutant puts in its place", () => {
-    const net = network();
+  test("links faults and message parameters to their variable, even if a mutant replaces the network", () => {
+    const net = createNetwork();
     const nodes = mapOf(P, record({ up: boolean }));
-    const bare = sample({
+    const definition = sampleSpec({
       state: { net, nodes },
       init: { net: [], nodes: { up: true } },
       actions: {
@@ -94,16 +94,16 @@ describe("a model", () => {
         restart: restarts(nodes, { up: true }),
       },
     });
-    const base: Untyped = instance(bare as Untyped, {} as Untyped);
-    const other = ordered({ between: P, messages: { Ping: {} }, atMost: 1 });
-    for (const [of, discipline] of [
+    const base: Untyped = instance(definition as Untyped, {} as Untyped);
+    const queues = ordered({ between: P, messages: { Ping: {} }, atMost: 1 });
+    for (const [target, discipline] of [
       [base, "unordered"],
       [
-        mutant(base, "queues", { networks: { net: other }, breaks: "deadlock" } as Untyped),
+        mutant(base, "queues", { networks: { net: queues }, breaks: "deadlock" } as Untyped),
         "ordered",
       ],
     ] as const) {
-      const { actions } = buildModel(of as Untyped);
+      const { actions } = buildModel(target as Untyped);
       expect(actions.map(({ upon, environment }) => [upon, environment])).toEqual([
         [undefined, false],
         ["net", true],
@@ -125,36 +125,38 @@ describe("a model", () => {
     }
   });
 
-  test("has an initial state for each choice, the instance's before the spec's", () => {
+  test("builds an initial state for each choice of parameters, unless the instance overrides init", () => {
     const choice = {
       params: { a: oneOf("y", "x"), b: range(0, 1) },
       state: ({ a, b }: Untyped) => ({ n: (a === "x" ? 2 : 0) + b }),
     };
-    expect(modelled({ more: { init: choice } }).initials).toEqual([
+    expect(buildSampleModel({ more: { init: choice } }).initials).toEqual([
       { n: 0 },
       { n: 1 },
       { n: 2 },
       { n: 3 },
     ]);
-    expect(modelled({ more: { init: choice } }, { init: { n: 3 } }).initials).toEqual([{ n: 3 }]);
+    expect(buildSampleModel({ more: { init: choice } }, { init: { n: 3 } }).initials).toEqual([
+      { n: 3 },
+    ]);
   });
 
-  test("has named bounds, and looks for deadlocks unless they are allowed or others are asked for", () => {
+  test("names the bounds, and checks deadlock unless it is allowed or not selected", () => {
     const low = (s: Untyped) => s.n < 2;
-    expect(modelled({}, { within: low, allow: { rarely: () => true } })).toMatchObject({
+    expect(buildSampleModel({}, { within: low, allow: { rarely: () => true } })).toMatchObject({
       within: [{ name: "within", holds: low }],
       allow: [{ name: "rarely" }],
     });
     expect([
-      modelled().deadlock,
-      modelled({}, { deadlockAllowed: "it is over" }).deadlock,
-      modelled({}, {}, []).deadlock,
+      buildSampleModel().deadlock,
+      buildSampleModel({}, { deadlockAllowed: "it is over" }).deadlock,
+      buildSampleModel({}, {}, []).deadlock,
     ]).toEqual([true, false, false]);
   });
 
-  test("has the guard's conditions by name", () => {
+  test("keeps the names of a guard's conditions", () => {
     const conditions = { ready: () => true, willing: () => false };
-    const { actions } = modelled({
+    const { actions } = buildSampleModel({
       actions: {
         act: { guard: conditions, effect: () => undefined },
         plain: { guard: () => true, effect: () => undefined },
@@ -166,10 +168,10 @@ describe("a model", () => {
     ]);
   });
 
-  test("takes ordered ids, and sets of many members that say how many they hold", () => {
+  test("accepts ordered ids, and a set over a large domain if it has atMost", () => {
     const many = setOf(record({ a: range(0, 999) }), { atMost: 2 });
     expect(
-      modelled({
+      buildSampleModel({
         state: { ring: orderedIds("node", 3), many },
         init: { ring: 2, many: [] },
       }).variables.map(({ name }) => name),

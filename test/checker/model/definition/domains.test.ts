@@ -1,4 +1,4 @@
-// What parameters can range over: also arrays of values, and all values of a type.
+// A parameter can range over an array of values, or over all values of a type.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
@@ -84,27 +84,35 @@ const transfers = [
   { from: "a", amounts: [1, 2] },
   { from: "b", amounts: [] },
 ] as const;
-const two = instance(accounts, { transfers });
+const twoTransfers = instance(accounts, { transfers });
 
 test("both engines try the same values in the same order", async () => {
   const [compiled, reference] = await Promise.all(
     (["compiled", "reference"] as const).map((engine) =>
-      check(two, { engine, hash: true, keepGoing: true, all: true }),
+      check(twoTransfers, { engine, hash: true, keepGoing: true, all: true }),
     ),
   );
-  const told = ({ states, generated, depth, stateHash, violations, actions }: typeof compiled) =>
-    [states, generated, depth, stateHash, violations, actions] as const;
-  expect(told(compiled)).toEqual(told(reference));
+  const summarize = ({
+    states,
+    generated,
+    depth,
+    stateHash,
+    violations,
+    actions,
+  }: typeof compiled) => [states, generated, depth, stateHash, violations, actions] as const;
+  expect(summarize(compiled)).toEqual(summarize(reference));
   expect(compiled.violations.map(({ property }) => property)).toContain("notBoth");
 });
 
-test("a run shows the values, and can be replayed from its JSON", async () => {
-  const result = await check(two, { properties: ["notBoth"] });
+test("a trace shows the arguments, and can be replayed from its JSON", async () => {
+  const result = await check(twoTransfers, { properties: ["notBoth"] });
   const [trace] = result.violations;
-  const shown = resultText(result, two);
-  expect(shown).toContain("transfer({from: a, amounts: [1, 2]})");
-  expect(shown).toContain("replace([Clear, Set(0)])");
-  expect(replay(JSON.parse(JSON.stringify(trace)), two)).toMatchObject({ confirmed: true });
+  const text = resultText(result, twoTransfers);
+  expect(text).toContain("transfer({from: a, amounts: [1, 2]})");
+  expect(text).toContain("replace([Clear, Set(0)])");
+  expect(replay(JSON.parse(JSON.stringify(trace)), twoTransfers)).toMatchObject({
+    confirmed: true,
+  });
 });
 
 test.each<[string, unknown, string]>([
@@ -119,12 +127,17 @@ test.each<[string, unknown, string]>([
     listOf(range(0, 99), { atMost: 3 }),
     "parameter p has 1,010,101 values, but at most 100,000 can be tried. Compute them from the state instead",
   ],
-])("%s are refused", async (_what, domain, message) => {
-  const { spec: sound } = two;
+])("check rejects a parameter that ranges over %s", async (_what, domain, message) => {
+  const { spec: validSpec } = twoTransfers;
   const actions = { name: { params: { p: domain }, effect: () => undefined } };
-  const of = instance(
-    (() => ({ ...sound, actions, invariants: {}, liveness: {} })) as unknown as () => typeof sound,
+  const target = instance(
+    (() => ({
+      ...validSpec,
+      actions,
+      invariants: {},
+      liveness: {},
+    })) as unknown as () => typeof validSpec,
     {},
   );
-  expect((await check(of)).message).toContain(message);
+  expect((await check(target)).message).toContain(message);
 });

@@ -1,12 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { ids, loses, mapOf, range, record, restarts } from "../../../../specs/language/index.ts";
-import { modelled, network } from "./sample.ts";
+import { buildSampleModel, createNetwork } from "./sample.ts";
 
 const effect = () => undefined;
 const holds = () => true;
 
-describe("what stands under a misspelt name is refused, since nothing would read it", () => {
+describe("buildModel rejects a misspelled member", () => {
   test.each<[string, Untyped, Untyped, string]>([
     [
       "of a spec",
@@ -33,30 +33,30 @@ describe("what stands under a misspelt name is refused, since nothing would read
       'sample/1: options: unknown member "whithin"; did you mean within? The members are name, default, init, within, allow, deadlockAllowed, bounds, outOfReach, symmetry, fairRefinement, engine, expect.',
     ],
     [
-      "of an instance, too",
+      "of an instance, in the plural",
       {},
       { expects: { states: 4 } },
       'options: unknown member "expects"; did you mean expect?',
     ],
     [
-      "of what is expected",
+      "of options.expect",
       {},
       { expect: { state: 4 } },
       'sample/1: options.expect: unknown member "state"; did you mean states? The members are verdict, breaks, states, generated, depth.',
     ],
     [
-      "that is near to none",
+      "that resembles no known member",
       { more: { assumptions: [] } },
       {},
       'sample: unknown member "assumptions"; the members are name, ',
     ],
   ])("%s", (_name, parts, options, message) => {
-    expect(() => modelled(parts, options)).toThrow(message);
+    expect(() => buildSampleModel(parts, options)).toThrow(message);
   });
 });
 
-test("all that the language has is known, what faults bring with them included", () => {
-  const net = network();
+test("buildModel accepts every known member, including those that fault actions add", () => {
+  const net = createNetwork();
   const P = ids("p", 2);
   const node = mapOf(P, record({ n: range(0, 1) }));
   const actions = {
@@ -79,7 +79,7 @@ test("all that the language has is known, what faults bring with them included",
       terminal: holds,
     },
   };
-  const expect_ = { verdict: "verified", states: 1, generated: 1, depth: 1 };
+  const expectation = { verdict: "verified", states: 1, generated: 1, depth: 1 };
   const bounds = {
     within: holds,
     allow: holds,
@@ -88,6 +88,6 @@ test("all that the language has is known, what faults bring with them included",
     symmetry: false,
   };
   expect(() =>
-    modelled(parts, { name: "all", default: false, ...bounds, expect: expect_ }),
+    buildSampleModel(parts, { name: "all", default: false, ...bounds, expect: expectation }),
   ).not.toThrow();
 });

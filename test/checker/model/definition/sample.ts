@@ -3,10 +3,13 @@ import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { ids, instance, range, spec, unordered } from "../../../../specs/language/index.ts";
 
 export const P = ids("p", 2);
-export const network = () => unordered({ between: P, messages: { Ping: {} }, atMost: 2 });
+export const createNetwork = () => unordered({ between: P, messages: { Ping: {} }, atMost: 2 });
 
-/** A spec that is right, with parts put in place of its own. */
-export const sample =
+/**
+ * A valid spec. `parts.state` and `parts.init` add variables, `parts.actions` replaces the actions,
+ * and `parts.more` sets any other member.
+ */
+export const sampleSpec =
   (parts: Untyped = {}) =>
   (_constants: Untyped): Untyped =>
     spec({
@@ -18,12 +21,12 @@ export const sample =
       },
       ...parts.more,
     } as Untyped);
-export const modelled = (
+export const buildSampleModel = (
   parts: Untyped = {},
   options: Untyped = {},
   properties?: readonly string[],
 ) =>
   buildModel(
-    instance(sample(parts) as Untyped, { of: 1 } as Untyped, options) as Untyped,
+    instance(sampleSpec(parts) as Untyped, { of: 1 } as Untyped, options) as Untyped,
     properties,
   );

@@ -22,7 +22,11 @@ const Entry = record({ term: range(1, 2), by: optional(P) });
 const Message = variants({ Vote: { granted: boolean, to: P }, Ping: {} });
 
 // Each row: a type, and some of its values in declared order.
-const ordered: readonly (readonly [name: string, type: AnyType, values: readonly unknown[]])[] = [
+const sortedValues: readonly (readonly [
+  name: string,
+  type: AnyType,
+  values: readonly unknown[],
+])[] = [
   ["ids", P, [0, 1, 2]],
   ["oneOf, not by the alphabet", oneOf("b", "a", "c"), ["b", "a", "c"]],
   ["range, not by the text", range(-1, 10), [-1, 0, 2, 10]],
@@ -85,16 +89,16 @@ const ordered: readonly (readonly [name: string, type: AnyType, values: readonly
 ];
 
 describe("compareValues", () => {
-  test.each(ordered)("%s", (_name, type, values) => {
+  test.each(sortedValues)("follows the declared order of %s", (_name, type, values) => {
     const schema = asSchema(type);
     const signs = values.map((a) => values.map((b) => Math.sign(compareValues(schema, a, b))));
     expect(signs).toEqual(values.map((_a, i) => values.map((_b, j) => Math.sign(i - j))));
   });
 });
 
-describe("isIn and canonical", () => {
-  test.each(ordered)(
-    "%s: the values are in it, equal to themselves, frozen and once canonical always so",
+describe("isValueOf and canonicalize", () => {
+  test.each(sortedValues)(
+    "%s: values are accepted, and canonicalize is idempotent and returns an equal, frozen value",
     (_name, type, values) => {
       const schema = asSchema(type);
       for (const value of values) {
@@ -107,7 +111,7 @@ describe("isIn and canonical", () => {
     },
   );
 
-  const strangers: readonly (readonly [
+  const invalidValues: readonly (readonly [
     type: AnyType,
     value: unknown,
     path: string,
@@ -140,8 +144,8 @@ describe("isIn and canonical", () => {
     [Message, { type: "Vote", granted: "yes", to: 0 }, "Vote.granted", '"yes"'],
     [Message, { type: "Vote", granted: true }, "Vote.to", "undefined"],
   ];
-  test.each(strangers)(
-    "%#: a value outside is refused at the place where it leaves",
+  test.each(invalidValues)(
+    "%#: an invalid value is rejected with the path to its invalid part",
     (type, value, path, found) => {
       const schema = asSchema(type);
       expect(isValueOf(schema, value)).toBe(false);
@@ -150,7 +154,7 @@ describe("isIn and canonical", () => {
     },
   );
 
-  test("fields stand in declared order, and others are dropped", () => {
+  test("canonicalize puts fields in declared order, and drops unknown ones", () => {
     expect(JSON.stringify(canonicalize(asSchema(Entry), { extra: 1, by: 2, term: 1 }))).toBe(
       '{"term":1,"by":2}',
     );
@@ -161,12 +165,12 @@ describe("isIn and canonical", () => {
     ).toBe('{"type":"Vote","granted":true,"to":1}');
   });
 
-  test("records are nothing that immer would make drafts of", () => {
+  test("canonical records cannot be drafted by immer", () => {
     expect(isDraftable(canonicalize(asSchema(Entry), { term: 1, by: null }))).toBe(false);
     expect(isDraftable(canonicalize(asSchema(Message), { type: "Ping" }))).toBe(false);
   });
 
-  test("a value that is canonical in one type is no pass to another", () => {
+  test("a value that is canonical for one type is still validated against another", () => {
     const narrow = asSchema(record({ term: range(1, 1), by: optional(P) }));
     expect(isValueOf(narrow, canonicalize(asSchema(Entry), { term: 2, by: null }))).toBe(false);
   });

@@ -4,11 +4,12 @@ import * as twoPhaseCommit from "../../../../specs/commit/two-phase-commit.insta
 import { paxos } from "../../../../specs/consensus/paxos.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { searched } from "../../searched.ts";
+import { searchWithReference } from "../../search-with-reference.ts";
 
 const threeAcceptors = instance(paxos, { acceptors: 3, values: 2, ballots: 2 });
 
-// What TLC, Stateright and a program in C find: the same numbers stand beside the specs, and are given here again by hand.
+// These counts come from TLC, Stateright and a C program. They are repeated here so that the test
+// does not depend on the counts recorded beside the specs.
 test.each([
   [twoPhaseCommit.one, undefined, [12, 20, 5]],
   [twoPhaseCommit.two, undefined, [56, 154, 8]],
@@ -16,12 +17,15 @@ test.each([
   [twoPhaseCommit.four, [], [1_568, 8_258, 14]],
   [transactionCommit.three, undefined, [34, 94, 7]],
   ...(isLarge ? ([[threeAcceptors, [], [3_921, 22_995, 17]]] as const) : []),
-] as const)("%#: states, generated and depth are the published ones", (of, properties, counts) => {
-  const { ended, counts: found, findings } = searched(of, properties);
-  expect({ target: of.target, ended, found, findings }).toEqual({
-    target: of.target,
-    ended: "exhausted",
-    found: counts,
-    findings: [],
-  });
-});
+] as const)(
+  "%#: states, generated and depth are the published ones",
+  (subject, properties, counts) => {
+    const { ended, counts: found, findings } = searchWithReference(subject, properties);
+    expect({ target: subject.target, ended, found, findings }).toEqual({
+      target: subject.target,
+      ended: "exhausted",
+      found: counts,
+      findings: [],
+    });
+  },
+);

@@ -95,7 +95,7 @@ const Value = range(0, 5);
 const Node = range(0, 1);
 const traffic = { between: Node, messages: { Put: { value: Value } }, atMost: 12 };
 
-/** Each write is made for a value. Some of them fail, at once or in the check after the effect. */
+/** Some of these writes fail, either at once or in the validation after the effect. */
 const WRITES: readonly ((s: Untyped, value: number) => unknown)[] = [
   (s, value) => s.log.push(value, 0),
   (s, value) => s.log.push(value + 1),
@@ -218,7 +218,11 @@ test.for<[string, boolean, (s: Untyped) => unknown]>([
   ["a field", true, (s) => (s.count = Number(s.held === RIVAL))],
   ["a set", true, (s) => s.seen.add(Number(s.held === RIVAL))],
   ["a shift", true, (s) => (s.held === RIVAL ? s.list.shift() : s.list.pop())],
-  ["a list's callback", true, (s) => s.list.some((one: unknown) => one === RIVAL) && s.count++],
+  [
+    "a list's callback",
+    true,
+    (s) => s.list.some((candidate: unknown) => candidate === RIVAL) && s.count++,
+  ],
   ["a shifted element", true, (s) => s.list.shift() === RIVAL && s.count++],
   ["an error", true, (s) => (s.count = s.held === RIVAL ? 9 : 0)],
   ["equal", false, (s) => equal(s.held, RIVAL) && s.seen.add(s.count++)],
@@ -260,8 +264,10 @@ test.for<[string, boolean, (s: Untyped) => unknown]>([
 
 test.skipIf(!isLarge).each(catalogue)("$protocol takes the same steps in place", async (entry) => {
   const instances = Object.values<Untyped>(await entry.load()).filter(
-    (one) => one?.kind === "instance" && !one.mutant && !isSymbolic(one),
+    (candidate) => candidate?.kind === "instance" && !candidate.mutant && !isSymbolic(candidate),
   );
-  const steps = instances.map((one, seed) => walkTogether(buildModel(one, [], false), seed, 60));
+  const steps = instances.map((candidate, seed) =>
+    walkTogether(buildModel(candidate, [], false), seed, 60),
+  );
   expect(Math.max(...steps)).toBeGreaterThan(0);
 });

@@ -85,17 +85,17 @@ const json = {
   past: { count: 2 },
 };
 
-describe("a state as JSON", () => {
+describe("the JSON form of a state", () => {
   const plain = buildState(variables, init, "init");
 
   test("has ids by name, maps by key, sets sorted, bags with their copies and queues in order", () => {
     expect(stateToJson(variables, plain)).toEqual(json);
   });
 
-  test("comes back the same through a file", () => {
-    const back = stateFromJson(variables, JSON.parse(JSON.stringify(json)));
-    expect(stateToJson(variables, back)).toEqual(json);
-    expect(getStateKey(variables, back)).toBe(getStateKey(variables, plain));
+  test("survives a round trip through text", () => {
+    const restored = stateFromJson(variables, JSON.parse(JSON.stringify(json)));
+    expect(stateToJson(variables, restored)).toEqual(json);
+    expect(getStateKey(variables, restored)).toBe(getStateKey(variables, plain));
   });
 
   test.each([
@@ -108,16 +108,16 @@ describe("a state as JSON", () => {
     [{ up: "p1" }, 'up: expected a set of a record of p, n, got "p1".'],
     [{ quorum: ["p1"] }, 'quorum: expected optional majorities(p), got ["p1"].'],
     [{ sent: [{ type: "C" }] }, 'sent: expected the types B, A, got {"type":"C"}.'],
-  ])("%#: JSON of another type is refused with its place", (change, message) => {
+  ])("%#: a value of the wrong type is rejected with its path", (change, message) => {
     expect(() => stateFromJson(variables, { ...json, ...change } as never)).toThrow(message);
   });
 });
 
-describe("a state's key", () => {
+describe("getStateKey", () => {
   const key = (change: object) =>
     getStateKey(variables, buildState(variables, { ...init, ...change }, "init"));
 
-  test("does not depend on the order in which members came", () => {
+  test("does not depend on the order in which members were added", () => {
     expect(
       key({ up: [...init.up].reverse(), bag: [vote, ping, ping], sent: [...init.sent].reverse() }),
     ).toBe(key({}));
@@ -140,10 +140,10 @@ describe("a state's key", () => {
   });
 });
 
-describe("a hash of keys", () => {
+describe("hashStateKeys", () => {
   const keys = Array.from({ length: 3_000 }, (_, i) => `${i},(${i % 7},)`);
 
-  test("does not depend on their order, and is 16 hex digits", () => {
+  test("returns 16 hex digits that do not depend on the order of the keys", () => {
     expect(hashStateKeys(keys)).toMatch(/^[0-9a-f]{16}$/);
     expect(hashStateKeys([...keys].reverse())).toBe(hashStateKeys(keys));
     expect(hashStateKeys([])).toBe("0000000000000000");

@@ -1,19 +1,19 @@
 import { describe, expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { assertDeterministicStep } from "../../../../checker/model/semantics/determinism.ts";
-import { type Recipe, refusal, step } from "./sample-step.ts";
+import { type ActionFunction, getErrorMessage, prepareStep } from "./sample-step.ts";
 
-describe("an effect that breaks a rule is told which, and where", () => {
-  const place = "raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ";
-  let kept: Untyped;
-  test.each<[string, Recipe, string]>([
+describe("an invalid effect throws an error that names the step and the problem", () => {
+  const prefix = "raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ";
+  let leakedDraft: Untyped;
+  test.each<[string, ActionFunction, string]>([
     [
       "a value outside its domain",
       (s) => void (s.node[1].term = 5),
       "node[p2].term was set to 5, outside range(0, 2). Widen the domain, or limit the value in the guard or with the within option.",
     ],
     [
-      "a misspelt word",
+      "a string in place of an id",
       (s) => void (s.leader = "none"),
       'leader was set to "none", outside optional p (p1 to p2).',
     ],
@@ -32,11 +32,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
       (s) => void (s.laeder = 1),
       "laeder was assigned, but there is no such variable; the variables are node, leader",
     ],
-    [
-      "a key that is none",
-      (s) => void (s.node[0].next[2] = 1),
-      "node[p1].next was given the key 2.",
-    ],
+    ["an unknown key", (s) => void (s.node[0].next[2] = 1), "node[p1].next was given the key 2."],
     [
       "a map that lacks a key",
       (s) => void (s.mode = { a: true }),
@@ -48,27 +44,27 @@ describe("an effect that breaks a rule is told which, and where", () => {
       "node[p1].log was set to a list of 3, outside a list of a record of term, at most 2. Raise atMost, or limit the length",
     ],
     [
-      "an element outside",
+      "an element outside its domain",
       (s) => void s.node[0].log.push({ term: 7 }),
       "node[p1].log[1].term was set to 7, outside range(0, 2).",
     ],
     [
-      "no list at all",
+      "a number in place of a list",
       (s) => void (s.node[0].log = 3),
       "node[p1].log was set to 3, outside a list of a record of term, at most 2.",
     ],
     [
-      "a member outside",
+      "a member outside its domain",
       (s) => void s.node[0].votes.add(2),
       "setOf(p) was given 2, outside p (p1 to p2).",
     ],
     [
-      "a message outside",
+      "a message outside its domain",
       (s) => void s.network.send({ type: "Vote", from: 0, to: 1, term: 3 }),
       "network was given Vote(from=p1, to=p2, term=3), where Vote.term is 3, outside range(0, 2).",
     ],
     [
-      "a list that the state another part of the state",
+      "a list that aliases another part of the state",
       (s) => void (s.node[0].log = s.node[1].log),
       "node[p1].log was assigned another part of the state. Copy it: [...list]",
     ],
@@ -81,7 +77,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
       "node[p2].log was assigned another part of the state.",
     ],
     [
-      "a scalar map that the state another part of the state",
+      "a scalar map that aliases another part of the state",
       (s) => void (s.node[0].next = s.node[1].next),
       "node[p1].next was assigned another part of the state.",
     ],
@@ -105,12 +101,12 @@ describe("an effect that breaks a rule is told which, and where", () => {
       "node was replaced. A map is edited in place: edit its entries one by one.",
     ],
     [
-      "a set given to itself",
+      "a set assigned to itself",
       (s) => void Object.assign(s.node[0], { votes: s.node[0].votes }),
       "node[p1].votes was replaced.",
     ],
     [
-      "a set of another place",
+      "a set that aliases another part of the state",
       (s) => void (s.node[0].votes = s.node[1].votes),
       "node[p1].votes was assigned another part of the state.",
     ],
@@ -170,7 +166,7 @@ describe("an effect that breaks a rule is told which, and where", () => {
       "the effect clones a part of the state (DataCloneError: ",
     ],
     [
-      "a word of arrays",
+      "a method that sets do not have",
       (s) => void s.node[0].votes.delete(1),
       "the effect threw TypeError: s.node[0].votes.delete is not a function. Sets have add, remove, clear and assign.",
     ],
@@ -180,36 +176,32 @@ describe("an effect that breaks a rule is told which, and where", () => {
       "network was given Vote(from=p1, to=p2, term=undefined): Vote needs term: give every field.",
     ],
     [
-      "a message of no type",
+      "a message of an unknown type",
       (s) => void s.network.send({ type: "Vite", from: 0, to: 1, term: 0 }),
       'network was given one of type "Vite": there is no such type; did you mean Vote? The only type is Vote.',
     ],
-    [
-      "what the state does not have",
-      (s) => void s.nothing.there,
-      "the state has no variable nothing",
-    ],
+    ["an unknown variable", (s) => void s.nothing.there, "the state has no variable nothing"],
   ])("%s", (_name, effect, message) => {
-    const found = refusal(step(effect).take);
-    expect(found.slice(0, place.length + message.length)).toBe(place + message);
+    const actual = getErrorMessage(prepareStep(effect).take);
+    expect(actual.slice(0, prefix.length + message.length)).toBe(prefix + message);
   });
 
   test("a draft that outlives its effect", () => {
-    const { take } = step((s) => {
-      if (kept) kept.term = 1;
-      kept = s.node[0];
+    const { take } = prepareStep((s) => {
+      if (leakedDraft) leakedDraft.term = 1;
+      leakedDraft = s.node[0];
     });
     take();
-    expect(refusal(take)).toContain(
+    expect(getErrorMessage(take)).toContain(
       "uses the state of an earlier step. The state that an effect is given is valid only during that call",
     );
   });
 
-  test("chance", () => {
+  test("a nondeterministic effect or guard", () => {
     let n = 0;
-    const random = step((s) => void (s.node[0].term = n++ % 2));
+    const random = prepareStep((s) => void (s.node[0].term = n++ % 2));
     expect(
-      refusal(() =>
+      getErrorMessage(() =>
         assertDeterministicStep(
           random.model,
           random.action,
@@ -221,28 +213,28 @@ describe("an effect that breaks a rule is told which, and where", () => {
     ).toContain(
       "is not deterministic: when run twice on the same state, the effect led to two different states",
     );
-    const fickle = step(
+    const unstableGuard = prepareStep(
       () => undefined,
       () => n++ < 3,
     );
-    expect(fickle.ask()).toBe(true);
+    expect(unstableGuard.isEnabled()).toBe(true);
     expect(
-      refusal(() =>
+      getErrorMessage(() =>
         assertDeterministicStep(
-          fickle.model,
-          fickle.action,
-          fickle.before,
-          fickle.args,
-          fickle.take(),
+          unstableGuard.model,
+          unstableGuard.action,
+          unstableGuard.before,
+          unstableGuard.args,
+          unstableGuard.take(),
         ),
       ),
     ).toContain("the guard was first true and then false");
   });
 });
 
-describe("a guard", () => {
+describe("an error is thrown for a guard", () => {
   const idle = () => undefined;
-  test.each<[string, Recipe, string]>([
+  test.each<[string, ActionFunction, string]>([
     [
       "that assigns",
       (s) => (s.leader = 1),
@@ -276,21 +268,21 @@ describe("a guard", () => {
       async () => true,
       "expected the guard to return true or false, got a promise.",
     ],
-    [
-      "that asks for what the state does not have",
-      (s) => s.nothing.there,
-      "the state has no variable nothing",
-    ],
+    ["that reads an unknown variable", (s) => s.nothing.there, "the state has no variable nothing"],
   ])("%s", (_name, guard, message) => {
-    expect(refusal(step(idle, guard).ask)).toContain(
+    expect(getErrorMessage(prepareStep(idle, guard).isEnabled)).toContain(
       `raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)): ${message}`,
     );
   });
 
-  test("of several conditions is named by the one that is wrong", () => {
-    expect(refusal(step(idle, { fine: () => true, odd: () => 1 }).ask)).toContain(
+  test("with an invalid condition, and names that condition", () => {
+    expect(
+      getErrorMessage(prepareStep(idle, { fine: () => true, odd: () => 1 }).isEnabled),
+    ).toContain(
       "raft.act(i=p1, m=Vote(from=p1, to=p2, term=1)), condition odd: expected the guard to return true or false, got 1.",
     );
-    expect(step(idle, { fine: () => true, refuses: () => false, odd: () => 1 }).ask()).toBe(false);
+    expect(
+      prepareStep(idle, { fine: () => true, refuses: () => false, odd: () => 1 }).isEnabled(),
+    ).toBe(false);
   });
 });

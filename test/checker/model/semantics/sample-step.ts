@@ -53,9 +53,12 @@ export const init = {
   network: [{ type: "Vote", from: 0, to: 1, term: 1 }],
 };
 
-export type Recipe = (s: Untyped, args: Untyped) => unknown;
-/** The state before, and what one action of a spec of this state makes of it. */
-export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = () => true) => {
+export type ActionFunction = (s: Untyped, args: Untyped) => unknown;
+/** Builds a model with one action, and returns functions that run it on the initial state. */
+export const prepareStep = (
+  effect: ActionFunction,
+  guard: ActionFunction | Record<string, ActionFunction> = () => true,
+) => {
   const sample = () =>
     spec({
       name: "raft",
@@ -73,15 +76,15 @@ export const step = (effect: Recipe, guard: Recipe | Record<string, Recipe> = ()
     action,
     args,
     take: () => applyAction(model, action, before, args),
-    ask: () => isActionEnabled(model, action, before, args),
+    isEnabled: () => isActionEnabled(model, action, before, args),
   };
 };
-/** What it was refused with. */
-export const refusal = (run: () => unknown): string => {
+/** Returns the message of the error that `run` throws. */
+export const getErrorMessage = (run: () => unknown): string => {
   try {
     run();
   } catch (error) {
     return (error as Error).message;
   }
-  return "not refused";
+  return "nothing was thrown";
 };

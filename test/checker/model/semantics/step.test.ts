@@ -4,12 +4,12 @@ import { asSchema } from "../../../../checker/model/schema/schema.ts";
 import { applyAction } from "../../../../checker/model/semantics/step.ts";
 import { buildState } from "../../../../checker/model/state/build-state.ts";
 import { getStateKey } from "../../../../checker/model/state/state-key.ts";
-import { init, type Recipe, state, step } from "./sample-step.ts";
+import { type ActionFunction, init, prepareStep, state } from "./sample-step.ts";
 
-const after = (effect: Recipe): Untyped => step(effect).take();
+const applyEffect = (effect: ActionFunction): Untyped => prepareStep(effect).take();
 
 describe("an effect", () => {
-  test.each<[string, Recipe, (s: Untyped) => unknown, unknown]>([
+  test.each<[string, ActionFunction, (s: Untyped) => unknown, unknown]>([
     [
       "edits fields in place",
       (s) => void (s.node[0].term += 2),
@@ -42,7 +42,7 @@ describe("an effect", () => {
       [2, 2],
     ],
     [
-      "assigns a map by words",
+      "assigns a map with string keys",
       (s) => void (s.mode = { b: true, a: false }),
       (s) => s.mode,
       { a: false, b: true },
@@ -73,23 +73,23 @@ describe("an effect", () => {
       (s) => s.node[0].log,
       [{ term: 2 }, { term: 1 }],
     ],
-  ])("%s", (_name, effect, read, wanted) => {
-    expect(read(after(effect))).toEqual(wanted);
+  ])("%s", (_name, effect, read, expected) => {
+    expect(read(applyEffect(effect))).toEqual(expected);
   });
 
-  test("leaves untouched what it does not touch, and nothing unfrozen", () => {
-    const { before, take } = step((s) => void s.node[0].log.push({ term: 2 }));
+  test("returns a frozen state that shares its unchanged parts with the old one", () => {
+    const { before, take } = prepareStep((s) => void s.node[0].log.push({ term: 2 }));
     const next: Untyped = take();
     expect(next.node[1]).toBe((before as Untyped).node[1]);
     expect(next.network).toBe((before as Untyped).network);
     for (const part of [next, next.node, next.node[0], next.node[0].log, next.node[0].log[1]])
       expect(Object.isFrozen(part)).toBe(true);
-    expect(step(() => undefined).take()).toEqual(before);
+    expect(prepareStep(() => undefined).take()).toEqual(before);
   });
 
-  test("may use one array of its own again and again", () => {
+  test("may assign the same constant array in several steps", () => {
     const EMPTY: unknown[] = [];
-    const { model, action, args, take } = step(
+    const { model, action, args, take } = prepareStep(
       (s) => void (s.node[s.node[0].log.length === 0 ? 1 : 0].log = EMPTY),
     );
     const once = take();
@@ -98,7 +98,7 @@ describe("an effect", () => {
     );
   });
 
-  test("finds every list in a place of its own, also when init gives one array to all", () => {
+  test("sees separate lists, even if init uses one array for all of them", () => {
     const shared = Object.freeze([]);
     const variables = Object.entries(state).map(([name, type]) => ({
       name,

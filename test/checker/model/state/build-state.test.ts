@@ -12,7 +12,10 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
-/** Nodes whose level is raised; a spec that refines this one counts how often, too, and another variable beside. */
+/**
+ * Each node raises its level once. With `isCounted`, an extra field and an extra variable count the
+ * raises.
+ */
 const levels = (isCounted: boolean, refines = {}): AnySpec => {
   const Node = ids("node", 2);
   const level = { level: range(0, 1) };
@@ -43,33 +46,36 @@ const levels = (isCounted: boolean, refines = {}): AnySpec => {
   }) as Untyped;
 };
 
-const refined = (mapping: Untyped) =>
+const withMapping = (mapping: Untyped) =>
   instance(
     () =>
       levels(true, { levels: refinement(instance(() => levels(false), {}) as Untyped, mapping) }),
     {},
   );
 
-const ways = [{ engine: "compiled" }, { engine: "reference" }, { symmetry: true }] as const;
+const optionSets = [{ engine: "compiled" }, { engine: "reference" }, { symmetry: true }] as const;
 
-test.each(ways)(
-  "a mapping may hand on what has more fields than are asked for: %o",
-  async (way) => {
+test.each(optionSets)(
+  "a refinement mapping may pass on a state record that has extra fields: %o",
+  async (options) => {
     expect(
       (
         await check(
-          refined((s: Untyped) => ({ node: (n: Untyped) => s.node[n] })),
-          way,
+          withMapping((s: Untyped) => ({ node: (n: Untyped) => s.node[n] })),
+          options,
         )
       ).verdict,
     ).toBe("verified");
   },
 );
 
-test.each(ways)("but gives no fields of its own that there are not: %o", async (way) => {
-  const { message } = await check(
-    refined((s: Untyped) => ({ node: (n: Untyped) => s.node[n], total: s.total })),
-    way,
-  );
-  expect(message).toContain("unknown variable total; the only variable is node.");
-});
+test.each(optionSets)(
+  "a refinement mapping may not return an unknown variable: %o",
+  async (options) => {
+    const { message } = await check(
+      withMapping((s: Untyped) => ({ node: (n: Untyped) => s.node[n], total: s.total })),
+      options,
+    );
+    expect(message).toContain("unknown variable total; the only variable is node.");
+  },
+);

@@ -47,11 +47,11 @@ const queues = (whenFull?: "loseNewest") =>
 const vote = (from: number, to: number, term: number) => ({ type: "Vote", from, to, term });
 const ping = (from: number, to: number) => ({ type: "Ping", from, to });
 /** Edits a collection as an effect would. */
-const edited = <T>(collection: T, edit: (draft: T) => void): T =>
+const applyEdit = <T>(collection: T, edit: (draft: T) => void): T =>
   produce({ collection }, (draft) => edit(draft.collection as T)).collection as T;
 
 describe("a set", () => {
-  test("holds its members sorted and once, whatever the order in which they came", () => {
+  test("keeps its members sorted and unique, in whatever order they were added", () => {
     const one = createPlainSet(set(), [
       [2, "b"],
       [0, "a"],
@@ -63,7 +63,7 @@ describe("a set", () => {
       [0, "a"],
       [2, "b"],
     ]);
-    const other = edited(createPlainSet(set(), []), (draft) => {
+    const other = applyEdit(createPlainSet(set(), []), (draft) => {
       for (const member of [
         [0, "a"],
         [2, "b"],
@@ -81,12 +81,12 @@ describe("a set", () => {
     ]);
   });
 
-  test("is edited in a draft alone, and stays as it was outside", () => {
+  test("can be edited only through a draft, which leaves the original unchanged", () => {
     const before = createPlainSet(set(), [
       [0, "b"],
       [1, "b"],
     ]);
-    const after = edited(before, (draft) => {
+    const after = applyEdit(before, (draft) => {
       draft.remove([0, "b"]);
       draft.remove([2, "b"]);
     });
@@ -97,21 +97,21 @@ describe("a set", () => {
       ],
       [[1, "b"]],
     ]);
-    expect(edited(before, (draft) => draft.add([1, "b"]))).toBe(before);
-    expect([...edited(before, (draft) => draft.assign([[2, "a"]]))]).toEqual([[2, "a"]]);
-    expect([...edited(before, (draft) => draft.assign(draft.filter(([p]) => p > 0)))]).toEqual([
+    expect(applyEdit(before, (draft) => draft.add([1, "b"]))).toBe(before);
+    expect([...applyEdit(before, (draft) => draft.assign([[2, "a"]]))]).toEqual([[2, "a"]]);
+    expect([...applyEdit(before, (draft) => draft.assign(draft.filter(([p]) => p > 0)))]).toEqual([
       [1, "b"],
     ]);
-    expect(edited(before, (draft) => draft.clear()).size).toBe(0);
+    expect(applyEdit(before, (draft) => draft.clear()).size).toBe(0);
     expect(() => before.add([2, "a"])).toThrow(TypeError);
   });
 
-  test("refuses what is outside its domain, and more than its bound", () => {
+  test("rejects a member outside its domain, and more members than atMost", () => {
     const full = createPlainSet(set(1), [[0, "b"]]);
-    expect(() => edited(full, (draft) => draft.add([0, "c"]))).toThrow(
+    expect(() => applyEdit(full, (draft) => draft.add([0, "c"]))).toThrow(
       /setOf\(.*\) was given .*\[1\] is "c", outside oneOf\(b, a\)\. Widen the domain/,
     );
-    expect(() => edited(full, (draft) => draft.add([1, "b"]))).toThrow(
+    expect(() => applyEdit(full, (draft) => draft.add([1, "b"]))).toThrow(
       /is full: \(p2, b\) would be one more than its 1 members\. Raise atMost/,
     );
     expect(() =>
@@ -120,13 +120,13 @@ describe("a set", () => {
         [1, "b"],
       ]),
     ).toThrow("is full");
-    expect(edited(full, (draft) => draft.add([0, "b"]))).toBe(full);
+    expect(applyEdit(full, (draft) => draft.add([0, "b"]))).toBe(full);
   });
 });
 
 describe("sent messages", () => {
-  test("grow, stand in declared order, and are found by their fields", () => {
-    const messages = edited(createPlainSent(sent, []), (draft) => {
+  test("are sorted, unique, bounded, and can be queried by field", () => {
+    const messages = applyEdit(createPlainSent(sent, []), (draft) => {
       draft.add({ type: "Commit" });
       draft.add({ type: "Prepared", p: 1 });
       draft.add({ type: "Commit" });
@@ -135,14 +135,14 @@ describe("sent messages", () => {
     expect(messages.where({ type: "Prepared", p: 1 })).toEqual([{ type: "Prepared", p: 1 }]);
     expect(messages.where({ type: "Prepared", p: 0 })).toEqual([]);
     expect(messages.receivable("Commit")).toEqual([{ type: "Commit" }]);
-    expect(() => edited(messages, (draft) => draft.add({ type: "Prepared", p: 2 }))).toThrow(
+    expect(() => applyEdit(messages, (draft) => draft.add({ type: "Prepared", p: 2 }))).toThrow(
       "Raise atMost",
     );
   });
 
-  test("elements are never made drafts of", () => {
+  test("members are never drafted by immer", () => {
     const members = asSchema(setOf(record({ p: P }))) as SetSchema;
-    edited(createPlainSet(members, [{ p: 1 }]), (draft) => {
+    applyEdit(createPlainSet(members, [{ p: 1 }]), (draft) => {
       for (const member of draft) expect(isDraft(member)).toBe(false);
       expect(isDraft(draft.filter(() => true)[0])).toBe(false);
     });
@@ -150,16 +150,16 @@ describe("sent messages", () => {
 });
 
 describe("a bag", () => {
-  const two = createPlainBag(bag(), [[vote(0, 1, 2), 2]], "network");
+  const twoCopies = createPlainBag(bag(), [[vote(0, 1, 2), 2]], "network");
 
   test("counts copies, and iterates each message once", () => {
     expect([
-      two.size,
-      two.copies(vote(0, 1, 2)),
-      two.copies(vote(0, 1, 1)),
-      [...two].length,
+      twoCopies.size,
+      twoCopies.copies(vote(0, 1, 2)),
+      twoCopies.copies(vote(0, 1, 1)),
+      [...twoCopies].length,
     ]).toEqual([2, 2, 0, 1]);
-    const after = edited(two, (draft) => {
+    const after = applyEdit(twoCopies, (draft) => {
       draft.send(ping(2, 0));
       draft.consume(vote(0, 1, 2));
     });
@@ -167,22 +167,22 @@ describe("a bag", () => {
       [vote(0, 1, 2), 1],
       [ping(2, 0), 1],
     ]);
-    expect([...edited(after, (draft) => draft.consume(ping(2, 0))).entries()]).toEqual([
+    expect([...applyEdit(after, (draft) => draft.consume(ping(2, 0))).entries()]).toEqual([
       [vote(0, 1, 2), 1],
     ]);
   });
 
-  test("replies to where the request came from", () => {
-    const after = edited(two, (draft) => draft.reply(vote(0, 1, 2), { type: "Ping" }));
+  test("sends a reply to the sender of the request", () => {
+    const after = applyEdit(twoCopies, (draft) => draft.reply(vote(0, 1, 2), { type: "Ping" }));
     expect([...after.entries()]).toEqual([
       [vote(0, 1, 2), 1],
       [ping(1, 0), 1],
     ]);
   });
 
-  test("refuses to overflow unless it loses the newest, and to consume what is not there", () => {
+  test("rejects overflow unless it is loseNewest, and rejects absent or invalid messages", () => {
     const fill = (whenFull?: "loseNewest") =>
-      edited(createPlainBag(bag(whenFull), [[ping(0, 1), 2]], "network"), (draft) => {
+      applyEdit(createPlainBag(bag(whenFull), [[ping(0, 1), 2]], "network"), (draft) => {
         draft.send(ping(1, 0));
         draft.send(ping(2, 0));
       });
@@ -193,30 +193,34 @@ describe("a bag", () => {
       [ping(0, 1), 2],
       [ping(1, 0), 1],
     ]);
-    expect(() => edited(two, (draft) => draft.consume(ping(0, 1)))).toThrow(
+    expect(() => applyEdit(twoCopies, (draft) => draft.consume(ping(0, 1)))).toThrow(
       "network was asked to consume Ping(from=p1, to=p2), which is not in flight",
     );
-    expect(() => edited(two, (draft) => draft.send(vote(0, 1, 9)))).toThrow(
+    expect(() => applyEdit(twoCopies, (draft) => draft.send(vote(0, 1, 9)))).toThrow(
       "where Vote.term is 9, outside range(0, 3)",
     );
   });
 });
 
 describe("channels", () => {
-  const some = createPlainChannels(queues(), [vote(1, 0, 2), ping(0, 1), vote(1, 0, 1)], "network");
+  const channels = createPlainChannels(
+    queues(),
+    [vote(1, 0, 2), ping(0, 1), vote(1, 0, 1)],
+    "network",
+  );
 
   test("keep each queue's order, and yield by sender and receiver", () => {
-    expect([...some]).toEqual([ping(0, 1), vote(1, 0, 2), vote(1, 0, 1)]);
-    expect(some.receivable()).toEqual([ping(0, 1), vote(1, 0, 2)]);
-    expect(some.receivable("Vote")).toEqual([vote(1, 0, 2)]);
-    expect([some.has(vote(1, 0, 1)), some.has(vote(0, 1, 1)), some.copies(vote(1, 0, 2))]).toEqual([
-      true,
-      false,
-      1,
-    ]);
+    expect([...channels]).toEqual([ping(0, 1), vote(1, 0, 2), vote(1, 0, 1)]);
+    expect(channels.receivable()).toEqual([ping(0, 1), vote(1, 0, 2)]);
+    expect(channels.receivable("Vote")).toEqual([vote(1, 0, 2)]);
+    expect([
+      channels.has(vote(1, 0, 1)),
+      channels.has(vote(0, 1, 1)),
+      channels.copies(vote(1, 0, 2)),
+    ]).toEqual([true, false, 1]);
   });
 
-  test("hold a message more than once, and ask by fields for each once", () => {
+  test("keep duplicates, which where() returns only once", () => {
     const twice = createPlainChannels(queues(), [ping(0, 1), ping(0, 1)], "network");
     expect([
       [...twice].length,
@@ -224,43 +228,43 @@ describe("channels", () => {
       twice.where({ type: "Ping" }).length,
       twice.size,
     ]).toEqual([2, 2, 1, 2]);
-    expect([...edited(twice, (draft) => draft.consume(ping(0, 1)))]).toEqual([ping(0, 1)]);
+    expect([...applyEdit(twice, (draft) => draft.consume(ping(0, 1)))]).toEqual([ping(0, 1)]);
   });
 
-  test("let only the first of a queue be consumed, and hold so many a queue", () => {
-    const after = edited(some, (draft) => draft.consume(vote(1, 0, 2)));
+  test("allow only the head of a queue to be consumed, and bound each queue separately", () => {
+    const after = applyEdit(channels, (draft) => draft.consume(vote(1, 0, 2)));
     expect([...after]).toEqual([ping(0, 1), vote(1, 0, 1)]);
-    expect(() => edited(some, (draft) => draft.consume(vote(1, 0, 1)))).toThrow(
+    expect(() => applyEdit(channels, (draft) => draft.consume(vote(1, 0, 1)))).toThrow(
       "which is not first in its queue",
     );
-    expect(() => edited(some, (draft) => draft.consume(ping(2, 2)))).toThrow(
+    expect(() => applyEdit(channels, (draft) => draft.consume(ping(2, 2)))).toThrow(
       "which is not first in its queue",
     );
-    expect(() => edited(some, (draft) => draft.send(ping(1, 0)))).toThrow(
+    expect(() => applyEdit(channels, (draft) => draft.send(ping(1, 0)))).toThrow(
       "one more than the 2 of the queue from p2 to p1",
     );
-    expect([...edited(some, (draft) => draft.send(ping(0, 1)))]).toEqual([
+    expect([...applyEdit(channels, (draft) => draft.send(ping(0, 1)))]).toEqual([
       ping(0, 1),
       ping(0, 1),
       vote(1, 0, 2),
       vote(1, 0, 1),
     ]);
     const lossy = createPlainChannels(queues("loseNewest"), [ping(0, 1), ping(0, 1)], "network");
-    expect(edited(lossy, (draft) => draft.send(vote(0, 1, 0)))).toBe(lossy);
+    expect(applyEdit(lossy, (draft) => draft.send(vote(0, 1, 0)))).toBe(lossy);
   });
 });
 
-test("quantifiers tell of themselves, under the name of the set or of the network's variable", () => {
-  const told: QuantifierResult[] = [];
+test("a quantifier reports its result to the listener, with the name of its collection", () => {
+  const reports: QuantifierResult[] = [];
   withQuantifierListener(
-    (quantified) => void told.push(quantified),
+    (quantified) => void reports.push(quantified),
     () => {
       createPlainSet(set(), [[0, "a"]]).some(() => true);
       createPlainBag(bag(), [[ping(0, 1), 1]], "network").every((m) => m.from > 0);
     },
   );
   expect(
-    told.map(({ over, quantifier, result, because }) => [over, quantifier, result, because]),
+    reports.map(({ over, quantifier, result, because }) => [over, quantifier, result, because]),
   ).toEqual([
     ["setOf(tuple(p, oneOf(b, a)))", "some", true, [[0, "a"]]],
     ["network", "every", false, [ping(0, 1)]],

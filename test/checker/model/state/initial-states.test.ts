@@ -55,7 +55,7 @@ const canBuild = (initial: unknown): boolean => {
   }
 };
 
-test("the matcher accepts what can be built, and nothing else", () => {
+test("createInitMatcher accepts exactly the values that buildState accepts", () => {
   const scalars = [undefined, null, 0, 3, "0", true, Promise.resolve(0)];
   const lists = [[], [0], [3], [0, 1], [0, 1, 2], new Array(1), [ping], [ping, ping], [{}]];
   const records = [{}, { up: true }, { up: 1 }, { up: true, extra: 1 }, { down: true }];
@@ -68,7 +68,7 @@ test("the matcher accepts what can be built, and nothing else", () => {
     }
 });
 
-test("each initial state is found, and no other state", () => {
+test("findInitialState finds every initial state, and no other state", () => {
   for (const initial of initials) {
     const state = buildState(variables, initial, "init");
     const found = findInitialState(variables, initials, state)!;
@@ -80,7 +80,7 @@ test("each initial state is found, and no other state", () => {
   }
 });
 
-test("the engines agree", () => {
+test("both engines agree on a spec with many initial states", () => {
   expect(initials).toHaveLength(27);
   expect(byCompiled(model, undefined)).toEqual(byReference(model));
 });

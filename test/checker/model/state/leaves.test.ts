@@ -29,7 +29,7 @@ const state = {
 };
 const variables = Object.entries(state).map(([name, type]) => ({ name, schema: asSchema(type) }));
 
-test("are the places read as a whole, each with its path, the path that all share, and its value", () => {
+test("listLeaves gives the path, group and value of each leaf of a state", () => {
   const plain = buildState(
     variables,
     {
@@ -39,21 +39,21 @@ test("are the places read as a whole, each with its path, the path that all shar
     },
     "init",
   );
-  const found = listLeaves(variables).map(({ path, group, schema, read }) => [
+  const leaves = listLeaves(variables).map(({ path, group, schema, read }) => [
     path,
     group,
     isEnumeration(schema),
     read(plain),
   ]);
-  const of = (p: number, role: string) => [
+  const leavesOfNode = (p: number, role: string) => [
     [`node[p${p}].role`, "node[].role", true, role],
     [`node[p${p}].log`, "node[].log", false, [p - 1]],
     [`node[p${p}].next[1]`, "node[].next[]", false, false],
     [`node[p${p}].next[2]`, "node[].next[]", false, true],
   ];
-  expect(found).toEqual([
-    ...of(1, "a"),
-    ...of(2, "b"),
+  expect(leaves).toEqual([
+    ...leavesOfNode(1, "a"),
+    ...leavesOfNode(2, "b"),
     ["up", "up", false, plain.up],
     ["mode", "mode", false, null],
   ]);

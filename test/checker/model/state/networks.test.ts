@@ -16,7 +16,7 @@ import {
   spec,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { searched } from "../../searched.ts";
+import { searchWithReference } from "../../search-with-reference.ts";
 
 type Discipline = "unordered" | "ordered";
 interface Constants {
@@ -27,17 +27,18 @@ interface Constants {
   readonly whenFull?: "error" | "loseNewest";
 }
 
-/** One process sends 0 and then 1 to another, which notes the last that it received. */
+/** One process sends 0 and then 1 to another, which records the last value that it received. */
 const relay = (constants: Constants) => {
   const P = ids("p", 2);
-  const [one, two] = P.values;
-  const of = {
+  const [sender, receiver] = P.values;
+  const networkOptions = {
     between: P,
     messages: { Note: { n: range(0, 1) } },
     atMost: constants.atMost ?? 4,
     whenFull: constants.whenFull ?? "error",
   } as const;
-  const network = constants.discipline === "ordered" ? ordered(of) : unordered(of);
+  const network =
+    constants.discipline === "ordered" ? ordered(networkOptions) : unordered(networkOptions);
   return spec({
     name: "relay",
     state: { sent: range(0, 2), received: range(-1, 1), network },
@@ -46,7 +47,7 @@ const relay = (constants: Constants) => {
       send: {
         guard: (s) => s.sent < 2,
         effect: (s) => {
-          s.network.send({ type: "Note", from: one, to: two, n: s.sent });
+          s.network.send({ type: "Note", from: sender, to: receiver, n: s.sent });
           s.sent += 1;
         },
       },
@@ -72,44 +73,45 @@ const relay = (constants: Constants) => {
 };
 
 const counts = (constants: Constants, options: InstanceOptions<ReturnType<typeof relay>> = {}) => {
-  const { ended, counts, findings } = searched(instance(relay, constants as never, options), [
-    "flightKnown",
-    "deadlock",
-  ]);
+  const { ended, counts, findings } = searchWithReference(
+    instance(relay, constants as never, options),
+    ["flightKnown", "deadlock"],
+  );
   expect({ ended, findings }).toEqual({ ended: "exhausted", findings: [] });
   return counts;
 };
 
-describe("a bag and queues", () => {
-  // Unsent: {}; after 0: {0} and received 0; after 1: every mixture. By hand, sent | received | in flight:
-  test("deliver in any order, and in order", () => {
+describe("unordered and ordered networks", () => {
+  // The comments write a state as sent|received|{in flight}. Counts are [states, generated, depth].
+  test("only the unordered network reorders messages", () => {
     // 0|-|{}  1|-|{0}  1|0|{}  2|-|{0,1}  2|0|{1}  2|1|{0}  2|0|{}  2|1|{}, and the bag may deliver 1 first.
     expect(counts({ discipline: "unordered" })).toEqual([8, 1 + 8, 5]);
     // A queue does not reach 2|1|{0}, nor through it 2|0|{}.
     expect(counts({ discipline: "ordered" })).toEqual([6, 1 + 6, 5]);
   });
 
-  test("hold an invariant that a bag does not", () => {
-    const of = (discipline: Discipline) =>
-      searched(instance(relay, { discipline } as never), ["inOrder"]);
-    expect(of("ordered").findings).toEqual([]);
-    expect(of("unordered").findings).toEqual([["inOrder", 4]]);
+  test("an invariant about delivery order holds only for the ordered network", () => {
+    const searchWith = (discipline: Discipline) =>
+      searchWithReference(instance(relay, { discipline } as never), ["inOrder"]);
+    expect(searchWith("ordered").findings).toEqual([]);
+    expect(searchWith("unordered").findings).toEqual([["inOrder", 4]]);
   });
 
-  test("lose messages, from a queue the first alone", () => {
-    // Beyond those above: 1|-|{}, 2|-|{1}, 2|-|{}, and of the bag 2|-|{0}, of the queue 2|0|{}.
+  test("loses drops any message of a bag, but only the head of a queue", () => {
+    // Loss adds 1|-|{}, 2|-|{1} and 2|-|{}. It also adds 2|-|{0} for the bag, and 2|0|{} for the
+    // queue.
     expect(counts({ discipline: "unordered", lossy: true })[0]).toBe(8 + 4);
     expect(counts({ discipline: "ordered", lossy: true })[0]).toBe(6 + 4);
   });
 
-  test("deliver twice, as long as fewer copies are in flight", () => {
+  test("duplicates copies a message only up to its limit of copies", () => {
     expect(counts({ discipline: "unordered", copies: 1 })).toEqual(
       counts({ discipline: "unordered" }),
     );
     expect(counts({ discipline: "unordered", copies: 2 })[0]).toBeGreaterThan(8);
   });
 
-  test("that are full are an error, or lose the newest where messages are lost anyway", () => {
+  test("sending to a full network is an error, unless it is loseNewest", () => {
     const full = (whenFull?: "loseNewest") =>
       instance(relay, {
         discipline: "ordered",
@@ -117,29 +119,29 @@ describe("a bag and queues", () => {
         lossy: true,
         ...(whenFull ? { whenFull } : {}),
       } as never);
-    expect(() => searched(full())).toThrow(
+    expect(() => searchWithReference(full())).toThrow(
       "relay.send(): network is full: Note(from=p1, to=p2, n=1) would be one more than the 1 of the queue from p1 to p2. Raise atMost",
     );
-    expect(searched(full("loseNewest")).ended).toBe("exhausted");
+    expect(searchWithReference(full("loseNewest")).ended).toBe("exhausted");
   });
 
-  test("stand in for each other in a mutant", () => {
+  test("a mutant can replace one kind of network with the other", () => {
     const P = ids("p", 2);
     const bag = unordered({ between: P, messages: { Note: { n: range(0, 1) } }, atMost: 4 });
     const base = instance(relay, { discipline: "ordered" } as never);
-    const mixed = mutant(base, "messages overtake", {
+    const reordering = mutant(base, "messages overtake", {
       networks: { network: bag } as never,
       breaks: "inOrder",
     });
-    expect([searched(base, ["inOrder"]).findings, searched(mixed, ["inOrder"]).findings]).toEqual([
-      [],
-      [["inOrder", 4]],
-    ]);
+    expect([
+      searchWithReference(base, ["inOrder"]).findings,
+      searchWithReference(reordering, ["inOrder"]).findings,
+    ]).toEqual([[], [["inOrder", 4]]]);
   });
 });
 
 describe("sent messages", () => {
-  test("stay, so that each can be received again and again", () => {
+  test("are never consumed, so each can be received repeatedly", () => {
     const P = ids("p", 2);
     const board = () => {
       const notes = sentMessages({ Note: { p: P }, Done: {} });
@@ -161,8 +163,8 @@ describe("sent messages", () => {
         invariants: { counted: (s) => s.seen === 0 || s.notes.some((m) => m.type === "Note") },
       });
     };
-    // Three counts with one, two or three sets of notes, and nothing counted without any.
-    expect(searched(instance(board, {}), ["counted"])).toMatchObject({
+    // The states are the initial one, and three values of `seen` for each of three non-empty sets.
+    expect(searchWithReference(instance(board, {}), ["counted"])).toMatchObject({
       ended: "exhausted",
       counts: [1 + 3 * 3, 1 + 10 * 2 + 2 * 1 + 2 * 1 + 2 * 2, 5],
     });
@@ -194,8 +196,10 @@ describe("crashes and restarts", () => {
           restart: restarts(node, { up: 1, lost: 0 }),
         },
       });
-    // up, kept, lost: what is lost is nothing after a restart, and otherwise as much as was kept.
-    const { keys, findings } = searched(instance(nodes, {}, { deadlockAllowed: "it ends" }));
+    // A key is "up,kept,lost,". `lost` is 0 after a restart, and otherwise equals `kept`.
+    const { keys, findings } = searchWithReference(
+      instance(nodes, {}, { deadlockAllowed: "it ends" }),
+    );
     expect(findings).toEqual([]);
     expect(keys.sort()).toEqual([
       "0,0,0,",

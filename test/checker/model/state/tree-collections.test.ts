@@ -70,28 +70,29 @@ type Operation = (collection: Untyped) => unknown;
 
 const pickWrite = (tape: Tape, value: Untyped, plain: Untyped): Operation => {
   const choice = tape.choose(200);
-  if (choice < 150) return (one) => ("send" in one ? one.send(value) : one.add(value));
+  if (choice < 150)
+    return (collection) => ("send" in collection ? collection.send(value) : collection.add(value));
   const members = "consume" in plain ? plain.receivable() : [...plain];
   const chosen =
     choice < 170 || members.length === 0 ? value : members[tape.choose(members.length)];
-  if ("consume" in plain) return (one) => one.consume(chosen);
-  if (!("remove" in plain)) return (one) => one.add(chosen);
-  if (choice < 199) return (one) => one.remove(chosen);
-  return (one) => one.assign(one.filter((member: number) => member % 5 !== 0));
+  if ("consume" in plain) return (collection) => collection.consume(chosen);
+  if (!("remove" in plain)) return (collection) => collection.add(chosen);
+  if (choice < 199) return (collection) => collection.remove(chosen);
+  return (collection) => collection.assign(collection.filter((member: number) => member % 5 !== 0));
 };
 
 const listReads = (tape: Tape, value: Untyped, plain: Untyped): Operation[] => {
   const limit = tape.choose(80);
   /** Also returns what the quantifier has visited. */
-  const quantify = (name: string) => (one: Untyped) => {
+  const quantify = (name: string) => (collection: Untyped) => {
     const visited: unknown[] = [];
-    const result = one[name](
+    const result = collection[name](
       (member: unknown) => visited.push(member) > limit === (name !== "every"),
     );
     return [result, visited];
   };
   const reads: Operation[] = [
-    (one) => [one.size, one.has(value), [...one], one.toJSON()],
+    (collection) => [collection.size, collection.has(value), [...collection], collection.toJSON()],
     quantify(["some", "every", "filter", "count"][tape.choose(4)]),
   ];
   if (!("where" in plain)) return reads;
@@ -99,36 +100,40 @@ const listReads = (tape: Tape, value: Untyped, plain: Untyped): Operation[] => {
     Object.entries(value).filter(([name]) => name === "type" || tape.choose(3) === 0),
   );
   const member = [...plain][limit % 10];
-  reads.push((one) => [one.where(query), one.receivable(value.type)]);
-  if (member) reads.push((one) => [one.canReceive(member), one.has(member)]);
-  if ("copies" in plain) reads.push((one) => [one.copies(value), one.copies(member)]);
+  reads.push((collection) => [collection.where(query), collection.receivable(value.type)]);
+  if (member) reads.push((collection) => [collection.canReceive(member), collection.has(member)]);
+  if ("copies" in plain)
+    reads.push((collection) => [collection.copies(value), collection.copies(member)]);
   return reads;
 };
 
-test.each(Object.entries(KINDS))("%s gives the same results and errors", (_, { create, pick }) => {
-  const errors = new Set<string>();
-  let largest = 0;
-  for (let seed = 0; seed < (isLarge ? 30 : 1); seed++) {
-    const tape = new Tape({ seed });
-    const start = create();
-    const plain = Object.assign(Object.create(Object.getPrototypeOf(start)), start);
-    let tree = toTreeCollection(start);
-    for (let step = 0; step < 300; step++) {
-      const write = pickWrite(tape, pick(tape), plain);
-      for (const operation of [write, ...listReads(tape, pick(tape), plain)]) {
-        const expected = describeResult(() => operation(plain));
-        expect(describeResult(() => operation(tree))).toBe(expected);
-        if (expected?.includes("is full")) errors.add("full");
+test.each(Object.entries(KINDS))(
+  "a tree-backed %s gives the same results and errors as the plain one",
+  (_, { create, pick }) => {
+    const errors = new Set<string>();
+    let largest = 0;
+    for (let seed = 0; seed < (isLarge ? 30 : 1); seed++) {
+      const tape = new Tape({ seed });
+      const start = create();
+      const plain = Object.assign(Object.create(Object.getPrototypeOf(start)), start);
+      let tree = toTreeCollection(start);
+      for (let step = 0; step < 300; step++) {
+        const write = pickWrite(tape, pick(tape), plain);
+        for (const operation of [write, ...listReads(tape, pick(tape), plain)]) {
+          const expected = describeResult(() => operation(plain));
+          expect(describeResult(() => operation(tree))).toBe(expected);
+          if (expected?.includes("is full")) errors.add("full");
+        }
+        largest = Math.max(largest, [...tree].length);
+        if (step % 100 !== 70) continue;
+        expect(toPlainCollection(tree)).toStrictEqual(plain);
+        tree = toTreeCollection(toPlainCollection(tree));
       }
-      largest = Math.max(largest, [...tree].length);
-      if (step % 100 !== 70) continue;
-      expect(toPlainCollection(tree)).toStrictEqual(plain);
-      tree = toTreeCollection(toPlainCollection(tree));
     }
-  }
-  expect(largest).toBeGreaterThan(40);
-  expect([...errors]).toEqual(["full"]);
-});
+    expect(largest).toBeGreaterThan(40);
+    expect([...errors]).toEqual(["full"]);
+  },
+);
 
 test("an iteration sees the members from before the writes that it makes", () => {
   const tree: Untyped = toTreeCollection(

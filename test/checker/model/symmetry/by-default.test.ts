@@ -1,4 +1,4 @@
-// Instances whose states are counted up to symmetry unless it is left off: what cannot be decided so is decided without.
+// Liveness cannot be checked with symmetry. These tests cover instances that enable it by default.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { checkMutant } from "../../../../checker/check/mutants.ts";
@@ -41,13 +41,13 @@ const walk = () => {
 };
 const byDefault = instance(walk, {}, { symmetry: true });
 
-test("a run that goes round for ever, found without symmetry, is replayed", async () => {
+test("a liveness violation found without symmetry replays on an instance that enables symmetry", async () => {
   const { verdict, violations } = await check(byDefault, { symmetry: false });
   expect(verdict).toBe("violated");
   expect(replay(violations[0], byDefault)).toMatchObject({ confirmed: true });
 });
 
-test("what else a mutant breaks is not known where it cannot be decided, and nothing is thrown", async () => {
+test("checkMutant reports a property that cannot be checked with symmetry, and does not throw", async () => {
   const strays = mutant(byDefault, "a node goes astray", {
     actions: {
       go: {

@@ -1,4 +1,5 @@
-// A refinement that treats ids alike until late: through its mapping, or in the other spec.
+// A refinement whose mapping, or whose abstract ("other") spec, is asymmetric only late in the
+// search.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import {
@@ -17,7 +18,7 @@ import { isLarge } from "../../../large.ts";
 
 type Bias = "mapping" | "other" | "none";
 
-const refined = (bias: Bias, favoured: number) => () => {
+const abstractSpec = (bias: Bias, favoredIndex: number) => () => {
   const Node = ids("node", 3);
   return spec({
     name: "leading",
@@ -34,7 +35,7 @@ const refined = (bias: Bias, favoured: number) => () => {
       },
       work: {
         guard: (s) =>
-          s.leader !== null && !(bias === "other" && s.leader === Node.values[favoured]),
+          s.leader !== null && !(bias === "other" && s.leader === Node.values[favoredIndex]),
         effect: (s) => {
           s.mood = "busy";
         },
@@ -43,18 +44,18 @@ const refined = (bias: Bias, favoured: number) => () => {
   });
 };
 
-const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
+const createInstance = (bias: Bias, favoredIndex: number): Instance<AnySpec> =>
   instance(() => {
     const Node = ids("node", 3);
-    const { actions } = refined("none", 0)();
-    const isOdd = (s: { leader: unknown; mood: string }) =>
-      bias === "mapping" && s.leader === Node.values[favoured] && s.mood === "busy";
-    const MOST = 20;
+    const { actions } = abstractSpec("none", 0)();
+    const isSpecialCase = (s: { leader: unknown; mood: string }) =>
+      bias === "mapping" && s.leader === Node.values[favoredIndex] && s.mood === "busy";
+    const MAX_COUNT = 20;
     return spec({
       name: "late",
       symmetric: [Node],
       state: {
-        count: mapOf(Node, range(0, MOST)),
+        count: mapOf(Node, range(0, MAX_COUNT)),
         leader: optional(Node),
         mood: oneOf("idle", "busy"),
       },
@@ -62,14 +63,14 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
       actions: {
         tick: {
           params: { n: Node },
-          guard: (s, { n }) => s.count[n] < MOST,
+          guard: (s, { n }) => s.count[n] < MAX_COUNT,
           effect: (s, { n }) => {
             s.count[n]++;
           },
         },
         lead: {
           params: { n: Node },
-          guard: (s) => s.leader === null && Node.every((n) => s.count[n] === MOST),
+          guard: (s) => s.leader === null && Node.every((n) => s.count[n] === MAX_COUNT),
           effect: (s, { n }) => {
             s.leader = n;
           },
@@ -78,9 +79,9 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
       },
       refines: {
         leading: refinement(
-          instance(refined(bias, favoured) as () => AnySpec, {}),
+          instance(abstractSpec(bias, favoredIndex) as () => AnySpec, {}),
           (s: { leader: unknown; mood: string }) =>
-            ({ leader: isOdd(s) ? null : s.leader, mood: s.mood }) as never,
+            ({ leader: isSpecialCase(s) ? null : s.leader, mood: s.mood }) as never,
         ) as never,
       },
       terminal: () => true,
@@ -89,19 +90,22 @@ const late = (bias: Bias, favoured: number): Instance<AnySpec> =>
 
 test.each(
   (["mapping", "other"] as const).flatMap((bias) =>
-    (isLarge ? [0, 1, 2] : [1]).map((favoured) => [bias, favoured] as const),
+    (isLarge ? [0, 1, 2] : [1]).map((favoredIndex) => [bias, favoredIndex] as const),
   ),
-)("the %s favours id %i in a state that is reached late: named", async (bias, favoured) => {
-  const result = await check(late(bias, favoured), { symmetry: true });
-  const message = {
-    mapping: "late: the mapping of leading is not symmetric",
-    other: "leading.work",
-  }[bias];
-  expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
-  expect((await check(late(bias, favoured))).verdict).toBe("violated");
-});
-test("and where none is favoured, nothing is", async () => {
-  expect(await check(late("none", 0), { symmetry: true })).toMatchObject({
+)(
+  "symmetry is rejected if a refinement (%s) favors id %i in a late state",
+  async (bias, favoredIndex) => {
+    const result = await check(createInstance(bias, favoredIndex), { symmetry: true });
+    const message = {
+      mapping: "late: the mapping of leading is not symmetric",
+      other: "leading.work",
+    }[bias];
+    expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
+    expect((await check(createInstance(bias, favoredIndex))).verdict).toBe("violated");
+  },
+);
+test("a refinement that favors no id is verified with symmetry", async () => {
+  expect(await check(createInstance("none", 0), { symmetry: true })).toMatchObject({
     verdict: "verified",
     states: 1_773,
   });

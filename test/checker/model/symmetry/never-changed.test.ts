@@ -13,7 +13,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
-/** One node is on, or none; which one it is may change, or stays for ever as it was. */
+/** The abstract spec. At most one node is on, and `mayChange` says whether that can change. */
 const on = ({ mayChange }: { readonly mayChange: boolean }) => {
   const Node = ids("node", 3);
   return spec({
@@ -35,8 +35,11 @@ const on = ({ mayChange }: { readonly mayChange: boolean }) => {
   });
 };
 
-/** One node at a time is on; who began is told by a variable that no step writes, and by a set that one never reads. */
-const one = instance(() => {
+/**
+ * One node at a time is on. No step writes `began` or `others`, but they differ between initial
+ * states.
+ */
+const oneAtATime = instance(() => {
   const Node = ids("node", 3);
   return spec({
     name: "one",
@@ -86,15 +89,21 @@ const one = instance(() => {
 }, {});
 
 test.each(["compiled", "reference"] as const)(
-  "what never changed is the same up to symmetry, by the %s engine",
+  "the %s engine reports the same unchanged variables and mappings with and without symmetry",
   async (engine) => {
-    const never = ["node[node1].idle", "node[node2].idle", "node[node3].idle", "slot[1]", "nobody"];
+    const unchanged = [
+      "node[node1].idle",
+      "node[node2].idle",
+      "node[node3].idle",
+      "slot[1]",
+      "nobody",
+    ];
     for (const symmetry of [false, true]) {
-      const { verdict, strength } = await check(one, { engine, symmetry });
+      const { verdict, strength } = await check(oneAtATime, { engine, symmetry });
       expect({ symmetry, verdict, never: strength?.variablesNeverChanged }).toEqual({
         symmetry,
         verdict: "verified",
-        never,
+        never: unchanged,
       });
       expect({ symmetry, constant: strength?.mappingsNeverChanged }).toEqual({
         symmetry,

@@ -29,37 +29,40 @@ import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.
 import { isLarge } from "../../../large.ts";
 import { instanceOf, plans } from "./random-specs.ts";
 
-const MOST_STATES = 250;
+const MAX_STATES = 250;
 
-/** All states, by the reference engine; undefined when they are many. */
-const statesOf = (model: Model): readonly PlainState[] | undefined => {
+/** Lists the reachable states with the reference engine. Returns undefined if there are too many. */
+const listStates = (model: Model): readonly PlainState[] | undefined => {
   const { initial, successors, key } = createTransitionSystem(model);
   const known = new Map(Array.from(initial(), (state) => [key(state), state]));
   for (const state of known.values()) {
     for (const { state: next } of successors(state))
       if (!known.has(key(next))) known.set(key(next), next);
-    if (known.size > MOST_STATES) return undefined;
+    if (known.size > MAX_STATES) return undefined;
   }
   return [...known.values()];
 };
 
-/** Exchanges ids in a state, in its text and in its words, which must come to the same. */
-const exchanger = ({ variables, symmetric }: Model) => {
+/**
+ * Returns a function that permutes a state, and checks that permuting its key and its packed form
+ * agrees.
+ */
+const createCheckedPermuter = ({ variables, symmetric }: Model) => {
   const layout = buildLayout(variables);
   const ids = new SymmetricIds(symmetric);
-  const places = groupLeaves(layout, ids);
-  const wordsOf = (state: PlainState): Int32Array => {
+  const leafGroups = groupLeaves(layout, ids);
+  const pack = (state: PlainState): Int32Array => {
     const words = new Int32Array(layout.words);
     encode(layout.root, state, words, layout.words, "plain");
     return words;
   };
-  const exchangers = new Map<Permutation, Permuter>();
-  const exchangerOf = (permutation: Permutation) => {
-    const made =
-      exchangers.get(permutation) ??
-      createPermuter(planPermutation(places, ids, ids.toImages(permutation)), layout.words);
-    exchangers.set(permutation, made);
-    return made;
+  const permuters = new Map<Permutation, Permuter>();
+  const getPermuter = (permutation: Permutation) => {
+    const permuter =
+      permuters.get(permutation) ??
+      createPermuter(planPermutation(leafGroups, ids, ids.toImages(permutation)), layout.words);
+    permuters.set(permutation, permuter);
+    return permuter;
   };
   return (state: PlainState, permutation: Permutation): PlainState => {
     const image = permuteState(variables, state, permutation);
@@ -67,83 +70,85 @@ const exchanger = ({ variables, symmetric }: Model) => {
       getPermutedKey(variables, state, permutation),
     );
     const words = new Int32Array(layout.words);
-    exchangerOf(permutation)(wordsOf(state), words);
-    expect(words).toEqual(wordsOf(image));
+    getPermuter(permutation)(pack(state), words);
+    expect(words).toEqual(pack(image));
     return image;
   };
 };
 
-/** How many orbits they fall into, by definition. */
-const orbitsOf = (model: Model, states: readonly PlainState[]): number => {
+/** Counts the orbits by applying every permutation. */
+const countOrbits = (model: Model, states: readonly PlainState[]): number => {
   const { variables, symmetric } = model;
   const permutations = listPermutations(symmetric);
-  const exchanged = exchanger(model);
+  const permute = createCheckedPermuter(model);
   const known = new Set<string>();
   let orbits = 0;
   for (const state of states) {
     if (known.has(getStateKey(variables, state))) continue;
     orbits++;
     for (const permutation of permutations)
-      known.add(getStateKey(variables, exchanged(state, permutation)));
+      known.add(getStateKey(variables, permute(state, permutation)));
   }
   return orbits;
 };
 
-/** How many different states a canonicaliser puts in their places; each must be one of the orbit. */
-const representativesOf = (
+/** Counts the distinct results of a canonicalizer, and checks that each is in its input's orbit. */
+const countRepresentatives = (
   model: Model,
   states: readonly PlainState[],
-  made: typeof createCanonicalizer,
+  create: typeof createCanonicalizer,
 ): number => {
   const { variables, symmetric } = model;
   const layout = buildLayout(variables);
-  const canonical = made(layout, symmetric);
+  const canonicalize = create(layout, symmetric);
   const permutations = listPermutations(symmetric);
   const found = new Map<string, PlainState>();
   for (const state of states) {
     const words = new Int32Array(layout.words);
     encode(layout.root, state, words, layout.words, "plain");
-    canonical(words);
+    canonicalize(words);
     if (found.has(words.join())) continue;
     found.set(words.join(), state);
     const representative = getStateKey(variables, decode(layout.root, words));
     expect(
-      permutations.map((one) => getStateKey(variables, permuteState(variables, state, one))),
+      permutations.map((permutation) =>
+        getStateKey(variables, permuteState(variables, state, permutation)),
+      ),
     ).toContain(representative);
   }
   return found.size;
 };
 
-test("random specs: as many states as the full graph has orbits, by either engine", async () => {
-  const seen = { compared: 0, reduced: 0 };
+test("with symmetry, both engines count one state for each orbit of a random spec", async () => {
+  const totals = { compared: 0, reduced: 0 };
   await fc.assert(
     fc.asyncProperty(plans, async (plan) => {
-      const one = instanceOf(plan);
-      const model = buildModel(one, [], true);
-      const states = statesOf(model);
+      const subject = instanceOf(plan);
+      const model = buildModel(subject, [], true);
+      const states = listStates(model);
       fc.pre(states !== undefined);
-      const orbits = orbitsOf(model, states);
-      for (const made of [createCanonicalizer, createGeneralCanonicalizer])
-        expect(representativesOf(model, states, made)).toBe(orbits);
+      const orbits = countOrbits(model, states);
+      for (const create of [createCanonicalizer, createGeneralCanonicalizer])
+        expect(countRepresentatives(model, states, create)).toBe(orbits);
       const options = { symmetry: true, properties: [] };
-      const whole = await check(one, { properties: [] });
+      const unreduced = await check(subject, { properties: [] });
       for (const engine of ["compiled", "reference"] as const) {
-        const { verdict, states, message, strength } = await check(one, { ...options, engine });
+        const { verdict, states, message, strength } = await check(subject, { ...options, engine });
         expect({ engine, verdict, states, message, strength }).toEqual({
           engine,
           verdict: "verified",
           states: orbits,
           message: undefined,
-          strength: whole.strength,
+          strength: unreduced.strength,
         });
       }
-      seen.compared++;
-      if (orbits * 2 < states.length) seen.reduced++;
+      totals.compared++;
+      if (orbits * 2 < states.length) totals.reduced++;
     }),
     {
       numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 12)),
       seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );
-  expect(seen.reduced * 2).toBeGreaterThan(seen.compared);
+  expect(totals.reduced * 2).toBeGreaterThan(totals.compared);
 });

@@ -18,7 +18,7 @@ import {
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 
-describe("a refinement is decided up to symmetry", () => {
+describe("a refinement is verified with symmetry", () => {
   // TLC counts 77 states for Paxos/MCVoting.cfg of tlaplus/Examples.
   const counts: [Instance<AnySpec>, number][] = [
     [twoPhase.three, 80],
@@ -27,20 +27,20 @@ describe("a refinement is decided up to symmetry", () => {
     [voting.twoBallots, 77],
     [paxos.twoBallots, 443],
   ];
-  test.each(counts.map(([one, states]) => [one.target, states, one] as const))(
+  test.each(counts.map(([subject, states]) => [subject.target, states, subject] as const))(
     "%s: %i states",
-    async (_target, states, one) => {
-      const { verdict, depth, properties } = await check(one, { symmetry: true });
+    async (_target, states, subject) => {
+      const { verdict, depth, properties } = await check(subject, { symmetry: true });
       expect({ verdict, states, depth }).toEqual({
         verdict: "verified",
         states,
-        depth: one.options.expect?.depth,
+        depth: subject.options.expect?.depth,
       });
-      const refined = Object.keys(one.spec.refines ?? {}).map((name) => [
+      const refinements = Object.keys(subject.spec.refines ?? {}).map((name) => [
         name,
         { kind: "refinement", verdict: "verified" },
       ]);
-      expect(properties).toMatchObject(Object.fromEntries(refined));
+      expect(properties).toMatchObject(Object.fromEntries(refinements));
     },
   );
 
@@ -58,31 +58,34 @@ describe("a refinement is decided up to symmetry", () => {
   });
 });
 
-describe("a mutant breaks its refinement up to symmetry as it does without", () => {
+describe("a mutant's refinement gets the same verdict with and without symmetry", () => {
   const mutants = [...Object.values(twoPhase), ...Object.values(voting)].filter(
-    (one): one is Instance<AnySpec> => typeof one === "object" && "mutant" in one,
+    (subject): subject is Instance<AnySpec> => typeof subject === "object" && "mutant" in subject,
   );
-  const refined = mutants.flatMap((one) =>
-    Object.keys(one.spec.refines ?? {}).map((name) => [one, name] as const),
+  const refinements = mutants.flatMap((subject) =>
+    Object.keys(subject.spec.refines ?? {}).map((name) => [subject, name] as const),
   );
-  const tried = refined.filter((_, i) => isLarge || i % 5 === 0);
+  const selected = refinements.filter((_, i) => isLarge || i % 5 === 0);
   test.each(
-    tried.map(
-      ([one, name]) =>
-        [`${one.target}: ${(one as { mutant?: string }).mutant}`, one, name] as const,
+    selected.map(
+      ([subject, name]) =>
+        [`${subject.target}: ${(subject as { mutant?: string }).mutant}`, subject, name] as const,
     ),
-  )("%s", async (_title, one, name) => {
-    const [alike, apart] = [
-      await check(one, { symmetry: true, properties: [name] }),
-      await check(one, { properties: [name] }),
+  )("%s", async (_title, subject, name) => {
+    const [reduced, unreduced] = [
+      await check(subject, { symmetry: true, properties: [name] }),
+      await check(subject, { properties: [name] }),
     ];
-    expect([alike.verdict, alike.properties]).toEqual([apart.verdict, apart.properties]);
-    expect(alike.violations[0]?.kind).toBe(apart.violations[0]?.kind);
-    for (const trace of alike.violations)
-      expect(replay(trace, one)).toMatchObject({ confirmed: true });
+    expect([reduced.verdict, reduced.properties]).toEqual([
+      unreduced.verdict,
+      unreduced.properties,
+    ]);
+    expect(reduced.violations[0]?.kind).toBe(unreduced.violations[0]?.kind);
+    for (const trace of reduced.violations)
+      expect(replay(trace, subject)).toMatchObject({ confirmed: true });
   });
-  test("and some do", async () => {
-    expect(refined.length).toBeGreaterThan(10);
+  test("at least one of the mutants violates its refinement", async () => {
+    expect(refinements.length).toBeGreaterThan(10);
     expect(
       (await check(twoPhase.doesNotWait, { symmetry: true, properties: ["transactionCommit"] }))
         .verdict,
@@ -90,32 +93,42 @@ describe("a mutant breaks its refinement up to symmetry as it does without", () 
   });
 });
 
-/** One of all nodes is chosen; another spec sees which, or only of the first whether it is. */
-const chosen = (
-  how: "all" | "first" | "unlike" | "fewer" | "asymmetric" | "breaking" | "starting",
+/**
+ * An election that refines a spec which sees only the leader. Every variant but "valid" breaks
+ * symmetry.
+ */
+const createElection = (
+  variant:
+    | "valid"
+    | "asymmetricMapping"
+    | "undeclaredSymmetry"
+    | "fewerNodes"
+    | "asymmetricGuard"
+    | "throwingEffect"
+    | "asymmetricInit",
 ) => {
   const abstract = () => {
-    const Node = ids("node", how === "fewer" ? 2 : 3);
+    const Node = ids("node", variant === "fewerNodes" ? 2 : 3);
     const [first] = Node.values;
     return spec({
       name: "choice",
-      ...(how === "unlike" ? {} : { symmetric: [Node] }),
+      ...(variant === "undeclaredSymmetry" ? {} : { symmetric: [Node] }),
       state: { leader: optional(Node) },
       init: {
         params: { led: boolean },
-        state: ({ led }) => ({ leader: how === "starting" && led ? first : null }),
+        state: ({ led }) => ({ leader: variant === "asymmetricInit" && led ? first : null }),
       },
       actions: {
         choose: {
           params: { n: Node },
           guard: (s) => s.leader === null,
           effect: (s, { n }) => {
-            if (how === "breaking" && n === first) throw new Error("not the first");
+            if (variant === "throwingEffect" && n === first) throw new Error("not the first");
             s.leader = n;
           },
         },
         resign: {
-          when: how === "asymmetric",
+          when: variant === "asymmetricGuard",
           guard: (s) => s.leader === first,
           effect: (s) => {
             s.leader = null;
@@ -147,7 +160,7 @@ const chosen = (
           instance(abstract as never, {}) as Instance<AnySpec>,
           (s: { at: Record<symbol, string> }) => ({
             leader:
-              how === "first"
+              variant === "asymmetricMapping"
                 ? s.at[first] === "leader"
                   ? first
                   : null
@@ -160,30 +173,36 @@ const chosen = (
   }, {});
 };
 
-describe("what would make it unsound is found", () => {
-  test.each<[Parameters<typeof chosen>[0], string]>([
+describe("the symmetry check of a refinement", () => {
+  test.each<[Parameters<typeof createElection>[0], string]>([
     [
-      "first",
+      "asymmetricMapping",
       "election: the mapping of choice is not symmetric: its result changes when node1 and node",
     ],
     [
-      "unlike",
+      "undeclaredSymmetry",
       "choice cannot be checked with symmetry, because choice does not declare its nodes symmetric",
     ],
-    ["fewer", "choice cannot be checked with symmetry, because choice has 2 nodes instead of 3"],
-    ["asymmetric", "choice.resign"],
-    ["breaking", "choice.choose(n=node1): the effect threw Error: not the first"],
-    ["starting", "choice: init is not symmetric: it changes when node1 and node2 are swapped"],
-  ])("%s", async (how, message) => {
+    [
+      "fewerNodes",
+      "choice cannot be checked with symmetry, because choice has 2 nodes instead of 3",
+    ],
+    ["asymmetricGuard", "choice.resign"],
+    ["throwingEffect", "choice.choose(n=node1): the effect threw Error: not the first"],
+    [
+      "asymmetricInit",
+      "choice: init is not symmetric: it changes when node1 and node2 are swapped",
+    ],
+  ])("rejects the variant %s", async (variant, message) => {
     for (const engine of ["compiled", "reference"] as const) {
-      const result = await check(chosen(how), { symmetry: true, engine });
+      const result = await check(createElection(variant), { symmetry: true, engine });
       expect(result.verdict).toBe("error");
       expect(result.message).toContain(message);
     }
   });
 
-  test("and where nothing would, nothing is", async () => {
-    expect(await check(chosen("all"), { symmetry: true })).toMatchObject({
+  test("accepts a symmetric mapping to a symmetric spec", async () => {
+    expect(await check(createElection("valid"), { symmetry: true })).toMatchObject({
       verdict: "verified",
       states: 2,
     });

@@ -30,17 +30,23 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { specimens } from "./specimens.ts";
+import { sampleInstances } from "./sample-specs.ts";
 
-const SAFE = ["consistent", "commitNeedsAll", "decisionIsFinal", "everyoneCommits", "deadlock"];
-const RAFTS = [
+const COMMIT_PROPERTIES = [
+  "consistent",
+  "commitNeedsAll",
+  "decisionIsFinal",
+  "everyoneCommits",
+  "deadlock",
+];
+const RAFT_PROPERTIES = [
   "electionSafety",
   "logMatching",
   "leaderCompleteness",
   "leaderAppendOnly",
   "committed",
 ];
-const facts = ({ verdict, states, generated, depth, message }: Result) => ({
+const summarize = ({ verdict, states, generated, depth, message }: Result) => ({
   verdict,
   states,
   generated,
@@ -48,7 +54,7 @@ const facts = ({ verdict, states, generated, depth, message }: Result) => ({
   message,
 });
 
-describe("orbits of two-phase commit, as by four other canonicalisers", () => {
+describe("the orbit counts of two-phase commit match those of four other canonicalizers", () => {
   // TLC with SYMMETRY counts 920, too.
   test.each([
     [3, 80],
@@ -59,7 +65,7 @@ describe("orbits of two-phase commit, as by four other canonicalisers", () => {
   ])("%i resource managers: %i", async (resourceManagers, orbits) => {
     const result = await check(instance(twoPhaseCommit, { resourceManagers }), {
       symmetry: true,
-      properties: SAFE,
+      properties: COMMIT_PROPERTIES,
     });
     expect(result).toMatchObject({
       verdict: "verified",
@@ -69,18 +75,18 @@ describe("orbits of two-phase commit, as by four other canonicalisers", () => {
   });
 });
 
-describe("both engines count the same orbits, the reference engine by trying every exchange", () => {
+describe("the compiled engine counts the same orbits as the reference engine, which tries every permutation", () => {
   type Row = readonly [string, Instance<AnySpec>, readonly string[]];
   const small: readonly Row[] = [
-    ["two-phase-commit/3", instance(twoPhaseCommit, { resourceManagers: 3 }), SAFE],
+    ["two-phase-commit/3", instance(twoPhaseCommit, { resourceManagers: 3 }), COMMIT_PROPERTIES],
     [
       "paxos/2-2-2",
       instance(paxos, { acceptors: 2, values: 2, ballots: 2 }),
       ["agreement", "promisesAreKept", "duel"],
     ],
-    ...specimens
+    ...sampleInstances
       .filter(({ target }) => isLarge || target !== "mail/only")
-      .map((one) => [one.target, one, one.spec.properties] as const),
+      .map((subject) => [subject.target, subject, subject.spec.properties] as const),
   ];
   const large: readonly Row[] = [
     [
@@ -88,26 +94,26 @@ describe("both engines count the same orbits, the reference engine by trying eve
       instance(paxos, { acceptors: 3, values: 1, ballots: 2 }),
       ["agreement", "validity", "votesAreKept", "chosen"],
     ],
-    ["raft, two servers", oneAtATime, RAFTS],
+    ["raft, two servers", oneAtATime, RAFT_PROPERTIES],
     [
       "raft, three servers",
       raft({ servers: 3, terms: 1, entries: 1, inFlight: 1, crashes: true }),
-      RAFTS,
+      RAFT_PROPERTIES,
     ],
   ];
-  test.each([...small, ...(isLarge ? large : [])])("%s", async (_target, one, properties) => {
-    const compiled = await check(one, { symmetry: true, properties });
+  test.each([...small, ...(isLarge ? large : [])])("%s", async (_target, subject, properties) => {
+    const compiled = await check(subject, { symmetry: true, properties });
     expect(compiled.symmetric).toBeDefined();
-    expect(facts(compiled)).toEqual(
-      facts(await check(one, { symmetry: true, properties, engine: "reference" })),
+    expect(summarize(compiled)).toEqual(
+      summarize(await check(subject, { symmetry: true, properties, engine: "reference" })),
     );
-    expect(compiled.states).toBeLessThan((await check(one, { properties })).states);
+    expect(compiled.states).toBeLessThan((await check(subject, { properties })).states);
   });
 });
 
 /** Some states of the instance, reached by a random walk. */
-const walked = (one: Instance<AnySpec>, choices: readonly number[]) => {
-  const model = buildModel(one, [], true);
+const takeRandomWalk = (subject: Instance<AnySpec>, choices: readonly number[]) => {
+  const model = buildModel(subject, [], true);
   const system = createTransitionSystem(model);
   let [state] = system.initial();
   const states = [state];
@@ -124,27 +130,27 @@ describe("a representative", () => {
   const all = [
     instance(twoPhaseCommit, { resourceManagers: 4 }),
     instance(paxos, { acceptors: 3, values: 2, ballots: 2 }),
-    ...specimens,
+    ...sampleInstances,
   ];
-  test.each(all.map((one) => [one.target, one] as const))(
+  test.each(all.map((subject) => [subject.target, subject] as const))(
     "of %s is a member of its orbit, and the same for all members",
-    (_target, one) => {
+    (_target, subject) => {
       fc.assert(
         fc.property(fc.array(fc.nat(), { maxLength: 12 }), (choices) => {
-          const { model, states } = walked(one, choices);
+          const { model, states } = takeRandomWalk(subject, choices);
           const layout = buildLayout(model.variables);
           const state = states[states.length - 1];
           const orbit = listPermutations(model.symmetric).map((permutation) =>
             permuteState(model.variables, state, permutation),
           );
           const keys = new Set(orbit.map((member) => getStateKey(model.variables, member)));
-          for (const canonical of [createCanonicalizer, createGeneralCanonicalizer].map((made) =>
-            made(layout, model.symmetric),
+          for (const canonicalize of [createCanonicalizer, createGeneralCanonicalizer].map(
+            (create) => create(layout, model.symmetric),
           )) {
             const representatives = orbit.map((member) => {
               const words = new Int32Array(layout.words);
               encode(layout.root, member, words, layout.words, "plain");
-              canonical(words);
+              canonicalize(words);
               return words;
             });
             expect(
@@ -159,7 +165,7 @@ describe("a representative", () => {
   );
 });
 
-describe("a counterexample is a run of the spec itself", () => {
+describe("a counterexample found with symmetry is a shortest trace of the original spec", () => {
   test.each(["compiled", "reference"] as const)("%s", async (engine) => {
     for (const property of ["consistent", "commitNeedsAll"]) {
       const { violations, verdict } = await check(twoPhase.commitsEarly, {
@@ -176,54 +182,54 @@ describe("a counterexample is a run of the spec itself", () => {
   });
 });
 
-const favoured = (favour: "guard" | "effect" | "init" | "witness" | "within") => {
+const createAsymmetricInstance = (part: "guard" | "effect" | "init" | "witness" | "within") => {
   const Node = ids("node", 3);
   const [first, second] = Node.values;
-  const one = spec({
+  const subject = spec({
     name: "favoured",
     symmetric: [Node],
     state: { at: mapOf(Node, oneOf("idle", "busy", "done")) },
-    init: { at: (n) => (favour === "init" && n === first ? "busy" : "idle") },
+    init: { at: (n) => (part === "init" && n === first ? "busy" : "idle") },
     actions: {
       start: {
         params: { n: Node },
-        guard: (s, { n }) => s.at[n] === "idle" && (favour !== "guard" || n !== second),
+        guard: (s, { n }) => s.at[n] === "idle" && (part !== "guard" || n !== second),
         effect: (s, { n }) => {
-          s.at[n] = favour === "effect" && n === second ? "done" : "busy";
+          s.at[n] = part === "effect" && n === second ? "done" : "busy";
         },
       },
     },
     witnesses: {
       someoneBusy: (s) =>
-        favour === "witness" ? s.at[first] === "busy" : Node.some((n) => s.at[n] !== "idle"),
+        part === "witness" ? s.at[first] === "busy" : Node.some((n) => s.at[n] !== "idle"),
     },
     terminal: () => true,
   });
   return instance(
-    () => one,
+    () => subject,
     {},
-    favour === "within" ? { within: { held: (s) => s.at[second] === "idle" } } : {},
+    part === "within" ? { within: { held: (s) => s.at[second] === "idle" } } : {},
   );
 };
 
-describe("what is not symmetric is found on samples, and named", () => {
+describe("the error names the part of a spec that is not symmetric", () => {
   test.each([
     ["guard", "favoured.start(n=node1) is not symmetric: when node1 and node2 are swapped"],
     ["effect", "favoured.start(n=node1) is not symmetric: when node1 and node2 are swapped"],
     ["init", "favoured: init is not symmetric: it changes when node1 and node2 are swapped"],
     ["witness", "favoured: someoneBusy is not symmetric: its result changes when node1 and node"],
     ["within", "favoured: held is not symmetric: its result changes when node"],
-  ] as const)("%s", async (favour, message) => {
+  ] as const)("%s", async (part, message) => {
     for (const engine of ["compiled", "reference"] as const) {
-      const result = await check(favoured(favour), { symmetry: true, engine });
+      const result = await check(createAsymmetricInstance(part), { symmetry: true, engine });
       expect(result.verdict).toBe("error");
       expect(result.message).toContain(message);
     }
-    expect(await check(favoured(favour))).toMatchObject({ verdict: "verified" });
+    expect(await check(createAsymmetricInstance(part))).toMatchObject({ verdict: "verified" });
   });
 });
 
-describe("what is not sound with symmetry is refused", () => {
+describe("check rejects symmetry together with", () => {
   test.each<[string, Instance<AnySpec>, object, string]>([
     [
       "liveness",
@@ -238,7 +244,7 @@ describe("what is not sound with symmetry is refused", () => {
       "is not available with symmetry",
     ],
     [
-      "a spec that says nothing of it",
+      "a spec that declares no symmetric ids",
       instance(
         () =>
           spec({
@@ -252,26 +258,26 @@ describe("what is not sound with symmetry is refused", () => {
       {},
       "does not declare any symmetric ids",
     ],
-  ])("%s", async (_what, one, options, message) => {
-    const result = await check(one, { symmetry: true, ...options });
+  ])("%s", async (_what, subject, options, message) => {
+    const result = await check(subject, { symmetry: true, ...options });
     expect(result.verdict).toBe("error");
     expect(result.message).toContain(message);
   });
 });
 
-test("an instance may be counted so by default, and then records what comes out", async () => {
-  const { properties: _, refines: __, ...one } = twoPhaseCommit({ resourceManagers: 3 });
-  const counted = (states: number) =>
-    instance(() => spec(one as never) as AnySpec, {}, { symmetry: true, expect: { states } });
-  expect(await check(counted(80))).toMatchObject({
+test("if an instance enables symmetry, its expected counts apply only to searches with symmetry", async () => {
+  const { properties: _, refines: __, ...subject } = twoPhaseCommit({ resourceManagers: 3 });
+  const expectingStates = (states: number) =>
+    instance(() => spec(subject as never) as AnySpec, {}, { symmetry: true, expect: { states } });
+  expect(await check(expectingStates(80))).toMatchObject({
     verdict: "verified",
     states: 80,
     mismatches: [],
   });
-  expect(await check(counted(288))).toMatchObject({
+  expect(await check(expectingStates(288))).toMatchObject({
     mismatches: [{ what: "states", expected: 288, found: 80 }],
   });
-  expect(await check(counted(288), { symmetry: false })).toMatchObject({
+  expect(await check(expectingStates(288), { symmetry: false })).toMatchObject({
     states: 288,
     mismatches: [],
   });

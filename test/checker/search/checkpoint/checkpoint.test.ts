@@ -27,67 +27,67 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-/** Goes on in a new search after each few slices, and never uses what is left of the last. */
-const inPieces = (one: Instance<AnySpec>, threads: number) => {
-  const model = buildModel(one);
-  const begun = () =>
+/** Runs a search in stages. Each stage is a new search that resumes from the previous checkpoint. */
+const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
+  const model = buildModel(subject);
+  const createSearch = () =>
     createCompiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
-  let pieces = 0;
+  let stages = 0;
   for (;;) {
-    const search = begun();
-    const kept = new CheckpointFolder(folder, "pieces");
-    const checkpoint = kept.read();
+    const search = createSearch();
+    const store = new CheckpointFolder(folder, "pieces");
+    const checkpoint = store.read();
     if (checkpoint !== undefined) {
       expect(search.findDifference!(checkpoint)).toBeUndefined();
       search.restoreCheckpoint!(checkpoint);
     }
-    let came = "more";
+    let status = "more";
     const { states } = search;
-    while (came === "more" && (search.states < 2 * states || search.states < 50))
-      came = search.advance(0, UNLIMITED);
-    if (came !== "more") return { pieces, told: summaryOf(model, search, came) };
-    kept.write(search.checkpoint!()!, { uncheckedStates: 0 });
-    // Written, and then the process was killed: these states do not count.
+    while (status === "more" && (search.states < 2 * states || search.states < 50))
+      status = search.advance(0, UNLIMITED);
+    if (status !== "more") return { stages, summary: summaryOf(model, search, status) };
+    store.write(search.checkpoint!()!, { uncheckedStates: 0 });
+    // Simulate a crash while the next checkpoint is written. These states must not count.
     search.advance(0, UNLIMITED);
     const longer = search.checkpoint!()!;
-    writeFileSync(join(kept.path, "search.json.next"), "{");
-    if (longer.states > states) pieces++;
-    kept.close();
+    writeFileSync(join(store.path, "search.json.next"), "{");
+    if (longer.states > states) stages++;
+    store.close();
   }
 };
 
-describe("a search that goes on from checkpoints tells what one in one piece does", () => {
+describe("a search that resumes from checkpoints gives the same result as an uninterrupted one", () => {
   const cases = {
     "two-phase-commit/4": four,
     "a counterexample": grids.violated,
-    "symmetric states": symmetric(four),
+    "symmetric states": withSymmetry(four),
   };
-  for (const [name, one] of Object.entries(cases)) {
-    // Two threads go the same way, and are slower to set up.
-    test.for(isLarge ? [1, 2] : [1])(`${name}, by %i`, (threads) => {
-      const model = buildModel(one);
+  for (const [name, subject] of Object.entries(cases)) {
+    // Two threads take the same code path, and are slower to set up.
+    test.for(isLarge ? [1, 2] : [1])(`${name}, with %i threads`, (threads) => {
+      const model = buildModel(subject);
       const search = createCompiledSearch(model);
-      const whole = summaryOf(model, search, ended(search));
-      const { pieces, told } = inPieces(one, threads);
-      expect(told).toEqual(whole);
-      expect(pieces).toBeGreaterThan(1);
+      const complete = summaryOf(model, search, ended(search));
+      const { stages, summary } = searchInStages(subject, threads);
+      expect(summary).toEqual(complete);
+      expect(stages).toBeGreaterThan(1);
     });
   }
 });
 
-function symmetric(one: Instance<AnySpec>): Instance<AnySpec> {
-  return { ...one, options: { ...one.options, symmetry: true } } as Instance<AnySpec>;
+function withSymmetry(subject: Instance<AnySpec>): Instance<AnySpec> {
+  return { ...subject, options: { ...subject.options, symmetry: true } } as Instance<AnySpec>;
 }
 
-/** Nothing of its text says by how much it counts. */
-const counting = (by: { step: number }, most = 30) => {
+/** The step size is captured by a helper, so it does not appear in the text of the effect. */
+const createCounters = (by: { step: number }, max = 30) => {
   const Counter = ids("counter", 2);
-  const next = (n: number) => (n + by.step) % (most + 1);
+  const next = (n: number) => (n + by.step) % (max + 1);
   return instance(
     () =>
       spec({
         name: "counting",
-        state: { count: mapOf(Counter, range(0, most)) },
+        state: { count: mapOf(Counter, range(0, max)) },
         init: { count: 0 },
         actions: {
           up: {
@@ -103,57 +103,57 @@ const counting = (by: { step: number }, most = 30) => {
 };
 
 describe("a checkpoint", () => {
-  const three = counting({ step: 3 });
+  const three = createCounters({ step: 3 });
   const [states, search] = ["states.bin", "search.json"];
   const fileIn = (name: string) => join(folder, readdirSync(folder)[0], name);
 
-  test("of a whole search gives its result again, and one that was stopped goes on", async () => {
+  test("resumes a stopped search, and repeats the result of a finished one", async () => {
     const stopped = await check(three, { checkpoint: folder, states: 500 });
     expect(stopped).toMatchObject({ verdict: "incomplete", checkpoint: {} });
-    const whole = await check(three, { checkpoint: folder });
-    expect(whole).toMatchObject({
+    const complete = await check(three, { checkpoint: folder });
+    expect(complete).toMatchObject({
       verdict: "verified",
       states: 31 ** 2,
       generated: 2 * 31 ** 2 + 1,
     });
-    expect(whole.checkpoint?.from).toBeGreaterThan(0);
+    expect(complete.checkpoint?.from).toBeGreaterThan(0);
     const again = await check(three, { checkpoint: folder });
     expect(again).toMatchObject({
       verdict: "verified",
       states: 31 ** 2,
-      depth: whole.depth,
+      depth: complete.depth,
       checkpoint: { from: 31 ** 2 },
     });
   });
 
-  test("that is damaged is refused", async () => {
+  test("is rejected if it is damaged", async () => {
     await check(three, { checkpoint: folder });
     const bytes = readFileSync(fileIn(states));
     bytes[bytes.length >> 1] ^= 1;
     writeFileSync(fileIn(states), bytes);
-    const place = join(folder, readdirSync(folder)[0]);
-    const again = "Delete the folder to start again.";
+    const path = join(folder, readdirSync(folder)[0]);
+    const advice = "Delete the folder to start again.";
     const messageOf = async () => (await check(three, { checkpoint: folder })).message;
     expect(await messageOf()).toBe(
-      `the checkpoint in ${place} is damaged: its checksum does not match. ${again}`,
+      `the checkpoint in ${path} is damaged: its checksum does not match. ${advice}`,
     );
     writeFileSync(fileIn(states), bytes.subarray(0, 100));
     expect(await messageOf()).toBe(
-      `the checkpoint in ${place} is damaged: states are missing. ${again}`,
+      `the checkpoint in ${path} is damaged: states are missing. ${advice}`,
     );
     writeFileSync(fileIn(search), "{");
     expect(await messageOf()).toBe(
-      `the checkpoint in ${place} is damaged: search.json cannot be read. ${again}`,
+      `the checkpoint in ${path} is damaged: search.json cannot be read. ${advice}`,
     );
   });
 
-  test("of another search is refused, with what differs", async () => {
+  test("is rejected if it belongs to another search, with the difference named", async () => {
     await check(three, { checkpoint: folder });
     const messageOf = async (...args: Parameters<typeof check>) => (await check(...args)).message;
-    expect(await messageOf(counting({ step: 3 }, 32), { checkpoint: folder })).toMatch(
+    expect(await messageOf(createCounters({ step: 3 }, 32), { checkpoint: folder })).toMatch(
       /^the checkpoint in .* belongs to a different search: the layout of a state differs\./,
     );
-    expect(await messageOf(counting({ step: 2 }), { checkpoint: folder })).toMatch(
+    expect(await messageOf(createCounters({ step: 2 }), { checkpoint: folder })).toMatch(
       /: the behavior of its actions differs\./,
     );
     expect(await messageOf(three, { checkpoint: folder, engine: "reference" })).toBe(
@@ -161,7 +161,7 @@ describe("a checkpoint", () => {
     );
   });
 
-  test("cannot be kept in a file", async () => {
+  test("gives an error if its folder is a file", async () => {
     writeFileSync(join(folder, "file"), "");
     const { verdict, message } = await check(three, { checkpoint: join(folder, "file") });
     expect([verdict, message]).toEqual([

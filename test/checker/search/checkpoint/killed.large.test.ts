@@ -1,4 +1,3 @@
-// A process that is killed in the middle of its search, and another that goes on.
 import { mkdtempSync, readdirSync, rmSync, watch } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,7 +6,7 @@ import { quorate, start } from "../../cli/quorate.ts";
 
 const TARGET = "two-phase-commit/8";
 
-test("a search that was killed goes on, and ends with the same result", async () => {
+test("a killed process resumes from its checkpoint, and gives the same result", async () => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-killed-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const { child, ended } = start(folder, "check", TARGET, "--checkpoint", "kept", "--json");
@@ -27,12 +26,17 @@ test("a search that was killed goes on, and ends with the same result", async ()
   watcher.close();
   expect(status).toBeNull();
   const resultOf = ({ stdout }: { readonly stdout: string }) => JSON.parse(stdout);
-  const whole = resultOf(await quorate(folder, "check", TARGET, "--json"));
+  const uninterrupted = resultOf(await quorate(folder, "check", TARGET, "--json"));
   const { checkpoint, ...rest } = resultOf(
     await quorate(folder, "check", TARGET, "--checkpoint", "kept", "--json"),
   );
   expect(checkpoint.from).toBeGreaterThan(0);
-  expect(checkpoint.from).toBeLessThan(whole.states);
-  const timeless = { seconds: 0, statesPerSecond: 0, generatedPerSecond: 0, bytesPerState: 0 };
-  expect({ ...rest, ...timeless }).toEqual({ ...whole, ...timeless });
+  expect(checkpoint.from).toBeLessThan(uninterrupted.states);
+  const noMeasurements = {
+    seconds: 0,
+    statesPerSecond: 0,
+    generatedPerSecond: 0,
+    bytesPerState: 0,
+  };
+  expect({ ...rest, ...noMeasurements }).toEqual({ ...uninterrupted, ...noMeasurements });
 });

@@ -14,7 +14,7 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
-/** A server that may die before it answers, and a client that may die before it cares. */
+/** The server may crash before it answers, and the client may crash while it waits. */
 const server = () =>
   spec({
     name: "server",
@@ -47,7 +47,7 @@ const server = () =>
     liveness: { answered: eventually((s) => s.isAnswered || !s.isWaiting) },
   });
 
-test("no run is ruled out by a fault that must happen", async () => {
+test("fairness is never suggested for an environment action", async () => {
   const result = await check(instance(server, {}));
   expect(result.violations[0].why).toEqual({ because: [], sufficient: [], fullyFair: true });
   expect(resultText(result)).toContain(

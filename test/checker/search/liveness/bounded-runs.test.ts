@@ -60,7 +60,7 @@ describe.each<[string, EngineOptions]>([
     const bounded = (fairness: Fairness, flaps = false) =>
       instance(job, { fairness, flaps }, BOUNDS[bound]);
 
-    test("does not take a cut run for one that stopped", async () => {
+    test("does not mistake a run that a bound cuts off for one that stops", async () => {
       const result = await check(bounded({ retry: "weak" }), options);
       expect(result.verdict).toBe("verified");
       expect(result.properties.ends).toEqual({

@@ -1,4 +1,4 @@
-// Liveness by definition, on graphs so small that everything can be tried.
+// A brute-force liveness check that follows the definitions. It is feasible only for tiny graphs.
 import type { FairnessConstraints } from "../../../../checker/search/liveness/fairness.ts";
 import type { LivenessTable } from "../../../../checker/search/liveness-table.ts";
 import type { StateGraph } from "../../../../checker/search/state-graph.ts";
@@ -19,27 +19,30 @@ export const edgesOf = ({ states, offsets, targets, labels }: StateGraph): Edge[
   );
 
 /**
- * Whether some fair run breaks the promise. A run comes at last to visit some states and to take some steps again and again,
- * and no others: every set of steps is tried, and every single state in which a run may stay.
+ * Whether some fair run violates the property. Every run ends by repeating a set of steps forever,
+ * or by staying in one state, so this tries every set of steps and every state.
  */
-export const isBroken = (
+export const isViolated = (
   graph: StateGraph,
   fairness: FairnessConstraints,
-  promised: LivenessTable,
+  property: LivenessTable,
 ): boolean => {
   const edges = edgesOf(graph);
   for (let subset = 1; subset < 1 << edges.length; subset++) {
     const taken = edges.filter((_, i) => subset & (1 << i));
     const states = [...new Set(taken.flatMap(({ from, to }) => [from, to]))];
-    if (isConnected(states, taken) && breaks(graph, edges, fairness, promised, states, taken))
+    if (
+      isConnected(states, taken) &&
+      isFairViolation(graph, edges, fairness, property, states, taken)
+    )
       return true;
   }
   return Array.from({ length: graph.states }, (_, state) => state).some((state) =>
-    breaks(graph, edges, fairness, promised, [state], []),
+    isFairViolation(graph, edges, fairness, property, [state], []),
   );
 };
 
-const breaks = (
+const isFairViolation = (
   { initial }: StateGraph,
   edges: readonly Edge[],
   fairness: FairnessConstraints,
@@ -49,14 +52,14 @@ const breaks = (
 ): boolean => {
   if (!isFair(edges, fairness, states, taken)) return false;
   const unmet = (state: number) => met[state] === 0;
-  const reachable = closure(initial, edges);
+  const reachable = findReachable(initial, edges);
   if (kind === "eventuallyAlways") return states.some(unmet) && reachable.has(states[0]);
   if (!states.every(unmet)) return false;
   if (kind === "infinitelyOften") return reachable.has(states[0]);
   const starts =
     kind === "eventually" ? initial : [...reachable].filter((state) => raised[state] === 1);
-  const still = edges.filter(({ from, to }) => unmet(from) && unmet(to));
-  return closure(starts.filter(unmet), still).has(states[0]);
+  const unmetEdges = edges.filter(({ from, to }) => unmet(from) && unmet(to));
+  return findReachable(starts.filter(unmet), unmetEdges).has(states[0]);
 };
 
 const isFair = (
@@ -76,9 +79,9 @@ const isFair = (
   });
 
 const isConnected = (states: readonly number[], taken: readonly Edge[]): boolean =>
-  states.every((state) => states.every((other) => closure([state], taken).has(other)));
+  states.every((state) => states.every((other) => findReachable([state], taken).has(other)));
 
-const closure = (from: readonly number[], edges: readonly Edge[]): Set<number> => {
+const findReachable = (from: readonly number[], edges: readonly Edge[]): Set<number> => {
   const known = new Set(from);
   for (const state of known) for (const edge of edges) if (edge.from === state) known.add(edge.to);
   return known;

@@ -15,99 +15,105 @@ import {
   range,
   spec,
 } from "../../../../specs/language/index.ts";
-import { named } from "./mutex.ts";
+import { mutexInstance } from "./mutex.ts";
 
-const unfair = named("unfair");
-const whole = named("whole", "weak");
-const each = named("each", { weak: ["p"] });
-const strong = named("strong", { strong: ["p"] });
-const broken = async (of: typeof unfair, engine: "compiled" | "reference"): Promise<string[]> => {
-  const { verdict, properties } = await check(of, { engine });
+const unfair = mutexInstance("unfair");
+const weak = mutexInstance("whole", "weak");
+const weakForEach = mutexInstance("each", { weak: ["p"] });
+const strongForEach = mutexInstance("strong", { strong: ["p"] });
+const listViolated = async (
+  target: typeof unfair,
+  engine: "compiled" | "reference",
+): Promise<string[]> => {
+  const { verdict, properties } = await check(target, { engine });
   const names = Object.entries(properties).filter(([, { verdict }]) => verdict === "violated");
   expect(verdict).toBe(names.length > 0 ? "violated" : "verified");
   return names.map(([name]) => name);
 };
 
-describe("what is broken depends on what is fair", () => {
+describe("the violated liveness properties depend on fairness", () => {
   test.each([
-    ["nothing but leaving", unfair, ["someoneEnters", "firstEnters", "entered", "settled"]],
-    ["that someone enters", whole, ["firstEnters", "entered", "settled"]],
-    ["that each enters who always could", each, ["firstEnters", "entered", "settled"]],
-    ["that each enters who could again and again", strong, ["entered", "settled"]],
-  ] as const)("%s", async (_what, of, expected) => {
-    expect(await broken(of, "reference")).toEqual(expected);
-    expect(await broken(of, "compiled")).toEqual(expected);
+    ["only leave is fair", unfair, ["someoneEnters", "firstEnters", "entered", "settled"]],
+    ["enter is weakly fair", weak, ["firstEnters", "entered", "settled"]],
+    ["enter is weakly fair for each process", weakForEach, ["firstEnters", "entered", "settled"]],
+    ["enter is strongly fair for each process", strongForEach, ["entered", "settled"]],
+  ] as const)("%s", async (_what, target, expected) => {
+    expect(await listViolated(target, "reference")).toEqual(expected);
+    expect(await listViolated(target, "compiled")).toEqual(expected);
   });
 });
 
-const lasso = async (property: string, of = unfair): Promise<Trace> => {
-  const { violations } = await check(of, { properties: [property] });
+const findCounterexample = async (property: string, target = unfair): Promise<Trace> => {
+  const { violations } = await check(target, { properties: [property] });
   return JSON.parse(JSON.stringify(violations[0]));
 };
-const shown = ({ steps, loop }: Trace): string =>
+const formatLasso = ({ steps, loop }: Trace): string =>
   `${steps.map(({ action }) => action).join(" ")}, back to ${loop}`;
 
-describe("a run that breaks a promise", () => {
+describe("a liveness counterexample", () => {
   test.each([
     ["someoneEnters", unfair, "init ask, back to 1"],
-    ["entered", strong, "init, back to 0"],
-    ["firstEnters", each, "init ask ask enter leave, back to 1"],
-    ["settled", strong, "init ask ask enter leave enter leave, back to 0"],
-  ] as const)("%s", async (property, of, expected) => {
-    const trace = await lasso(property, of);
-    expect(shown(trace)).toBe(expected);
-    expect(replay(trace, of)).toMatchObject({ confirmed: true });
+    ["entered", strongForEach, "init, back to 0"],
+    ["firstEnters", weakForEach, "init ask ask enter leave, back to 1"],
+    ["settled", strongForEach, "init ask ask enter leave enter leave, back to 0"],
+  ] as const)("for %s has the expected steps, and replays", async (property, target, expected) => {
+    const trace = await findCounterexample(property, target);
+    expect(formatLasso(trace)).toBe(expected);
+    expect(replay(trace, target)).toMatchObject({ confirmed: true });
   });
 
-  test("ends with what goes on for ever", async () => {
-    expect(formatTrace(await lasso("someoneEnters"), undefined).at(-1)).toBe(
+  test("ends with a line that says what repeats forever", async () => {
+    expect(formatTrace(await findCounterexample("someoneEnters"), undefined).at(-1)).toBe(
       "     the system stays in this state forever",
     );
-    expect(formatTrace(await lasso("firstEnters", each), undefined).at(-1)).toBe(
-      "     back to the state after step 1; this loop repeats forever",
-    );
+    expect(
+      formatTrace(await findCounterexample("firstEnters", weakForEach), undefined).at(-1),
+    ).toBe("     back to the state after step 1; this loop repeats forever");
   });
 
-  test("says which fairness alone would rule it out", async () => {
-    expect((await lasso("someoneEnters")).why).toEqual({
+  test("suggests the fairness that would rule it out", async () => {
+    expect((await findCounterexample("someoneEnters")).why).toEqual({
       because: [],
       sufficient: [{ action: "enter", fairness: "weak" }],
     });
-    // As a whole it is not enough that entering is strongly fair: one may enter again and again, and the other never.
+    // Strong fairness of the whole action is not enough: one process could enter every time.
     const sufficient = [{ action: "enter", fairness: "strong", by: ["p"] }];
-    for (const fair of [whole, each])
-      expect((await lasso("firstEnters", fair)).why).toEqual({ because: [], sufficient });
-    // Nobody has to ask; that would have to be fair, and for each.
-    expect((await lasso("entered", strong)).why).toEqual({
+    for (const fair of [weak, weakForEach])
+      expect((await findCounterexample("firstEnters", fair)).why).toEqual({
+        because: [],
+        sufficient,
+      });
+    // No process has to ask, so `ask` must be fair for each process.
+    expect((await findCounterexample("entered", strongForEach)).why).toEqual({
       because: [],
       sufficient: [{ action: "ask", fairness: "weak", by: ["p"] }],
     });
-    expect((await lasso("settled", strong)).why).toEqual({
+    expect((await findCounterexample("settled", strongForEach)).why).toEqual({
       because: [],
       sufficient: [],
       fullyFair: true,
     });
   });
 
-  test("says the least fairness of entering with which the promise is kept, as checks with each kind of it find", async () => {
+  test("suggests the weakest fairness under which the property is verified", async () => {
     const kinds = ["weak", { weak: ["p"] }, "strong", { strong: ["p"] }] as const;
     for (const property of ["someoneEnters", "firstEnters", "entered", "settled"]) {
-      const kept: unknown[] = [];
+      const sufficientKinds: unknown[] = [];
       for (const kind of kinds) {
-        const { verdict } = await check(named("fair", kind), { properties: [property] });
-        if (verdict === "verified") kept.push(kind);
+        const { verdict } = await check(mutexInstance("fair", kind), { properties: [property] });
+        if (verdict === "verified") sufficientKinds.push(kind);
       }
-      const [told] = ((await lasso(property)).why?.sufficient ?? []).filter(
+      const [suggestion] = ((await findCounterexample(property)).why?.sufficient ?? []).filter(
         ({ action }) => action === "enter",
       );
-      const { fairness, by } = told ?? {};
+      const { fairness, by } = suggestion ?? {};
       expect(
         fairness === undefined ? undefined : by === undefined ? fairness : { [fairness]: by },
-      ).toEqual(kept[0]);
+      ).toEqual(sufficientKinds[0]);
     }
   });
 
-  test("is the same by both engines", async () => {
+  test("is the same in both engines", async () => {
     const options = { all: true } as const;
     const { violations } = await check(unfair, options);
     expect(violations).toHaveLength(4);
@@ -120,31 +126,31 @@ describe("a run that breaks a promise", () => {
 describe("replay does not confirm", () => {
   test.each<[string, (trace: Trace) => Trace, string]>([
     [
-      "a run that does not come back",
+      "a loop that does not close",
       (trace) => ({ ...trace, loop: 2 }),
       "does not return to the state of step 2",
     ],
     [
-      "a run without an end",
+      "a trace without a loop",
       ({ loop: _, ...trace }) => trace,
       "does not say at which step its loop starts",
     ],
     [
-      "a run that stays although something fair could be done",
+      "a run that stops while a fair action is enabled",
       (trace) => ({ ...trace, loop: 3, steps: trace.steps.slice(0, 4) }),
       "the loop never takes leave",
     ],
     ["another property", (trace) => ({ ...trace, property: "vacant" }), "vacant is not violated"],
-  ])("%s", async (_what, changed, message) => {
-    const trace = await lasso("firstEnters", each);
-    expect(replay(changed(trace), each)).toMatchObject({
+  ])("%s", async (_what, corrupt, message) => {
+    const trace = await findCounterexample("firstEnters", weakForEach);
+    expect(replay(corrupt(trace), weakForEach)).toMatchObject({
       confirmed: false,
       message: expect.stringContaining(message),
     });
   });
 });
 
-describe("what leads to something", () => {
+describe("leadsTo", () => {
   const startingFrom = (start: "off" | "on") =>
     instance(
       () =>
@@ -171,7 +177,7 @@ describe("what leads to something", () => {
       {},
     );
   test.each(["compiled", "reference"] as const)(
-    "and never is, is told, by the %s engine",
+    "the %s engine reports a premise that never holds",
     async (engine) => {
       const { verdict, strength } = await check(startingFrom("off"), { engine });
       expect({ verdict, never: strength?.premisesNeverHeld }).toEqual({
@@ -179,21 +185,21 @@ describe("what leads to something", () => {
         never: ["repaired"],
       });
       expect(
-        (await check(whole, { engine, properties: ["someoneEnters"] })).strength?.premisesNeverHeld,
+        (await check(weak, { engine, properties: ["someoneEnters"] })).strength?.premisesNeverHeld,
       ).toEqual([]);
     },
   );
 });
 
-describe("nothing is decided in silence", () => {
-  test("where a limit comes first", async () => {
-    expect(await check(strong, { states: 3 })).toMatchObject({
+describe("a liveness check", () => {
+  test("is incomplete if a state limit or a signal stops the search", async () => {
+    expect(await check(strongForEach, { states: 3 })).toMatchObject({
       verdict: "incomplete",
       properties: { firstEnters: { verdict: "incomplete" } },
     });
     const controller = new AbortController();
     controller.abort();
-    expect(await check(strong, { signal: controller.signal })).toMatchObject({
+    expect(await check(strongForEach, { signal: controller.signal })).toMatchObject({
       verdict: "incomplete",
     });
   });
@@ -223,14 +229,14 @@ test("a mutant may take fairness away", async () => {
   });
 });
 
-test("counts are those of the search without liveness", async () => {
-  const facts = async (properties?: readonly string[]) => {
+test("checking liveness does not change the counts of a search", async () => {
+  const getCounts = async (properties?: readonly string[]) => {
     const { states, generated, depth, actions } = await check(
       unfair,
       properties ? { properties } : {},
     );
     return { states, generated, depth, actions };
   };
-  expect(await facts()).toEqual(await facts(["deadlock"]));
+  expect(await getCounts()).toEqual(await getCounts(["deadlock"]));
   expect(await check(twoPhaseCommit.three)).toMatchObject({ verdict: "verified", mismatches: [] });
 });

@@ -67,10 +67,10 @@ const flaky = ({ each, fair }: { each: boolean; fair: Fair }) =>
     symmetric: [Worker],
   });
 
-const asked = (each: boolean, fair: Fair) =>
+const withFairRefinement = (each: boolean, fair: Fair) =>
   instance(flaky, { each, fair }, { fairRefinement: true });
 
-test("without the option the result says that only safety was checked", async () => {
+test("without fairRefinement, the result says that only safety was checked", async () => {
   const result = await check(instance(flaky, { each: false, fair: "weak" }));
   expect(result.properties.jobs).toEqual({
     kind: "refinement",
@@ -81,40 +81,45 @@ test("without the option the result says that only safety was checked", async ()
 });
 
 describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) => {
-  test("enough fairness implements the abstract spec's", async () => {
-    for (const one of [asked(false, "strong"), asked(true, "strongForEach")])
-      expect((await check(one, { engine })).properties.jobs).toEqual({
+  test("a refinement is verified if its fairness implies that of the abstract spec", async () => {
+    for (const subject of [
+      withFairRefinement(false, "strong"),
+      withFairRefinement(true, "strongForEach"),
+    ])
+      expect((await check(subject, { engine })).properties.jobs).toEqual({
         kind: "refinement",
         verdict: "verified",
       });
   });
 
-  test("too little gives a lasso that replays, and names the fairness that would do", async () => {
-    const one = asked(true, "strong");
-    const result = await check(one, { engine });
+  test("too little fairness gives a lasso that replays, and a suggestion", async () => {
+    const subject = withFairRefinement(true, "strong");
+    const result = await check(subject, { engine });
     const [trace] = result.violations;
     expect(trace).toMatchObject({ kind: "refinement", property: "jobs", loop: 0 });
     expect(trace.why?.sufficient).toEqual([{ action: "save", fairness: "strong", by: ["w"] }]);
     expect(resultText(result)).toContain(
       "violates the weak fairness of jobs: work(worker1) stays enabled, but is never taken",
     );
-    expect(replay(JSON.parse(JSON.stringify(trace)), one).confirmed).toBe(true);
-    const against = (other: typeof one) =>
+    expect(replay(JSON.parse(JSON.stringify(trace)), subject).confirmed).toBe(true);
+    const replayAgainst = (other: typeof subject) =>
       replay({ ...trace, target: other.target }, other).message;
-    expect(against(asked(false, "strong"))).toContain("jobs is not violated.");
-    expect(against(asked(true, "strongForEach"))).toContain("the run is not fair");
+    expect(replayAgainst(withFairRefinement(false, "strong"))).toContain("jobs is not violated.");
+    expect(replayAgainst(withFairRefinement(true, "strongForEach"))).toContain(
+      "the run is not fair",
+    );
   });
 });
 
-test("what cannot decide liveness does not verify a fair refinement", async () => {
-  const one = asked(false, "weak");
-  expect((await check(one, { symmetry: true })).message).toContain(
+test("symmetry, a cluster, partial order reduction and bounds never verify an unfair refinement", async () => {
+  const subject = withFairRefinement(false, "weak");
+  expect((await check(subject, { symmetry: true })).message).toContain(
     "jobs cannot be checked with symmetry",
   );
-  expect((await check(one, { cluster: { redis: "unused", store: "unused" } })).message).toContain(
-    "cannot check liveness: jobs",
-  );
-  expect((await check(one, { partialOrder: true })).verdict).toBe("violated");
+  expect(
+    (await check(subject, { cluster: { redis: "unused", store: "unused" } })).message,
+  ).toContain("cannot check liveness: jobs");
+  expect((await check(subject, { partialOrder: true })).verdict).toBe("violated");
   const bounded = await check(
     instance(flaky, { each: false, fair: "weak" }, { fairRefinement: true, within: (s) => !s.up }),
   );
@@ -220,10 +225,14 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
       const refines = {
         upper: refinement(abstract, (s: Untyped) => ({ at: image[s.at] }) as Untyped),
       };
-      const one = instance(() => graphSpec("lower", lower, refines), {}, { fairRefinement: true });
-      const { verdict, violations } = await check(one);
+      const subject = instance(
+        () => graphSpec("lower", lower, refines),
+        {},
+        { fairRefinement: true },
+      );
+      const { verdict, violations } = await check(subject);
       expect(verdict).toBe(hasUnfairImage(lower, upper, image) ? "violated" : "verified");
-      for (const trace of violations) expect(replay(trace, one).confirmed).toBe(true);
+      for (const trace of violations) expect(replay(trace, subject).confirmed).toBe(true);
       verdicts.add(verdict);
     }),
     { numRuns: isLarge ? 1_000 : 30 },

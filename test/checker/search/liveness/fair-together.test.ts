@@ -1,4 +1,5 @@
-// Fairness of several actions together, and of some of their steps alone.
+// Tests `fairTogether`, which makes a group of actions fair, and `where`, which selects some of
+// their steps.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
@@ -18,7 +19,10 @@ const Door = ids("door", 2);
 const [front, back] = Door.values;
 const swing = { weak: ["d"] } as const;
 
-/** Doors that go on changing sides, each closed from where it now is. The one at the back is opened again and again. */
+/**
+ * An open door swings between left and right, and each side has its own action to close it. The
+ * back door can be reopened.
+ */
 const doors = spec({
   name: "doors",
   state: { door: mapOf(Door, record({ isLeft: boolean, isOpen: boolean })) },
@@ -60,35 +64,37 @@ const doors = spec({
     allClose: eventually((s) => Door.every((d) => !s.door[d].isOpen)),
   },
 });
-const plain = instance(() => doors, {});
-const fair = (name: string, how: Pick<Mutant<typeof doors>["spec"], "fairness" | "fairTogether">) =>
-  mutant(plain, name, { ...how, breaks: "allClose" });
+const base = instance(() => doors, {});
+const withFairness = (
+  name: string,
+  overrides: Pick<Mutant<typeof doors>["spec"], "fairness" | "fairTogether">,
+) => mutant(base, name, { ...overrides, breaks: "allClose" });
 
 const both = ["closeLeft", "closeRight"] as const;
 
 test.each([
-  ["neither is fair", fair("none", {}), ["someCloses", "frontCloses", "allClose"]],
-  // A door that swings for ever can be closed from the left only now and then.
+  ["neither is fair", withFairness("none", {}), ["someCloses", "frontCloses", "allClose"]],
+  // While a door keeps swinging, neither closing action stays enabled.
   [
     "each is weakly fair",
-    fair("each action", {
+    withFairness("each action", {
       fairness: { swing, closeLeft: { weak: ["d"] }, closeRight: { weak: ["d"] } },
     }),
     ["someCloses", "frontCloses", "allClose"],
   ],
   [
     "both together",
-    fair("together", { fairTogether: [{ weak: both }] }),
+    withFairness("together", { fairTogether: [{ weak: both }] }),
     ["frontCloses", "allClose"],
   ],
   [
     "both together, for each door",
-    fair("each door", { fairTogether: [{ weak: both, each: ["d"] }] }),
+    withFairness("each door", { fairTogether: [{ weak: both, each: ["d"] }] }),
     [],
   ],
   [
     "both together, at one door",
-    fair("one door", {
+    withFairness("one door", {
       fairTogether: [
         { weak: both, where: ({ name, args }) => name !== "open" && args.d === front },
       ],
@@ -97,24 +103,28 @@ test.each([
   ],
   [
     "one is strongly fair at one door",
-    fair("strong", {
+    withFairness("strong", {
       fairness: { swing, closeLeft: { strong: [], where: ({ d }) => d === back } },
     }),
     ["frontCloses", "allClose"],
   ],
-])("%s", async (_what, of, broken) => {
-  for (const engine of ["compiled", "reference"] as const) {
-    const { violations, properties } = await check(of, { engine, all: true });
-    expect(
-      Object.keys(properties).filter((name) => properties[name].verdict === "violated"),
-    ).toEqual(broken);
-    for (const trace of violations) expect(replay(trace, of)).toMatchObject({ confirmed: true });
-  }
-});
+])(
+  "the fairness of the closing actions decides which properties are violated: %s",
+  async (_what, target, violated) => {
+    for (const engine of ["compiled", "reference"] as const) {
+      const { violations, properties } = await check(target, { engine, all: true });
+      expect(
+        Object.keys(properties).filter((name) => properties[name].verdict === "violated"),
+      ).toEqual(violated);
+      for (const trace of violations)
+        expect(replay(trace, target)).toMatchObject({ confirmed: true });
+    }
+  },
+);
 
-test("a run that puts off actions which are fair together is not confirmed", async () => {
-  const { violations } = await check(fair("none", {}), { properties: ["someCloses"] });
-  const together = fair("together", { fairTogether: [{ weak: both }] });
+test("replay rejects a run that starves a group of jointly fair actions", async () => {
+  const { violations } = await check(withFairness("none", {}), { properties: ["someCloses"] });
+  const together = withFairness("together", { fairTogether: [{ weak: both }] });
   expect(replay({ ...violations[0], mutant: together.mutant }, together)).toMatchObject({
     confirmed: false,
     message: expect.stringContaining(
@@ -144,8 +154,8 @@ test.each([
     { weak: both, where: () => 1 },
     "doors.fairTogether[0].where: the function returned 1. A predicate must return true or false",
   ],
-])("%o is refused", async (wrong, message) => {
-  const result = await check(fair("wrong", { fairTogether: [wrong as never] }));
+])("fairTogether rejects %o", async (entry, message) => {
+  const result = await check(withFairness("wrong", { fairTogether: [entry as never] }));
   expect(result.verdict).toBe("error");
   expect(result.message).toContain(message);
 });

@@ -1,4 +1,4 @@
-// Liveness that is promised for each value of a domain.
+// `forEach` states a liveness property for each value of a domain.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { replay } from "../../../../checker/check/replay.ts";
@@ -17,7 +17,7 @@ import {
 const Node = ids("node", 3);
 const [first] = Node.values;
 
-/** Nodes wait for a bell that may ring for some of them alone. */
+/** Nodes wait for a bell, which rings either for all of them or only for the first. */
 const bell = (constants: { readonly rings: "all" | "first"; readonly when?: boolean }) =>
   spec({
     name: "bell",
@@ -51,7 +51,7 @@ const bell = (constants: { readonly rings: "all" | "first"; readonly when?: bool
           ),
         ),
       ),
-      /** Never raised for any node. */
+      /** The premise never holds for any node. */
       unasked: forEach(Node, (n) =>
         forEach(Node, (m) =>
           leadsTo(
@@ -63,33 +63,33 @@ const bell = (constants: { readonly rings: "all" | "first"; readonly when?: bool
       ),
     },
   });
-const all = instance(bell, { rings: "all" });
-const some = instance(bell, { rings: "first" });
+const ringsForAll = instance(bell, { rings: "all" });
+const ringsForFirst = instance(bell, { rings: "first" });
 
-describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) => {
-  test("what holds for each is verified, once by name", async () => {
-    const { verdict, properties, strength } = await check(all, { engine });
+describe.each(["compiled", "reference"] as const)("forEach with the %s engine", (engine) => {
+  test("a property that holds for every value is reported once", async () => {
+    const { verdict, properties, strength } = await check(ringsForAll, { engine });
     expect({ verdict, names: Object.keys(properties) }).toEqual({
       verdict: "verified",
       names: ["served", "unasked", "deadlock"],
     });
-    // The third node never waits, which is no reason to doubt the property.
+    // `served` is not listed, although the third node never waits.
     expect(strength?.premisesNeverHeld).toEqual(["unasked"]);
   });
 
-  test("what is broken says for which, and its run is confirmed", async () => {
-    const result = await check(some, { engine, all: true });
+  test("a violation names the value, and its trace replays", async () => {
+    const result = await check(ringsForFirst, { engine, all: true });
     expect(result.violations.map(({ property, why }) => [property, why?.choice])).toEqual([
       ["served", ["node2"]],
     ]);
-    expect(replay(result.violations[0], some)).toMatchObject({ confirmed: true });
+    expect(replay(result.violations[0], ringsForFirst)).toMatchObject({ confirmed: true });
     expect(resultText(result)).toContain(
       "× the liveness property served does not hold for node2: this infinite trace is fair, but never satisfies it",
     );
   });
 });
 
-test("it is left out by its when", async () => {
+test("when(false) leaves out a forEach property", async () => {
   const without = instance(bell, { rings: "first", when: false });
   expect(await check(without)).toMatchObject({ verdict: "verified", properties: { unasked: {} } });
   expect((await check(without, { properties: ["served"] })).message).toContain(
@@ -108,16 +108,16 @@ test.each<[string, (state: never) => unknown, string]>([
     forEach(Node, () => true as never),
     "bell.liveness.wrong: the function given to forEach did not return a property.",
   ],
-])("%s is refused", async (_what, wrong, message) => {
-  const { spec: sound } = all;
-  const of = instance(
-    (() => ({ ...sound, liveness: { wrong } })) as unknown as () => typeof sound,
+])("forEach with %s is rejected", async (_what, wrong, message) => {
+  const { spec: validSpec } = ringsForAll;
+  const target = instance(
+    (() => ({ ...validSpec, liveness: { wrong } })) as unknown as () => typeof validSpec,
     {},
   );
-  expect((await check(of)).message).toContain(message);
+  expect((await check(target)).message).toContain(message);
 });
 
-test("forEach stands in liveness alone", () => {
+test("forEach throws if it is used outside liveness", () => {
   expect(() => forEach(Node, () => () => true as never)({})).toThrow(
     "forEach is for liveness properties",
   );

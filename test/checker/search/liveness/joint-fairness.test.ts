@@ -1,4 +1,5 @@
-// Where no one action's fairness keeps a promise, that of several may: so many as it takes, and no more.
+// If no single action's fairness makes a property hold, the checker suggests a minimal set of
+// actions.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import type { FairnessSuggestion } from "../../../../checker/result.ts";
@@ -26,7 +27,7 @@ interface Fairness {
   readonly read?: Kind<"h">;
 }
 
-/** Letters to several houses, which may be lost on the way, and sent again until they are read. */
+/** Letters are sent to several houses. They may be lost, and are resent until they arrive. */
 const post = (constants: { readonly houses: number; readonly fairness: Fairness }) => {
   const House = ids("house", constants.houses);
   const letters = unordered({ between: House, messages: { Letter: {} }, atMost: 1 });
@@ -59,7 +60,7 @@ const post = (constants: { readonly houses: number; readonly fairness: Fairness 
           s.at[h].read = true;
         },
       },
-      /** Has nothing to do with letters. */
+      /** This action is irrelevant to the properties. */
       move: {
         effect: (s) => {
           s.isMoving = !s.isMoving;
@@ -79,23 +80,23 @@ const post = (constants: { readonly houses: number; readonly fairness: Fairness 
   });
 };
 
-const why = async (property: string, fairness: Fairness, houses = 3) => {
+const explain = async (property: string, fairness: Fairness, houses = 3) => {
   const { violations, verdict } = await check(instance(post, { houses, fairness }), {
     properties: [property],
   });
   return { verdict, why: violations[0]?.why };
 };
-const declared = (fair: readonly FairnessSuggestion[]): Fairness =>
+const toFairness = (suggestions: readonly FairnessSuggestion[]): Fairness =>
   Object.fromEntries(
-    fair.map(({ action, fairness, by }) => [
+    suggestions.map(({ action, fairness, by }) => [
       action,
       by === undefined ? fairness : { [fairness]: by },
     ]),
   );
 
-test("the least that keeps a promise is told, without what it does not need", async () => {
-  const { why: told } = await why("read", {});
-  expect(told).toEqual({
+test("the suggested set of fair actions is sufficient and minimal", async () => {
+  const { why: explanation } = await explain("read", {});
+  expect(explanation).toEqual({
     because: [],
     sufficient: [],
     together: [
@@ -104,26 +105,33 @@ test("the least that keeps a promise is told, without what it does not need", as
       { action: "read", fairness: "weak" },
     ],
   });
-  const together = told?.together ?? [];
-  expect(await why("read", declared(together))).toEqual({ verdict: "verified", why: undefined });
-  for (const one of together) {
-    const without = together.filter((other) => other !== one);
-    expect((await why("read", declared(without))).verdict).toBe("violated");
+  const together = explanation?.together ?? [];
+  expect(await explain("read", toFairness(together))).toEqual({
+    verdict: "verified",
+    why: undefined,
+  });
+  for (const suggestion of together) {
+    const without = together.filter((other) => other !== suggestion);
+    expect((await explain("read", toFairness(without))).verdict).toBe("violated");
   }
-  // A letter that is always lost can be received again and again, and not from some point on.
-  const weakly = together.map((one) => ({ ...one, fairness: "weak" as const }));
-  expect((await why("read", declared(weakly))).verdict).toBe("violated");
+  // If letters keep getting lost, `receive` is enabled infinitely often but not continuously.
+  const weakly = together.map((suggestion) => ({ ...suggestion, fairness: "weak" as const }));
+  expect((await explain("read", toFairness(weakly))).verdict).toBe("violated");
 });
 
-test("what the spec says already need not be said again", async () => {
-  const { why: told } = await why("read", { send: "weak" });
-  expect(told?.together?.map(({ action }) => action)).toEqual(["receive", "read"]);
+test("a suggestion omits fairness that the spec already declares", async () => {
+  const { why: explanation } = await explain("read", { send: "weak" });
+  expect(explanation?.together?.map(({ action }) => action)).toEqual(["receive", "read"]);
 });
 
-test("nothing is told where one is enough, and where nothing is", async () => {
-  expect((await why("arrivedIsRead", {})).why).toEqual({
+test("no set is suggested if one action is enough, or if no fairness helps", async () => {
+  expect((await explain("arrivedIsRead", {})).why).toEqual({
     because: [],
     sufficient: [{ action: "read", fairness: "weak" }],
   });
-  expect((await why("never", {})).why).toEqual({ because: [], sufficient: [], fullyFair: true });
+  expect((await explain("never", {})).why).toEqual({
+    because: [],
+    sufficient: [],
+    fullyFair: true,
+  });
 });

@@ -8,12 +8,12 @@ import type { Lasso } from "../../../../checker/search/liveness/lasso.ts";
 import { findLasso } from "../../../../checker/search/liveness/lasso.ts";
 import type { LivenessTable } from "../../../../checker/search/liveness-table.ts";
 import { GraphBuilder, type StateGraph } from "../../../../checker/search/state-graph.ts";
-import { edgesOf, isBroken } from "./brute-force.ts";
+import { edgesOf, isViolated } from "./brute-force.ts";
 
 const LABELS = 3;
 const KINDS = ["eventually", "leadsTo", "infinitelyOften", "eventuallyAlways"] as const;
 
-/** `steps`: from, to, label. */
+/** Each step is [from, to, label]. */
 const graphOf = (
   states: number,
   initial: readonly number[],
@@ -46,12 +46,12 @@ const arbitraryCase = fc.integer({ min: 1, max: 5 }).chain((states) => {
       }),
       constraintsOf: fc.array(fc.subarray([0, 1]), { minLength: LABELS, maxLength: LABELS }),
     }),
-    promised: fc.record({ kind: fc.constantFrom(...KINDS), raised: bits, met: bits }),
+    property: fc.record({ kind: fc.constantFrom(...KINDS), raised: bits, met: bits }),
   });
 });
 
-/** Whether the lasso is a run of the graph, is fair, and breaks the promise, told by definition. */
-const isWitness = (
+/** Whether the lasso is a fair run of the graph that violates the property. */
+const isCounterexample = (
   graph: StateGraph,
   fairness: FairnessConstraints,
   { kind, raised, met }: LivenessTable,
@@ -61,7 +61,7 @@ const isWitness = (
   const { states, labels } = cycle;
   const follows = (from: number, to: number) =>
     edges.some((edge) => edge.from === from && edge.to === to);
-  const round = labels.map((label, i) => ({
+  const loop = labels.map((label, i) => ({
     from: states[i],
     to: states[(i + 1) % states.length],
     label,
@@ -71,46 +71,48 @@ const isWitness = (
   const isClosed =
     stem.at(-1) === states[0] &&
     (labels.length === states.length || (labels.length === 0 && states.length === 1)) &&
-    round.every((step) =>
+    loop.every((step) =>
       edges.some(
         (edge) => edge.from === step.from && edge.to === step.to && edge.label === step.label,
       ),
     );
   const isFair = fairness.kinds.every((fair, constraint) => {
-    const under = edges.filter(({ label }) => fairness.constraintsOf[label].includes(constraint));
-    const isEnabled = (state: number) => under.some(({ from }) => from === state);
-    const isTaken = round.some(({ label }) => fairness.constraintsOf[label].includes(constraint));
+    const constrainedEdges = edges.filter(({ label }) =>
+      fairness.constraintsOf[label].includes(constraint),
+    );
+    const isEnabled = (state: number) => constrainedEdges.some(({ from }) => from === state);
+    const isTaken = loop.some(({ label }) => fairness.constraintsOf[label].includes(constraint));
     return isTaken || (fair === "weak" ? !states.every(isEnabled) : !states.some(isEnabled));
   });
   const unmet = (state: number) => met[state] === 0;
   const run = [...stem, ...states];
-  const isBreaking = {
+  const isViolation = {
     eventually: () => run.every(unmet),
     leadsTo: () => run.some((state, i) => raised[state] === 1 && run.slice(i).every(unmet)),
     infinitelyOften: () => states.every(unmet),
     eventuallyAlways: () => states.some(unmet),
   }[kind]();
-  return isRun && isClosed && isFair && isBreaking;
+  return isRun && isClosed && isFair && isViolation;
 };
 
-describe("against every run of small graphs", () => {
-  test("a promise is broken exactly when some fair run breaks it, and the run that is shown is one", () => {
-    const seen = { broken: 0, kept: 0 };
+describe("findLasso on small random graphs", () => {
+  test("returns a valid counterexample exactly when brute force finds a violation", () => {
+    const totals = { broken: 0, kept: 0 };
     fc.assert(
-      fc.property(arbitraryCase, ({ graph, fairness, promised }) => {
-        const lasso = findLasso(graph, fairness, promised);
-        const expected = isBroken(graph, fairness, promised);
-        seen[expected ? "broken" : "kept"]++;
+      fc.property(arbitraryCase, ({ graph, fairness, property }) => {
+        const lasso = findLasso(graph, fairness, property);
+        const expected = isViolated(graph, fairness, property);
+        totals[expected ? "broken" : "kept"]++;
         expect(lasso !== undefined).toBe(expected);
-        if (lasso) expect(isWitness(graph, fairness, promised, lasso)).toBe(true);
+        if (lasso) expect(isCounterexample(graph, fairness, property, lasso)).toBe(true);
       }),
       { numRuns: 6_000 },
     );
-    expect(Math.min(seen.broken, seen.kept)).toBeGreaterThan(1_000);
+    expect(Math.min(totals.broken, totals.kept)).toBeGreaterThan(1_000);
   });
 });
 
-const NONE: FairnessConstraints = { kinds: [], constraintsOf: [[], [], []] };
+const NO_FAIRNESS: FairnessConstraints = { kinds: [], constraintsOf: [[], [], []] };
 const fair = (...kinds: FairnessKind[]): FairnessConstraints => ({
   kinds,
   constraintsOf: [0, 1, 2].map((label) => (label < kinds.length ? [label] : [])),
@@ -118,18 +120,18 @@ const fair = (...kinds: FairnessKind[]): FairnessConstraints => ({
 const states = (count: number, ...marked: number[]) =>
   Uint8Array.from({ length: count }, (_, state) => Number(marked.includes(state)));
 
-describe("traps", () => {
-  test("staying for ever is a run, unless fairness forbids it", () => {
+describe("findLasso", () => {
+  test("lets a run stay in one state forever, unless fairness forbids it", () => {
     const graph = graphOf(2, [0], [[0, 1, 0]]);
-    const promised: LivenessTable = { kind: "eventually", raised: states(2), met: states(2, 1) };
-    expect(findLasso(graph, NONE, promised)).toEqual({
+    const property: LivenessTable = { kind: "eventually", raised: states(2), met: states(2, 1) };
+    expect(findLasso(graph, NO_FAIRNESS, property)).toEqual({
       stem: [0],
       cycle: { states: [0], labels: [] },
     });
-    expect(findLasso(graph, fair("weak"), promised)).toBeUndefined();
+    expect(findLasso(graph, fair("weak"), property)).toBeUndefined();
   });
 
-  test("a cycle back to a state that was known long before is seen", () => {
+  test("finds a cycle through a state that was visited much earlier", () => {
     const graph = graphOf(
       4,
       [0],
@@ -140,15 +142,15 @@ describe("traps", () => {
         [2, 3, 1],
       ],
     );
-    const promised: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 3) };
-    expect(findLasso(graph, fair("weak", "weak"), promised)).toEqual({
+    const property: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 3) };
+    expect(findLasso(graph, fair("weak", "weak"), property)).toEqual({
       stem: [0],
       cycle: { states: [0, 1, 2], labels: [0, 0, 0] },
     });
-    expect(findLasso(graph, fair("weak", "strong"), promised)).toBeUndefined();
+    expect(findLasso(graph, fair("weak", "strong"), property)).toBeUndefined();
   });
 
-  test("two ways into one state, of which one alone has met the promise", () => {
+  test("takes the path that avoids the goal, when two paths reach the same state", () => {
     const graph = graphOf(
       4,
       [0],
@@ -159,14 +161,14 @@ describe("traps", () => {
         [2, 3, 0],
       ],
     );
-    const promised: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 1) };
-    expect(findLasso(graph, fair("weak"), promised)).toEqual({
+    const property: LivenessTable = { kind: "eventually", raised: states(4), met: states(4, 1) };
+    expect(findLasso(graph, fair("weak"), property)).toEqual({
       stem: [0, 2, 3],
       cycle: { states: [3], labels: [] },
     });
   });
 
-  test("weak fairness asks for nothing that is disabled again and again", () => {
+  test("lets weak fairness starve an action that is repeatedly disabled", () => {
     const graph = graphOf(
       3,
       [0],
@@ -176,15 +178,15 @@ describe("traps", () => {
         [0, 2, 0],
       ],
     );
-    const promised: LivenessTable = { kind: "eventually", raised: states(3), met: states(3, 2) };
-    expect(findLasso(graph, fair("weak", "weak"), promised)).toEqual({
+    const property: LivenessTable = { kind: "eventually", raised: states(3), met: states(3, 2) };
+    expect(findLasso(graph, fair("weak", "weak"), property)).toEqual({
       stem: [0],
       cycle: { states: [0, 1], labels: [1, 1] },
     });
-    expect(findLasso(graph, fair("strong", "weak"), promised)).toBeUndefined();
+    expect(findLasso(graph, fair("strong", "weak"), property)).toBeUndefined();
   });
 
-  test("always at last, but not for ever", () => {
+  test("distinguishes infinitelyOften from eventuallyAlways", () => {
     const graph = graphOf(
       2,
       [0],
@@ -205,27 +207,27 @@ describe("traps", () => {
     });
   });
 
-  test("a long way there and a long way round", () => {
-    const most = 200_000;
-    const way = Array.from({ length: most }, (_, state) => state);
+  test("handles a stem and a cycle of 200,000 states", () => {
+    const size = 200_000;
+    const path = Array.from({ length: size }, (_, state) => state);
     const builder = new GraphBuilder([0]);
-    for (const state of way) {
-      builder.addEdge((state + 1) % most, 0);
+    for (const state of path) {
+      builder.addEdge((state + 1) % size, 0);
       builder.endState();
     }
-    const promised: LivenessTable = {
+    const property: LivenessTable = {
       kind: "eventuallyAlways",
-      raised: states(most),
-      met: new Uint8Array(most).fill(1),
+      raised: states(size),
+      met: new Uint8Array(size).fill(1),
     };
-    promised.met[most - 1] = 0;
-    const round = findLasso(builder.build(), fair("weak"), promised)!;
-    expect([round.stem, round.cycle.states.length]).toEqual([[0], most]);
+    property.met[size - 1] = 0;
+    const loop = findLasso(builder.build(), fair("weak"), property)!;
+    expect([loop.stem, loop.cycle.states.length]).toEqual([[0], size]);
     const last: LivenessTable = {
       kind: "leadsTo",
-      raised: promised.met.map((met) => 1 - met),
-      met: states(most),
+      raised: property.met.map((met) => 1 - met),
+      met: states(size),
     };
-    expect(findLasso(builder.build(), NONE, last)?.stem).toEqual(way);
+    expect(findLasso(builder.build(), NO_FAIRNESS, last)?.stem).toEqual(path);
   });
 });

@@ -1,4 +1,4 @@
-// Processes that take turns, or do not: the plainest protocol whose promises depend on what is fair.
+// A minimal mutual exclusion protocol, whose liveness depends on its fairness.
 import {
   eventually,
   eventuallyAlways,
@@ -11,13 +11,16 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 
-type Enter =
+type EnterFairness =
   | "weak"
   | "strong"
   | { readonly weak: readonly "p"[] }
   | { readonly strong: readonly "p"[] };
 
-export const mutex = (constants: { readonly processes: number; readonly enter?: Enter }) => {
+export const mutex = (constants: {
+  readonly processes: number;
+  readonly enter?: EnterFairness;
+}) => {
   const Process = ids("process", constants.processes);
   const [first] = Process.values;
   const { enter } = constants;
@@ -59,14 +62,14 @@ export const mutex = (constants: { readonly processes: number; readonly enter?: 
         (s) => s.at[first] === "waiting",
         (s) => s.at[first] === "inside",
       ),
-      /** Nobody has to ask. */
+      /** This fails, because no process has to ask. */
       entered: eventually((s) => s.at[first] === "inside"),
       vacant: infinitelyOften((s) => Process.every((p) => s.at[p] !== "inside")),
-      /** Whoever is outside may ask again. */
+      /** This fails, because a process may always ask again. */
       settled: eventuallyAlways((s) => Process.every((p) => s.at[p] === "outside")),
     },
   });
 };
 
-export const named = (name: string, enter?: Enter) =>
+export const mutexInstance = (name: string, enter?: EnterFairness) =>
   instance(mutex, { processes: 2, ...(enter === undefined ? {} : { enter }) }, { name });

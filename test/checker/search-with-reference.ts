@@ -4,7 +4,10 @@ import { getStateKey } from "../../checker/model/state/state-key.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
 /** Searches with the reference engine to the end, and tells what was found as a table can hold it. */
-export const searched = (instance: Instance<AnySpec>, properties?: readonly string[]) => {
+export const searchWithReference = (
+  instance: Instance<AnySpec>,
+  properties?: readonly string[],
+) => {
   const model = buildModel(instance, properties);
   const search = createReferenceSearch(model);
   let ended: string;

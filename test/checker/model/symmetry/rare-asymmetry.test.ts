@@ -1,4 +1,5 @@
-// Specs that single out ids in few states, of many: the verdict is never "verified" where one of the states breaks a promise.
+// These specs are asymmetric in only a few of their states. Symmetry must not hide a violation
+// there.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
@@ -16,7 +17,7 @@ import {
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 
-/** Three counters go up; one of the states in which each has another value is forbidden, for one order of the ids. */
+/** Each node counts up to `top`. The invariant forbids exactly one assignment of counts to nodes. */
 const counters = (top: number, forbidden: readonly number[]) =>
   instance(() => {
     const Node = ids("node", forbidden.length);
@@ -38,7 +39,7 @@ const counters = (top: number, forbidden: readonly number[]) =>
   }, {});
 
 test.each(["compiled", "reference"] as const)(
-  "one state of hundreds is told apart from its like: %s",
+  "the %s engine detects an invariant that is asymmetric in one state out of hundreds",
   async (engine) => {
     const result = await check(counters(6, [5, 2, 3]), { symmetry: true, engine });
     expect(result).toMatchObject({
@@ -70,22 +71,25 @@ const KINDS = [
 
 interface Plan {
   readonly kind: (typeof KINDS)[number];
-  /** The counts and the leader that are told apart. */
+  /** The counts and the leader of the states that are treated specially. */
   readonly counts: readonly number[];
   readonly leader: number;
 }
 
-/** Whoever leads is counted for, and told of by messages; with these counts and this leader something is otherwise. */
-const biased = ({ kind, counts, leader }: Plan): Instance<AnySpec> => {
+/**
+ * Nodes count, elect a leader and send it messages. The part named by `kind` is asymmetric in the
+ * plan's states.
+ */
+const createAsymmetricInstance = ({ kind, counts, leader }: Plan): Instance<AnySpec> => {
   const Node = ids("node", 3);
   const TOP = 3;
   // biome-ignore lint/suspicious/noExplicitAny: specs made from data have no static types.
-  const isOdd = (s: any, what: Plan["kind"]): boolean =>
-    what === kind &&
+  const isSpecialCase = (s: any, part: Plan["kind"]): boolean =>
+    part === kind &&
     s.leader === Node.values[leader] &&
     Node.values.every((n, i) => s.count[n] === counts[i]);
   const network = unordered({ between: Node, messages: { Hail: {} }, atMost: 1 });
-  const one = spec({
+  const definition = spec({
     name: "biased",
     symmetric: [Node],
     state: {
@@ -113,29 +117,34 @@ const biased = ({ kind, counts, leader }: Plan): Instance<AnySpec> => {
         guard: (s, { n }) =>
           s.leader !== null && s.leader !== n && s.network.size === 0 && s.isDone === 0,
         effect: (s, { n }) => {
-          const to = isOdd(s, "message") ? n : s.leader!;
+          const to = isSpecialCase(s, "message") ? n : s.leader!;
           s.network.send({ type: "Hail", from: n, to });
         },
       },
       end: {
-        guard: (s) => s.leader !== null && s.isDone === 0 && !isOdd(s, "guard"),
+        guard: (s) => s.leader !== null && s.isDone === 0 && !isSpecialCase(s, "guard"),
         effect: (s) => {
-          s.isDone = isOdd(s, "effect") ? 2 : 1;
+          s.isDone = isSpecialCase(s, "effect") ? 2 : 1;
         },
       },
     },
-    invariants: { invariant: (s) => !isOdd(s, "invariant") },
-    steps: { step: (before, after) => before.isDone === after.isDone || !isOdd(after, "step") },
-    witnesses: { witness: (s) => (kind === "witness" ? isOdd(s, "witness") : s.isDone > 0) },
-    terminal: (s) => !isOdd(s, "terminal"),
+    invariants: { invariant: (s) => !isSpecialCase(s, "invariant") },
+    steps: {
+      step: (before, after) => before.isDone === after.isDone || !isSpecialCase(after, "step"),
+    },
+    witnesses: {
+      witness: (s) => (kind === "witness" ? isSpecialCase(s, "witness") : s.isDone > 0),
+    },
+    terminal: (s) => !isSpecialCase(s, "terminal"),
   });
   const bounds = {
     // biome-ignore lint/suspicious/noExplicitAny: as above.
-    within: (s: any) => !isOdd(s, "within"),
+    within: (s: any) => !isSpecialCase(s, "within"),
     // biome-ignore lint/suspicious/noExplicitAny: as above.
-    allow: (before: any, after: any) => before.isDone === after.isDone || !isOdd(after, "allow"),
+    allow: (before: any, after: any) =>
+      before.isDone === after.isDone || !isSpecialCase(after, "allow"),
   };
-  return instance((() => one) as () => AnySpec, {}, bounds as object);
+  return instance((() => definition) as () => AnySpec, {}, bounds as object);
 };
 
 const plans: fc.Arbitrary<Plan> = fc.record({
@@ -144,14 +153,15 @@ const plans: fc.Arbitrary<Plan> = fc.record({
   leader: fc.nat({ max: 2 }),
 });
 
-test("whatever is told apart, and where, is named", async () => {
+test("asymmetry is reported in any part of a spec, and in any state", async () => {
   await fc.assert(
     fc.asyncProperty(plans, async (plan) => {
-      const result = await check(biased(plan), { symmetry: true });
-      // Whether a state is terminal matters only where nothing more can be done: elsewhere it may be told apart, and need not be noticed.
+      const result = await check(createAsymmetricInstance(plan), { symmetry: true });
+      // `terminal` matters only in states without successors, so its asymmetry may go unnoticed
+      // elsewhere.
       const matters = plan.kind !== "terminal" || plan.counts.every((count) => count === 3);
       if (!matters && result.verdict !== "error")
-        expect(result.verdict).toBe((await check(biased(plan))).verdict);
+        expect(result.verdict).toBe((await check(createAsymmetricInstance(plan))).verdict);
       else
         expect(result).toMatchObject({
           verdict: "error",
@@ -162,8 +172,8 @@ test("whatever is told apart, and where, is named", async () => {
   );
 });
 
-/** An action that looks at its network after it has sent: it is run anew each time. */
-const looking = instance(() => {
+/** The action reads the network after sending, so it cannot be memoized. */
+const readsAfterSending = instance(() => {
   const Node = ids("node", 3);
   const network = unordered({ between: Node, messages: { Hail: {} }, atMost: 1 });
   return spec({
@@ -185,8 +195,8 @@ const looking = instance(() => {
   }) as AnySpec;
 }, {});
 
-test("an action that was seen to treat ids alike on samples only is named beside the verdict", async () => {
-  const result = await check(looking, { symmetry: true });
+test("the result names an action whose symmetry was only sampled", async () => {
+  const result = await check(readsAfterSending, { symmetry: true });
   expect(result).toMatchObject({
     verdict: "verified",
     states: 3,

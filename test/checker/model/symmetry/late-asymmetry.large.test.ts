@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type AnySpec, ids, instance, range, spec } from "../../../../specs/language/index.ts";
-import { type Bias, lateBias } from "./late-bias.ts";
+import { type Bias, createLateAsymmetry } from "./late-asymmetry.ts";
 
-const NAMED: Readonly<Record<Bias, string>> = {
+const EXPECTED_ERRORS: Readonly<Record<Bias, string>> = {
   guard: "late.work() is not symmetric: when",
   effect: "late.work() is not symmetric: when",
   invariant: "late: free is not symmetric: its result changes when",
@@ -13,30 +13,30 @@ const NAMED: Readonly<Record<Bias, string>> = {
   allow: "late: allow is not symmetric: its result changes when",
   terminal: "late: terminal is not symmetric: its result changes when",
 };
-const biases = Object.entries(NAMED) as [Bias, string][];
+const biases = Object.entries(EXPECTED_ERRORS) as [Bias, string][];
 
-describe("what is not symmetric in a state that is reached late is named, whichever id it favours", () => {
+describe("symmetry that breaks only late in the search", () => {
   test.each(
     biases.flatMap(([bias, message]) =>
-      [0, 1, 2].map((favoured) => [bias, favoured, message] as const),
+      [0, 1, 2].map((favoredIndex) => [bias, favoredIndex, message] as const),
     ),
-  )("%s, id %i", async (bias, favoured, message) => {
-    const result = await check(lateBias(bias, favoured), { symmetry: true });
+  )("is reported if the %s favors id %i", async (bias, favoredIndex, message) => {
+    const result = await check(createLateAsymmetry(bias, favoredIndex), { symmetry: true });
     expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
   });
-  test.each(biases)("and where none is favoured, nothing is: %s", async (bias) => {
-    expect(await check(lateBias(bias, undefined), { symmetry: true })).toMatchObject({
+  test.each(biases)("is not reported if the %s favors no id", async (bias) => {
+    expect(await check(createLateAsymmetry(bias, undefined), { symmetry: true })).toMatchObject({
       verdict: "verified",
       states: 1_773,
     });
   });
 });
 
-/** A step that looks the same whoever takes it, in states that no id is in: only its arguments tell who it was. */
-const poked = (favoured: number | undefined) =>
+/** The state holds no ids, so only the arguments of `poke` show which node took the step. */
+const createPokeInstance = (favoredIndex: number | undefined) =>
   instance(() => {
     const Node = ids("node", 3);
-    const favourite = favoured === undefined ? undefined : Node.values[favoured];
+    const favorite = favoredIndex === undefined ? undefined : Node.values[favoredIndex];
     return spec({
       name: "poked",
       symmetric: [Node],
@@ -51,20 +51,19 @@ const poked = (favoured: number | undefined) =>
         },
       },
       steps: {
-        kind: (_, __, { name, args }) =>
-          name !== "poke" || (args as { n: unknown }).n !== favourite,
+        kind: (_, __, { name, args }) => name !== "poke" || (args as { n: unknown }).n !== favorite,
       },
       terminal: (s) => s.pokes === 1,
     }) as AnySpec;
   }, {});
 
 test.each([0, 1, 2])(
-  "a property of who took a step that leaves all ids alike, id %i",
-  async (favoured) => {
+  "symmetry is rejected if a step property favors id %i in the arguments",
+  async (favoredIndex) => {
     const message = "poked: kind is not symmetric: its result changes when";
-    const result = await check(poked(favoured), { symmetry: true });
+    const result = await check(createPokeInstance(favoredIndex), { symmetry: true });
     expect(result).toMatchObject({ verdict: "error", message: expect.stringContaining(message) });
-    expect(await check(poked(undefined), { symmetry: true })).toMatchObject({
+    expect(await check(createPokeInstance(undefined), { symmetry: true })).toMatchObject({
       verdict: "verified",
       states: 42,
     });

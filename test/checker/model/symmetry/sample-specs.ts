@@ -1,4 +1,4 @@
-// Small specs in which ids stand in every place that a state has for them.
+// Small symmetric specs that together use ids in every position that a state allows.
 import {
   type AnySpec,
   duplicates,
@@ -18,7 +18,7 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 
-/** Each points at another or at nobody: rings of ids that only their neighbours tell apart. */
+/** Each node points at one node or at none. In a ring, nodes differ only in their neighbors. */
 const pointers = () => {
   const Node = ids("node", 4);
   return spec({
@@ -151,6 +151,6 @@ const couples = () => {
   });
 };
 
-export const specimens: readonly Instance<AnySpec>[] = [pointers, mail, queues, couples].map(
-  (one) => instance(one as () => AnySpec, {}),
+export const sampleInstances: readonly Instance<AnySpec>[] = [pointers, mail, queues, couples].map(
+  (definition) => instance(definition as () => AnySpec, {}),
 );

@@ -1,4 +1,5 @@
-// What singles out one of so many ids that no sample may tell: a run that is found up to symmetry is then none of the spec's.
+// With many ids, sampling can miss an asymmetry. It then shows as a counterexample that does not
+// replay.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import {
@@ -13,10 +14,10 @@ import {
 
 const NODES = 7;
 
-const many = (bias: "invariant" | "step", favoured: number) =>
+const createInstance = (bias: "invariant" | "step", favoredIndex: number) =>
   instance(() => {
     const Node = ids("node", NODES);
-    const favourite = Node.values[favoured];
+    const favorite = Node.values[favoredIndex];
     return spec({
       name: "many",
       symmetric: [Node],
@@ -46,26 +47,26 @@ const many = (bias: "invariant" | "step", favoured: number) =>
         },
       },
       invariants: {
-        invariant: (s) => bias !== "invariant" || !s.members.has(favourite) || s.members.size !== 2,
+        invariant: (s) => bias !== "invariant" || !s.members.has(favorite) || s.members.size !== 2,
       },
       steps: {
         step: (_, __, { name, args }) =>
-          bias !== "step" || name !== "end" || (args as { n: unknown }).n !== favourite,
+          bias !== "step" || name !== "end" || (args as { n: unknown }).n !== favorite,
       },
       terminal: () => true,
     }) as AnySpec;
   }, {});
 
 test.each(["invariant", "step"] as const)(
-  "the %s that favours one of many ids is named where no run of the spec breaks it",
+  "an asymmetric %s is named if its counterexample is not a trace of the spec",
   async (bias) => {
-    const found = await Promise.all(
-      Array.from({ length: NODES }, async (_, favoured) =>
-        check(many(bias, favoured), { symmetry: true }),
+    const results = await Promise.all(
+      Array.from({ length: NODES }, async (_, favoredIndex) =>
+        check(createInstance(bias, favoredIndex), { symmetry: true }),
       ),
     );
-    const wrong = found.filter(({ verdict }) => verdict === "error");
-    expect(wrong).not.toEqual([]);
-    for (const { message } of wrong) expect(message).toContain(`many: ${bias} is not symmetric`);
+    const errors = results.filter(({ verdict }) => verdict === "error");
+    expect(errors).not.toEqual([]);
+    for (const { message } of errors) expect(message).toContain(`many: ${bias} is not symmetric`);
   },
 );
