@@ -186,3 +186,6 @@ export interface Checkpoint {
   /** The engine's remaining state, such as counters and findings. It must be valid JSON. */
   readonly progress: unknown;
 }
+
+/** The result of `findDifference` if the model has the same text but reaches other states. */
+export const ACTION_BEHAVIOR = "the behavior of its actions";

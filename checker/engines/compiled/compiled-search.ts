@@ -14,12 +14,13 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import type { LivenessTable } from "../../search/liveness-table.ts";
-import type {
-  Checkpoint,
-  Finding,
-  Search,
-  SearchCoverage,
-  StepLabeler,
+import {
+  ACTION_BEHAVIOR,
+  type Checkpoint,
+  type Finding,
+  type Search,
+  type SearchCoverage,
+  type StepLabeler,
 } from "../../search/search.ts";
 import type { GraphBuilder } from "../../search/state-graph.ts";
 import type { Kernel } from "./kernel/kernel.ts";
@@ -165,7 +166,7 @@ class CompiledSearch implements Search {
       new CompiledSearch(this.#declared, this.#tuning, undefined),
     )
       ? undefined
-      : "the behavior of its actions";
+      : ACTION_BEHAVIOR;
   }
 
   restoreCheckpoint(checkpoint: Checkpoint): void {

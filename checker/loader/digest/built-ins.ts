@@ -2,6 +2,7 @@
 // do not read files, clocks or other outside state.
 import assert from "node:assert";
 import { inspect, isDeepStrictEqual } from "node:util";
+import { runInNewContext } from "node:vm";
 
 const GLOBALS = `Object Function Array String Number Boolean BigInt Symbol Math JSON Reflect Proxy RegExp Map Set WeakMap WeakSet
   Int8Array Uint8Array Int16Array Uint16Array Int32Array Uint32Array Float32Array Float64Array BigInt64Array BigUint64Array
@@ -42,6 +43,12 @@ const nameRegistries = (names: Map<unknown, string>): void => {
 };
 
 export const listBuiltIns = (): BuiltIns => {
+  const pristine = runInNewContext("globalThis");
+  const isAdded = (holder: string, key: PropertyKey): boolean => {
+    const original = holder.split(".").reduce((object, name) => object?.[name], pristine);
+    // Node itself adds symbols such as `Symbol.dispose`.
+    return holder !== "Symbol" && original !== undefined && !Object.hasOwn(original, key);
+  };
   const names = new Map<unknown, string>();
   const patches: Record<string, unknown> = {};
   const generator = Object.getPrototypeOf(function* () {});
@@ -57,12 +64,20 @@ export const listBuiltIns = (): BuiltIns => {
   for (const [name, holder] of holders) names.set(holder, name);
   for (const [name, holder] of holders) {
     for (const key of Reflect.ownKeys(holder)) {
-      const { value, enumerable } = Object.getOwnPropertyDescriptor(holder, key)!;
+      const { value, enumerable, get, set } = Object.getOwnPropertyDescriptor(holder, key)!;
       const member = `${name}.${String(key)}`;
+      const hasOwnAccessor = [get, set].some((one) => one !== undefined && !isNative(one));
+      if (hasOwnAccessor && holder !== Error) {
+        patches[member] = { get, set };
+        continue;
+      }
       if (names.has(value)) continue;
       if (isNative(value)) names.set(value, member);
       // Loaders and test runners set the hooks of Error for their stack traces.
-      else if (holder !== Error && (enumerable || typeof value === "function"))
+      else if (
+        holder !== Error &&
+        (enumerable || typeof value === "function" || isAdded(name, key))
+      )
         patches[member] = value;
     }
   }

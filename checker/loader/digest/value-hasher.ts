@@ -91,7 +91,7 @@ export class ValueHasher {
     const prototype = Object.getPrototypeOf(value);
     yield ["[[Prototype]]", prototype];
     if (typeof value === "function") yield* this.#functionEntries(value, variable);
-    else if (types.isTypedArray(value)) return yield ["[[Elements]]", value.join()];
+    else if (types.isTypedArray(value)) return yield* listTypedArrayEntries(value);
     else if (types.isRegExp(value)) yield ["[[Pattern]]", String(value)];
     else if (!PLAIN_PROTOTYPES.includes(prototype)) yield* this.#readHidden(value);
     if (types.isMap(value) || types.isSet(value)) yield* (value as Map<unknown, unknown>).entries();
@@ -131,6 +131,14 @@ export class ValueHasher {
       throw new UnhashableError(`more than ${MAX_INSPECTED} functions and class instances`);
     return this.#inspector.readHidden(value);
   }
+}
+
+/** A view of a part of a buffer also gives access to the rest of the buffer. */
+function* listTypedArrayEntries(array: NodeJS.TypedArray): Generator<Entry> {
+  yield ["[[Elements]]", array.join()];
+  if (array.byteLength === array.buffer.byteLength) return;
+  yield ["[[ByteOffset]]", array.byteOffset];
+  yield ["[[Buffer]]", new Uint8Array(array.buffer).join()];
 }
 
 /**

@@ -29,6 +29,8 @@ export interface CheckpointOrigin {
   readonly spec?: SpecDigest;
   /** The number of states inherited from format 1, which does not fully identify its spec. */
   readonly uncheckedStates: number;
+  /** The `SEMANTICS_VERSION` of the release that wrote it. It is 0 if it is missing. */
+  readonly semantics?: number;
 }
 
 export interface StoredCheckpoint extends Checkpoint {

@@ -5,8 +5,9 @@ import { describeChange, digestSpec, type SpecDigest } from "../../loader/digest
 import type { Model } from "../../model/definition/model.ts";
 import type { CheckpointReport } from "../../result.ts";
 import type { SearchOutcome } from "../run-search.ts";
-import type { Search } from "../search.ts";
+import { ACTION_BEHAVIOR, type Search } from "../search.ts";
 import { CheckpointFolder, type StoredCheckpoint } from "./checkpoint-folder.ts";
+import { findCorrection, SEMANTICS_VERSION } from "./corrections.ts";
 
 /** The interval is at least 1 s and at least 20 times the last save's time, to limit overhead. */
 const MIN_INTERVAL_MS = 1_000;
@@ -37,29 +38,38 @@ export class Checkpointer {
     this.#folder = new CheckpointFolder(folder, target);
     try {
       const checkpoint = this.#folder.read();
-      if (checkpoint !== undefined) this.#resume(checkpoint);
+      if (checkpoint !== undefined) this.#resume(checkpoint, model);
     } catch (error) {
       this.#folder.close();
       throw error;
     }
   }
 
-  #resume(checkpoint: StoredCheckpoint): void {
-    const difference = this.#search.findDifference!(checkpoint);
-    if (difference !== undefined)
-      throw new SpecError(
-        `the checkpoint in ${this.#folder.path} belongs to a different search: ${difference} differs. Delete the folder to start again, or choose another folder.`,
-      );
-    const { spec, uncheckedStates } = checkpoint.origin;
-    this.#restartReason = spec && describeChange(spec, this.#spec);
+  #resume(checkpoint: StoredCheckpoint, model: Model): void {
+    this.#restartReason = this.#findRestartReason(checkpoint, model);
     if (this.#restartReason !== undefined) {
       this.#staleStates = checkpoint.states;
       return;
     }
     this.#search.restoreCheckpoint!(checkpoint);
     this.#resumedStates = checkpoint.states;
-    this.#uncheckedStates = uncheckedStates;
+    this.#uncheckedStates = checkpoint.origin.uncheckedStates;
     this.#folder.trim(checkpoint.width);
+  }
+
+  /** Returns undefined if the search can resume. Throws if the checkpoint is of another search. */
+  #findRestartReason(checkpoint: StoredCheckpoint, model: Model): string | undefined {
+    const { spec, semantics = 0 } = checkpoint.origin;
+    const correction = findCorrection(model, semantics);
+    if (correction !== undefined) return correction;
+    const difference = this.#search.findDifference!(checkpoint);
+    if (difference === ACTION_BEHAVIOR && semantics < SEMANTICS_VERSION)
+      return "it was written by an earlier release of Quorate, and the spec now behaves differently";
+    if (difference !== undefined)
+      throw new SpecError(
+        `the checkpoint in ${this.#folder.path} belongs to a different search: ${difference} differs. Delete the folder to start again, or choose another folder.`,
+      );
+    return spec && describeChange(spec, this.#spec);
   }
 
   /** Writes a checkpoint if the interval has passed. Call it between two slices. */
@@ -75,7 +85,11 @@ export class Checkpointer {
       if (checkpoint === undefined) return;
       if (this.#staleStates !== undefined) this.#folder.clear();
       this.#staleStates = undefined;
-      this.#folder.write(checkpoint, { spec: this.#spec, uncheckedStates: this.#uncheckedStates });
+      this.#folder.write(checkpoint, {
+        spec: this.#spec,
+        uncheckedStates: this.#uncheckedStates,
+        semantics: SEMANTICS_VERSION,
+      });
       this.#failure = undefined;
     } catch (error) {
       // A full disk should not end a search that has run for hours.

@@ -213,12 +213,19 @@ const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INF
  * Runs a fresh search briefly, and returns whether it finds the checkpoint's first states in the
  * same order. This detects changes in a spec's helper functions, whose text is not hashed.
  */
-export const reproducesFirstStates = ({ states, rows }: Checkpoint, search: Search): boolean => {
+export const reproducesFirstStates = (
+  { states, rows, progress }: Checkpoint,
+  search: Search,
+): boolean => {
+  const { mark } = progress as SavedProgress;
   try {
-    while (
-      search.states - search.queue < STATES_TO_REPRODUCE &&
-      search.advance(0, UNLIMITED) === "more"
-    );
+    while (search.states - search.queue < STATES_TO_REPRODUCE) {
+      const status = search.advance(0, UNLIMITED);
+      // The stored search went on after this violation if it has expanded more states.
+      if (status === "violated" && search.states - search.queue < mark.head)
+        search.continueAfterViolation();
+      else if (status !== "more") break;
+    }
   } catch {
     return false;
   }

@@ -1,0 +1,90 @@
+// Checkpoints that the release 1d859d69 wrote. They hash compiled text, so these tests use the build.
+import { createHash } from "node:crypto";
+import { copyFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { built, builtCommand } from "../../../build.setup.ts";
+import { expectGolden } from "../../../golden.ts";
+import { isInstance } from "../../../support/is-instance.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { quorate } from "../../cli/quorate.ts";
+
+const stored = join(import.meta.dirname, "stored");
+
+const createProject = () => {
+  const cwd = temporaryFolder();
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
+  for (const file of ["shop.mjs", "relay.mjs"])
+    copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
+  cpSync(join(stored, "1d859d69"), join(cwd, "saved"), { recursive: true });
+  const check = async (target: string) => {
+    const { stdout } = await quorate(
+      cwd,
+      "check",
+      target,
+      "--checkpoint",
+      "saved",
+      "--states",
+      "300",
+      "--json",
+    );
+    return JSON.parse(stdout);
+  };
+  return { cwd, check };
+};
+
+test.for([
+  ["two-phase-commit/3", 288],
+  ["paxos/3-2-2", 300],
+  ["raft/3-2-1-1-crashes", 300],
+  ["./relay.mjs", 108],
+  ["./shop.mjs#door", 30],
+] as const)("a released checkpoint of %s resumes", async ([target, states]) => {
+  const result = await createProject().check(target);
+  expect(result.checkpoint).toEqual({ from: expect.any(Number) });
+  expect(result.states).toBe(states);
+});
+
+test.for([
+  ["outbox/fixed", "the behavior of processes and parts"],
+  ["./shop.mjs#till", "the behavior of processes and parts"],
+  ["./shop.mjs#show", "how effects edit and copy stored records"],
+])(
+  "a released checkpoint of %s restarts once, and names the correction",
+  async ([target, subject]) => {
+    const { check } = createProject();
+    expect((await check(target)).checkpoint).toEqual({
+      restarted: `it was written before Quorate corrected ${subject}`,
+    });
+    expect((await check(target)).checkpoint).toEqual({ from: expect.any(Number) });
+  },
+);
+
+test("a released checkpoint is rejected after an effect was edited", async () => {
+  const { cwd, check } = createProject();
+  const file = join(cwd, "shop.mjs");
+  writeFileSync(file, readFileSync(file, "utf8").replace("s.visits + 1", "s.visits + 2"));
+  expect((await check("./shop.mjs#door")).message).toContain("the action leave differs");
+});
+
+// A changed line means that the instance's checkpoints are rejected. Undo the edit, or add a row to
+// corrections.ts.
+test("the catalogue keeps the hashes that its checkpoints store", async () => {
+  const { catalogue } = await import(built("specs/index.ts"));
+  const { buildModel } = await import(built("checker/model/definition/build-model.ts"));
+  const { hashModelParts } = await import(built("checker/engines/compiled/search/checkpoint.ts"));
+  const { buildLayout } = await import(built("checker/engines/compiled/state/encoding/layout.ts"));
+  const { findCorrection } = await import(built("checker/search/checkpoint/corrections.ts"));
+  let text = "";
+  for (const { load } of catalogue) {
+    for (const instance of Object.values(await load()).filter(isInstance)) {
+      if (instance.mutant !== undefined || instance.options.default === false) continue;
+      const model = buildModel(instance);
+      if (findCorrection(model, 0) !== undefined) continue;
+      const parts = JSON.stringify(hashModelParts(model, buildLayout(model.variables)));
+      text += `${instance.target} ${createHash("sha256").update(parts).digest("hex").slice(0, 12)}\n`;
+    }
+  }
+  expectGolden("checkpoint-hashes", text);
+}, 120_000);

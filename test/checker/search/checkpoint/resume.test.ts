@@ -1,0 +1,54 @@
+import { expect, onTestFinished, test } from "vitest";
+import { check } from "../../../../checker/check/check.ts";
+import { instance, range, spec } from "../../../../specs/language/index.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+
+const createCounter = (isSafe: (n: number) => boolean) =>
+  instance(
+    () =>
+      spec({
+        name: "counter",
+        state: { n: range(0, 400) },
+        init: { n: 0 },
+        actions: { step: { effect: (s) => void (s.n = (s.n + 1) % 401) } },
+        invariants: { safe: (s) => isSafe(s.n), bounded: (s) => s.n <= 400 },
+      }),
+    {},
+  );
+
+test("a search that went on after a violation in the initial state resumes", async () => {
+  const options = { checkpoint: temporaryFolder(), keepGoing: true };
+  const counter = createCounter((n) => n > 0);
+  await check(counter, options);
+  expect(await check(counter, options)).toMatchObject({
+    verdict: "violated",
+    checkpoint: { from: 401 },
+  });
+});
+
+const patchArrays = (property: PropertyDescriptor) => {
+  onTestFinished(() => void Reflect.deleteProperty(Array.prototype, "maxCount"));
+  Object.defineProperty(Array.prototype, "maxCount", { ...property, configurable: true });
+  return (n: number) => n < Reflect.get([], "maxCount");
+};
+
+test.for(
+  Object.entries({
+    "a getter on a built-in prototype": (limit: number) => patchArrays({ get: () => limit }),
+    "a non-enumerable value on a built-in prototype": (limit: number) =>
+      patchArrays({ value: limit }),
+    "the buffer behind a typed array": (limit: number) => {
+      const view = Int32Array.of(0, limit).subarray(0, 1);
+      return (n: number) => n < new Int32Array(view.buffer)[1];
+    },
+  }),
+)("a search restarts after an edit to %s", async ([, createPredicate]) => {
+  const checkpoint = temporaryFolder();
+  expect((await check(createCounter(createPredicate(500)), { checkpoint })).verdict).toBe(
+    "verified",
+  );
+  expect(await check(createCounter(createPredicate(390)), { checkpoint })).toMatchObject({
+    verdict: "violated",
+    checkpoint: { restarted: expect.stringContaining("has changed") },
+  });
+});
