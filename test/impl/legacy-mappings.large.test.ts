@@ -39,7 +39,7 @@ import { zab as zabSpec } from "../../specs/consensus/zab-recovery.ts";
 import { instance } from "../../specs/language/index.ts";
 import { leaderFollower as leaderFollowerSpec } from "../../specs/replication/high-water-mark.ts";
 import { sloppyQuorum as sloppyQuorumSpec } from "../../specs/replication/sloppy-quorum.ts";
-import { right as raft } from "./consensus/raft.mutants.ts";
+import { correctRaft as raft } from "./consensus/raft.mutants.ts";
 import { recordByRecord } from "./kit/record-by-record.ts";
 
 const prepare = { type: "prepare", transaction: "t" } as const;

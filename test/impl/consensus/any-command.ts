@@ -1,6 +1,9 @@
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 
-/** What a client of a replicated key-value store asks next, always of the same key: the swap sees whether the last change counted. */
+/**
+ * A random key-value command. All use one key, so a compare-and-set reveals whether the previous
+ * write took effect.
+ */
 export const anyCommand = (draw: Chooser, count: number) => {
   const key = "k";
   const value = `v${count}`;

@@ -1,5 +1,6 @@
-// With exact timeouts, the bully election ends as its spec does, after each sequence of faults. The two number terms differently, so
-// they are compared when they have come to rest. bully-election.test.ts follows single steps, with any timing.
+// With exact timeouts, the bully election must elect the same leaders as its spec after each
+// sequence of faults. The two number terms differently, so only quiescent states are compared.
+// bully-election.test.ts checks single steps, with any timing.
 import { expect, test } from "vitest";
 import { buildStateGraph, type GraphEdge } from "../../../checker/conform/tours/tours.ts";
 import { bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
@@ -15,43 +16,46 @@ const states = graph.states as unknown as Read<typeof majority.spec.state>[];
 const isFault = ({ action }: GraphEdge) =>
   ["crash", "restart", "partition", "heal"].includes(action);
 
-const atRest = (from: number): number[] => {
+const findQuiescentStates = (from: number): number[] => {
   const reached = new Set([from]);
   for (const at of reached)
     for (const edge of graph.out[at]) if (!isFault(edge)) reached.add(edge.to);
   return [...reached].filter((at) => graph.out[at].every(isFault));
 };
 
-/** Each is the states at which the spec rests, with one fault between two of them. */
-const storiesFrom = (from: number): number[][] =>
-  atRest(from).flatMap((at) => [
+/** A scenario is a sequence of quiescent spec states, with one fault between neighbors. */
+const listScenarios = (from: number): number[][] =>
+  findQuiescentStates(from).flatMap((at) => [
     [at],
-    ...graph.out[at].flatMap(({ to }) => storiesFrom(to).map((rest) => [at, ...rest])),
+    ...graph.out[at].flatMap(({ to }) => listScenarios(to).map((rest) => [at, ...rest])),
   ]);
 
-const sceneOf = (at: number) => {
+const describeState = (at: number) => {
   const { node, cutOff } = states[at];
   return {
     down: NODES.filter((_, i) => node[ids[i]].role === "down"),
-    apart: NODES.filter((_, i) => cutOff.has(ids[i])),
+    partitioned: NODES.filter((_, i) => cutOff.has(ids[i])),
     leaders: ids.map((id, i) =>
       node[id].role === "leader" ? NODES[i] : (NODES[ids.indexOf(node[id].follows!)] ?? null),
     ),
   };
 };
-const stories = new Map(
-  storiesFrom(0).map((story) => [JSON.stringify(story.map(sceneOf)), story.map(sceneOf)]),
+const scenarios = new Map(
+  listScenarios(0).map((scenario) => [
+    JSON.stringify(scenario.map(describeState)),
+    scenario.map(describeState),
+  ]),
 );
 
-const compare = (protocol: typeof bullyElection): void => {
-  for (const [text, story] of stories) {
+const expectSameLeaders = (protocol: typeof bullyElection): void => {
+  for (const [text, scenario] of scenarios) {
     const cluster = timedCluster(protocol, NODES);
-    for (const { down, apart, leaders } of story) {
+    for (const { down, partitioned, leaders } of scenario) {
       for (const node of NODES) {
         if (down.includes(node)) cluster.crash(node);
         else if (cluster.stateOf(node) === undefined) cluster.start(node);
       }
-      cluster.run(3_000, ({ from, to }) => apart.includes(from) === apart.includes(to));
+      cluster.run(3_000, ({ from, to }) => partitioned.includes(from) === partitioned.includes(to));
       expect(
         NODES.map((node) => cluster.stateOf(node)?.leader ?? null),
         `other leaders than in ${text}`,
@@ -60,16 +64,18 @@ const compare = (protocol: typeof bullyElection): void => {
   }
 };
 
-test("each node follows the leader that it has in the spec", () => {
-  compare(bullyElection);
-  expect(stories.size).toBe(13);
+test("after each sequence of faults, every node follows the same leader as in the spec", () => {
+  expectSameLeaders(bullyElection);
+  expect(scenarios.size).toBe(13);
 });
 
-test("leaves the spec: a node is content with a lower leader", () => {
+test("the comparison detects a node that accepts a lower-ranked leader", () => {
   const Lead: typeof bullyElection.receive.Lead = (node, message, from) => {
     bullyElection.receive.Lead(node, message, from);
     node.cancel({ type: "patience" });
     node.expireIn({ type: "silence" }, node.config.silence);
   };
-  expect(() => compare(mutate(bullyElection, { receive: { Lead } }))).toThrow("other leaders");
+  expect(() => expectSameLeaders(mutate(bullyElection, { receive: { Lead } }))).toThrow(
+    "other leaders",
+  );
 });

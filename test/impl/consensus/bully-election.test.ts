@@ -4,7 +4,7 @@ import { asynchronousBully as spec } from "../../../specs/consensus/leader-elect
 import { recordByRecord } from "../kit/record-by-record.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
-const wrong = (states: readonly BullyState[]): string | undefined => {
+const findViolation = (states: readonly BullyState[]): string | undefined => {
   const leading = states.filter(({ role }) => role === "leader");
   const terms = new Set(leading.map(({ term }) => term));
   return terms.size < leading.length
@@ -12,11 +12,16 @@ const wrong = (states: readonly BullyState[]): string | undefined => {
     : undefined;
 };
 
-const ask = { type: "leader" } as const;
+const getLeader = { type: "leader" } as const;
 const { receive, apply } = bullyElection;
 const withFaults = {
   constants: { algorithm: "asynchronous-bully", nodes: 3, terms: 12 },
-  ...{ nodes: 3, clients: [], timers: 12, crashes: 1, losses: 3, duplicates: 2 },
+  nodes: 3,
+  clients: [],
+  timers: 12,
+  crashes: 1,
+  losses: 3,
+  duplicates: 2,
   allows: recordByRecord,
 } as const;
 
@@ -24,22 +29,23 @@ recordedConformance("bully-election", {
   protocol: bullyElection,
   spec,
   mapping: (target, { nodes }) => bullyMapping(target, nodes),
-  // Who leads changes by itself. `wrong` says what must hold, and the runs end only when all nodes follow the highest.
+  // The leader changes without requests, so the model accepts any reply. `findViolation` checks
+  // safety, and a run ends only when all nodes follow the highest.
   model: {
     initial: null,
-    apply: () => ({ state: null, result: ask }),
+    apply: () => ({ state: null, result: getLeader }),
     open: ["leader"],
     partOf: () => "",
   },
-  wrong,
+  wrong: findViolation,
   unsettled: (states) =>
     states.every(({ leader }) => leader === "c") ? undefined : "the highest node does not lead",
-  explored: { "2 nodes": { nodes: 2, timers: 3, states: 859, requests: [[0, ask]] } },
+  explored: { "2 nodes": { nodes: 2, timers: 3, states: 859, requests: [[0, getLeader]] } },
   followed: {
     "3 nodes": { ...withFaults, walks: 3, takes: ["claim", "follow", "lead"] },
     "3 nodes, many runs": { ...withFaults, walks: 300, takes: ["catchUp"], large: true },
   },
-  simulated: { nodes: 3, seeds: 20, next: () => ask },
+  simulated: { nodes: 3, seeds: 20, next: () => getLeader },
   mutants: {
     "a node says that it follows before that is on disk": {
       mistake: { early: ["Follows"] },

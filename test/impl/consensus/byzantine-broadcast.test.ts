@@ -9,7 +9,7 @@ const { serve, receive } = byzantineBroadcast;
 type Handlers = Exclude<typeof serve, (...args: never) => unknown>;
 type Member = Parameters<Handlers["broadcast"]>[0];
 
-/** The last node tells every other node something else, whatever it was told itself. */
+/** The Byzantine node. It sends conflicting values to the others, whatever it received. */
 const liar = "d";
 const lie = (node: Member, sender: string, name: string) => {
   node.config.nodes.forEach((to, i) => {
@@ -34,7 +34,7 @@ const withLiar = mutate(byzantineBroadcast, {
   },
 });
 
-const wrong = (states: readonly ByzantineBroadcastState[]): string | undefined => {
+const findViolation = (states: readonly ByzantineBroadcastState[]): string | undefined => {
   for (const id of new Set(states.flatMap((state) => Object.keys(state)))) {
     const delivered = new Set(states.flatMap((state) => state[id]?.delivered ?? []));
     if (delivered.size > 1) return `${id}: ${[...delivered].join(" and ")} are delivered`;
@@ -48,14 +48,15 @@ const wrong = (states: readonly ByzantineBroadcastState[]): string | undefined =
 const name = "n";
 conformance(withLiar, {
   config: { again: [200, 400] },
-  // What a read gives depends on what has been delivered so far. `wrong` says what must hold.
+  // A read depends on the deliveries so far, so the model accepts any reply. `findViolation` checks
+  // safety.
   model: {
     initial: null,
     apply: () => ({ state: null, result: { type: "nothing" } }),
     open: ["delivered", "nothing"],
     partOf: () => "",
   },
-  wrong,
+  wrong: findViolation,
   explored: {
     "2 nodes": { nodes: 2, states: 58, requests: [[0, { type: "broadcast", name, value: "a" }]] },
   },

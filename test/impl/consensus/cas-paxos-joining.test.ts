@@ -1,4 +1,4 @@
-// A disk is lost while others go on: what was acknowledged with the lost node's votes is still there.
+// A CASPaxos node loses its disk and rejoins. Writes that it helped to acknowledge must survive.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -10,10 +10,10 @@ import { start } from "../../../impl/kit/start.ts";
 import { isLarge } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
-import { historyOf, type Lost } from "../kit/lost-disk.ts";
+import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
 import { register } from "../kit/register.ts";
 
-const plan: Lost<typeof casPaxos.schema> = {
+const plan: DiskLossPlan<typeof casPaxos.schema> = {
   steps: 600,
   next: (random, count) => {
     const kind = random(3);
@@ -26,10 +26,12 @@ const plan: Lost<typeof casPaxos.schema> = {
 
 const SEEDS = isLarge ? 100_000 : 500;
 
-test(`${SEEDS} seeds: histories are linearizable`, { timeout: 3_600_000 }, () => {
+test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, {
+  timeout: 3_600_000,
+}, () => {
   let joined = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
-    const { history, isJoined } = historyOf(casPaxos, seed, plan);
+    const { history, isJoined } = simulateDiskLoss(casPaxos, seed, plan);
     if (!isLinearizable(history, register)) expect({ seed, history }).toBe("linearizable");
     joined += Number(isJoined);
   }
@@ -37,46 +39,48 @@ test(`${SEEDS} seeds: histories are linearizable`, { timeout: 3_600_000 }, () =>
 });
 
 const { Joining, Joined } = casPaxos.apply;
-const atOnce: typeof Joining = (state, record) => {
+const joinImmediately: typeof Joining = (state, record) => {
   Joining(state, record);
   Joined(state, { type: "Joined", start: record.start, round: 0 });
 };
-test("so they are not if the node counts at once", { timeout: 600_000 }, () => {
-  const wrong = mutate(casPaxos, { apply: { Joining: atOnce } });
+test("linearizability breaks if the replacement votes before it has caught up", {
+  timeout: 600_000,
+}, () => {
+  const mutant = mutate(casPaxos, { apply: { Joining: joinImmediately } });
   const seeds = Array.from({ length: 500 }, (_, seed) => seed);
   expect(
-    seeds.some((seed) => !isLinearizable(historyOf(wrong, seed, plan).history, register)),
+    seeds.some((seed) => !isLinearizable(simulateDiskLoss(mutant, seed, plan).history, register)),
   ).toBe(true);
 });
 
-test("a node on a new disk takes its place when it has heard all others", {
+test("a node with a new disk rejoins after hearing from all other nodes", {
   timeout: 60_000,
 }, async () => {
-  const home = temporaryFolder();
+  const folder = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
-  const open = (id: keyof typeof peers, more = {}) =>
-    start(casPaxos, { id, peers, data: join(home, id), timeoutMs: 30_000, ...more });
+  const open = (id: keyof typeof peers, options = {}) =>
+    start(casPaxos, { id, peers, data: join(folder, id), timeoutMs: 30_000, ...options });
   const [a, b, c] = await Promise.all([open("a"), open("b"), open("c")]);
   await c.close();
   expect(await a.put({ key: "k", value: "x" })).toEqual({ type: "value", value: "x" });
   await b.close();
-  rmSync(join(home, "b"), { recursive: true });
-  const [again, late] = await Promise.all([open("b", { replace: true }), open("c")]);
-  await until("b has joined", () => again.node.state.state.joining === null);
+  rmSync(join(folder, "b"), { recursive: true });
+  const [replacement, late] = await Promise.all([open("b", { replace: true }), open("c")]);
+  await until("b has joined", () => replacement.node.state.state.joining === null);
   await a.close();
   expect(await late.get({ key: "k" })).toEqual({ type: "value", value: "x" });
-  expect(await again.cas({ key: "k", expected: "x", value: "y" })).toEqual({
+  expect(await replacement.cas({ key: "k", expected: "x", value: "y" })).toEqual({
     type: "value",
     value: "y",
   });
-  await Promise.all([again.close(), late.close()]);
+  await Promise.all([replacement.close(), late.close()]);
 });
 
-test("a checkpoint that a crash cuts off takes back no promise", () => {
+test("replaying a partial checkpoint does not lower the promised ballot", () => {
   const key = "k";
   const state = casPaxos.initial({ nodes: ["a"], retry: [1, 1], maxValue: 1 }, "a");
   const [early, late] = [1, 2].map((round) => ({ round, proposer: "a" }));

@@ -5,17 +5,20 @@ import { temporaryFolder } from "../../support/temporary-folder.ts";
 test.each([
   [65_536, {}],
   [400_000, { maxValue: 400_000 }],
-])("values have up to %i units", async (most, config) => {
-  const { node, close } = await start(casPaxos, {
-    data: temporaryFolder(),
-    config: { ...config, retry: [30_000, 30_000] },
-  });
-  onTestFinished(close);
-  const client = connect(casPaxos, { at: [node.address], timeoutMs: 30_000 });
-  onTestFinished(client.close);
-  const [key, value] = ["k", "€".repeat(most)];
-  await client.put({ key, value });
-  const why = `value: ${most + 1} UTF-16 units are too many; at most ${most} are allowed`;
-  expect(await client.put({ key, value: `${value}x` })).toEqual({ type: "refused", why });
-  expect((await client.cas({ key, expected: value, value })).type).toBe("value");
-});
+])(
+  "CASPaxos accepts values of up to %i UTF-16 units and refuses longer ones",
+  async (max, config) => {
+    const { node, close } = await start(casPaxos, {
+      data: temporaryFolder(),
+      config: { ...config, retry: [30_000, 30_000] },
+    });
+    onTestFinished(close);
+    const client = connect(casPaxos, { at: [node.address], timeoutMs: 30_000 });
+    onTestFinished(client.close);
+    const [key, value] = ["k", "€".repeat(max)];
+    await client.put({ key, value });
+    const why = `value: ${max + 1} UTF-16 units are too many; at most ${max} are allowed`;
+    expect(await client.put({ key, value: `${value}x` })).toEqual({ type: "refused", why });
+    expect((await client.cas({ key, expected: value, value })).type).toBe("value");
+  },
+);

@@ -1,4 +1,4 @@
-// Node b loses its disk, and every step is followed in the spec of the replacement.
+// Node b loses its disk, and every step is checked against the spec of CASPaxos replacement.
 import { expect, test } from "vitest";
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
@@ -11,7 +11,7 @@ import { casPaxosReplacement } from "../../../specs/consensus/cas-paxos-replacem
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../spec-coverage.ts";
-import { losingDisk, walked } from "../kit/losing-disk.ts";
+import { createDiskLossSystem, followRandomWalks } from "../kit/disk-loss-system.ts";
 
 const nodes = ["a", "b", "c"];
 const requests = [
@@ -27,7 +27,7 @@ const proposers = requests.map(({ to }) => to);
 const plan = requests.map(({ session, command: { value } }) => ({ session, value }));
 
 /** With `faults`, a node crashes and a proposer tries again: in the next round, or in the first one past the fence. */
-const followed = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
+const followReplacement = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
   const rounds = faults === 0 ? [1] : [1, 2, 1001];
   const constants = {
     nodes: 3,
@@ -38,7 +38,7 @@ const followed = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
   const paxos = casPaxosMapping(nodes, proposers, plan, rounds)(instance(paxosSpec, constants));
   const config = resolveConfig(protocol, { nodes });
   const all = { a: config, b: config, c: config };
-  const system = losingDisk({
+  const system = createDiskLossSystem({
     core: createPureCore(protocol),
     nodes: all,
     requests,
@@ -46,7 +46,7 @@ const followed = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
     timers: faults,
   });
   const reports: CoverageReport[] = [];
-  const result = walked(
+  const result = followRandomWalks(
     target,
     system,
     replacementMapping(target, paxos, proposers, "b"),
@@ -57,18 +57,18 @@ const followed = (protocol: typeof casPaxos, faults: 0 | 1, seeds: number) => {
   return result;
 };
 
-test("random runs follow the spec", () => {
-  expect(followed(casPaxos, 0, isLarge ? 300 : 4)).toEqual({ never: ["retry"] });
+test("random runs with a disk loss conform to the spec", () => {
+  expect(followReplacement(casPaxos, 0, isLarge ? 300 : 4)).toEqual({ never: ["retry"] });
 });
 
-test.runIf(isLarge)("so they do with a crash and a second try", () => {
-  expect(followed(casPaxos, 1, 40)).toEqual({ never: [] });
+test.runIf(isLarge)("random runs with a disk loss, a crash and a retry conform to the spec", () => {
+  expect(followReplacement(casPaxos, 1, 40)).toEqual({ never: [] });
 });
 
 const { Recalled, Fenced } = casPaxos.receive;
-const mistakes = Object.entries({
-  "counts before it has caught up": mutate(casPaxos, { apply: { Joining: () => {} } }),
-  "keeps nothing of what it is told": mutate(casPaxos, {
+const mutants = Object.entries({
+  "votes before it has caught up": mutate(casPaxos, { apply: { Joining: () => {} } }),
+  "discards the recalled registers": mutate(casPaxos, {
     receive: {
       Recalled: (node, message, from) => Recalled(node, { ...message, registers: [] }, from),
     },
@@ -77,6 +77,6 @@ const mistakes = Object.entries({
     receive: { Fenced: (node, message, from) => Fenced(node, { ...message, round: 0 }, from) },
   }),
 });
-test.runIf(isLarge).each(mistakes)("a node that %s leaves the spec", (_, wrong) => {
-  expect(followed(wrong, 0, 300).wrong).toMatch(/^diverges/);
+test.runIf(isLarge).each(mutants)("a node that %s diverges from the spec", (_, mutant) => {
+  expect(followReplacement(mutant, 0, 300).wrong).toMatch(/^diverges/);
 });

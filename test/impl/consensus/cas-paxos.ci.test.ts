@@ -4,7 +4,7 @@ import { casPaxos as spec } from "../../../specs/consensus/cas-paxos.ts";
 import { register, registerCommand } from "../kit/register.ts";
 import { casPaxos, mutants } from "./cas-paxos.mutants.ts";
 
-// Two puts would not do: one that is undone looks as if it had been overwritten.
+// Two puts would not be enough, because a lost put looks like an overwritten one.
 const requests = [
   [0, { type: "put", key: "k", value: "a" }],
   [1, { type: "cas", key: "k", expected: null, value: "b" }],

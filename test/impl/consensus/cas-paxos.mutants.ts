@@ -1,4 +1,4 @@
-// Apart from the table, since processes import it.
+// Seeded CASPaxos bugs. They have their own module because child processes import them.
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 
 const Accept: typeof casPaxos.receive.Accept = (node, { key, ballot, value }, from) => {

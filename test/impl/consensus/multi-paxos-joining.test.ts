@@ -1,4 +1,4 @@
-// A disk is lost while others go on: what was acknowledged with the lost node's votes is still there.
+// A Multi-Paxos node loses its disk and rejoins. Writes that it helped to acknowledge must survive.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -14,11 +14,11 @@ import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { isLarge } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
-import { historyOf, type Lost } from "../kit/lost-disk.ts";
+import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
 
 const protocol = multiPaxos(keyValue);
 const model = alone(keyValue);
-const plan: Lost<typeof protocol.schema> = {
+const plan: DiskLossPlan<typeof protocol.schema> = {
   steps: 1_000,
   config: { keep: 2 },
   next: (random, count) =>
@@ -29,10 +29,12 @@ const plan: Lost<typeof protocol.schema> = {
 
 const SEEDS = isLarge ? 50_000 : 300;
 
-test(`${SEEDS} seeds: histories are linearizable`, { timeout: 3_600_000 }, () => {
+test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, {
+  timeout: 3_600_000,
+}, () => {
   let joined = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
-    const { history, isJoined } = historyOf(protocol, seed, plan);
+    const { history, isJoined } = simulateDiskLoss(protocol, seed, plan);
     if (!isLinearizable(history, model)) expect({ seed, history }).toBe("linearizable");
     joined += Number(isJoined);
   }
@@ -40,10 +42,10 @@ test(`${SEEDS} seeds: histories are linearizable`, { timeout: 3_600_000 }, () =>
 });
 
 const { receive } = protocol;
-const mistakes: Readonly<
+const mutations: Readonly<
   Record<string, Parameters<typeof mutate<typeof protocol.schema, MultiPaxosState>>[1]>
 > = {
-  "the node counts at once": { apply: { Joining: () => {} } },
+  "the replacement votes before it has caught up": { apply: { Joining: () => {} } },
   "the promise of one other node is enough": {
     receive: {
       Promise: (node, message, from) => {
@@ -54,15 +56,19 @@ const mistakes: Readonly<
     },
   },
 };
-test.each(Object.entries(mistakes))("so they are not if %s", { timeout: 600_000 }, (_, mistake) => {
-  const wrong = mutate(protocol, mistake);
-  const seeds = Array.from({ length: 5_000 }, (_each, seed) => seed);
-  expect(seeds.some((seed) => !isLinearizable(historyOf(wrong, seed, plan).history, model))).toBe(
-    true,
-  );
-});
+test.each(Object.entries(mutations))(
+  "linearizability breaks if %s",
+  { timeout: 600_000 },
+  (_, mutation) => {
+    const mutant = mutate(protocol, mutation);
+    const seeds = Array.from({ length: 5_000 }, (_each, seed) => seed);
+    expect(
+      seeds.some((seed) => !isLinearizable(simulateDiskLoss(mutant, seed, plan).history, model)),
+    ).toBe(true);
+  },
+);
 
-test("the votes of the others are in its log before it counts", () => {
+test("a replacement logs the other nodes' votes before it joins", () => {
   const core = createLiveCore(protocol);
   let { state } = core.boot(resolveConfig(protocol, { nodes: ["a", "b"] }), "b", {
     lsn: 1,
@@ -73,37 +79,37 @@ test("the votes of the others are in its log before it counts", () => {
     command: { type: "put", key: "k", value: "x" },
   };
   const records: string[] = [];
-  const hear = (message: Parameters<typeof core.step>[1] & { kind: "message" }) => {
+  const deliver = (message: Parameters<typeof core.step>[1] & { kind: "message" }) => {
     const step = core.step(state, message);
     ({ state } = step);
     for (const effect of step.effects)
       if (effect.kind === "append") records.push(...effect.records.map(({ type }) => type));
   };
   const ballot = { round: 1, leader: "b" };
-  hear({ kind: "message", from: "a", message: { type: "Welcome" } });
+  deliver({ kind: "message", from: "a", message: { type: "Welcome" } });
   const vote = { slot: 1, ballot: { round: 1, leader: "a" }, entry };
-  hear({ kind: "message", from: "a", message: { type: "Promise", ballot, votes: [vote] } });
+  deliver({ kind: "message", from: "a", message: { type: "Promise", ballot, votes: [vote] } });
   expect(records.slice(0, 3)).toEqual(["Promised", "Accepted", "Joined"]);
 });
 
-test("a node on a new disk takes its place when it has heard all others", {
+test("a node with a new disk rejoins after hearing from all other nodes", {
   timeout: 120_000,
 }, async () => {
-  const home = temporaryFolder();
+  const folder = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
-  const open = (id: keyof typeof peers, more = {}) =>
-    start(protocol, { id, peers, data: join(home, id), timeoutMs: 60_000, ...more });
+  const open = (id: keyof typeof peers, options = {}) =>
+    start(protocol, { id, peers, data: join(folder, id), timeoutMs: 60_000, ...options });
   const [a, b, c] = await Promise.all([open("a"), open("b"), open("c")]);
   await a.put({ key: "k", value: "x" });
   await b.close();
-  rmSync(join(home, "b"), { recursive: true });
-  const again = await open("b", { replace: true });
-  await until("b has joined", () => again.node.state.state.joining === null);
+  rmSync(join(folder, "b"), { recursive: true });
+  const replacement = await open("b", { replace: true });
+  await until("b has joined", () => replacement.node.state.state.joining === null);
   await a.close();
   expect(await c.get({ key: "k" })).toMatchObject({ value: "x" });
-  await Promise.all([again.close(), c.close()]);
+  await Promise.all([replacement.close(), c.close()]);
 });

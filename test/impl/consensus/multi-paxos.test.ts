@@ -9,14 +9,14 @@ import type {
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { conformance } from "../kit/conformance.ts";
 import { anyCommand } from "./any-command.ts";
-import { beat, begin, logScripts } from "./log-scripts.ts";
+import { electLeader, logScripts, sendHeartbeats } from "./log-scripts.ts";
 
 const key = "k";
-const together = "requests that arrive together share their messages";
+const batchingScript = "requests that arrive together share their messages";
 const protocol = multiPaxos(keyValue);
 
-/** What is executed is the same everywhere, and no two votes of a ballot differ. */
-const wrong = (states: readonly MultiPaxosState[]): string | undefined => {
+/** Checks that nodes agree on the executed slots, and that a ballot has one entry per slot. */
+const findViolation = (states: readonly MultiPaxosState[]): string | undefined => {
   for (const one of states) {
     for (const other of states) {
       for (const [slot, { ballot, entry }] of Object.entries(one.votes)) {
@@ -38,7 +38,7 @@ const wrong = (states: readonly MultiPaxosState[]): string | undefined => {
 conformance(protocol, {
   config: { keep: 2, batch: 3 },
   model: alone(keyValue),
-  wrong,
+  wrong: findViolation,
   explored: {
     "1 node": {
       nodes: 1,
@@ -56,13 +56,11 @@ conformance(protocol, {
       states: 60,
     },
     "2 nodes, one election, one crash": {
-      ...{
-        nodes: 2,
-        timers: 1,
-        crashes: 1,
-        requests: [[0, { type: "put", key, value: "a" }]],
-        states: 412,
-      },
+      nodes: 2,
+      timers: 1,
+      crashes: 1,
+      requests: [[0, { type: "put", key, value: "a" }]],
+      states: 412,
     },
   },
   alsoSimulated: {
@@ -75,18 +73,16 @@ conformance(protocol, {
   },
   scripted: {
     ...logScripts<MultiPaxosState>({
-      leads: (state) => state?.role === "leader",
+      isLeader: (state) => state?.role === "leader",
       done: (state) => state?.executed,
       beats: 2,
     }),
-    [together]: {
-      ...{
-        nodes: 3,
-        gathers: true,
-        requests: [..."xyz"].map((key) => ["a", { type: "put", key, value: key }] as const),
-      },
+    [batchingScript]: {
+      nodes: 3,
+      gathers: true,
+      requests: [..."xyz"].map((key) => ["a", { type: "put", key, value: key }] as const),
       script: (run) => {
-        begin(run, "a");
+        electLeader(run, "a");
         for (const request of [0, 1, 2]) run.ask(request);
         run.fire("a", "gathered");
         run.require("b is sent one message", run.deliver("a", "b") && !run.deliver("a", "b"));
@@ -101,14 +97,14 @@ conformance(protocol, {
         run.crash("a");
         run.lose(({ from }) => from === "a");
         run.fire("b", "election");
-        begin(run, "c", ["b", "c"]);
-        beat(run, "c", 1);
+        electLeader(run, "c", ["b", "c"]);
+        sendHeartbeats(run, "c", 1);
         run.require("the next leader executes all three", run.stateOf("c")?.executed === 3);
       },
     },
   },
   mutants: {
-    "whoever hears no leader stands at once": {
+    "a node campaigns without a pre-vote": {
       mistake: { expire: { election: (node) => startPhase1(node as unknown as MultiPaxosNode) } },
       foundBy: "a node that comes back does not depose the leader",
     },
@@ -144,7 +140,7 @@ conformance(protocol, {
       foundBy: "simulated",
       large: true,
     },
-    "a node that catches up takes no state": {
+    "a node that catches up ignores the snapshot's state": {
       mistake: {
         apply: {
           Executed: (state, { snapshot }) => {
@@ -157,7 +153,7 @@ conformance(protocol, {
     },
     "AcceptedAll is sent before it is on disk": {
       mistake: { early: ["AcceptedAll"] },
-      foundBy: together,
+      foundBy: batchingScript,
     },
     "Accepted is sent before it is on disk": {
       mistake: { early: ["Accepted"] },

@@ -7,7 +7,7 @@ import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 type Command = Tagged & { readonly name: string; readonly value?: string };
 
-const writtenOnce: Model<string | null> = {
+const writeOnceRegister: Model<string | null> = {
   initial: null,
   apply: (before, command) => {
     const value = before ?? (command as Command).value ?? null;
@@ -20,17 +20,19 @@ const writtenOnce: Model<string | null> = {
   partOf: (command) => (command as Command).name,
 };
 
-const [one, other] = ["0", "1"].map((value) => ({ type: "propose", name: "n", value }) as const);
-const ownValue: typeof paxos.receive.Promise = (node, message, from) =>
+const [proposeZero, proposeOne] = ["0", "1"].map(
+  (value) => ({ type: "propose", name: "n", value }) as const,
+);
+const ignoreReportedVotes: typeof paxos.receive.Promise = (node, message, from) =>
   paxos.receive.Promise(node, { ...message, voted: ZERO_BALLOT, value: null }, from);
 const race = [
-  [0, one],
-  [1, other],
+  [0, proposeZero],
+  [1, proposeOne],
 ] as const;
 
 recordedConformance("paxos", {
   protocol: paxos,
-  model: writtenOnce,
+  model: writeOnceRegister,
   explored: {
     "2 proposers": { nodes: 2, requests: race, states: 383 },
     "2 proposers, one crash": { nodes: 2, requests: race, crashes: 1, states: 2_770, large: true },
@@ -51,7 +53,7 @@ recordedConformance("paxos", {
     "two proposers, one crash": {
       constants: { acceptors: 2, values: 2, ballots: 4 },
       nodes: 2,
-      clients: [[["a", one]], [["b", other]]],
+      clients: [[["a", proposeZero]], [["b", proposeOne]]],
       crashes: 1,
       takes: ["phase1a", "phase1b", "phase2a", "phase2b"],
       large: true,
@@ -59,7 +61,7 @@ recordedConformance("paxos", {
   },
   mutants: {
     "a proposer ignores the votes that are reported": {
-      mistake: { receive: { Promise: ownValue } },
+      mistake: { receive: { Promise: ignoreReportedVotes } },
       foundBy: ["explored", "followed", "simulated"],
     },
     "an acceptor forgets what it promised": {

@@ -11,42 +11,42 @@ type Run = Script<Schema, ServerState>;
 const all = ["a", "b", "c"];
 const put = (key: string, value: string) => ({ type: "put", key, value });
 
-/** After so many heartbeats whoever does not answer counts as down. */
-const DOWN = 9;
+/** A node that misses this many heartbeats is considered down. */
+const HEARTBEATS_UNTIL_DOWN = 9;
 
-const beat = (run: Run, node: string, nodes: readonly string[], beats = 4): void => {
-  for (let beat = 0; beat < beats; beat++) {
+const sendHeartbeats = (run: Run, node: string, nodes: readonly string[], beats = 4): void => {
+  for (let i = 0; i < beats; i++) {
     run.fire(node, "heartbeat");
     run.settle(nodes);
   }
 };
 
-/** The leader of the view group looks who is up, and the servers come into the next view. */
-const change = (run: Run, leader: string, nodes: readonly string[]): void => {
+/** The leader of the view service checks which nodes are up, and the servers enter the next view. */
+const changeView = (run: Run, leader: string, nodes: readonly string[]): void => {
   run.fire(leader, "watch");
   run.settle(nodes);
-  beat(run, leader, nodes);
+  sendHeartbeats(run, leader, nodes);
   for (const node of nodes) run.fire(node, "watch");
   run.settle(nodes);
-  beat(run, leader, nodes);
+  sendHeartbeats(run, leader, nodes);
 };
 
-const begin = (run: Run): void => {
+const startFirstView = (run: Run): void => {
   run.fire("a", "election");
   run.settle(all);
-  change(run, "a", all);
+  changeView(run, "a", all);
   const { primary, backup } = run.stateOf("a")?.view ?? {};
   run.require("a is the primary, and b its backup", primary === "a" && backup === "b");
 };
 
-/** The others no longer hear a, and go on without it. */
-const goOnWithoutA = (run: Run): void => {
+/** Nodes b and c lose contact with a, and form a view without it. */
+const failOverToB = (run: Run): void => {
   run.fire("c", "election");
   run.lose();
   run.fire("b", "election");
   run.settle(["b", "c"]);
-  beat(run, "b", ["b", "c"], DOWN);
-  change(run, "b", ["b", "c"]);
+  sendHeartbeats(run, "b", ["b", "c"], HEARTBEATS_UNTIL_DOWN);
+  changeView(run, "b", ["b", "c"]);
   const b = run.stateOf("b");
   run.require(
     "b is the primary, and c its backup",
@@ -62,18 +62,18 @@ export const scripts: Readonly<Record<string, Scripted<Schema, ServerState>>> = 
       ["c", { type: "get", key: "x" }],
     ],
     script: (run) => {
-      begin(run);
+      startFirstView(run);
       run.ask(0);
       run.settle(all);
       run.requireAnswer(0);
       run.crash("a");
-      goOnWithoutA(run);
+      failOverToB(run);
       run.ask(1);
       run.settle(["b", "c"]);
       run.requireAnswer(1);
       run.require("c has the state", run.stateOf("c")?.done === 2);
       run.restart("a");
-      change(run, "b", all);
+      changeView(run, "b", all);
       run.require("a is a spare", run.stateOf("a")?.view.number === run.stateOf("b")?.view.number);
     },
   },
@@ -86,11 +86,11 @@ export const scripts: Readonly<Record<string, Scripted<Schema, ServerState>>> = 
       ["a", { type: "get", key: "x" }],
     ],
     script: (run) => {
-      begin(run);
+      startFirstView(run);
       run.ask(0);
       run.settle(all);
       run.requireAnswer(0);
-      goOnWithoutA(run);
+      failOverToB(run);
       run.ask(1);
       run.settle(["b", "c"]);
       run.requireAnswer(1);

@@ -13,8 +13,8 @@ import { scripts } from "./primary-backup.scripts.ts";
 const key = "k";
 const protocol = primaryBackup(keyValue);
 
-/** One primary serves at most, and its backup has done all that it has done. */
-const wrong = (states: readonly ServerState[]): string | undefined => {
+/** Checks that at most one primary serves, and that its backup has applied all of its operations. */
+const findViolation = (states: readonly ServerState[]): string | undefined => {
   const serving = states.filter((one) => {
     const backup = states.find(({ self }) => self === one.view.backup);
     return (
@@ -38,10 +38,12 @@ const wrong = (states: readonly ServerState[]): string | undefined => {
 conformance(protocol, {
   config: { keep: 2, batch: 3 },
   model: alone(keyValue),
-  wrong,
+  wrong: findViolation,
   explored: {
     "1 node": {
-      ...{ nodes: 1, timers: 2, states: 235 },
+      nodes: 1,
+      timers: 2,
+      states: 235,
       requests: [
         [0, { type: "put", key, value: "a" }],
         [0, { type: "get", key }],
@@ -82,8 +84,8 @@ conformance(protocol, {
     "a primary does not wait for its backup": {
       mistake: {
         receive: {
-          Ask: (node, asked, from) => {
-            protocol.receive.Ask(node, asked, from);
+          Ask: (node, message, from) => {
+            protocol.receive.Ask(node, message, from);
             executeUpTo(node as unknown as ServerNode, node.state.next - 1);
           },
         },

@@ -1,4 +1,4 @@
-// Requests that share an entry must have the effect of requests that do not.
+// A bundle is a log entry that holds several requests. Bundling must not change their effects.
 import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -19,7 +19,7 @@ import type { Effect, Protocol } from "../../../impl/runtime/core.ts";
 import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
 import { isLarge } from "../../large.ts";
 
-/** It edits its commands, and answers with a part of its state. */
+/** This machine mutates its commands and returns part of its state, which exposes aliasing. */
 const protocol = raft(
   replicated({
     name: "words",
@@ -37,14 +37,14 @@ const protocol = raft(
 const messages = compiledUnionOf(protocol.schema.messages);
 const nodes = ["a", "b", "c"];
 
-/** Three nodes that exchange bytes. `a` leads, and `c` hears nothing until it is told to. */
-const clusterOf = (make: typeof createPureCore, config: object) => {
-  const core = make(protocol, { gathers: true, slack: 8 });
+/** Three nodes that exchange encoded messages. Node a leads, and c starts out disconnected. */
+const createCluster = (createCore: typeof createPureCore, config: object) => {
+  const core = createCore(protocol, { gathers: true, slack: 8 });
   type Step = ReturnType<typeof core.step>;
   const memory: Record<string, Step["state"]> = {};
   const disks = Object.fromEntries(nodes.map((node) => [node, [] as Buffer[]]));
   const queue: [node: string, input: object][] = [];
-  const [replies, deaf] = [new Map<string, unknown>(), new Set(["c"])];
+  const [replies, disconnected] = [new Map<string, unknown>(), new Set(["c"])];
   const perform = (node: string, effect: Effect<Protocol>): void => {
     if (effect.kind === "append")
       queue.push([
@@ -58,7 +58,7 @@ const clusterOf = (make: typeof createPureCore, config: object) => {
       queue.push([node, { kind: "timer", timer: effect.timer }]);
     if (effect.kind === "reply")
       replies.set(`${effect.session} ${effect.seq}`, decodePayload(encodePayload(effect.result)));
-    if (effect.kind !== "send" || deaf.has(effect.to)) return;
+    if (effect.kind !== "send" || disconnected.has(effect.to)) return;
     queue.push([
       effect.to,
       {
@@ -72,12 +72,12 @@ const clusterOf = (make: typeof createPureCore, config: object) => {
     memory[node] = state;
     for (const effect of effects) perform(node, effect);
   };
-  const give = (inputs: readonly object[]): void => {
+  const submit = (inputs: readonly object[]): void => {
     for (const input of inputs) queue.push(["a", input]);
     for (const [node, input] of queue) settle(node, core.step(memory[node], input as never));
     queue.length = 0;
   };
-  const fire = (type: string) => give([{ kind: "timer", timer: JSON.stringify({ type }) }]);
+  const fire = (type: string) => submit([{ kind: "timer", timer: JSON.stringify({ type }) }]);
   const start = (): void => {
     for (const node of nodes) {
       const records = disks[node].map((bytes) => decodePayload(bytes)) as never[];
@@ -93,36 +93,38 @@ const clusterOf = (make: typeof createPureCore, config: object) => {
   };
   start();
   return {
-    give,
+    submit,
     fire,
     start,
     replies,
-    deaf,
+    disconnected,
     disks,
     states: () => nodes.map((node) => memory[node].state),
   };
 };
 
-const asked = fc.record({
+const anyRequest = fc.record({
   session: fc.constantFrom("x", "constructor"),
   seq: fc.integer({ min: 1, max: 12 }),
   word: fc.string({ unit: "binary", maxLength: 3 }),
 });
-const requestOf = ({ session, seq, word }: { session: string; seq: number; word: string }) => ({
-  ...{ kind: "request", session, seq },
+const toRequest = ({ session, seq, word }: { session: string; seq: number; word: string }) => ({
+  kind: "request",
+  session,
+  seq,
   command: { type: "add", words: [word] },
 });
 
 test.for([createLiveCore, createPureCore])(
-  "each request is done once and in order, also by a node that lags or restarts",
-  (make) => {
+  "each request is applied once and in order, even on a node that lags or restarts",
+  (createCore) => {
     const config = fc.record({
       batch: fc.constantFrom(1, 3, 1_000),
       keep: fc.constantFrom(0, 4, 1_000),
     });
-    const property = fc.property(fc.array(fc.array(asked)), config, (bursts, config) => {
-      const cluster = clusterOf(make, config);
-      for (const burst of bursts) cluster.give(burst.map(requestOf));
+    const property = fc.property(fc.array(fc.array(anyRequest)), config, (bursts, config) => {
+      const cluster = createCluster(createCore, config);
+      for (const burst of bursts) cluster.submit(burst.map(toRequest));
       const [words, replies] = [[] as string[], new Map<string, unknown>()];
       for (const { session, seq, word } of bursts.flat())
         if (!replies.has(`${session} ${seq}`))
@@ -131,7 +133,7 @@ test.for([createLiveCore, createPureCore])(
             words: words.slice(0, words.push(word)),
           });
       expect(cluster.replies).toEqual(replies);
-      for (const change of [() => cluster.deaf.clear(), cluster.start]) {
+      for (const change of [() => cluster.disconnected.clear(), cluster.start]) {
         change();
         for (let beats = 0; beats < 3; beats++) cluster.fire("heartbeat");
         for (const { machine, kept, log } of cluster.states()) {
@@ -145,17 +147,19 @@ test.for([createLiveCore, createPureCore])(
 );
 
 test.for([createLiveCore, createPureCore])(
-  "a busy session is answered once, and is stored as earlier releases read it",
-  (make) => {
-    const cluster = clusterOf(make, { keep: 50 });
+  "a busy session deduplicates retries, and is stored in the format of earlier releases",
+  (createCore) => {
+    const cluster = createCluster(createCore, { keep: 50 });
     const add = (seq: number) => ({
-      ...{ kind: "request", session: "~x", seq },
+      kind: "request",
+      session: "~x",
+      seq,
       command: { type: "add", words: seq % 100 === 0 ? [`${seq}`] : [] },
     });
     const words = (count: number) => Array.from({ length: count }, (_, i) => `${100 * (i + 1)}`);
-    const askAgain = () => {
+    const expectRetriesAnswered = () => {
       cluster.replies.clear();
-      cluster.give([500, 501, 1_400].map(add));
+      cluster.submit([500, 501, 1_400].map(add));
       expect(Object.fromEntries(cluster.replies)).toEqual({
         "~x 501": { type: "all", words: words(5) },
         "~x 1400": { type: "all", words: words(14) },
@@ -164,21 +168,21 @@ test.for([createLiveCore, createPureCore])(
       for (const { machine } of cluster.states()) expect(machine).toEqual({ words: words(15) });
     };
     for (let first = 1; first <= 1_500; first += 20)
-      cluster.give(Array.from({ length: 20 }, (_, i) => add(first + i)));
+      cluster.submit(Array.from({ length: 20 }, (_, i) => add(first + i)));
     expect(cluster.states()[0].answered["~x"]).toHaveProperty("ring");
-    cluster.deaf.clear();
-    askAgain();
+    cluster.disconnected.clear();
+    expectRetriesAnswered();
     const stored = Buffer.concat(cluster.disks.a).toString();
     expect([stored.includes('"1400":{"type":"all"'), stored.includes('"ring"')]).toEqual([
       true,
       false,
     ]);
     cluster.start();
-    askAgain();
+    expectRetriesAnswered();
   },
 );
 
-test("a script may still give a node its own `Commit`", () => {
+test("a node still accepts a Commit message from itself", () => {
   const core = createLiveCore(protocol, { gathers: true });
   const { state } = core.boot(resolveConfig(protocol, { nodes }), "a", { lsn: 0, records: [] });
   const message = messages.parse({ type: "Commit", index: 0 });
@@ -188,13 +192,13 @@ test("a script may still give a node its own `Commit`", () => {
 });
 
 test("`keep` counts requests, not bundles", () => {
-  const cluster = clusterOf(createLiveCore, { keep: 10 });
+  const cluster = createCluster(createLiveCore, { keep: 10 });
   for (const session of "abcdefg")
-    cluster.give([1, 2, 3, 4, 5].map((seq) => requestOf({ session, seq, word: "" })));
+    cluster.submit([1, 2, 3, 4, 5].map((seq) => toRequest({ session, seq, word: "" })));
   expect(cluster.states()[0].log.entries.map(({ count }) => count)).toEqual([5, 5]);
 });
 
-test("the leader applies what the others read in a bundle, and may edit it", () => {
+test("unpackBundle gives the leader the same values as followers parse, without sharing objects", () => {
   const odd = fc.constantFrom(
     -0,
     Number.NaN,
@@ -229,7 +233,8 @@ test("the leader applies what the others read in a bundle, and may edit it", () 
 
 test("a long command has an entry of its own", () => {
   const entries = [1, 1, 70_000, 1, 1, 1, 1].map((length, seq) => ({
-    ...{ term: 1, request: { session: "x", seq } },
+    term: 1,
+    request: { session: "x", seq },
     command: { type: "add", words: ["w".repeat(length)] },
   }));
   expect(packIntoBundles(entries, 3).map(({ count }) => count)).toEqual([
@@ -245,7 +250,7 @@ test.for([
   ['[["x",[[1,{"type":"add","words":[1]}]]]]', false],
   ['[["x",[[1,{"type":"drop"}]]]]', false],
   ["[[", false],
-] as const)("a follower takes the bundle %s: %s", ([bundle, isTaken]) => {
+] as const)("the message schema validates the bundle %s as %s", ([bundle, isValid]) => {
   const message = {
     type: "AppendEntriesRequest",
     term: 1,
@@ -255,11 +260,11 @@ test.for([
     commitIndex: 0,
   };
   expect(z.validate(messages, { ...message, entries: [{ term: 1, count: 1, bundle }] })).toBe(
-    isTaken,
+    isValid,
   );
 });
 
-test("a table of requests is a Map, and equal tables are equal data", () => {
+test("a request table behaves like a Map, and its layout does not depend on its history", () => {
   const steps = fc.array(fc.tuple(fc.boolean(), fc.constantFrom(0, 1, 31, 32, 70, 2 ** 40)), {
     size: "medium",
   });

@@ -1,4 +1,4 @@
-// Nodes of Raft in this process, over TCP and with logs on disk: they join, leave and take over while a client counts.
+// Raft membership changes, on real nodes in this process with TCP and logs on disk.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -26,27 +26,28 @@ const counter = raft(
 );
 type Node = Started<typeof counter.schema, ReturnType<typeof counter.initial>>;
 
-const cluster = async () => {
-  const home = mkdtempSync(join(tmpdir(), "quorate-members-"));
-  const places: Record<string, string> = {};
-  for (const id of ["a", "b", "c", "d", "e"]) places[id] = formatAddress(await findFreeAddress());
+const startCluster = async () => {
+  const root = mkdtempSync(join(tmpdir(), "quorate-members-"));
+  const addresses: Record<string, string> = {};
+  for (const id of ["a", "b", "c", "d", "e"])
+    addresses[id] = formatAddress(await findFreeAddress());
   const nodes: Record<string, Node> = {};
   onTestFinished(async () => {
     await Promise.all(Object.values(nodes).map(({ close }) => close()));
-    rmSync(home, { recursive: true, force: true });
+    rmSync(root, { recursive: true, force: true });
   });
   const run = async (
     id: string,
     known: readonly string[],
     options: { join?: boolean; folder?: string } = {},
   ) => {
-    const peers = Object.fromEntries(known.map((peer) => [peer, places[peer]]));
+    const peers = Object.fromEntries(known.map((peer) => [peer, addresses[peer]]));
     const { folder = id, ...rest } = options;
     const config = { keep: 10, piece: 20_000 };
     nodes[id] = await start(counter, {
       id,
       peers,
-      data: join(home, folder),
+      data: join(root, folder),
       config,
       timeoutMs: 60_000,
       ...rest,
@@ -55,26 +56,26 @@ const cluster = async () => {
   };
   const first = ["a", "b", "c"];
   await Promise.all(first.map((id) => run(id, first)));
-  const client = connect(counter, { at: first.map((id) => places[id]), timeoutMs: 60_000 });
+  const client = connect(counter, { at: first.map((id) => addresses[id]), timeoutMs: 60_000 });
   onTestFinished(() => client.close());
-  return { places, nodes, run, client };
+  return { addresses, nodes, run, client };
 };
 
 const members = (...ids: string[]) => ids.map((id) => expect.objectContaining({ id, votes: true }));
 
-test("members join, replace one another, leave and come back with an empty disk, while a client counts", async () => {
-  const { places, nodes, run, client } = await cluster();
-  let [over, counted] = [false, 0];
+test("no write is lost while members join, are replaced, leave and return with an empty disk", async () => {
+  const { addresses, nodes, run, client } = await startCluster();
+  let [isDone, counted] = [false, 0];
   const counting = (async () => {
-    for (; !over; counted++) await client.add({ by: 1 });
+    for (; !isDone; counted++) await client.add({ by: 1 });
   })();
 
   await run("d", ["a", "b", "c", "d"], { join: true });
-  expect(await client["add-member"]({ id: "d", address: places.d })).toMatchObject({
+  expect(await client["add-member"]({ id: "d", address: addresses.d })).toMatchObject({
     members: members("a", "b", "c", "d"),
   });
   await run("e", ["a", "b", "c", "e"], { join: true });
-  const replaced = await client["replace-member"]({ id: "c", by: "e", address: places.e });
+  const replaced = await client["replace-member"]({ id: "c", by: "e", address: addresses.e });
   expect(replaced).toMatchObject({ type: "members", members: members("a", "b", "d", "e") });
   await nodes.c.close();
 
@@ -83,51 +84,51 @@ test("members join, replace one another, leave and come back with an empty disk,
   });
   await nodes.b.close();
   await run("b", ["a", "b", "d", "e"], { join: true, folder: "b-2" });
-  expect(await client["add-member"]({ id: "b", address: places.b })).toMatchObject({
+  expect(await client["add-member"]({ id: "b", address: addresses.b })).toMatchObject({
     members: members("a", "d", "e", "b"),
   });
 
   expect(await client["transfer-leadership"]({ to: "b" })).toEqual({ type: "leader", id: "b" });
   expect(await client.members()).toMatchObject({ leader: "b" });
-  over = true;
+  isDone = true;
   await counting;
   expect(counted).toBeGreaterThan(0);
   for (const id of ["a", "b", "d", "e"])
     expect(await nodes[id].read()).toEqual({ type: "total", total: counted });
 });
 
-test("a change of the members that makes no sense is refused, and nothing changes", async () => {
-  const { places, client } = await cluster();
+test("an invalid membership change is refused and changes nothing", async () => {
+  const { addresses, client } = await startCluster();
   const refused = (why: string) => ({ type: "refused", why });
-  expect(await client["add-member"]({ id: "d", address: places.a })).toEqual(
-    refused(`a has the address ${places.a}; each node needs its own`),
+  expect(await client["add-member"]({ id: "d", address: addresses.a })).toEqual(
+    refused(`a has the address ${addresses.a}; each node needs its own`),
   );
   expect(await client["add-member"]({ id: "d", address: "here" })).toEqual(
     refused('address: expected host:port, for example 127.0.0.1:7004 (got "here")'),
   );
-  expect(await client["replace-member"]({ id: "x", by: "d", address: places.d })).toEqual(
+  expect(await client["replace-member"]({ id: "x", by: "d", address: addresses.d })).toEqual(
     refused("x is no member; those are a, b, c"),
   );
   expect(await client["transfer-leadership"]({ to: "x" })).toEqual(
     refused("x is not a voting member; the voters are a, b, c"),
   );
   expect(await client.members()).toMatchObject({
-    members: ["a", "b", "c"].map((id) => ({ id, address: places[id] })),
+    members: ["a", "b", "c"].map((id) => ({ id, address: addresses[id] })),
   });
 });
 
-test("a node that has left, though nobody told it, serves no clients", async () => {
-  const { places, nodes, run, client } = await cluster();
+test("a node that was removed while it was down stops serving clients", async () => {
+  const { addresses, nodes, run, client } = await startCluster();
   const { leader } = (await client.members()) as { leader: string };
-  const [gone, other] = ["a", "b", "c"].filter((id) => id !== leader);
-  await nodes[gone].close();
-  await nodes[other]["remove-member"]({ id: gone });
-  await run(gone, ["a", "b", "c"]);
-  const asking = connect(counter, { at: places[gone], timeoutMs: 60_000 });
-  onTestFinished(() => asking.close());
-  // The others let go of it some time after it has left.
-  const served = async (): Promise<void> => {
-    for (;;) await asking.read();
+  const [removed, other] = ["a", "b", "c"].filter((id) => id !== leader);
+  await nodes[removed].close();
+  await nodes[other]["remove-member"]({ id: removed });
+  await run(removed, ["a", "b", "c"]);
+  const removedClient = connect(counter, { at: addresses[removed], timeoutMs: 60_000 });
+  onTestFinished(() => removedClient.close());
+  // The other nodes disconnect it only some time after its removal.
+  const readForever = async (): Promise<void> => {
+    for (;;) await removedClient.read();
   };
-  await expect(served()).rejects.toThrow(`node "${gone}" is not a member of the cluster`);
+  await expect(readForever()).rejects.toThrow(`node "${removed}" is not a member of the cluster`);
 });

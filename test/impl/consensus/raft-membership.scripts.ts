@@ -1,26 +1,31 @@
-// Runs of Raft in which members come and go while leaders fail.
+// Scripted Raft runs in which the membership changes while leaders fail.
 
 import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import { all, begin, elect, get, keepToItself, put } from "./raft-script.ts";
+import {
+  all,
+  appendWithoutReplicating,
+  elect,
+  establishLeader,
+  get,
+  put,
+} from "./raft-script-helpers.ts";
 
 export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftState>>> = {
   "a leader removes itself and crashes": {
-    ...{
-      nodes: 2,
-      requests: [
-        ["a", { type: "remove-member", id: "a" }],
-        ["b", put("x")],
-      ],
-    },
+    nodes: 2,
+    requests: [
+      ["a", { type: "remove-member", id: "a" }],
+      ["b", put("x")],
+    ],
     script: (run) => {
       const both = ["a", "b"];
-      begin(run, "a", both);
-      keepToItself(run, "a", 0);
+      establishLeader(run, "a", both);
+      appendWithoutReplicating(run, "a", 0);
       run.crash("a");
       run.restart("a");
-      for (const node of ["b", "a", "b"]) begin(run, node, both);
+      for (const node of ["b", "a", "b"]) establishLeader(run, node, both);
       run.ask(1);
       run.settle(both);
       run.requireAnswer(1);
@@ -28,14 +33,15 @@ export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftSta
   },
 
   "a new node has what others lack": {
-    ...{ nodes: 4, joining: 1 },
+    nodes: 4,
+    joining: 1,
     requests: [
       ["a", { type: "add-member", id: "d", address: "127.0.0.1:7004" }],
       ["a", put("x")],
       ["b", get("x")],
     ],
     script: (run) => {
-      begin(run, "a");
+      establishLeader(run, "a");
       run.ask(0);
       run.settle(all);
       run.ask(1);
@@ -43,14 +49,15 @@ export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftSta
       run.settle(["a", "d"], () => run.isAnswered(1));
       run.crash("a");
       run.lose();
-      begin(run, "b", ["b", "c"]);
+      establishLeader(run, "b", ["b", "c"]);
       run.ask(2);
       run.settle(["b", "c"]);
     },
   },
 
   "two leaders change the members": {
-    ...{ nodes: 5, joining: 1 },
+    nodes: 5,
+    joining: 1,
     requests: [
       ["a", { type: "add-member", id: "e", address: "127.0.0.1:7005" }],
       ["b", { type: "remove-member", id: "a" }],
@@ -58,7 +65,7 @@ export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftSta
       ["a", get("x")],
     ],
     script: (run) => {
-      begin(run, "a", ["a", "b", "c", "d"]);
+      establishLeader(run, "a", ["a", "b", "c", "d"]);
       run.ask(0);
       run.settle(["a", "b", "c", "d"]);
       run.fire("a", "heartbeat");
@@ -72,7 +79,7 @@ export const membershipScripts: Readonly<Record<string, Scripted<Schema, RaftSta
       run.ask(2);
       run.settle(["b", "c"]);
       run.lose();
-      begin(run, "a", ["a", "d", "e"]);
+      establishLeader(run, "a", ["a", "d", "e"]);
       run.ask(3);
       run.settle(["a", "d", "e"]);
     },

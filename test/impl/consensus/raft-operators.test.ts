@@ -6,7 +6,7 @@ import { timedCluster } from "../kit/timed-cluster.ts";
 
 const address = (id: string) => `127.0.0.1:${7001 + "abcd".indexOf(id)}`;
 const put = { type: "put", key: "k", value: "v" };
-const refused = (why: string) => [{ type: "refused", why: expect.stringContaining(why) }];
+const refused = (reason: string) => [{ type: "refused", why: expect.stringContaining(reason) }];
 
 /** The voters a, b and c, led by a, and a node d that can join. */
 const startCluster = (config: object = {}) => {
@@ -17,7 +17,7 @@ const startCluster = (config: object = {}) => {
   });
   cluster.fire("a", { type: "election" });
   cluster.run(100);
-  const ask = (node: string, command: object, milliseconds = 1) => {
+  const submit = (node: string, command: object, milliseconds = 1) => {
     const replies = cluster.request(node, command as never);
     cluster.run(milliseconds);
     return replies;
@@ -31,26 +31,28 @@ const startCluster = (config: object = {}) => {
       .stateOf("a")
       ?.log.configurations.at(-1)
       ?.members.flatMap(({ id, votes }) => (votes ? [id] : []));
-  return { ...cluster, ask, stop, voters };
+  return { ...cluster, submit, stop, voters };
 };
 
 describe("a leadership transfer", () => {
   test("to a node that is down is refused at once, and writes go on", () => {
-    const { ask, stop } = startCluster();
+    const { submit, stop } = startCluster();
     stop("c");
-    expect(ask("b", { type: "transfer-leadership", to: "c" })).toEqual(
+    expect(submit("b", { type: "transfer-leadership", to: "c" })).toEqual(
       refused("c is not responding"),
     );
-    expect(ask("b", put)).toMatchObject([{ type: "value" }]);
+    expect(submit("b", put)).toMatchObject([{ type: "value" }]);
   });
 
   test.each([300, 3_000])(
     "to a node that has just crashed ends after %i ms, for good",
     (timeoutMs) => {
-      const { ask, crash, run, stateOf } = startCluster({ election: [timeoutMs / 2, timeoutMs] });
+      const { submit, crash, run, stateOf } = startCluster({
+        election: [timeoutMs / 2, timeoutMs],
+      });
       crash("c");
-      const transfer = ask("b", { type: "transfer-leadership", to: "c" });
-      const write = ask("a", put);
+      const transfer = submit("b", { type: "transfer-leadership", to: "c" });
+      const write = submit("a", put);
       expect(write).toEqual([]);
       run(timeoutMs + 80);
       expect(transfer).toEqual(refused("c did not take over"));
@@ -63,10 +65,10 @@ describe("a leadership transfer", () => {
   );
 
   test("is refused while one to another node is in progress", () => {
-    const { ask, crash } = startCluster();
+    const { submit, crash } = startCluster();
     crash("c");
-    ask("a", { type: "transfer-leadership", to: "c" });
-    expect(ask("a", { type: "transfer-leadership", to: "b" })).toEqual(
+    submit("a", { type: "transfer-leadership", to: "c" });
+    expect(submit("a", { type: "transfer-leadership", to: "b" })).toEqual(
       refused("a transfer to c is in progress"),
     );
   });
@@ -83,12 +85,12 @@ describe("while c is down", () => {
       { type: "add-member", id: "b", address: "127.0.0.1:9" },
       "b has not been reached at its new address",
     ],
-  ])("%j is refused", (command, why) => {
-    const { ask, stop, voters } = startCluster();
+  ])("%j is refused", (command, reason) => {
+    const { submit, stop, voters } = startCluster();
     stop("c");
-    expect(ask("b", command)).toEqual(refused(why));
+    expect(submit("b", command)).toEqual(refused(reason));
     expect(voters()).toEqual(["a", "b", "c"]);
-    expect(ask("b", put)).toMatchObject([{ type: "value" }]);
+    expect(submit("b", put)).toMatchObject([{ type: "value" }]);
   });
 
   test("c can be removed or replaced", () => {
@@ -96,25 +98,25 @@ describe("while c is down", () => {
       [{ type: "remove-member", id: "c" }, ["a", "b"]],
       [{ type: "replace-member", id: "c", by: "d", address: address("d") }, ["a", "b", "d"]],
     ] as const) {
-      const { ask, stop, voters } = startCluster();
+      const { submit, stop, voters } = startCluster();
       stop("c");
-      expect(ask("b", command, 100)).toMatchObject([{ type: "members" }]);
+      expect(submit("b", command, 100)).toMatchObject([{ type: "members" }]);
       expect(voters()).toEqual(expected);
     }
   });
 
   test("force removes b anyway", () => {
-    const { ask, stop, voters } = startCluster();
+    const { submit, stop, voters } = startCluster();
     stop("c");
-    ask("a", { type: "remove-member", id: "b", force: true });
+    submit("a", { type: "remove-member", id: "b", force: true });
     expect(voters()).toEqual(["a", "c"]);
   });
 
   test("a new leader that has never heard from c does not count on it", () => {
-    const { ask, crash, fire, run, stateOf, voters } = startCluster();
-    ask("a", { type: "transfer-leadership", to: "c" }, 50);
+    const { submit, crash, fire, run, stateOf, voters } = startCluster();
+    submit("a", { type: "transfer-leadership", to: "c" }, 50);
     crash("c");
-    const removal = ask("a", { type: "remove-member", id: "b" });
+    const removal = submit("a", { type: "remove-member", id: "b" });
     fire("b", { type: "election" });
     run(1);
     fire("a", { type: "election" });
@@ -126,45 +128,47 @@ describe("while c is down", () => {
 });
 
 test("a change waits for a member that is only slow", () => {
-  const { ask, run, request, voters } = startCluster();
+  const { submit, run, request, voters } = startCluster();
   const withoutReplies = ({ from }: { from: string }) => from !== "c";
   run(120, withoutReplies);
   const removal = request("a", { type: "remove-member", id: "b" } as never);
   run(1, withoutReplies);
   expect(voters()).toEqual(["a", "b", "c"]);
-  ask("a", put, 50);
+  submit("a", put, 50);
   expect(removal).toMatchObject([{ type: "members" }]);
   expect(voters()).toEqual(["a", "c"]);
 });
 
 test("a learner gets the log but no vote, also after a restart or a move, until it is promoted", () => {
-  const { ask, crash, start, stateOf, voters } = startCluster();
+  const { submit, crash, start, stateOf, voters } = startCluster();
   const add = { type: "add-member", id: "d", address: address("d") };
-  expect(ask("b", { ...add, learner: true }, 100)).toMatchObject([
+  expect(submit("b", { ...add, learner: true }, 100)).toMatchObject([
     { members: [{}, {}, {}, { id: "d", votes: false, learner: true }] },
   ]);
   crash("d");
   start("d");
-  ask("d", put, 1_000);
+  submit("d", put, 1_000);
   expect(stateOf("d")?.machine).toEqual(stateOf("a")?.machine);
-  expect(ask("a", { ...add, address: "127.0.0.1:7009" }, 100)).toMatchObject([{ type: "members" }]);
+  expect(submit("a", { ...add, address: "127.0.0.1:7009" }, 100)).toMatchObject([
+    { type: "members" },
+  ]);
   expect(voters()).toEqual(["a", "b", "c"]);
-  expect(ask("a", { type: "transfer-leadership", to: "d" })).toEqual(
+  expect(submit("a", { type: "transfer-leadership", to: "d" })).toEqual(
     refused("not a voting member"),
   );
 
-  ask("a", { ...add, learner: false }, 100);
+  submit("a", { ...add, learner: false }, 100);
   expect(voters()).toEqual(["a", "b", "c", "d"]);
-  expect(ask("a", { ...add, learner: true })).toEqual(refused("d has a vote"));
+  expect(submit("a", { ...add, learner: true })).toEqual(refused("d has a vote"));
 });
 
 test("a stale read is answered by a node that is alone, and no other command may be stale", () => {
-  const { ask, crash } = startCluster();
-  ask("a", put, 100);
+  const { submit, crash } = startCluster();
+  submit("a", put, 100);
   crash("a");
   crash("b");
   const get = { type: "get", key: "k" };
-  expect(ask("c", { ...get, stale: true })).toMatchObject([{ value: "v" }]);
-  expect(ask("c", { ...get, stale: false }, 500)).toEqual([]);
-  expect(ask("c", { ...put, stale: true })).toEqual(refused("stale"));
+  expect(submit("c", { ...get, stale: true })).toMatchObject([{ value: "v" }]);
+  expect(submit("c", { ...get, stale: false }, 500)).toEqual([]);
+  expect(submit("c", { ...put, stale: true })).toEqual(refused("stale"));
 });

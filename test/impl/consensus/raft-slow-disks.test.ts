@@ -44,7 +44,7 @@ test("the leader stays if every response takes longer than a heartbeat", () => {
   expect(leadership()).toEqual(["leader", 1]);
 });
 
-test("a follower's sign of life confirms no read", () => {
+test("a keep-alive from a follower with a stalled disk does not confirm a read", () => {
   const { stallDisk, request, run } = startCluster();
   stallDisk("b");
   request("a", put as never);

@@ -1,4 +1,5 @@
-// Bugs that implementations of Raft have had, made anew: each replaces handlers of ours, or what they want.
+// Known bugs of other Raft implementations, seeded into ours by replacing handlers or their
+// effects.
 
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { advanceCommitIndex } from "../../../impl/consensus/raft/replication.ts";
@@ -11,23 +12,28 @@ import type { Schema, Tagged } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import type { Mutant } from "../kit/conformance.ts";
 
-export const right = raft(keyValue) as unknown as Protocol<Schema, RaftState>;
+export const correctRaft = raft(keyValue) as unknown as Protocol<Schema, RaftState>;
 
 type Receive = (node: RaftNode, message: never, from: string) => void;
 type Handlers = Readonly<Record<string, Receive>>;
 type Message = Tagged & { readonly [field: string]: unknown };
 
-const { receive, apply } = right as unknown as {
+const { receive, apply } = correctRaft as unknown as {
   receive: Handlers;
   apply: Record<string, (state: RaftState, record: never) => void>;
 };
 
-/** The node, but for what it says or writes. */
-const but = (node: RaftNode, changes: Partial<Pick<RaftNode, "send" | "append">>): RaftNode => ({
-  ...{ self: node.self, config: node.config, state: node.state },
+/** Returns the node with `send` or `append` replaced. */
+const overrideNode = (
+  node: RaftNode,
+  changes: Partial<Pick<RaftNode, "send" | "append">>,
+): RaftNode => ({
+  self: node.self,
+  config: node.config,
+  state: node.state,
   durable: node.durable,
   append: (record) => node.append(record),
-  reject: (from, why) => node.reject(from, why),
+  reject: (from, reason) => node.reject(from, reason),
   send: (to, message, options) => node.send(to, message, options),
   sendAll: (to, message) => node.sendAll(to, message),
   reply: (request, result, options) => node.reply(request, result, options),
@@ -36,15 +42,15 @@ const but = (node: RaftNode, changes: Partial<Pick<RaftNode, "send" | "append">>
   ...changes,
 });
 
-/** Handlers of messages, each with something before or after it that should not be there. */
-const receiving = (
-  wrong: Readonly<
-    Record<string, (node: RaftNode, message: Message, from: string, go: Receive) => void>
+/** Builds a mutation that wraps message handlers. Each wrapper receives the original handler. */
+const wrapHandlers = (
+  wrappers: Readonly<
+    Record<string, (node: RaftNode, message: Message, from: string, original: Receive) => void>
   >,
 ) =>
   ({
     receive: Object.fromEntries(
-      Object.entries(wrong).map(([type, handle]) => [
+      Object.entries(wrappers).map(([type, handle]) => [
         type,
         (node: RaftNode, message: Message, from: string) =>
           handle(node, message, from, receive[type]),
@@ -57,23 +63,27 @@ const commitUpTo = (node: RaftNode, index: number): void => {
     advanceCommitIndex(node, keyValue, index);
 };
 
-/** What the so many that have most have stored. */
-const storedBy = ({ state }: RaftNode, ids: readonly string[], count: number): number =>
+/** The highest index that at least `count` of the nodes have stored. */
+const highestIndexStoredBy = ({ state }: RaftNode, ids: readonly string[], count: number): number =>
   ids.map((id) => state.peers[id]?.matchIndex ?? 0).sort((a, b) => b - a)[count - 1] ?? 0;
 
 interface Bug extends Mutant<Schema, RaftState> {
-  /** Where it was. */
+  /** Where the bug was reported. */
   readonly source: string;
 }
 
 export const bugs: Readonly<Record<string, Bug>> = {
   "nodes without a vote count in a majority": {
     source: "CCF #3948: a majority of all nodes, not of each configuration",
-    mistake: receiving({
-      AppendEntriesResponse: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      AppendEntriesResponse: (node, message, from, original) => {
         const voters = listVoters(latestConfiguration(node.state.log)).length;
-        go(node, message as never, from);
-        const index = storedBy(node, Object.keys(node.state.peers), Math.floor(voters / 2) + 1);
+        original(node, message as never, from);
+        const index = highestIndexStoredBy(
+          node,
+          Object.keys(node.state.peers),
+          Math.floor(voters / 2) + 1,
+        );
         if (termAt(node.state.log, index) === node.state.currentTerm) commitUpTo(node, index);
       },
     }),
@@ -81,17 +91,17 @@ export const bugs: Readonly<Record<string, Bug>> = {
   },
   "a refusal's hint counts as stored": {
     source: "CCF #5325",
-    mistake: receiving({
-      AppendEntriesResponse: (node, message, from, go) =>
-        go(node, { ...message, success: true } as never, from),
+    mistake: wrapHandlers({
+      AppendEntriesResponse: (node, message, from, original) =>
+        original(node, { ...message, success: true } as never, from),
     }),
     foundBy: "simulated",
     large: true,
   },
   "a late message truncates the log without a conflict": {
     source: "CCF #5991",
-    mistake: receiving({
-      AppendEntriesRequest: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      AppendEntriesRequest: (node, message, from, original) => {
         const { term, prevLogIndex, prevLogTerm, entries } = message as never as {
           term: number;
           prevLogIndex: number;
@@ -105,33 +115,33 @@ export const bugs: Readonly<Record<string, Bug>> = {
           termAt(log, prevLogIndex) === prevLogTerm
         )
           node.append({ type: "Entries", prevLogIndex, entries });
-        go(node, message as never, from);
+        original(node, message as never, from);
       },
     }),
     foundBy: "a heartbeat comes late",
   },
   "a follower acknowledges all that it has": {
     source: "CCF #6016",
-    mistake: receiving({
-      AppendEntriesRequest: (node, message, from, go) => {
-        const send: RaftNode["send"] = (to, said, options) => {
-          const isMore = said.type === "AppendEntriesResponse" && said.success;
+    mistake: wrapHandlers({
+      AppendEntriesRequest: (node, message, from, original) => {
+        const send: RaftNode["send"] = (to, outgoing, options) => {
+          const isSuccess = outgoing.type === "AppendEntriesResponse" && outgoing.success;
           node.send(
             to,
-            isMore ? { ...said, matchIndex: lastIndex(node.state.log) } : said,
+            isSuccess ? { ...outgoing, matchIndex: lastIndex(node.state.log) } : outgoing,
             options,
           );
         };
-        go(but(node, { send }), message as never, from);
+        original(overrideNode(node, { send }), message as never, from);
       },
     }),
     foundBy: "a follower has entries that the leader lacks",
   },
   "a follower commits entries that it has not compared": {
     source: "CCF #8172, copycat #266",
-    mistake: receiving({
-      AppendEntriesRequest: (node, message, from, go) => {
-        go(node, message as never, from);
+    mistake: wrapHandlers({
+      AppendEntriesRequest: (node, message, from, original) => {
+        original(node, message as never, from);
         const { state } = node;
         const index = Math.min(Number(message.commitIndex), lastIndex(state.log));
         if (message.term === state.currentTerm) advanceCommitIndex(node, keyValue, index);
@@ -141,15 +151,15 @@ export const bugs: Readonly<Record<string, Bug>> = {
   },
   "a leader drops what is not committed when it is replaced": {
     source: "CCF #5674",
-    mistake: receiving(
+    mistake: wrapHandlers(
       Object.fromEntries(
         ["AppendEntriesRequest", "RequestVoteRequest", "AppendEntriesResponse"].map((type) => [
           type,
-          (node, message, from, go) => {
+          (node, message, from, original) => {
             const { state } = node;
             if (state.role === "leader" && Number(message.term) > state.currentTerm)
               node.append({ type: "Entries", prevLogIndex: state.commitIndex, entries: [] });
-            go(node, message as never, from);
+            original(node, message as never, from);
           },
         ]),
       ),
@@ -158,12 +168,12 @@ export const bugs: Readonly<Record<string, Bug>> = {
   },
   "a new leader reads before it knows what is committed": {
     source: "etcd #14143: the commit index of a node that restarts is old",
-    mistake: receiving({
-      Ask: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      Ask: (node, message, from, original) => {
         const { firstIndex } = node.state;
         if (keyValue.reads.includes((message.command as Tagged).type as "get"))
           node.state.firstIndex = 0;
-        go(node, message as never, from);
+        original(node, message as never, from);
         node.state.firstIndex = firstIndex;
       },
     }),
@@ -176,11 +186,11 @@ export const bugs: Readonly<Record<string, Bug>> = {
   },
   "members change before the leader has committed anything": {
     source: "Ongaro, raft-dev, 2015: single-server changes",
-    mistake: receiving({
-      Ask: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      Ask: (node, message, from, original) => {
         const { firstIndex } = node.state;
         if (/member/.test((message.command as Tagged).type)) node.state.firstIndex = 0;
-        go(node, message as never, from);
+        original(node, message as never, from);
         node.state.firstIndex = firstIndex;
       },
     }),
@@ -188,25 +198,25 @@ export const bugs: Readonly<Record<string, Bug>> = {
   },
   "entries of earlier terms are committed by counting": {
     source: "Ongaro and Ousterhout, figure 8",
-    mistake: receiving({
-      AppendEntriesResponse: (node, message, from, go) => {
-        go(node, message as never, from);
+    mistake: wrapHandlers({
+      AppendEntriesResponse: (node, message, from, original) => {
+        original(node, message as never, from);
         const voters = listVoters(latestConfiguration(node.state.log));
-        commitUpTo(node, storedBy(node, voters, Math.floor(voters.length / 2) + 1));
+        commitUpTo(node, highestIndexStoredBy(node, voters, Math.floor(voters.length / 2) + 1));
       },
     }),
     foundBy: "figure 8: an entry of an earlier term reaches a majority",
   },
   "a vote is not on disk": {
     source: "the rule behind etcd's MustSync",
-    mistake: receiving({
-      RequestVoteRequest: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      RequestVoteRequest: (node, message, from, original) => {
         const append: RaftNode["append"] = (record) => {
           if (record.type !== "Term" || record.votedFor === null) return node.append(record);
           apply.Term(node.state, record as never);
           return 0;
         };
-        go(but(node, { append }), message as never, from);
+        original(overrideNode(node, { append }), message as never, from);
       },
     }),
     foundBy: "a node restarts between two requests for its vote",
@@ -215,29 +225,33 @@ export const bugs: Readonly<Record<string, Bug>> = {
     source: "Vanlightly, standard-raft",
     mistake: {
       start: (node) => {
-        Object.assign(node.state, right.initial(node.config, node.self));
-        right.start?.(node);
+        Object.assign(node.state, correctRaft.initial(node.config, node.self));
+        correctRaft.start?.(node);
       },
     },
     foundBy: "a disk is lost",
   },
   "an acknowledgement of an earlier term counts": {
     source: "etcd, async_storage_writes_append_aba_race",
-    mistake: receiving({
-      AppendEntriesResponse: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      AppendEntriesResponse: (node, message, from, original) => {
         const { currentTerm } = node.state;
-        go(node, { ...message, term: Math.max(currentTerm, Number(message.term)) } as never, from);
+        original(
+          node,
+          { ...message, term: Math.max(currentTerm, Number(message.term)) } as never,
+          from,
+        );
       },
     }),
     foundBy: "an acknowledgement comes two terms late",
   },
   "a leader reads without asking whether it still leads": {
     source: "etcd #20418, Redis-Raft",
-    mistake: receiving({
-      Ask: (node, message, from, go) => {
+    mistake: wrapHandlers({
+      Ask: (node, message, from, original) => {
         const { request, command } = message as never as { request: never; command: Tagged };
         const isRead = (keyValue.reads as readonly string[]).includes(command.type);
-        if (!isRead || node.state.role !== "leader") return go(node, message as never, from);
+        if (!isRead || node.state.role !== "leader") return original(node, message as never, from);
         const read = keyValue.apply[command.type as "get"];
         sendResult(
           node,
@@ -256,7 +270,7 @@ export const bugs: Readonly<Record<string, Bug>> = {
         election: (node) => {
           const { log } = node.state as RaftState;
           if (listVoters(latestConfiguration(log)).includes(node.self))
-            right.expire.election(node, { type: "election" } as never);
+            correctRaft.expire.election(node, { type: "election" } as never);
         },
       },
     },

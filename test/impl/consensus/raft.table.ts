@@ -8,8 +8,8 @@ import { scripts } from "./raft.scripts.ts";
 
 const key = "k";
 
-/** Of two leaders one has the greater term, and what is committed is the same everywhere. */
-const wrong = (states: readonly RaftState[]): string | undefined => {
+/** Checks that no term has two leaders, and that nodes agree on committed entries. */
+const findViolation = (states: readonly RaftState[]): string | undefined => {
   for (const one of states) {
     for (const other of states) {
       if (one === other) continue;
@@ -32,11 +32,11 @@ const wrong = (states: readonly RaftState[]): string | undefined => {
 const nodes = ["a", "b", "c", "d"];
 const addressOf = (id: string) => `127.0.0.1:${7001 + nodes.indexOf(id)}`;
 
-/** How Raft is tried, without its mutants. */
+/** Raft's conformance table, without its mutants. */
 export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
   config: { keep: 2, batch: 3, piece: 40, addresses: {} },
   model: alone(keyValue),
-  wrong,
+  wrong: findViolation,
   explored: {
     "1 node": {
       nodes: 1,
@@ -48,7 +48,10 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
       ],
     },
     "1 node, one crash": {
-      ...{ nodes: 1, timers: 2, crashes: 1, states: 839 },
+      nodes: 1,
+      timers: 2,
+      crashes: 1,
+      states: 839,
       requests: [
         [0, { type: "put", key, value: "a" }],
         [0, { type: "get", key }],
@@ -68,7 +71,11 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
   },
   alsoSimulated: {
     "leaders that change all the time": {
-      ...{ nodes: 3, seeds: 3, gathers: true, next: anyCommand, requests: 12 },
+      nodes: 3,
+      seeds: 3,
+      gathers: true,
+      next: anyCommand,
+      requests: 12,
       config: { election: [60, 90], heartbeat: [30, 30], batch: 1 },
       faults: {
         latency: 60,
@@ -80,7 +87,9 @@ export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
       },
     },
     "changes of the members": {
-      ...{ nodes: 4, joining: 1, seeds: 10 },
+      nodes: 4,
+      joining: 1,
+      seeds: 10,
       next: (draw, count) => {
         const id = nodes[draw.choose(4)];
         const commands = [

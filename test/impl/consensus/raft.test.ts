@@ -1,14 +1,14 @@
 import { test } from "vitest";
 import { expectTable, markdownTable } from "../../tables.ts";
 import { conformance } from "../kit/conformance.ts";
-import { bugs, right } from "./raft.mutants.ts";
+import { bugs, correctRaft } from "./raft.mutants.ts";
 import { table } from "./raft.table.ts";
 
-conformance(right, { ...table, mutants: bugs });
+conformance(correctRaft, { ...table, mutants: bugs });
 
-/** Each is found in this way by a test of its own, above. */
-test("the table of bugs", () => {
-  const wayOf = (foundBy: string): string => {
+/** The call to `conformance` above tests that each bug is found in the listed way. */
+test("the manual's table of Raft bugs is up to date", () => {
+  const describeFinder = (foundBy: string): string => {
     if (foundBy in (table.explored ?? {})) return `every interleaving of ${foundBy}`;
     return foundBy in (table.scripted ?? {})
       ? `a scripted run: ${foundBy}`
@@ -17,7 +17,7 @@ test("the table of bugs", () => {
   const rows = Object.entries(bugs).map(([name, { source, foundBy }]) => [
     name,
     source,
-    wayOf(foundBy),
+    describeFinder(foundBy),
   ]);
   expectTable(
     "raft-bugs",

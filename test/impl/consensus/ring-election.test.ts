@@ -4,14 +4,14 @@ import { ringElection as spec } from "../../../specs/consensus/leader-election/r
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 const highestOf = (nodes: number) => ["a", "b", "c", "d", "e"][nodes - 1];
-const wrong = (states: readonly RingState[]): string | undefined => {
+const findViolation = (states: readonly RingState[]): string | undefined => {
   const leaders = new Set(states.flatMap(({ leader }) => leader ?? []));
   return leaders.size > 1 ? `${[...leaders].join(" and ")} lead` : undefined;
 };
 
 const elect = { type: "elect" } as const;
 const { receive } = ringElection;
-const allAsk = (nodes: readonly string[]) => ({
+const allNodesElect = (nodes: readonly string[]) => ({
   constants: { algorithm: "ring", order: nodes.map((_, i) => i + 1) } as const,
   nodes: nodes.length,
   clients: nodes.map((node) => [[node, elect] as const]),
@@ -28,7 +28,7 @@ recordedConformance("ring-election", {
     open: [],
     partOf: () => "",
   },
-  wrong,
+  wrong: findViolation,
   explored: {
     "3 nodes, all ask": {
       nodes: 3,
@@ -41,8 +41,8 @@ recordedConformance("ring-election", {
     },
   },
   followed: {
-    "3 nodes": allAsk([..."abc"]),
-    "4 nodes, one loss": { ...allAsk([..."abcd"]), losses: 1, large: true },
+    "3 nodes": allNodesElect([..."abc"]),
+    "4 nodes, one loss": { ...allNodesElect([..."abcd"]), losses: 1, large: true },
   },
   simulated: { nodes: 3, seeds: 10, next: () => elect },
   mutants: {

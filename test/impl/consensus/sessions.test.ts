@@ -1,3 +1,6 @@
+// Replicas store each session's results to deduplicate retries. Session names of this release start
+// with "~".
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { natural } from "../../../impl/kit/fields.ts";
@@ -19,42 +22,43 @@ const counter = replicated({
 });
 
 type State = Parameters<typeof applyOnce>[0];
-const fresh = (): State => ({ machine: counter.initial(), answered: {} });
+const createState = (): State => ({ machine: counter.initial(), answered: {} });
 const add = (state: State, session: string, seq: number) =>
   applyOnce(state, counter, { session, seq }, { type: "add" });
-const comeAndGo = (state: State, from: number, to: number) => {
+const runShortLivedClients = (state: State, from: number, to: number) => {
   for (let client = from; client < to; client++)
     for (let seq = 1; seq <= 500; seq++) add(state, `~${client}`, seq);
 };
-const answersIn = ({ answered }: State) => JSON.stringify(answered).split('"type"').length - 1;
+const countStoredResults = ({ answered }: State) =>
+  JSON.stringify(answered).split('"type"').length - 1;
 
-test("answers to clients that have gone do not pile up, and nothing is done twice", () => {
-  const state = fresh();
+test("results of departed clients are evicted, and no request is applied twice", () => {
+  const state = createState();
   markChangeStarted(state, { session: "~0", seq: 600 });
-  comeAndGo(state, 0, 199);
-  expect(answersIn(state)).toBeLessThanOrEqual(40_000);
+  runShortLivedClients(state, 0, 199);
+  expect(countStoredResults(state)).toBeLessThanOrEqual(40_000);
   expect(state.answered["~0"][600]).toEqual({ type: "begun" });
   expect(add(state, "~0", 500)).toBeUndefined();
   expect(add(state, "~198", 500)).toMatchObject({ count: 99_500 });
-  // A client that was idle goes on.
+  // An idle client can continue its session.
   expect(add(state, "~0", 501)).toMatchObject({ count: 99_501 });
   expect(add(state, "~0", 501)).toMatchObject({ count: 99_501 });
   expect(add(state, "~0", 1)).toBeUndefined();
 });
 
-test("a busy client does not push out the answers of others", () => {
-  const state = fresh();
+test("a busy client does not evict the results of others", () => {
+  const state = createState();
   add(state, "~idle", 1);
   for (let seq = 1; seq <= 50_000; seq++) add(state, "~busy", seq);
   expect(add(state, "~idle", 1)).toMatchObject({ count: 1 });
 });
 
-test("a client that goes on keeps its answers, and so does one of an earlier release", () => {
-  const state = fresh();
+test("results are retained for an active client and for a session of an earlier release", () => {
+  const state = createState();
   add(state, "earlier", 1);
   for (let seq = 1; seq <= 5; seq++) {
     add(state, "~steady", seq);
-    comeAndGo(state, 30 * seq, 30 * seq + 30);
+    runShortLivedClients(state, 30 * seq, 30 * seq + 30);
   }
   expect([add(state, "earlier", 1), add(state, "~steady", 1)]).toMatchObject([
     { count: 1 },
@@ -62,19 +66,19 @@ test("a client that goes on keeps its answers, and so does one of an earlier rel
   ]);
 });
 
-test("a node that starts from a snapshot forgets the same", () => {
-  const state = fresh();
-  comeAndGo(state, 0, 50);
+test("a replica restored from a snapshot evicts the same results", () => {
+  const state = createState();
+  runShortLivedClients(state, 0, 50);
   const restored = JSON.parse(JSON.stringify(state));
-  for (const one of [state, restored]) comeAndGo(one, 50, 90);
+  for (const one of [state, restored]) runShortLivedClients(one, 50, 90);
   expect(JSON.stringify(restored) === JSON.stringify(state)).toBe(true);
 });
 
-test("a session with a ring answers and forgets as one without", () => {
+test("a session stored in a ring buffer returns and evicts the same results as one without", () => {
   const step = fc.record({
-    what: fc.constantFrom("add", "add", "add", "begin", "ring", "ring", "restore"),
+    action: fc.constantFrom("add", "add", "add", "begin", "ring", "ring", "restore"),
     session: fc.constantFrom("~a", "~a", "~b", "earlier"),
-    by: fc.oneof(
+    offset: fc.oneof(
       fc.constantFrom(-1_001, -1_000, -999, -1, 0, 1, 999, 1_000, 1_001),
       fc.integer({ min: -1_200, max: 2_500 }),
     ),
@@ -82,22 +86,22 @@ test("a session with a ring answers and forgets as one without", () => {
   });
   let rings = 0;
   const property = fc.property(fc.array(step, { minLength: 15, maxLength: 30 }), (steps) => {
-    const [plain, ringed] = [fresh(), fresh()];
+    const [plain, ringed] = [createState(), createState()];
     const highest: Record<string, number> = {};
-    for (const { what, session, by, count } of steps) {
-      const first = Math.max(0, (highest[session] ?? 0) + by);
-      const seqs = Array.from({ length: what === "add" ? count : 1 }, (_, i) => first + i);
-      if (what === "ring") useRing(ringed.answered, session);
-      if (what === "restore")
+    for (const { action, session, offset, count } of steps) {
+      const first = Math.max(0, (highest[session] ?? 0) + offset);
+      const seqs = Array.from({ length: action === "add" ? count : 1 }, (_, i) => first + i);
+      if (action === "ring") useRing(ringed.answered, session);
+      if (action === "restore")
         ringed.answered = JSON.parse(JSON.stringify(withoutRings(ringed.answered)));
-      if (what === "begin")
+      if (action === "begin")
         for (const state of [plain, ringed]) markChangeStarted(state, { session, seq: first });
-      if (what === "add") highest[session] = Math.max(highest[session] ?? 0, first + count - 1);
+      if (action === "add") highest[session] = Math.max(highest[session] ?? 0, first + count - 1);
       const [expected, found] = [plain, ringed].map((state) =>
         JSON.stringify([
           seqs.map((seq) => [
             findResult(state.answered, { session, seq }),
-            what === "add" && add(state, session, seq),
+            action === "add" && add(state, session, seq),
           ]),
           state.machine,
         ]),
@@ -111,12 +115,12 @@ test("a session with a ring answers and forgets as one without", () => {
   expect(rings).toBeGreaterThan(10);
 });
 
-test("the ring of a session that has gone is dropped", () => {
-  const state = fresh();
+test("the ring buffer of a departed session is dropped", () => {
+  const state = createState();
   for (let seq = 1; seq <= 1_500; seq++) add(state, "~busy", seq);
   useRing(state.answered, "~busy");
   expect(state.answered["~busy"]).toHaveProperty("ring");
-  comeAndGo(state, 0, 90);
+  runShortLivedClients(state, 0, 90);
   expect(state.answered["~busy"]).toEqual({ dropped: 1_500 });
   expect(add(state, "~busy", 1_500)).toBeUndefined();
 });

@@ -13,20 +13,20 @@ import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
 
-type Called = Readonly<Record<string, (command?: object) => Promise<unknown>>>;
+type NodeClient = Readonly<Record<string, (command?: object) => Promise<unknown>>>;
 
-/** Starts a node on a copy of the folder, twice: the second time on what the first has made of it. */
-const reopened = async (
+/** Starts a node twice on a copy of the folder, so the second start reads what the first wrote. */
+const withStoredLog = async (
   name: string,
   protocol: unknown,
-  ask: (node: Called) => Promise<void>,
+  verify: (node: NodeClient) => Promise<void>,
 ): Promise<void> => {
   const data = mkdtempSync(join(tmpdir(), "quorate-stored-"));
   onTestFinished(() => rmSync(data, { recursive: true, force: true }));
   cpSync(join(import.meta.dirname, "stored", name), data, { recursive: true });
   for (const _ of ["first", "second"]) {
     const node = await start(protocol as Protocol<Schema, unknown>, { data });
-    await ask(node as unknown as Called).finally(node.close);
+    await verify(node as unknown as NodeClient).finally(node.close);
   }
 };
 
@@ -34,7 +34,7 @@ test.each([
   ["raft", raft(keyValue)],
   ["multi-paxos", multiPaxos(keyValue)],
 ])("%s opens the log of a key-value store that its first version wrote", (name, protocol) =>
-  reopened(name, protocol, async ({ get, put, list }) => {
+  withStoredLog(name, protocol, async ({ get, put, list }) => {
     expect(await get({ key: "key 9" })).toEqual({
       type: "value",
       value: "value 99 é😀",
@@ -46,20 +46,20 @@ test.each([
   }),
 );
 
-test("a lock that was held is held still", () =>
-  reopened("lock-service", raft(lockService), async ({ holder, acquire }) => {
+test("the lock service restores a held lock from a stored log", () =>
+  withStoredLog("lock-service", raft(lockService), async ({ holder, acquire }) => {
     expect(await holder({ name: "disk" })).toMatchObject({ type: "held", lease: 40 });
     expect(await acquire({ name: "disk" })).toMatchObject({ type: "held", lease: 40 });
   }));
 
-test("a register of CAS Paxos has its value still", () =>
-  reopened("cas-paxos", casPaxos, async ({ get, cas }) => {
+test("CASPaxos restores a register from a stored log", () =>
+  withStoredLog("cas-paxos", casPaxos, async ({ get, cas }) => {
     expect(await get({ key: "k" })).toEqual({ type: "value", value: "v69" });
     expect(await cas({ key: "k", expected: "v69", value: "v69" })).toMatchObject({ type: "value" });
   }));
 
-test("transactions of Paxos Commit are decided as they were", () =>
-  reopened("paxos-commit", paxosCommit, async ({ prepare, abort }) => {
+test("Paxos Commit restores its decisions from a stored log", () =>
+  withStoredLog("paxos-commit", paxosCommit, async ({ prepare, abort }) => {
     expect(await abort({ transaction: "t1" })).toEqual({ type: "committed" });
     expect(await prepare({ transaction: "t3" })).toEqual({ type: "aborted" });
   }));

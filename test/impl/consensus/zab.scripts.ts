@@ -1,4 +1,4 @@
-// Runs of Zab on nodes a, b and c that random ones seldom take.
+// Scripted Zab runs on nodes a, b and c, which random runs rarely reach.
 
 import type {
   Script,
@@ -7,19 +7,26 @@ import type {
 } from "../../../checker/testing/protocol/scripted.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";
 import type { ZabState } from "../../../impl/consensus/zab/schema.ts";
-import { type AnySchema, all, beat, begin, logScripts, put } from "./log-scripts.ts";
+import {
+  type AnySchema,
+  all,
+  electLeader,
+  logScripts,
+  put,
+  sendHeartbeats,
+} from "./log-scripts.ts";
 
 type Run = Script<AnySchema, ZabState>;
 
-/** After so many a node that was away has caught up. */
+/** The number of heartbeats that a lagging node needs to catch up. */
 const BEATS = 7;
 
-const historyOf = (run: Run, node: string): number =>
+const historyLength = (run: Run, node: string): number =>
   lastZxid((run.stateOf(node) as ZabState).history).at;
 
 export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = {
   ...logScripts<ZabState>({
-    leads: (state) => state?.phase === "broadcast" && state.leader === "a",
+    isLeader: (state) => state?.phase === "broadcast" && state.leader === "a",
     done: (state) => state?.delivered,
     beats: BEATS,
   }),
@@ -32,31 +39,32 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       ["a", put("z")],
     ],
     script: (run) => {
-      begin(run, "a");
+      electLeader(run, "a");
       for (const request of [0, 2]) run.ask(request);
       run.sync("a");
-      run.require("a has them", historyOf(run, "a") === 2);
+      run.require("a has them", historyLength(run, "a") === 2);
       run.crash("a");
       run.lose();
       run.fire("c", "election");
       run.lose();
-      begin(run, "b", ["b", "c"]);
+      electLeader(run, "b", ["b", "c"]);
       run.ask(1);
       run.settle(["b", "c"]);
       run.requireAnswer(1);
       run.restart("a");
-      beat(run, "b", BEATS);
+      sendHeartbeats(run, "b", BEATS);
       run.require(
         "a has taken over the history",
-        run.stateOf("a")?.delivered === 1 && historyOf(run, "a") === 1,
+        run.stateOf("a")?.delivered === 1 && historyLength(run, "a") === 1,
       );
     },
   },
 
   "only a node with the most recent history is elected": {
-    ...{ nodes: 3, requests: [["a", put("x")]] },
+    nodes: 3,
+    requests: [["a", put("x")]],
     script: (run) => {
-      begin(run, "a");
+      electLeader(run, "a");
       run.ask(0);
       run.settle(["a", "b"]);
       run.requireAnswer(0);
@@ -64,9 +72,9 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       run.lose();
       run.fire("b", "election");
       run.lose();
-      begin(run, "c", ["b", "c"]);
+      electLeader(run, "c", ["b", "c"]);
       run.require("c is not elected", run.stateOf("c")?.phase === "election");
-      begin(run, "b", ["b", "c"]);
+      electLeader(run, "b", ["b", "c"]);
       run.require("b is", run.stateOf("c")?.leader === "b");
       run.require("c has what was committed", run.stateOf("c")?.delivered === 1);
     },
@@ -79,23 +87,23 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       ["c", { type: "get", key: "x" }],
     ],
     script: (run) => {
-      begin(run, "a");
+      electLeader(run, "a");
       run.ask(0);
       run.deliver("b", "a");
       run.deliver("a", "b", ({ type }) => type === "Propose");
       run.sync("b");
-      run.require("b has it", historyOf(run, "b") === 1);
+      run.require("b has it", historyLength(run, "b") === 1);
       run.crash("a");
       run.lose();
       run.fire("c", "election");
       run.fire("b", "election");
       run.settle(["b", "c"], () => run.stateOf("b")?.phase === "synchronisation");
-      // The disk of c stands still, and then c fails.
+      // The disk of c stalls, and then c crashes.
       run.settle(["b", "c"], () => run.isAnswered(0), /./, ["b"]);
       for (const node of ["b", "c"]) run.crash(node);
       run.lose();
       for (const node of ["a", "c"]) run.restart(node);
-      begin(run, "a", ["a", "c"]);
+      electLeader(run, "a", ["a", "c"]);
       run.ask(1);
       run.settle(["a", "c"]);
       run.requireAnswer(1);
@@ -116,13 +124,13 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
         run.fire("a", "heartbeat");
         run.settle(all, () => false, /^(NewEpoch|AckEpoch)$/);
       };
-      begin(run, "a", withoutC);
+      electLeader(run, "a", withoutC);
       for (const request of [0, 1]) commit(request);
       run.crash("a");
       run.restart("a");
       run.fire("b", "election");
       run.lose();
-      begin(run, "a", withoutC);
+      electLeader(run, "a", withoutC);
       run.lose();
       pollC();
       // The two transactions are still on their way to c when the leader compacts its history.
@@ -135,10 +143,13 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       run.crash("c");
       run.restart("c");
       run.require("c gets the late part", run.deliver("a", "c", isOfType("NewLeader")));
-      run.require("c has no more than the leader", historyOf(run, "c") === historyOf(run, "a"));
+      run.require(
+        "c has no more than the leader",
+        historyLength(run, "c") === historyLength(run, "a"),
+      );
       run.settle(all);
       run.ask(5);
-      beat(run, "a", BEATS);
+      sendHeartbeats(run, "a", BEATS);
       run.require("c has delivered everything", run.stateOf("c")?.delivered === 6);
     },
   },
@@ -150,7 +161,7 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       ["a", { type: "get", key: "x" }],
     ],
     script: (run) => {
-      begin(run, "a");
+      electLeader(run, "a");
       run.ask(0);
       run.settle(["a", "b"]);
       run.requireAnswer(0);
@@ -165,7 +176,7 @@ export const scripts: Readonly<Record<string, Scripted<AnySchema, ZabState>>> = 
       for (const node of ["b", "c"]) run.crash(node);
       run.lose();
       for (const node of ["a", "c"]) run.restart(node);
-      begin(run, "c", ["a", "c"]);
+      electLeader(run, "c", ["a", "c"]);
       run.ask(1);
       run.settle(["a", "c"]);
       run.requireAnswer(1);

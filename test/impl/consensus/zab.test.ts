@@ -12,8 +12,8 @@ import { scripts } from "./zab.scripts.ts";
 const key = "k";
 const protocol = zab(keyValue);
 
-/** What is delivered is the same everywhere, and whoever broadcasts has it all. */
-const wrong = (states: readonly ZabState[]): string | undefined => {
+/** Checks that nodes agree on delivered transactions, and that a broadcasting leader has them all. */
+const findViolation = (states: readonly ZabState[]): string | undefined => {
   for (const one of states) {
     for (const other of states) {
       const both = Math.min(one.delivered, other.delivered);
@@ -29,9 +29,9 @@ const wrong = (states: readonly ZabState[]): string | undefined => {
         JSON.stringify(one.machine) !== JSON.stringify(other.machine)
       )
         return `state machines differ after ${one.delivered} transactions`;
-      const leads = one.phase === "broadcast" && Object.keys(one.followers).length > 0;
+      const isLeader = one.phase === "broadcast" && Object.keys(one.followers).length > 0;
       if (
-        leads &&
+        isLeader &&
         one.currentEpoch.round >= other.acceptedEpoch.round &&
         lastZxid(one.history).at < other.delivered
       )
@@ -44,7 +44,7 @@ const wrong = (states: readonly ZabState[]): string | undefined => {
 conformance(protocol, {
   config: { keep: 2, batch: 3, synchronisation: [600, 600] },
   model: alone(keyValue),
-  wrong,
+  wrong: findViolation,
   explored: {
     "1 node": {
       nodes: 1,
@@ -62,13 +62,11 @@ conformance(protocol, {
       states: 104,
     },
     "2 nodes, one election, one crash": {
-      ...{
-        nodes: 2,
-        timers: 1,
-        crashes: 1,
-        requests: [[0, { type: "put", key, value: "a" }]],
-        states: 752,
-      },
+      nodes: 2,
+      timers: 1,
+      crashes: 1,
+      requests: [[0, { type: "put", key, value: "a" }]],
+      states: 752,
     },
   },
   simulated: {
@@ -97,7 +95,7 @@ conformance(protocol, {
       },
       foundBy: "a node fails between the two writes of a synchronisation",
     },
-    "whoever hears no leader begins an epoch at once": {
+    "a node begins an epoch without an election": {
       mistake: { expire: { election: (node) => beginEpoch(node as unknown as ZabNode) } },
       foundBy: "a node that comes back does not depose the leader",
     },
@@ -133,7 +131,7 @@ conformance(protocol, {
       },
       foundBy: "transactions that only the old leader has give way to the history of the new one",
     },
-    "a node that catches up takes no state": {
+    "a node that catches up ignores the snapshot's state": {
       mistake: {
         apply: {
           Delivered: (state, { snapshot }) => {

@@ -5,16 +5,16 @@ import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Effect } from "../../../impl/runtime/core.ts";
 
-type Of = RuntimeTypes<typeof casPaxos.schema, CasPaxosState>;
+type Types = RuntimeTypes<typeof casPaxos.schema, CasPaxosState>;
 
-test("a checkpoint of many parts is spread over many steps, and what is left of the log says all", () => {
+test("a large checkpoint is spread over many steps, and the remaining log restores the whole state", () => {
   const core = createLiveCore(casPaxos, { slack: 10 });
   const config = resolveConfig(casPaxos, { nodes: ["a"] });
-  let records: Of["record"][] = [];
-  let [lsn, discards, longest] = [0, 0, 0];
-  const perform = (effects: readonly Effect<Of>[]): void => {
+  let records: Types["record"][] = [];
+  let [lsn, discards, largestAppend] = [0, 0, 0];
+  const perform = (effects: readonly Effect<Types>[]): void => {
     const added = effects.flatMap((effect) => (effect.kind === "append" ? effect.records : []));
-    longest = Math.max(longest, added.length);
+    largestAppend = Math.max(largestAppend, added.length);
     lsn += added.length;
     records.push(...added);
     for (const effect of effects) {
@@ -35,8 +35,8 @@ test("a checkpoint of many parts is spread over many steps, and what is left of 
   }
   expect(Object.keys(state.state.registers)).toHaveLength(1_000);
   expect(discards).toBeGreaterThan(1);
-  // Two for each of 64 parts, and those of the step itself.
-  expect(longest).toBeLessThan(140);
-  const again = core.boot(config, "a", { lsn, records });
-  expect(again.state.state.registers).toEqual(state.state.registers);
+  // A step appends two records for each of 64 checkpoint parts, plus its own.
+  expect(largestAppend).toBeLessThan(140);
+  const restarted = core.boot(config, "a", { lsn, records });
+  expect(restarted.state.state.registers).toEqual(state.state.registers);
 });

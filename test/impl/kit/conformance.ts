@@ -1,4 +1,4 @@
-// `quorate/conformance`, with the protocol before the table.
+// Wraps `quorate/conformance` for tables that must have a model, a simulation and mutants.
 import { conformance as tested } from "../../../checker/testing/protocol/conformance.ts";
 import type { Mutant as AnyMutant, Table } from "../../../checker/testing/protocol/table.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";

@@ -10,23 +10,30 @@ import { start } from "../../../impl/kit/start.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-const words = schema({
-  ...{ config: {}, messages: {}, records: {}, timers: {} },
+const doublingSchema = schema({
+  config: {},
+  messages: {},
+  records: {},
+  timers: {},
   commands: { double: { of: natural.default(21) } },
   results: { total: { total: natural } },
 });
 
 const doubling = protocol(
-  { name: "doubling", version: 1, schema: words },
+  { name: "doubling", version: 1, schema: doublingSchema },
   {
-    ...{ initial: () => ({}), apply: {}, checkpoint: () => [], receive: {}, expire: {} },
+    initial: () => ({}),
+    apply: {},
+    checkpoint: () => [],
+    receive: {},
+    expire: {},
     serve: {
       double: (node, { of }, request) => node.reply(request, { type: "total", total: 2 * of }),
     },
   },
 );
 
-test("what a command leaves out has its default", () => {
+test("a field that a command omits gets its default", () => {
   const core = createPureCore(doubling);
   const { state } = core.boot(resolveConfig(doubling, { nodes: ["a"] }), "a", {
     lsn: 0,
@@ -37,11 +44,16 @@ test("what a command leaves out has its default", () => {
   expect(effects).toMatchObject([{ kind: "reply", result: { type: "total", total: 42 } }]);
 });
 
-test("so it has in the calls of a state machine, and a wrong value is named", async () => {
+test("state machine calls apply defaults, and an invalid value is refused with its field's name", async () => {
   const machine = replicated({
-    ...{ name: "scaling", reads: [], initial: () => ({}) },
-    commands: { scale: { of: natural, by: natural.default(2) }, double: words.commands.double },
-    results: words.results,
+    name: "scaling",
+    reads: [],
+    initial: () => ({}),
+    commands: {
+      scale: { of: natural, by: natural.default(2) },
+      double: doublingSchema.commands.double,
+    },
+    results: doublingSchema.results,
     apply: {
       scale: (_, { of, by }) => ({ type: "total", total: of * by }),
       double: (_, { of }) => ({ type: "total", total: 2 * of }),

@@ -43,7 +43,7 @@ const createFolder = (): string => {
   return folder;
 };
 
-const closing = <T extends { close(): Promise<void> }>(opened: T): T => {
+const closeAfterTest = <T extends { close(): Promise<void> }>(opened: T): T => {
   onTestFinished(() => opened.close());
   return opened;
 };
@@ -53,16 +53,16 @@ const startCluster = async (
   replicatedCounter = counter,
   options: Partial<StartOptions<typeof counter.schema>> = {},
 ) => {
-  const home = createFolder();
+  const folder = createFolder();
   const peers: Record<string, string> = {};
   for (const id of ids) peers[id] = formatAddress(await findFreeAddress());
   const nodes: Record<string, Node> = {};
   const run = async (id: string) => {
-    nodes[id] = closing(
+    nodes[id] = closeAfterTest(
       await start(replicatedCounter, {
         id,
         peers,
-        data: join(home, id),
+        data: join(folder, id),
         timeoutMs: 60_000,
         ...options,
       }),
@@ -77,7 +77,7 @@ const logs = Object.entries({ raft, multiPaxos, zab, primaryBackup, leaderFollow
 test.each(logs)("%s runs a keyed write once, and reports its leader", async (_, replicate) => {
   const log = (replicate as typeof raft)(machine);
   const { nodes, peers } = await startCluster(["a", "b", "c"], log);
-  const client = closing(connect(log, { at: peers.c, timeoutMs: 60_000 }));
+  const client = closeAfterTest(connect(log, { at: peers.c, timeoutMs: 60_000 }));
   const options = { idempotencyKey: "order 1" };
   const repeats = [nodes.c, client, client].map((via) => via.add({ by: 1 }, options));
   expect(await Promise.all(repeats)).toEqual([total(1), total(1), total(1)]);
@@ -91,7 +91,7 @@ test.each(logs)("%s runs a keyed write once, and reports its leader", async (_, 
   });
 });
 
-test("a key survives a restart", async () => {
+test("an idempotency key survives a restart", async () => {
   const { nodes, run } = await startCluster(["a"]);
   await nodes.a.add({ by: 1 }, { idempotencyKey: "k" });
   await nodes.a.close();
@@ -105,10 +105,10 @@ test("a key survives a restart", async () => {
 test("a job runs only on the leader, and moves with the leadership", async () => {
   const { nodes } = await startCluster(["a", "b", "c"]);
   const running = new Set<string>();
-  const seen: string[] = [];
-  const ends = Object.entries(nodes).map(([id, node]) => {
-    node.on("role", ({ role }) => seen.push(`${id} is ${role}`));
-    node.on("leader", ({ leader }) => seen.push(`${id} follows ${leader}`));
+  const events: string[] = [];
+  const jobs = Object.entries(nodes).map(([id, node]) => {
+    node.on("role", ({ role }) => events.push(`${id} is ${role}`));
+    node.on("leader", ({ leader }) => events.push(`${id} follows ${leader}`));
     return node.whileLeader(async (signal) => {
       running.add(id);
       await sleep(60_000, undefined, { signal }).finally(() => running.delete(id));
@@ -120,11 +120,11 @@ test("a job runs only on the leader, and moves with the leadership", async () =>
       expect([...running]).toEqual([to]);
     });
   }
-  expect(seen).toEqual(expect.arrayContaining(["b is leader", "c follows b", "b is follower"]));
+  expect(events).toEqual(expect.arrayContaining(["b is leader", "c follows b", "b is follower"]));
   await Promise.all(Object.values(nodes).map(({ close }) => close()));
-  await Promise.all(ends);
+  await Promise.all(jobs);
   expect([...running]).toEqual([]);
-  expect(seen).toContain("a is stopped");
+  expect(events).toContain("a is stopped");
 });
 
 test("a node has a status, metrics and a structured log, and reports a job that fails", async () => {
@@ -154,17 +154,17 @@ test("a node has a status, metrics and a structured log, and reports a job that 
     "EADDRINUSE",
   );
   // The failed start has released its folder.
-  closing(await start(counter, { data }));
+  closeAfterTest(await start(counter, { data }));
 });
 
 test("a node that has lost its leader turns clients away, but answers their stale reads", async () => {
   const { nodes, peers } = await startCluster(["a", "b"]);
   await nodes.a.add({ by: 5 });
   await eventually(async () => expect(await nodes.a.read({ stale: true })).toEqual(total(5)));
-  const early = closing(connect(counter, { at: peers.a }));
+  const early = closeAfterTest(connect(counter, { at: peers.a }));
   await early.read({ stale: true });
   await nodes.b.close();
-  const late = closing(connect(counter, { at: peers.a }));
+  const late = closeAfterTest(connect(counter, { at: peers.a }));
   await eventually(() =>
     expect(late.read({}, { timeoutMs: 100 })).rejects.toThrow("no contact with a leader"),
   );
@@ -207,10 +207,10 @@ const hesitant = protocol(
 test.each(["local", "remote"])(
   "a %s request is repeated until it times out or is aborted",
   async (kind) => {
-    const node = closing(await start(hesitant, { data: createFolder() }));
+    const node = closeAfterTest(await start(hesitant, { data: createFolder() }));
     // The command `status` takes precedence over the node's method.
     const { status } =
-      kind === "local" ? node : closing(connect(hesitant, { at: [node.node.address] }));
+      kind === "local" ? node : closeAfterTest(connect(hesitant, { at: [node.node.address] }));
     expect(await status({ after: 3, answers: true })).toEqual({ type: "done" });
     const unanswered = { after: 1, answers: false };
     await expect(status(unanswered, { timeoutMs: 400 })).rejects.toThrow(
@@ -229,7 +229,9 @@ test.each(["local", "remote"])(
 );
 
 test("a protocol that cannot recognize a repeat rejects an idempotency key", async () => {
-  const node = closing(await start({ ...hesitant, repeatable: false }, { data: createFolder() }));
+  const node = closeAfterTest(
+    await start({ ...hesitant, repeatable: false }, { data: createFolder() }),
+  );
   await expect(node.status({ after: 0, answers: true }, { idempotencyKey: "k" })).rejects.toThrow(
     "use a replicated log",
   );

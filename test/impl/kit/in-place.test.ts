@@ -1,5 +1,5 @@
-// Servers edit their state in place. In random runs with faults they must do, step by step, what the pure cores do that
-// most tests run.
+// Servers mutate their state in place. In random runs with faults, each of their steps must match
+// the pure cores that most tests run.
 
 import { deepStrictEqual } from "node:assert";
 import { expect, test } from "vitest";
@@ -23,11 +23,11 @@ import { registerCommand } from "./register.ts";
 
 const SEEDS = isLarge ? 400 : 5;
 
-/** A core that must do the same, and its state in the pure core's form. */
+/** A core to compare with the pure one, and a function that converts its state to the pure form. */
 type Twin<P extends Protocol> = readonly [core: object, flat: (state: never) => P["state"]];
 
 /** The kit's name for a timer. */
-const named = (timer: string): string => {
+const toKitTimerName = (timer: string): string => {
   if (timer.startsWith("{")) return timer;
   const [type, key] = timer.split(" ");
   if (type === "catch-up") return JSON.stringify({ type: "catchUp" });
@@ -35,51 +35,54 @@ const named = (timer: string): string => {
 };
 
 /** The kit also joins records that follow each other into one effect. */
-const comparable = (effect: Effect<Protocol>): object[] => {
+const normalizeEffect = (effect: Effect<Protocol>): object[] => {
   if (effect.kind === "append")
     return effect.records.map((record, i) => ({ lsn: effect.lsn + i, record }));
-  return ["timer" in effect ? { ...effect, timer: named(effect.timer) } : effect];
+  return ["timer" in effect ? { ...effect, timer: toKitTimerName(effect.timer) } : effect];
 };
 
 const compare = <P extends Protocol>(
   simulation: Simulation<P>,
-  [other, flat]: Twin<P>,
+  [other, flatten]: Twin<P>,
   seed: number,
 ): void => {
   const { core: pure } = simulation;
   const live = other as Core<P>;
   const twins = new Map<P["state"], P["state"]>();
-  const [wanted, done]: Effect<P>[][] = [[], []];
-  const both = (step: Step<P>, twin: Step<P>): Step<P> => {
-    deepStrictEqual(flat(twin.state as never), step.state);
+  const [expected, actual]: Effect<P>[][] = [[], []];
+  const compareStep = (step: Step<P>, twin: Step<P>): Step<P> => {
+    deepStrictEqual(flatten(twin.state as never), step.state);
     deepStrictEqual(
-      twin.effects.flatMap(comparable).length,
-      step.effects.flatMap(comparable).length,
+      twin.effects.flatMap(normalizeEffect).length,
+      step.effects.flatMap(normalizeEffect).length,
     );
     twins.set(step.state, twin.state);
-    wanted.push(...step.effects);
-    done.push(...twin.effects);
+    expected.push(...step.effects);
+    actual.push(...twin.effects);
     return step;
   };
   const core: Core<P> = {
     ...pure,
-    boot: (...given) => both(pure.boot(...given), live.boot(...given)),
+    boot: (...input) => compareStep(pure.boot(...input), live.boot(...input)),
     step: (state, input) => {
       const same =
-        input.kind === "timer" && flat !== noCopy ? { ...input, timer: named(input.timer) } : input;
-      return both(pure.step(state, input), live.step(twins.get(state), same));
+        input.kind === "timer" && flatten !== noCopy
+          ? { ...input, timer: toKitTimerName(input.timer) }
+          : input;
+      return compareStep(pure.step(state, input), live.step(twins.get(state), same));
     },
   };
   expect(simulate({ ...simulation, core }, { seed }).failure).toBeUndefined();
-  // At the end, since a later step must not change what waits to be sent or written.
-  deepStrictEqual(done.flatMap(comparable), wanted.flatMap(comparable));
+  // Compare effects at the end, because a later step must not mutate an effect that is still
+  // queued.
+  deepStrictEqual(actual.flatMap(normalizeEffect), expected.flatMap(normalizeEffect));
 };
 
 test.each([
   ["a server", [createLiveCore(storeProtocol), flatStore]],
   ["the kit's pure core", [createPureCore(storeProtocol), flatStore]],
   ["liveQuorumStore", [liveQuorumStore(), noCopy]],
-] as const)("the quorum store: %s", (_, twin) => {
+] as const)("the quorum store takes the same steps in its pure core and in %s", (_, twin) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const shape = store.shapeOf(seed);
     const limits = { ...shape.options.limits, operations: 2 + (seed % 3) };
@@ -102,7 +105,7 @@ test.each([
   ["a server", [createLiveCore(commitProtocol), flatSite]],
   ["the kit's pure core", [createPureCore(commitProtocol), flatSite]],
   ["liveTwoPhaseCommit", [liveTwoPhaseCommit(), noCopy]],
-] as const)("two-phase commit: %s", (_, twin) => {
+] as const)("two-phase commit takes the same steps in its pure core and in %s", (_, twin) => {
   for (let seed = 0; seed < SEEDS; seed++) {
     const shape = commit.shapeOf(seed % 5 < 2 ? commit.FIRST_TAKING_OVER + seed : seed);
     compare(commit.simulationOf(shape, commitRules), twin, seed);

@@ -1,6 +1,9 @@
 import type { Model } from "../../../checker/testing/protocol/histories.ts";
 
-/** For protocols that do not promise linearizability: `wrong` and `unsettled` say what must hold of them. */
+/**
+ * A model that accepts every history, for protocols that do not guarantee linearizability. Their
+ * tables check invariants instead.
+ */
 export const noObject: Model<null> = {
   initial: null,
   apply: (state, command) => ({ state, result: command }),

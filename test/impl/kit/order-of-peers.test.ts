@@ -9,8 +9,8 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-const started = async <W extends Schema, S>(protocol: Protocol<W, S>, config: object = {}) => {
-  const home = temporaryFolder();
+const startCluster = async <W extends Schema, S>(protocol: Protocol<W, S>, config: object = {}) => {
+  const folder = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -21,7 +21,7 @@ const started = async <W extends Schema, S>(protocol: Protocol<W, S>, config: ob
       start(protocol, {
         id,
         peers: { [id]: own, ...peers },
-        data: join(home, id),
+        data: join(folder, id),
         config: config as never,
         timeoutMs: 60_000,
       }),
@@ -31,13 +31,13 @@ const started = async <W extends Schema, S>(protocol: Protocol<W, S>, config: ob
   return nodes;
 };
 
-test("a ring has all nodes", async () => {
-  const [a] = await started(ringElection);
+test("ring election includes all nodes when each lists its peers in a different order", async () => {
+  const [a] = await startCluster(ringElection);
   expect(await a.elect()).toEqual({ type: "leader", node: "c" });
 });
 
-test("three-phase commit has one coordinator", async () => {
-  const nodes = await started(threePhaseCommit, {
+test("three-phase commit agrees on the coordinator when each node lists its peers in a different order", async () => {
+  const nodes = await startCluster(threePhaseCommit, {
     patience: [30_000, 30_000],
     silence: [30_000, 30_000],
   });

@@ -1,7 +1,10 @@
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 
-/** Records reach a disk one at a time, so that a step is only a few of the spec's. The disks still come to all the same contents. */
+/**
+ * Allows only events that sync one record at a time, so that each maps to few spec actions. The
+ * same disk contents remain reachable.
+ */
 export const recordByRecord = <P extends Protocol>(
   { action, args }: ClusterEvent<P>,
   { nodes }: Cluster<P>,

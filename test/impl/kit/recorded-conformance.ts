@@ -37,8 +37,9 @@ export const recordedConformance = <W extends Schema, S, State, C, D extends Any
   table: Table<W, S, State, C, D>,
 ): void => {
   conformance(table);
-  test.runIf(isLarge)(`${name}: the manual's table says what the followed rows check`, async () =>
-    expectRecord(name, await describeFollowedRows(table as unknown as AnyTable)),
+  test.runIf(isLarge)(
+    `${name}: the manual's conformance table matches the followed rows`,
+    async () => expectRecord(name, await describeFollowedRows(table as unknown as AnyTable)),
   );
 };
 

@@ -1,4 +1,4 @@
-// Registers with compare-and-set: what one does when it is used alone, and commands for random runs.
+// A sequential model of compare-and-set registers, and random commands for it.
 import type { Model } from "../../../checker/testing/protocol/histories.ts";
 import type { Chooser } from "../../../impl/runtime/simulator/tape.ts";
 

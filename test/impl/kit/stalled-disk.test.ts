@@ -6,7 +6,7 @@ import { lockDirectory } from "../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../impl/runtime/wal/real-files.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-test("while its disk stalls a node answers that nothing is known", async () => {
+test('a CASPaxos node answers "unknown" while its disk is stalled', async () => {
   let stall = Promise.resolve();
   const open: typeof realFiles.open = async (path, how) => {
     const file = await realFiles.open(path, how);

@@ -10,12 +10,12 @@ import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 
 const folder = (): string => {
-  const made = mkdtempSync(join(tmpdir(), "quorate-start-"));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
+  const created = mkdtempSync(join(tmpdir(), "quorate-start-"));
+  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
+  return created;
 };
 
-test("a node inside a program is asked without a connection, and keeps what it answered", async () => {
+test("an embedded node serves direct calls and keeps its data across a restart", async () => {
   const data = join(folder(), "data");
   const config = { election: [5, 10] as [number, number] };
   const before = await start(raft(keyValue), { data, config });
@@ -37,8 +37,8 @@ test("a node inside a program is asked without a connection, and keeps what it a
   await after.close();
 });
 
-test("three nodes of one program", async () => {
-  const home = folder();
+test("three embedded nodes in one process form a cluster", async () => {
+  const root = folder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -48,7 +48,7 @@ test("three nodes of one program", async () => {
   const config = { retry: [20_000, 30_000] as [number, number] };
   const [a, b, c] = await Promise.all(
     (["a", "b", "c"] as const).map((id) =>
-      start(casPaxos, { id, peers, data: join(home, id), config }),
+      start(casPaxos, { id, peers, data: join(root, id), config }),
     ),
   );
   expect(await a.put({ key: "colour", value: "blue" })).toEqual({ type: "value", value: "blue" });
@@ -64,7 +64,7 @@ test("three nodes of one program", async () => {
   await Promise.all([a, b, c].map((node) => node.close()));
 });
 
-test("a node is not started among others than before", async () => {
+test("start rejects peers that differ from those stored in the data folder", async () => {
   const data = join(folder(), "data");
   const node = await start(casPaxos, { data });
   await node.close();
@@ -74,9 +74,9 @@ test("a node is not started among others than before", async () => {
   );
 });
 
-test("a name that is none of the nodes", async () => {
-  const wrong = start(casPaxos, { id: "d", peers: { a: "127.0.0.1:1" }, data: "unused" });
-  await expect(wrong).rejects.toThrow(
+test("start rejects an id that is not among the peers", async () => {
+  const starting = start(casPaxos, { id: "d", peers: { a: "127.0.0.1:1" }, data: "unused" });
+  await expect(starting).rejects.toThrow(
     "id: d is unknown; it must be one of the nodes in `peers`: a",
   );
 });

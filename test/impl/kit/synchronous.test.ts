@@ -3,7 +3,7 @@ import { mutate, protocol, replicated, schema } from "../../../impl/entries/kit.
 import { createLiveCore, createPureCore } from "../../../impl/kit/create-core.ts";
 import { applyCommand } from "../../../impl/kit/state-machine.ts";
 
-const words = schema({
+const pingSchema = schema({
   config: {},
   messages: { Ping: {} },
   records: { Noted: {} },
@@ -20,7 +20,7 @@ const handlers = {
   expire: {},
 };
 const declare = (changes: object = {}) =>
-  protocol({ name: "p", version: 1, schema: words }, { ...handlers, ...changes });
+  protocol({ name: "p", version: 1, schema: pingSchema }, { ...handlers, ...changes });
 const machine = {
   name: "m",
   commands: { add: {} },
@@ -28,7 +28,7 @@ const machine = {
   initial: () => ({}),
   apply: { add: () => ({ type: "ok" }) },
 };
-const promise = () => Promise.reject(new Error("too late"));
+const returnPromise = () => Promise.reject(new Error("too late"));
 
 test("an async function is rejected where it is declared", () => {
   const receive = { Ping: async () => {} };
@@ -60,20 +60,20 @@ test.each([createPureCore, createLiveCore])(
     const message = { kind: "message", from: "b", message: { type: "Ping" } };
     const request = { kind: "request", session: "s", seq: 1, command: { type: "ask" } };
     expect(run({}, message)).not.toThrow();
-    expect(run({ initial: promise })).toThrow("p: initial returned a promise");
-    expect(run({ apply: { Noted: promise } })).toThrow("p: apply.Noted returned a promise");
-    expect(run({ receive: { Ping: promise } }, message)).toThrow(
+    expect(run({ initial: returnPromise })).toThrow("p: initial returned a promise");
+    expect(run({ apply: { Noted: returnPromise } })).toThrow("p: apply.Noted returned a promise");
+    expect(run({ receive: { Ping: returnPromise } }, message)).toThrow(
       "p: receive.Ping returned a promise",
     );
-    expect(run({ serve: promise }, request)).toThrow("p: serve returned a promise");
+    expect(run({ serve: returnPromise }, request)).toThrow("p: serve returned a promise");
   },
 );
 
 test("a state machine that returns a promise is rejected", () => {
-  expect(() => replicated({ ...machine, initial: promise } as never)).toThrow(
+  expect(() => replicated({ ...machine, initial: returnPromise } as never)).toThrow(
     "m: initial returned a promise",
   );
-  const late = replicated({ ...machine, apply: { add: promise } } as never);
+  const late = replicated({ ...machine, apply: { add: returnPromise } } as never);
   expect(() => applyCommand(late as never, {}, { type: "add" })).toThrow(
     "apply returned a promise",
   );

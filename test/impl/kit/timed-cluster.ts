@@ -1,4 +1,5 @@
-// Nodes with a clock that the test moves, for specs that speak of time. Disks take no time unless they are stalled, and timers the least that they may.
+// A cluster in virtual time. Disks sync instantly unless stalled, and each timer fires at the start
+// of its interval.
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createLiveCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { NodeMemory } from "../../../impl/kit/node-memory.ts";
@@ -10,11 +11,11 @@ import type { Input, Step } from "../../../impl/runtime/core.ts";
 export const timedCluster = <W extends Schema, S>(
   protocol: Protocol<W, S>,
   nodes: readonly string[],
-  given: object = {},
+  overrides: object = {},
 ) => {
   type Types = RuntimeTypes<W, S>;
   const core = createLiveCore(protocol);
-  const config = resolveConfig(protocol, { nodes, ...given });
+  const config = resolveConfig(protocol, { nodes, ...overrides });
   const up = new Map<string, NodeMemory<S>>();
   const disks = Object.fromEntries(nodes.map((node) => [node, [] as Types["record"][]]));
   const deadlines = Object.fromEntries(nodes.map((node) => [node, new Map<string, number>()]));
@@ -39,20 +40,20 @@ export const timedCluster = <W extends Schema, S>(
       else if (effect.kind === "cancelTimer") deadlines[node].delete(effect.timer);
     }
     if (state.durable < state.lsn && !stalled.has(node))
-      take(node, { kind: "durable", lsn: state.lsn });
+      handle(node, { kind: "durable", lsn: state.lsn });
   };
-  const take = (node: string, input: Input<Types>): void => {
+  const handle = (node: string, input: Input<Types>): void => {
     const memory = up.get(node);
     if (memory !== undefined) perform(node, core.step(memory, input));
   };
   const expire = (node: string, timer: string): void => {
-    if (deadlines[node].delete(timer)) take(node, { kind: "timer", timer });
+    if (deadlines[node].delete(timer)) handle(node, { kind: "timer", timer });
   };
   const start = (node: string): void =>
     perform(node, core.boot(config, node, { lsn: disks[node].length, records: disks[node] }));
   const deliver = ({ from, to, message }: Envelope<Types>): void =>
-    take(to, { kind: "message", from, message });
-  /** Until nothing is in flight. What does not arrive is lost. */
+    handle(to, { kind: "message", from, message });
+  /** Delivers messages until none is in flight. Those that fail `arrives` are dropped. */
   const settle = (arrives: (envelope: Envelope<Types>) => boolean = () => true): void => {
     for (let next = network.shift(); next !== undefined; next = network.shift())
       if (arrives(next)) deliver(next);
@@ -60,13 +61,16 @@ export const timedCluster = <W extends Schema, S>(
 
   for (const node of nodes) start(node);
   return {
-    ...{ network, start, deliver, settle },
+    network,
+    start,
+    deliver,
+    settle,
     stateOf: (node: string): S | undefined => up.get(node)?.state,
     /** Submits a command. Returns the list to which its replies are added. */
     request: (node: string, command: Union<W["commands"]>): readonly Types["result"][] => {
       const results: Types["result"][] = [];
       replies.set(++requests, results);
-      take(node, { kind: "request", session: "test", seq: requests, command });
+      handle(node, { kind: "request", session: "test", seq: requests, command });
       return results;
     },
     crash: (node: string): void => {
@@ -79,15 +83,15 @@ export const timedCluster = <W extends Schema, S>(
       stalled.delete(node);
       perform(node, { state: up.get(node) as NodeMemory<S>, effects });
     },
-    /** If it is set, whether it is due or not. */
+    /** Fires the timer if it is set, even if it is not yet due. */
     fire: (node: string, timer: Union<W["timers"]>): void => expire(node, JSON.stringify(timer)),
     dueIn: (node: string, timer: Union<W["timers"]>): number =>
       (deadlines[node].get(JSON.stringify(timer)) ?? Number.POSITIVE_INFINITY) - now,
-    /** Moves the clock alone. */
+    /** Advances the clock without firing timers. */
     advance: (milliseconds: number): void => {
       now += milliseconds;
     },
-    /** Timers fire when they are due, and messages take no time. */
+    /** Advances the clock, firing timers when they are due and delivering messages instantly. */
     run: (milliseconds: number, arrives?: (envelope: Envelope<Types>) => boolean): void => {
       for (const end = now + milliseconds; now < end; now++) {
         for (const node of nodes)

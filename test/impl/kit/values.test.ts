@@ -3,19 +3,19 @@ import { applyOnce } from "../../../impl/kit/log/sessions.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import { copyUnlessFrozen, deepCopy, freezeDeeply } from "../../../impl/kit/values.ts";
 
-test("a copy shares nothing that can change", () => {
-  const fixed = freezeDeeply({ list: [{ n: 1 }] });
-  const original = { fixed, own: { n: 2 }, none: null };
+test("copyUnlessFrozen shares only frozen values, and deepCopy shares nothing", () => {
+  const frozen = freezeDeeply({ list: [{ n: 1 }] });
+  const original = { fixed: frozen, own: { n: 2 }, none: null };
   const copy = copyUnlessFrozen(original);
   expect(copy).toEqual(original);
-  expect(copy.fixed).toBe(fixed);
+  expect(copy.fixed).toBe(frozen);
   expect(copy.own).not.toBe(original.own);
-  const free = deepCopy(fixed);
-  free.list[0].n++;
-  expect([free.list[0].n, fixed.list[0].n]).toEqual([2, 1]);
+  const mutable = deepCopy(frozen);
+  mutable.list[0].n++;
+  expect([mutable.list[0].n, frozen.list[0].n]).toEqual([2, 1]);
 });
 
-test("a state machine may keep what it is asked, and edit it: the log stays as it is", () => {
+test("a state machine can store and mutate a command without changing the log", () => {
   const machine = replicated({
     name: "list",
     commands: { add: {} },

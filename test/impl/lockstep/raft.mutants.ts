@@ -4,12 +4,12 @@ import { latestConfiguration } from "../../../impl/kit/log/configuration.ts";
 import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
 import type { Mistake } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
-import { right } from "../consensus/raft.mutants.ts";
+import { correctRaft } from "../consensus/raft.mutants.ts";
 
 type Message = Readonly<Record<string, number>>;
 type Handler = (node: RaftNode, message: Message, from: string) => void;
 
-const handlers = right.receive as unknown as Readonly<Record<string, Handler>>;
+const handlers = correctRaft.receive as unknown as Readonly<Record<string, Handler>>;
 
 /** Compares only the indexes, by giving the candidate's last entry the term of the voter's. */
 const voteByLength =

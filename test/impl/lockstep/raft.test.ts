@@ -1,6 +1,6 @@
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { createRaftPlan } from "../../../impl/services/key-value/raft-plan.mapping.ts";
-import { bugs, right } from "../consensus/raft.mutants.ts";
+import { bugs, correctRaft } from "../consensus/raft.mutants.ts";
 import { testLockstep } from "./harness.ts";
 import { classicBugs } from "./raft.mutants.ts";
 
@@ -16,6 +16,6 @@ testLockstep({
   plan: createRaftPlan(),
   spec: "raft-disk",
   bugs: Object.fromEntries(
-    mistakes.map(([name, mistake]) => [name, createRaftPlan(mutate(right, mistake))]),
+    mistakes.map(([name, mistake]) => [name, createRaftPlan(mutate(correctRaft, mistake))]),
   ),
 });

@@ -22,35 +22,35 @@ const compared = async <P extends Protocol>(
   lives: readonly Life<P>[],
   host: Pick<Simulation<P>, "core" | "nodes">,
   wire: Wire<P>,
-  told: Map<string, number>,
+  reported: Map<string, number>,
 ): Promise<void> => {
   for (const life of lives) {
     const moments = await livedOnEngine(host, wire, life, runsOut);
     expect(moments).toEqual(life.moments);
     for (const { input } of moments)
-      told.set(input?.kind ?? "boot", (told.get(input?.kind ?? "boot") ?? 0) + 1);
+      reported.set(input?.kind ?? "boot", (reported.get(input?.kind ?? "boot") ?? 0) + 1);
   }
 };
 
 describe("the same inputs, the same effects, in the same order", () => {
   test("quorum store", async () => {
-    const told = new Map<string, number>();
+    const reported = new Map<string, number>();
     for (const seed of seeds(24)) {
       const simulation = () => store.simulationOf(store.shapeOf(seed), quorumRules);
-      await compared(livesOf(simulation(), seed), simulation(), storeWire, told);
+      await compared(livesOf(simulation(), seed), simulation(), storeWire, reported);
     }
-    expect([...told.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
-    for (const count of told.values()) expect(count).toBeGreaterThan(50);
+    expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
+    for (const count of reported.values()) expect(count).toBeGreaterThan(50);
   });
 
   test("two-phase commit", async () => {
-    const told = new Map<string, number>();
+    const reported = new Map<string, number>();
     for (const seed of seeds(24)) {
       const simulation = () => bank.simulationOf(bank.shapeOf(seed), commitRules);
-      await compared(livesOf(simulation(), seed), simulation(), commitWire, told);
+      await compared(livesOf(simulation(), seed), simulation(), commitWire, reported);
     }
-    expect([...told.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
-    for (const count of told.values()) expect(count).toBeGreaterThan(50);
+    expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
+    for (const count of reported.values()) expect(count).toBeGreaterThan(50);
   });
 });
 

@@ -18,11 +18,11 @@ export const stepsOf = (steps: Iterable<SystemTransition<Protocol>>): string[] =
 /** Takes steps by name, each the only one of that name, or the one whose arguments say so. */
 export const walk = <P extends Protocol>(
   options: SystemOptions<P>,
-  ...wanted: readonly (string | readonly [string, object])[]
+  ...expected: readonly (string | readonly [string, object])[]
 ) => {
   const { initial, successors } = createSystem(options);
   const [first] = initial();
-  return wanted.reduce(
+  return expected.reduce(
     (state, want) => {
       const [action, args] = typeof want === "string" ? [want, {}] : want;
       const steps = [...successors(state)].filter(

@@ -107,8 +107,8 @@ describe("what was discarded", () => {
 });
 
 test("timers are armed, set anew, cancelled, and gone when they have fired", () => {
-  const set = (timer: "first" | "second", most: number) =>
-    ({ kind: "setTimer", timer, milliseconds: [10, most] }) as const;
+  const set = (timer: "first" | "second", max: number) =>
+    ({ kind: "setTimer", timer, milliseconds: [10, max] }) as const;
   const cancel: Effect<Scripted> = { kind: "cancelTimer", timer: "first" };
   const { driver, booted, request } = node({
     boot: [set("first", 20), set("second", 20), set("first", 30)],

@@ -17,7 +17,7 @@ import { twoPhaseCommitReplacement } from "../../../../specs/commit/two-phase-co
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
-import { walked } from "../../kit/losing-disk.ts";
+import { followRandomWalks } from "../../kit/disk-loss-system.ts";
 import { type Losses, losingSites } from "./losing-sites.ts";
 import { balance, Site, tx } from "./transcript.ts";
 
@@ -73,7 +73,7 @@ for (const presumed of isLarge ? PRESUMED : (["abort"] as const)) {
     long,
     () => {
       const losses = { lost: ["a", "b"], timers: 6, crashes: 2, more: true, again: true } as const;
-      expect(walked(...held(presumed, losses), 500).wrong).toBeUndefined();
+      expect(followRandomWalks(...held(presumed, losses), 500).wrong).toBeUndefined();
     },
   );
 }

@@ -1,4 +1,4 @@
-// Three real nodes in this process, for every protocol that carries a state machine.
+// Starts real nodes in this process, for each protocol that replicates a state machine.
 import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
@@ -23,7 +23,7 @@ export const eventually = <T>(check: () => T | Promise<T>): Promise<T> =>
   vi.waitFor(check, { timeout: 30_000, interval: 20 });
 
 export const createCluster = async (log: LogName, ids = ["a", "b", "c"], config: object = {}) => {
-  const home = temporaryFolder();
+  const folder = temporaryFolder();
   const peers: Untyped = {};
   for (const id of ids) peers[id] = await findFreeAddress();
   const nodes: Record<string, Untyped> = {};
@@ -37,7 +37,7 @@ export const createCluster = async (log: LogName, ids = ["a", "b", "c"], config:
     nodes[id] = await start((logs[log] as Untyped)(machine), {
       id,
       peers,
-      data: join(home, id),
+      data: join(folder, id),
       timeoutMs: 30_000,
       config,
       log: (line) => lines[id].push(line),

@@ -45,7 +45,7 @@ test.for(testedLogs)(
   },
 );
 
-test.for(testedLogs)("%s compares states while the log never rests", async (log) => {
+test.for(testedLogs)("%s detects divergence under continuous writes", async (log) => {
   const { nodes, run, statusOf } = await createCluster(log);
   await Promise.all([run("a", createBank(0)), run("b", createBank(1)), run("c", createBank(0))]);
   const load = setInterval(() => nodes.c.deposit({ by: 2 }).catch(() => {}), 20);

@@ -39,11 +39,11 @@ test.for([
   [{ type: "any", value: "\ud800" }, /result\.value is not valid Unicode/],
   [{ type: "other" }, /type: /],
   [undefined, /expected object/],
-] as const)("the result %j cannot be sent", ([result, why]) => {
+] as const)("the result %j cannot be sent", ([result, reason]) => {
   const machine = { ...purse, results: { any: { value: z.any() } }, apply: { peek: () => result } };
   expect(applyCommand(machine as Untyped, {}, { type: "peek" })).toEqual({
     type: "refused",
-    why: expect.stringMatching(why),
+    why: expect.stringMatching(reason),
   });
 });
 

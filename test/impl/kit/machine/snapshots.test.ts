@@ -77,7 +77,7 @@ test("a state that cannot be saved raises an alarm, and the log keeps it", async
 });
 
 test.for(isLarge ? [1, 5] : [1])(
-  "an object in two places stays one, in a state of %i MB",
+  "a snapshot preserves an object that is referenced twice, in a state of %i MB",
   async (keys) => {
     const { run, stateOf, logOf } = await createCluster("raft", ["a"]);
     const node = await run("a", notes);

@@ -111,6 +111,6 @@ test.for([
   [{ version: 2, previous: v1, name: "other" }, /same name/],
   [{ version: 2, previous: v1, reads: [] }, /read is a read in one version and a write/],
   [{ commands: { $upgrade: {} } }, /\$upgrade is reserved/],
-] as const)("the declaration %# is refused", ([fields, error]) => {
+] as const)("replicated rejects invalid declaration %#", ([fields, error]) => {
   expect(() => replicated({ ...v1, ...fields } as never)).toThrow(error);
 });

@@ -8,7 +8,7 @@ import type { Core } from "../../../../impl/runtime/core.ts";
 import { casRegister } from "../../../../specs/histories/cas-register.ts";
 import { linearizable } from "../../../../specs/histories/consistency.ts";
 import { isLarge } from "../../../large.ts";
-import { runOf } from "../../kit/lost-disk.ts";
+import { simulateCoreDiskLoss } from "../../kit/disk-loss-simulation.ts";
 import { copy, get, Node, op, put, versionOf } from "./transcript.ts";
 
 const config = quorumStoreConfig({ nodes: ["a", "b", "c"] });
@@ -29,7 +29,7 @@ const toldOf = (call: Call, result: Result | undefined) => {
 };
 
 const judged = (core: Core<QuorumStore>, seed: number) => {
-  const { history, state } = runOf(core, config, seed, { next, steps: 300 });
+  const { history, state } = simulateCoreDiskLoss(core, config, seed, { next, steps: 300 });
   const done = history.filter(({ result }) => result?.type !== "unavailable");
   const told = done.map((one) => ({
     ...one,

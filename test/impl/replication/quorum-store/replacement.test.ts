@@ -13,7 +13,7 @@ import { quorumRegister } from "../../../../specs/replication/quorum-register.ts
 import { quorumReplacement } from "../../../../specs/replication/quorum-replacement.ts";
 import { isLarge } from "../../../large.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
-import { losingDisk, walked } from "../../kit/losing-disk.ts";
+import { createDiskLossSystem, followRandomWalks } from "../../kit/disk-loss-system.ts";
 
 const right = quorumStore();
 const config = quorumStoreConfig({ nodes: ["a", "b", "c"], catchUp: false, retry: { times: 1 } });
@@ -28,7 +28,7 @@ const scene = (core: Core<QuorumStore>, clients: number, faults: number) => {
   const constants = registerConstants(config, requests);
   return [
     instance(quorumReplacement, constants),
-    losingDisk({
+    createDiskLossSystem({
       core,
       nodes: { a: config, b: config, c: config },
       requests,
@@ -42,7 +42,7 @@ const scene = (core: Core<QuorumStore>, clients: number, faults: number) => {
 test("random runs with a crash follow the spec", () => {
   const [target, system, mapping] = scene(right, 3, 1);
   const reports: CoverageReport[] = [];
-  const { wrong, never } = walked(target, system, mapping, isLarge ? 500 : 5, reports);
+  const { wrong, never } = followRandomWalks(target, system, mapping, isLarge ? 500 : 5, reports);
   expect(wrong).toBeUndefined();
   expect(never).not.toContain("replicaJoins");
   if (!isLarge) expectCoverage("quorum-replacement", target, reports);
@@ -50,7 +50,7 @@ test("random runs with a crash follow the spec", () => {
 
 test("a node that counts before it has caught up leaves the spec", () => {
   const step: typeof right.step = (state, input) => right.step({ ...state, joining: null }, input);
-  expect(walked(...scene({ ...right, step }, 3, 0), 100).wrong).toMatch(/^diverges/);
+  expect(followRandomWalks(...scene({ ...right, step }, 3, 0), 100).wrong).toMatch(/^diverges/);
 });
 
 test.runIf(isLarge)("all runs of one write follow the spec", async () => {

@@ -1,4 +1,4 @@
-// What scripts of Raft have in common.
+// Steps that the scripted Raft runs share.
 
 import type { Script } from "../../../checker/testing/protocol/scripted.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
@@ -10,7 +10,7 @@ export const put = (key: string) => ({ type: "put", key, value: key }) as const;
 export const get = (key: string) => ({ type: "get", key }) as const;
 export const all = ["a", "b", "c"];
 
-/** A leader that hears from nobody gives up. */
+/** Drops a leader's heartbeats until it steps down. */
 export const stepDown = (run: Run, node: string): void => {
   for (let beats = 0; beats < 10 && run.stateOf(node)?.role === "leader"; beats++) {
     run.fire(node, "heartbeat");
@@ -18,31 +18,31 @@ export const stepDown = (run: Run, node: string): void => {
   }
 };
 
-/** By these nodes, none of which hears a leader. What it says as the leader is still on its way. */
-export const elect = (run: Run, node: string, by: readonly string[]): void => {
+/** Has `voters` time out and elect `node`. Its first messages as leader stay in flight. */
+export const elect = (run: Run, node: string, voters: readonly string[]): void => {
   const isLeader = () => run.stateOf(node)?.role === "leader";
-  for (const other of by) stepDown(run, other);
-  for (const other of by) {
+  for (const other of voters) stepDown(run, other);
+  for (const other of voters) {
     if (other === node) continue;
     run.fire(other, "election");
     run.sync(other);
     run.lose(({ from, message }) => from === other && message.type === "PreVoteRequest");
   }
-  // The first time it may only learn of a later term.
+  // The first attempt may only teach it a later term.
   for (let times = 0; times < 3 && !isLeader(); times++) {
     run.fire(node, "election");
-    run.settle(by, isLeader, /Vote/);
+    run.settle(voters, isLeader, /Vote/);
   }
 };
 
-/** A leader is there, and what it said is known to all. */
-export const begin = (run: Run, node: string, by: readonly string[] = all): void => {
-  elect(run, node, by);
-  run.settle(by);
+/** Elects `node` and delivers all messages among the voters. */
+export const establishLeader = (run: Run, node: string, voters: readonly string[] = all): void => {
+  elect(run, node, voters);
+  run.settle(voters);
 };
 
-/** The leader takes a request that nobody else hears of. */
-export const keepToItself = (run: Run, node: string, request: number): void => {
+/** The leader stores a request, but its messages to the followers are lost. */
+export const appendWithoutReplicating = (run: Run, node: string, request: number): void => {
   run.ask(request);
   run.sync(node);
   run.lose();

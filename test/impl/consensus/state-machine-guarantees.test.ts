@@ -1,4 +1,4 @@
-// What a state machine can rely on, whichever log carries it.
+// Guarantees that a state machine gets from both Raft and Multi-Paxos.
 import { describe, expect, test } from "vitest";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
@@ -33,14 +33,14 @@ const tally = replicated({
 
 type Log = Protocol<Schema, { waiting: object; answered: Record<string, object> }>;
 
-/** One node, whose disk is written at once. */
-const nodeOf = (protocol: Log, options: CoreOptions = {}, make = createLiveCore) => {
-  const core = make(protocol, options);
+/** Creates a single node whose disk syncs instantly. */
+const createNode = (protocol: Log, options: CoreOptions = {}, createCore = createLiveCore) => {
+  const core = createCore(protocol, options);
   const config = resolveConfig(protocol, { nodes: ["a"] });
   const disk = { records: [] as Uint8Array[], discarded: 0, checkpoints: 0 };
   let memory: ReturnType<typeof core.boot>["state"];
   let result: unknown;
-  const settle = ({ state, effects }: ReturnType<typeof core.boot>): void => {
+  const perform = ({ state, effects }: ReturnType<typeof core.boot>): void => {
     memory = state;
     for (const effect of effects) {
       if (effect.kind === "append") disk.records.push(...effect.records.map(encodeRecord));
@@ -48,41 +48,44 @@ const nodeOf = (protocol: Log, options: CoreOptions = {}, make = createLiveCore)
       if (effect.kind === "discard")
         Object.assign(disk, { discarded: effect.upTo, checkpoints: disk.checkpoints + 1 });
     }
-    if (state.durable < state.lsn) settle(core.step(state, { kind: "durable", lsn: state.lsn }));
+    if (state.durable < state.lsn) perform(core.step(state, { kind: "durable", lsn: state.lsn }));
   };
   const fire = (type: string) =>
-    settle(core.step(memory, { kind: "timer", timer: JSON.stringify({ type }) }));
+    perform(core.step(memory, { kind: "timer", timer: JSON.stringify({ type }) }));
   const start = (): void => {
     const records = disk.records.slice(disk.discarded).flatMap(decodeRecords) as never[];
-    settle(core.boot(config, "a", { lsn: disk.records.length, records }));
+    perform(core.boot(config, "a", { lsn: disk.records.length, records }));
     fire("election");
   };
-  const ask = (session: string, seq: number, command: object): unknown => {
+  const request = (session: string, seq: number, command: object): unknown => {
     result = undefined;
-    settle(core.step(memory, { kind: "request", session, seq, command: command as never }));
+    perform(core.step(memory, { kind: "request", session, seq, command: command as never }));
     return result;
   };
   const add = (session: string, seq: number, word = "w") =>
-    ask(session, seq, { type: "add", word });
+    request(session, seq, { type: "add", word });
   start();
-  return { ask, add, fire, start, disk, lastReply: () => result, state: () => memory.state };
+  return { request, add, fire, start, disk, lastReply: () => result, state: () => memory.state };
 };
 
 describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (protocol) => {
-  test("a request that comes again when its answer is forgotten is not done again, and is given up", () => {
-    const [node, session] = [nodeOf(protocol, { slack: 700 }), createSessionId()];
+  test("a retried request whose result was evicted fails instead of running twice", () => {
+    const [node, session] = [createNode(protocol, { slack: 700 }), createSessionId()];
     for (let seq = 1; seq <= 1_001; seq++) node.add(session, seq);
     node.start();
     expect(node.add(session, 2)).toMatchObject({ count: 2 });
-    const atOnce = node.add(session, 1);
+    const immediateReply = node.add(session, 1);
     expect(node.add(session, 1_002)).toMatchObject({ count: 1_002 });
     node.fire("askAgain");
-    expect(atOnce ?? node.lastReply()).toMatchObject({ type: "$no-answer", canRetry: false });
+    expect(immediateReply ?? node.lastReply()).toMatchObject({
+      type: "$no-answer",
+      canRetry: false,
+    });
     expect(node.state().waiting).toEqual({});
   });
 
-  test("a restart does not write the log once more", () => {
-    const [node, session] = [nodeOf(protocol), createSessionId()];
+  test("a restart does not rewrite the log", () => {
+    const [node, session] = [createNode(protocol), createSessionId()];
     for (let seq = 1; seq <= 2_000; seq++) node.add(session, seq);
     const before = node.disk.records.length;
     node.start();
@@ -90,18 +93,18 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     expect(node.disk.records.length - before).toBeLessThan(300);
   });
 
-  test("a read that throws is refused; a write that throws stops the node, and is named", () => {
-    const node = nodeOf(protocol);
+  test("a read that throws is refused, and a write that throws stops the node and names the command", () => {
+    const node = createNode(protocol);
     const why = 'tally: the command {"type":"share"} threw: nothing was counted';
-    expect(node.ask("s", 1, { type: "share" })).toEqual({ type: "refused", why });
+    expect(node.request("s", 1, { type: "share" })).toEqual({ type: "refused", why });
     expect(node.add("s", 2)).toMatchObject({ count: 1 });
     expect(() => node.add("s", 3, "")).toThrow(
       'the command {"type":"add","word":""} threw: no word. The command is in the log',
     );
   });
 
-  test("old answers are forgotten, though reads leave gaps between the numbers", () => {
-    const [node, session] = [nodeOf(protocol), createSessionId()];
+  test("old results are evicted even if reads leave gaps in the sequence numbers", () => {
+    const [node, session] = [createNode(protocol), createSessionId()];
     for (let seq = 1; seq < 30_000; seq += 701) node.add(session, seq);
     expect(Object.keys(node.state().answered[session])).toEqual([
       "28742",
@@ -111,16 +114,16 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     ]);
   });
 
-  test("a late request in a session of an earlier release is done, as its log expects", () => {
-    const [node, session] = [nodeOf(protocol), crypto.randomUUID()];
+  test("a late request in a session of an earlier release is still applied, so old logs replay correctly", () => {
+    const [node, session] = [createNode(protocol), crypto.randomUUID()];
     node.add(session, 5_000);
     expect(node.add(session, 1)).toMatchObject({ count: 2 });
   });
 
   test.for([createLiveCore, createPureCore])(
-    "a state that is no plain data comes back from its snapshot",
-    (make) => {
-      const node = nodeOf(protocol, { slack: 2 }, make);
+    "a state that is not plain data is restored from its snapshot",
+    (createCore) => {
+      const node = createNode(protocol, { slack: 2 }, createCore);
       for (let seq = 1; seq <= 30; seq++) {
         expect(node.add("client", seq)).toMatchObject({ count: seq });
         if (seq % 7 === 0) node.start();
@@ -129,9 +132,9 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
     },
   );
 
-  test("the larger the state is, the rarer are a server's checkpoints", () => {
+  test("checkpoints become less frequent as the state grows", () => {
     const checkpointsWith = (word: string): number => {
-      const node = nodeOf(protocol, { slackBytes: 1_000 });
+      const node = createNode(protocol, { slackBytes: 1_000 });
       node.add("client", 1, word);
       const before = node.disk.checkpoints;
       for (let seq = 2; seq < 200; seq++) node.add("client", seq);
@@ -142,7 +145,7 @@ describe.for([raft(tally), multiPaxos(tally)] as unknown as Log[])("$name", (pro
   });
 });
 
-test("a state that a snapshot would lose is refused", () => {
+test("replicated rejects a state that a snapshot cannot store", () => {
   const declare = () =>
     replicated({
       name: "tally",

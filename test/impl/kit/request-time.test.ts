@@ -4,11 +4,11 @@ import { natural } from "../../../impl/kit/fields.ts";
 
 const commands = { put: { key: natural, now: clock }, get: { key: natural } };
 
-test("the node that is asked says what time it is, whatever the client gives", () => {
-  const taken: unknown[] = [];
+test("withRequestTime overwrites a command's clock field with the node's time", () => {
+  const inputs: unknown[] = [];
   const core = withRequestTime(
     {
-      step: (state: null, input: unknown) => ({ state, effects: [], count: taken.push(input) }),
+      step: (state: null, input: unknown) => ({ state, effects: [], count: inputs.push(input) }),
     } as never,
     commands,
     () => 7,
@@ -17,10 +17,14 @@ test("the node that is asked says what time it is, whatever the client gives", (
   core.step(null, { ...request, command: { type: "put", key: 1, now: 5 } } as never);
   core.step(null, { ...request, command: { type: "get", key: 1 } } as never);
   core.step(null, { ...request, command: { type: "constructor" } } as never);
-  const asked = [{ type: "put", key: 1, now: 7 }, { type: "get", key: 1 }, { type: "constructor" }];
-  expect(taken).toEqual(asked.map((command) => ({ ...request, command })));
+  const expected = [
+    { type: "put", key: 1, now: 7 },
+    { type: "get", key: 1 },
+    { type: "constructor" },
+  ];
+  expect(inputs).toEqual(expected.map((command) => ({ ...request, command })));
 });
 
-test("nobody is asked for the time", () => {
+test("withoutClock removes the clock fields from a command's schema", () => {
   expect(withoutClock({ ...commands.put, rewind: clockRewind })).toEqual({ key: natural });
 });

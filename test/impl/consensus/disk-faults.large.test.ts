@@ -1,4 +1,5 @@
-// Three nodes over TCP under load, one of which is in trouble. The others go on, and each request counts once.
+// Three nodes run over TCP under load while one has a disk fault. The others must keep serving, and
+// each request must be applied exactly once.
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
@@ -41,8 +42,8 @@ const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
   },
 });
 
-const clusterOf = async (protocol: Log, role: string) => {
-  const home = folder();
+const startCluster = async (protocol: Log, role: string) => {
+  const root = folder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -54,7 +55,7 @@ const clusterOf = async (protocol: Log, role: string) => {
     const options = buildNodeOptions(protocol, {
       self,
       peers,
-      data: join(home, self),
+      data: join(root, self),
       initialise,
       config,
     });
@@ -80,7 +81,7 @@ const clusterOf = async (protocol: Log, role: string) => {
   const totals: number[] = [];
   return {
     node: nodes[victim],
-    beforeWrite: (trouble: () => Promise<void>) => disks.set(victim, trouble),
+    beforeWrite: (fault: () => Promise<void>) => disks.set(victim, fault),
     restart: async () => {
       disks.clear();
       nodes[victim] = await start(victim);
@@ -108,8 +109,8 @@ const logs = { raft: raft(counter) as unknown as Log, "multi-paxos": multiPaxos(
 
 for (const [name, protocol] of Object.entries(logs))
   describe.for(["leader", "follower"])(`${name}: a %s`, { timeout: 300_000 }, (role) => {
-    test("whose disk is full stops, falls far behind, and catches up under load", async () => {
-      const cluster = await clusterOf(protocol, role);
+    test("stops when its disk is full, and catches up under load after a restart", async () => {
+      const cluster = await startCluster(protocol, role);
       await cluster.add(100);
       cluster.beforeWrite(() =>
         Promise.reject(Object.assign(new Error("ENOSPC"), { code: "ENOSPC" })),
@@ -121,8 +122,8 @@ for (const [name, protocol] of Object.entries(logs))
       await cluster.expectAllCountedOnce();
     });
 
-    test("whose disk stands still while more comes than it may hold in memory", async () => {
-      const cluster = await clusterOf(protocol, role);
+    test("catches up after its disk stalls for more writes than it may buffer", async () => {
+      const cluster = await startCluster(protocol, role);
       await cluster.add(100);
       let release = () => {};
       const released = new Promise<void>((resolve) => (release = resolve));

@@ -1,4 +1,4 @@
-// A protocol whose node b loses its disk at some moment, and takes its place again: what clients saw, for a seed.
+// Seeded random runs in which node b loses its disk and rejoins. Each returns the client history.
 
 import type { ClientOperation } from "../../../checker/testing/protocol/histories.ts";
 import { resolveConfig } from "../../../impl/kit/config.ts";
@@ -9,17 +9,17 @@ import type { Core, Effect, Input, Protocol as Types } from "../../../impl/runti
 import { isNoAnswer } from "../../../impl/runtime/no-answer.ts";
 
 interface Joining {
-  /** Null for a node that counts. */
+  /** Null once the node has joined and counts toward quorums. */
   readonly joining: unknown;
 }
 
-/** Three nodes whose messages arrive in any order, and whose disks are as fast as they are. */
-class World<P extends Types> {
+/** Three nodes whose messages arrive in any order, and whose disks sync instantly. */
+class SimulatedCluster<P extends Types> {
   readonly #random: (below: number) => number;
   readonly #core;
   readonly #config: P["config"];
   readonly #states = new Map<string, P["state"]>();
-  readonly #flying: { from: string; to: string; message: P["message"] }[] = [];
+  readonly #inFlight: { from: string; to: string; message: P["message"] }[] = [];
   readonly #timers = new Map<string, string>();
   history: readonly ClientOperation[] = [];
 
@@ -36,7 +36,7 @@ class World<P extends Types> {
     this.#perform(node, step.effects);
   }
 
-  #take(node: string, input: Input<P>): void {
+  #handle(node: string, input: Input<P>): void {
     this.#perform(node, this.#core.step(this.#states.get(node)!, input).effects);
   }
 
@@ -45,7 +45,7 @@ class World<P extends Types> {
     for (const effect of effects) {
       if (effect.kind === "append") lsn = effect.lsn + effect.records.length - 1;
       if (effect.kind === "send")
-        this.#flying.push({ from: node, to: effect.to, message: effect.message });
+        this.#inFlight.push({ from: node, to: effect.to, message: effect.message });
       if (effect.kind === "setTimer") this.#timers.set(`${node} ${effect.timer}`, node);
       if (effect.kind === "cancelTimer") this.#timers.delete(`${node} ${effect.timer}`);
       if (effect.kind === "reply" && !isNoAnswer(effect.result))
@@ -53,36 +53,41 @@ class World<P extends Types> {
           one.id === effect.session ? { ...one, result: effect.result } : one,
         );
     }
-    if (lsn > 0) this.#take(node, { kind: "durable", lsn });
+    if (lsn > 0) this.#handle(node, { kind: "durable", lsn });
   }
 
-  ask(id: string, command: P["command"]): void {
+  submit(id: string, command: P["command"]): void {
     const after = new Set(
       this.history.filter(({ result }) => result !== undefined).map((one) => one.id),
     );
     this.history = [...this.history, { id, client: id, call: command, result: undefined, after }];
-    this.#take(["a", "b", "c"][this.#random(3)], { kind: "request", session: id, seq: 1, command });
+    this.#handle(["a", "b", "c"][this.#random(3)], {
+      kind: "request",
+      session: id,
+      seq: 1,
+      command,
+    });
   }
 
-  /** A message or, now and then, a timer. */
-  go(): boolean {
-    if (this.#flying.length > 0 && this.#random(20) > 0) {
-      const [{ from, to, message }] = this.#flying.splice(this.#random(this.#flying.length), 1);
-      this.#take(to, { kind: "message", from, message });
+  /** Delivers a message or, occasionally, fires a timer. Returns false if there is neither. */
+  advance(): boolean {
+    if (this.#inFlight.length > 0 && this.#random(20) > 0) {
+      const [{ from, to, message }] = this.#inFlight.splice(this.#random(this.#inFlight.length), 1);
+      this.#handle(to, { kind: "message", from, message });
       return true;
     }
     const timers = [...this.#timers];
     if (timers.length === 0) return false;
     const [name, node] = timers[this.#random(timers.length)];
     this.#timers.delete(name);
-    this.#take(node, { kind: "timer", timer: name.slice(node.length + 1) as P["timer"] });
+    this.#handle(node, { kind: "timer", timer: name.slice(node.length + 1) as P["timer"] });
     return true;
   }
 
-  /** Connections end with the node: nothing that it has sent arrives any more. */
+  /** Reboots the node on an empty disk. Its connections close, so messages in flight are lost. */
   loseDisk(node: string): void {
-    const others = this.#flying.filter(({ from, to }) => from !== node && to !== node);
-    this.#flying.splice(0, Number.POSITIVE_INFINITY, ...others);
+    const others = this.#inFlight.filter(({ from, to }) => from !== node && to !== node);
+    this.#inFlight.splice(0, Number.POSITIVE_INFINITY, ...others);
     for (const [timer, of] of this.#timers) if (of === node) this.#timers.delete(timer);
     this.#boot(node, [this.#core.replacing!(7)]);
   }
@@ -98,20 +103,20 @@ const randomFrom = (seed: number) => {
   };
 };
 
-/** Nine requests; `next` gives them, by their number from 1. */
-export interface Lost<W extends Schema> {
+/** A run has nine requests, numbered from 1. `next` generates their commands. */
+export interface DiskLossPlan<W extends Schema> {
   readonly next: (random: (below: number) => number, count: number) => Union<W["commands"]>;
   readonly config?: object;
-  /** Messages and timers after which the run ends. */
+  /** The maximum number of deliveries and timer expiries in a run. */
   readonly steps: number;
 }
 
-export const historyOf = <W extends Schema, S extends Joining>(
+export const simulateDiskLoss = <W extends Schema, S extends Joining>(
   protocol: Protocol<W, S>,
   seed: number,
-  { next, config = {}, steps }: Lost<W>,
+  { next, config = {}, steps }: DiskLossPlan<W>,
 ): { readonly history: readonly ClientOperation[]; readonly isJoined: boolean } => {
-  const { history, state } = runOf(
+  const { history, state } = simulateCoreDiskLoss(
     createLiveCore(protocol),
     resolveConfig(protocol, { nodes: ["a", "b", "c"], ...config }),
     seed,
@@ -123,8 +128,8 @@ export const historyOf = <W extends Schema, S extends Joining>(
   return { history, isJoined: state.state.joining === null };
 };
 
-/** With the last state of b. */
-export const runOf = <P extends Types>(
+/** Returns the client history and the final state of node b. */
+export const simulateCoreDiskLoss = <P extends Types>(
   core: Core<P>,
   config: P["config"],
   seed: number,
@@ -137,13 +142,14 @@ export const runOf = <P extends Types>(
   },
 ): { readonly history: readonly ClientOperation[]; readonly state: P["state"] } => {
   const random = randomFrom(seed);
-  const world = new World(random, core, config);
-  const lost = random(steps / 5);
-  let asked = 0;
+  const cluster = new SimulatedCluster(random, core, config);
+  const lossStep = random(steps / 5);
+  let submitted = 0;
   for (let step = 0; step < steps; step++) {
-    if (step === lost) world.loseDisk("b");
-    if (asked < 9 && random(steps / 50) === 0) world.ask(`${++asked}`, next(random, asked));
-    if (!world.go() && asked === 9) break;
+    if (step === lossStep) cluster.loseDisk("b");
+    if (submitted < 9 && random(steps / 50) === 0)
+      cluster.submit(`${++submitted}`, next(random, submitted));
+    if (!cluster.advance() && submitted === 9) break;
   }
-  return { history: world.history, state: world.stateOf("b") };
+  return { history: cluster.history, state: cluster.stateOf("b") };
 };

@@ -1,5 +1,5 @@
-// A system in which node b loses its disk at any moment, once. To a mapping that is a crash after which the disk holds only the record
-// of the replacement.
+// A transition system in which node b can lose its disk once, at any moment. A mapping sees this as
+// a crash after which the disk holds only the replacement record.
 import { watch } from "../../../checker/conform/watch.ts";
 import { runText } from "../../../checker/report/conformance-text.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
@@ -12,8 +12,8 @@ import { createSystem, type System } from "../../../impl/runtime/system/system.t
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
 import type { CoverageReport } from "../../spec-coverage.ts";
 
-export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): System<P> => {
-  const whole = createSystem(options);
+export const createDiskLossSystem = <P extends Protocol>(options: SystemOptions<P>): System<P> => {
+  const system = createSystem(options);
   const first = options.core.replacing!(7);
   const disk = { ...emptyDisk, lsn: 1, records: [first] };
   const b = deepFreeze<DownHost<P>>({
@@ -25,11 +25,11 @@ export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): Syste
     choice: undefined,
   });
   return {
-    ...whole,
+    ...system,
     *successors(state) {
-      yield* whole.successors(state);
+      yield* system.successors(state);
       if (state.nodes.b.disk.records[0]?.type === first.type) return;
-      // What it has sent ends with its connections. What others have for it waits in their queues.
+      // Messages from b are lost with its connections. Messages to b wait in the senders' queues.
       const network = state.network.filter(({ from }) => from !== "b");
       const after = deepFreeze({ ...state, nodes: { ...state.nodes, b }, network });
       yield { action: "crash", args: { node: "b", lsn: 0 }, effects: [], state: after };
@@ -37,10 +37,13 @@ export const losingDisk = <P extends Protocol>(options: SystemOptions<P>): Syste
   };
 };
 
-/** Random runs, each step followed in the spec: how the first one leaves it, or else the actions that none has taken. */
-export const walked = <P extends Protocol, D extends AnySpec>(
+/**
+ * Checks each step of random runs against the spec. Returns the first divergence as `wrong`, or
+ * else the spec actions that no run took as `never`.
+ */
+export const followRandomWalks = <P extends Protocol, D extends AnySpec>(
   target: Instance<D>,
-  whole: System<P>,
+  system: System<P>,
   mapping: Mapping<D, Cluster<P>, ClusterEvent<P>>,
   seeds: number,
   reports: CoverageReport[] = [],
@@ -48,24 +51,24 @@ export const walked = <P extends Protocol, D extends AnySpec>(
   let never = Object.keys(target.spec.actions);
   for (let seed = 0; seed < seeds; seed++) {
     const draw = new Tape({ seed });
-    const watched = watch(target, mapping);
-    let [state] = whole.initial();
-    watched.start(state);
+    const watcher = watch(target, mapping);
+    let [state] = system.initial();
+    watcher.start(state);
     for (
-      let steps = [...whole.successors(state)];
+      let steps = [...system.successors(state)];
       steps.length > 0;
-      steps = [...whole.successors(state)]
+      steps = [...system.successors(state)]
     ) {
-      // Or requests and faults would all come at the beginning.
+      // Favor ordinary steps. Otherwise all requests and faults would come at the start of a run.
       const usual = steps.filter(({ action }) => ["deliver", "sync", "restart"].includes(action));
-      const some = usual.length > 0 && draw.chance(0.8) ? usual : steps;
-      const step = some[draw.choose(some.length)];
+      const candidates = usual.length > 0 && draw.chance(0.8) ? usual : steps;
+      const step = candidates[draw.choose(candidates.length)];
       state = step.state;
-      const { verdict } = watched.step(step, state);
+      const { verdict } = watcher.step(step, state);
       if (verdict !== "conforms")
-        return { wrong: `${verdict} with seed ${seed}: ${runText(target, watched.report(0))}` };
+        return { wrong: `${verdict} with seed ${seed}: ${runText(target, watcher.report(0))}` };
     }
-    const { neverMatched, unseen } = watched.report(0);
+    const { neverMatched, unseen } = watcher.report(0);
     reports.push({ neverMatched, unseen });
     never = never.filter((action) => neverMatched.includes(action));
   }
