@@ -1,6 +1,6 @@
 // Lists the corrections to the meaning of specs. A checkpoint that was written before one of them
 // may hold a wrong result although its spec is unchanged, so the search must restart.
-import { getRole } from "../../../specs/language/process-metadata.ts";
+import { getProcessAction } from "../../../specs/language/process-metadata.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { listChildSchemas, type Schema } from "../../model/schema/schema.ts";
 
@@ -34,7 +34,7 @@ const CORRECTIONS: readonly Correction[] = [
   {
     version: 1,
     subject: "the behavior of processes and parts",
-    affects: ({ spec }) => Object.values<object>(spec.state).some(getRole),
+    affects: ({ spec }) => Object.values(spec.actions).some(getProcessAction),
   },
   {
     version: 1,
