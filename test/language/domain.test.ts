@@ -54,7 +54,7 @@ describe("domains hold their values in the declared order", () => {
   });
 });
 
-test("any two majorities meet, of any number of members", () => {
+test("any two majorities intersect", () => {
   for (let size = 1; size <= 7; size++) {
     const quorums = majorities(range(1, size));
     expect(
@@ -65,7 +65,7 @@ test("any two majorities meet, of any number of members", () => {
   }
 });
 
-test("orderedIds stand in their order, and only they do", () => {
+test("orderedIds have precedes, and ids do not", () => {
   const place = orderedIds("place", 3);
   const [first, second] = place.values;
   expect(place.precedes(first, second)).toBe(true);
@@ -74,7 +74,7 @@ test("orderedIds stand in their order, and only they do", () => {
   expect(ids("rm", 2)).not.toHaveProperty("precedes");
 });
 
-test("the quantifiers of a domain are those of its values", () => {
+test("a domain's quantifiers, iterator and size cover its values", () => {
   const index = range(0, 4);
   expect(index.some((i) => i > 3)).toBe(true);
   expect(index.every((i) => i > 3)).toBe(false);
@@ -84,8 +84,8 @@ test("the quantifiers of a domain are those of its values", () => {
   expect(index.size).toBe(5);
 });
 
-describe("what is no domain is refused, with the rule and the place", () => {
-  const cases: [refused: string, make: () => unknown, message: RegExp][] = [
+describe("an invalid domain throws a SpecError that names the call", () => {
+  const cases: [name: string, create: () => unknown, message: RegExp][] = [
     ["a negative number of ids", () => ids("rm", -1), /ids\("rm", -1\): .*0 to 1000/],
     ["a number of ids in quotes", () => ids("rm", "4" as never), /ids\("rm", "4"\): .*an integer/],
     [
@@ -93,7 +93,7 @@ describe("what is no domain is refused, with the rule and the place", () => {
       () => ids("rm", ({} as { rms: number }).rms),
       /ids\("rm", undefined\): expected an integer .* Is the name of the constant misspelt\?/,
     ],
-    ["half an id", () => ids("rm", 1.5), /ids\("rm", 1\.5\)/],
+    ["a fractional number of ids", () => ids("rm", 1.5), /ids\("rm", 1\.5\)/],
     ["too many ids", () => orderedIds("place", 1_001), /ids\("place", 1001\)/],
     [
       "a value given twice",
@@ -104,23 +104,23 @@ describe("what is no domain is refused, with the rule and the place", () => {
     ["a range of fractions", () => range(0, 0.5), /range\(0, 0\.5\)/],
     ["a range too wide", () => range(0, 2_000_000), /at most a million apart/],
     [
-      "the subsets of too many",
+      "the subsets of too many members",
       () => subsets(range(1, 17)),
       /subsets of range\(1, 17\): 17 members .* at most 16/,
     ],
     [
-      "the majorities of too many",
+      "the majorities of too many members",
       () => majorities(ids("acceptor", 17)),
       /subsets of acceptor: 17 members/,
     ],
   ];
-  test.each(cases)("%s", (_, make, message) => {
-    expect(make).toThrow(SpecError);
-    expect(make).toThrow(message);
+  test.each(cases)("%s", (_, create, message) => {
+    expect(create).toThrow(SpecError);
+    expect(create).toThrow(message);
   });
 });
 
-test("a domain has a title for messages", () => {
+test("formatTypeName describes nested domains", () => {
   expect(formatTypeName(optional(oneOf("a", "b")))).toBe("optional(oneOf(a, b))");
   expect(formatTypeName(majorities(ids("acceptor", 3)))).toBe("majorities(acceptor)");
 });

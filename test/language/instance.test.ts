@@ -76,7 +76,7 @@ describe("an instance is named by its constants", () => {
   });
 });
 
-test("an instance knows where it stands only if it is told", () => {
+test("an instance has a module address only if it comes from instancesOf", () => {
   expect(instancesOf(import.meta.url)(relay, { nodes: 1 }).address).toEqual({
     module: import.meta.url,
   });
@@ -87,7 +87,7 @@ test("a spec lists the names of its properties", () => {
   expect(relay({ nodes: 1 }).properties).toEqual(["few", "grows", "told"]);
 });
 
-test("a property keeps what the checker must know of it", () => {
+test("when and implies return predicates that expose their parts", () => {
   const holds = (n: number) => n > 0;
   expect({ ...when(false, holds) }).toEqual({ when: false });
   expect(when(true, holds)(1)).toBe(true);
@@ -99,29 +99,29 @@ test("a property keeps what the checker must know of it", () => {
   expect([0, 1].map(implies(holds, (n) => n > 1))).toEqual([true, false]);
 });
 
-const two = instance(
+const base = instance(
   relay,
   { nodes: 2, crashes: true },
   { name: "two", outOfReach: ["told"], expect: { states: 3 } },
 );
 
-describe("a mutant is its base with a mistake in it", () => {
-  test("conditions are replaced one by one", () => {
-    const { spec } = mutant(two, "speaks again", {
+describe("mutant", () => {
+  test("replaces one condition of a guard, and keeps the rest", () => {
+    const { spec } = mutant(base, "speaks again", {
       actions: { tell: { guard: { first: () => true } } },
       breaks: "few",
     });
     const { guard, effect } = spec.actions.tell;
-    const original = two.spec.actions.tell;
+    const original = base.spec.actions.tell;
     expect(Object.keys(guard as object)).toEqual(["calm", "first"]);
     expect(guard).toMatchObject({ calm: (original.guard as { calm: unknown }).calm });
     expect((guard as unknown as { first(): boolean }).first()).toBe(true);
     expect(effect).toBe(original.effect);
-    expect(spec.actions.rest).toBe(two.spec.actions.rest);
+    expect(spec.actions.rest).toBe(base.spec.actions.rest);
   });
 
-  test("a guard as a whole is replaced by one function, and a function by conditions", () => {
-    const { spec } = mutant(two, "guards", {
+  test("replaces named conditions with a function, and a function with named conditions", () => {
+    const { spec } = mutant(base, "guards", {
       actions: { tell: { guard: () => true }, rest: { guard: { tired: () => true } } },
       breaks: "few",
     });
@@ -129,42 +129,42 @@ describe("a mutant is its base with a mistake in it", () => {
     expect(Object.keys(spec.actions.rest.guard as object)).toEqual(["tired"]);
   });
 
-  test("it keeps the bounds and where it stands, and not what was counted without the mistake", () => {
-    const broken = mutant(two, "idle", { breaks: "told", also: ["deadlock"], after: 2 });
+  test("keeps the base's target and options, but drops its expected counts", () => {
+    const broken = mutant(base, "idle", { breaks: "told", also: ["deadlock"], after: 2 });
     expect(broken).toMatchObject({
       target: "relay/two",
       mutant: "idle",
       breaks: "told",
       also: ["deadlock"],
       after: 2,
-      base: two,
+      base,
     });
     expect(broken.options).toEqual({ name: "two", outOfReach: ["told"] });
-    expect(mutant(two, "idle", { breaks: "told" })).not.toHaveProperty("after");
+    expect(mutant(base, "idle", { breaks: "told" })).not.toHaveProperty("after");
   });
 
-  test("initial states of its own stand in the place of the base's", () => {
+  test("can replace the initial states", () => {
     const init = { node: { mood: "eager", heard: [], log: [] }, messages: [] } as const;
-    expect(mutant(two, "eager", { init, breaks: "told" }).options.init).toBe(init);
+    expect(mutant(base, "eager", { init, breaks: "told" }).options.init).toBe(init);
   });
 
-  test("another network answers to the old one's identity", () => {
-    const { spec } = mutant(two, "narrow", {
+  test("links a replacement network to the original", () => {
+    const { spec } = mutant(base, "narrow", {
       networks: {
-        messages: sentMessages({ Told: { node: two.spec.state.node.keys } }, { atMost: 1 }),
+        messages: sentMessages({ Told: { node: base.spec.state.node.keys } }, { atMost: 1 }),
       },
       breaks: "few",
     });
-    expect(spec.state.messages).toMatchObject({ atMost: 1, standsFor: two.spec.state.messages });
+    expect(spec.state.messages).toMatchObject({ atMost: 1, standsFor: base.spec.state.messages });
   });
 
-  test("a fault may stand in the place of another", () => {
-    const forgetful = restarts(two.spec.state.node, { log: [] });
-    const { spec } = mutant(two, "remembers", { actions: { restart: forgetful }, breaks: "few" });
+  test("can replace a fault action", () => {
+    const forgetful = restarts(base.spec.state.node, { log: [] });
+    const { spec } = mutant(base, "remembers", { actions: { restart: forgetful }, breaks: "few" });
     expect(spec.actions.restart.effect).toBe(forgetful.effect);
   });
 
-  const mistakes: [mistake: string, mutation: object, message: string][] = [
+  const invalidMutations: [mistake: string, mutation: object, message: string][] = [
     [
       "an unknown action",
       { actions: { tel: {} } },
@@ -186,20 +186,20 @@ describe("a mutant is its base with a mistake in it", () => {
       'mutant "odd": tell: unknown member "gaurd"; did you mean guard?',
     ],
     [
-      "a network that is none",
+      "a variable that is not a network",
       { networks: { node: sentMessages({}) } },
       '"node" is not a network of the spec; expected messages',
     ],
   ];
-  test.each(mistakes)("%s is refused, and the known names are listed", (_, mutation, message) => {
-    const make = () => mutant(two, "odd", { ...mutation, breaks: "few" });
-    expect(make).toThrow(SpecError);
-    expect(make).toThrow(message);
+  test.each(invalidMutations)("rejects %s, and lists the valid names", (_, mutation, message) => {
+    const create = () => mutant(base, "odd", { ...mutation, breaks: "few" });
+    expect(create).toThrow(SpecError);
+    expect(create).toThrow(message);
   });
 });
 
-test("a restart gives the fields named their values again, in place, and leaves the others", () => {
-  const { node } = two.spec.state;
+test("restarts resets the named fields in place, and leaves the others", () => {
+  const { node } = base.spec.state;
   const heard = new Set([1]) as Set<number> & { assign(values: Iterable<number>): void };
   heard.assign = (values) => {
     heard.clear();
@@ -212,7 +212,7 @@ test("a restart gives the fields named their values again, in place, and leaves 
   expect([...heard]).toEqual([]);
 });
 
-test("constants that hold objects give a name that can be typed, and no two alike", () => {
+test("constants that contain objects give short, distinct names that need no quoting", () => {
   const lamp = (_: {
     readonly rooms: readonly { readonly name: string; readonly at?: number }[];
   }) => relay({ nodes: 1 });

@@ -1,4 +1,4 @@
-// What instances and mutants are checked against: the spec's state, actions and properties, and constants that are JSON.
+// Type tests: instances and mutants are typed by their spec's state, actions and properties.
 import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
 import { paxos } from "../../specs/consensus/paxos.ts";
 import {
@@ -11,26 +11,26 @@ import {
   restarts,
   sentMessages,
 } from "../../specs/language/index.ts";
-import { claim, type Equal, same } from "./equal.ts";
 import { everything } from "./spec.types.ts";
+import { assertType, type Equal, expectType } from "./type-assertions.ts";
 
-// Published specs keep what was inferred.
+// Exported specs keep their inferred types.
 type TwoPhase = ReturnType<typeof twoPhaseCommit>;
-claim<
+assertType<
   Equal<
     TwoPhase["properties"][number],
     "consistent" | "commitNeedsAll" | "decisionIsFinal" | "everyoneCommits" | "everyoneAborts" | "transactionCommit"
   >
 >();
-claim<Equal<keyof TwoPhase["state"], "rm" | "tm" | "messages">>();
+assertType<Equal<keyof TwoPhase["state"], "rm" | "tm" | "messages">>();
 
-// An instance knows its spec; both ways of declaring one do.
+// Both `instance` and `instancesOf` keep the type of the spec.
 const three = instance(twoPhaseCommit, { resourceManagers: 3 }, { expect: { states: 288, generated: 1_146, depth: 11 } });
 const here = instancesOf(import.meta.url);
-claim<Equal<typeof three, Instance<TwoPhase>>>();
-same<Instance<TwoPhase>>()(here(twoPhaseCommit, { resourceManagers: 3 }));
+assertType<Equal<typeof three, Instance<TwoPhase>>>();
+expectType<Instance<TwoPhase>>()(here(twoPhaseCommit, { resourceManagers: 3 }));
 const { keys: RM } = three.spec.state.rm;
-claim<Equal<(typeof RM.values)[number], Id<"rm">>>();
+assertType<Equal<(typeof RM.values)[number], Id<"rm">>>();
 
 // Constants may be of a named interface, and optional ones left out.
 interface Size {
@@ -40,7 +40,7 @@ instance((size: Size) => twoPhaseCommit(size), { resourceManagers: 2 });
 instance(paxos, { acceptors: 3, values: 2, ballots: 2 });
 instance(paxos, { acceptors: 3, values: 2, ballots: 2, crashes: true });
 
-// Bounds are typed by the spec, alone or named.
+// Bounds are typed by the spec, whether they are one function or named functions.
 const bounded = instance(
   everything,
   { answers: true, crashes: false },
@@ -75,20 +75,20 @@ instance(
   { within: (s) => s.wire.size < 2, allow: (before) => before.wire.size < 2 },
 );
 
-// Mutants: actions, conditions one by one, faults, initial states, networks.
+// A mutant can replace actions, single conditions, faults, initial states and networks.
 const broken = mutant(bounded, "asks itself", {
   actions: {
     ask: {
       guard: {
         other: (s, { from, n }) => {
-          same<number>()(n);
+          expectType<number>()(n);
           return s.process[from].level === "low";
         },
       },
     },
     answer: {
       effect: (s, { m }) => {
-        same<"Ask">()(m.type);
+        expectType<"Ask">()(m.type);
         s.wire.consume(m);
       },
     },
@@ -99,7 +99,7 @@ const broken = mutant(bounded, "asks itself", {
   after: 2,
   also: ["named", "deadlock"],
 });
-claim<Equal<typeof broken, Mutant<ReturnType<typeof everything>>>>();
+assertType<Equal<typeof broken, Mutant<ReturnType<typeof everything>>>>();
 
 mutant(bounded, "one starts high", {
   init: {

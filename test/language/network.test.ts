@@ -12,20 +12,20 @@ import {
 const Node = ids("node", 2);
 const Term = range(0, 2);
 
-describe("an envelope's fields are the network's own", () => {
+describe("the message fields from, to and type are reserved", () => {
   const networks = { unordered, ordered };
   for (const [name, network] of Object.entries(networks)) {
-    test.each(["from", "to", "type"])(`${name} refuses messages with a field "%s"`, (field) => {
-      const make = () =>
+    test.each(["from", "to", "type"])(`${name} rejects messages with a field "%s"`, (field) => {
+      const create = () =>
         network({ between: Node, messages: { Ask: { [field]: Term } }, atMost: 1 });
-      expect(make).toThrow(SpecError);
-      expect(make).toThrow(
+      expect(create).toThrow(SpecError);
+      expect(create).toThrow(
         `message Ask: the network sets the field "${field}" itself; choose another name`,
       );
     });
   }
 
-  test("sent messages have no envelope, so `from` is theirs to name", () => {
+  test("sentMessages has no envelope, so it allows a field named from", () => {
     expect(sentMessages({ Ask: { from: Node } })).toMatchObject({
       discipline: "sent",
       shapes: { Ask: { from: { kind: "ids" } } },
@@ -33,7 +33,7 @@ describe("an envelope's fields are the network's own", () => {
   });
 });
 
-test("the envelope stands before the fields, in the order of the types as declared", () => {
+test("message types keep their declared order, and start with from and to", () => {
   const { shapes } = unordered({
     between: Node,
     messages: { Vote: { granted: boolean }, Ask: { term: Term } },
@@ -47,7 +47,7 @@ test("the envelope stands before the fields, in the order of the types as declar
   ]);
 });
 
-test("a message can only be drawn of a type that there is", () => {
+test("any() accepts only declared message types", () => {
   const sent = sentMessages({ Ask: {}, Stop: {} });
   expect(sent.any("Ask")).toMatchObject({ kind: "drawn", tag: "Ask", network: sent });
   expect(sent.any()).toMatchObject({ kind: "drawn", tag: undefined });
@@ -57,7 +57,7 @@ test("a message can only be drawn of a type that there is", () => {
   );
 });
 
-test("a full network refuses one more message unless it says otherwise", () => {
+test('whenFull defaults to "error"', () => {
   expect(unordered({ between: Node, messages: { Ask: {} }, atMost: 1 })).toMatchObject({
     whenFull: "error",
     atMost: 1,

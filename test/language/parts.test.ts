@@ -352,7 +352,7 @@ test.each<[() => unknown, string]>([
       database({ by: Worker, tables: { rows }, init: { rows: false }, isolation: "x" as never }),
     "unknown isolation level",
   ],
-])("wrong options are refused: %#", (create, message) => {
+])("a part rejects invalid options: %#", (create, message) => {
   expect(create).toThrow(message);
 });
 

@@ -1,4 +1,4 @@
-// What the compiler infers for processes, and the mistakes that it rejects.
+// Type tests for processes: inferred types, and mistakes that must not compile.
 import { boolean, database, ids, instance, mapOf, mutant, program, range, timers } from "../../specs/language/index.ts";
 
 const Worker = ids("worker", 2);

@@ -5,52 +5,54 @@ import { type QuantifierResult, withQuantifierListener } from "../../specs/langu
 const RM = ids("rm", 3);
 const Index = range(0, 2);
 
-/** What was told while it ran, without the predicates. */
-const told = (run: () => unknown) => {
-  const heard: QuantifierResult[] = [];
-  withQuantifierListener((quantified) => heard.push(quantified), run);
-  return heard.map(({ predicate: _, ...rest }) => rest);
+/** Collects the quantifier results that `run` produces, without their predicates. */
+const collectResults = (run: () => unknown) => {
+  const results: QuantifierResult[] = [];
+  withQuantifierListener((quantified) => results.push(quantified), run);
+  return results.map(({ predicate: _, ...rest }) => rest);
 };
 
-test("a quantifier tells which values decided it", () => {
+test("a quantifier reports which values decided it", () => {
   const [first, second] = RM.values;
-  expect(told(() => RM.every((rm) => rm !== second))).toEqual([
+  expect(collectResults(() => RM.every((rm) => rm !== second))).toEqual([
     { over: "rm", quantifier: "every", result: false, because: [second] },
   ]);
-  expect(told(() => RM.every(() => true))).toEqual([
+  expect(collectResults(() => RM.every(() => true))).toEqual([
     { over: "rm", quantifier: "every", result: true, because: [] },
   ]);
-  expect(told(() => RM.some((rm) => rm === first))).toEqual([
+  expect(collectResults(() => RM.some((rm) => rm === first))).toEqual([
     { over: "rm", quantifier: "some", result: true, because: [first] },
   ]);
-  expect(told(() => RM.some(() => false))).toEqual([
+  expect(collectResults(() => RM.some(() => false))).toEqual([
     { over: "rm", quantifier: "some", result: false, because: [] },
   ]);
-  expect(told(() => RM.filter((rm) => rm !== first))).toEqual([
+  expect(collectResults(() => RM.filter((rm) => rm !== first))).toEqual([
     { over: "rm", quantifier: "filter", result: 2, because: [1, 2] },
   ]);
-  expect(told(() => RM.count((rm) => rm !== first))).toEqual([
+  expect(collectResults(() => RM.count((rm) => rm !== first))).toEqual([
     { over: "rm", quantifier: "count", result: 2, because: [1, 2] },
   ]);
 });
 
-test("inner quantifiers are told before those around them", () => {
-  const heard = told(() => RM.some((rm) => Index.some((i) => i === 1 && rm === RM.values[1])));
-  expect(heard.map(({ over, result }) => [over, result])).toEqual([
+test("inner quantifiers are reported before outer ones", () => {
+  const results = collectResults(() =>
+    RM.some((rm) => Index.some((i) => i === 1 && rm === RM.values[1])),
+  );
+  expect(results.map(({ over, result }) => [over, result])).toEqual([
     ["range(0, 2)", false],
     ["range(0, 2)", true],
     ["rm", true],
   ]);
 });
 
-test("the outer listener is back when an inner one is done, even after an error", () => {
+test("the outer listener is restored after an inner one, even after an error", () => {
   const outer: QuantifierResult[] = [];
   withQuantifierListener(
     (quantified) => outer.push(quantified),
     () => {
-      expect(told(() => RM.every(() => true))).toHaveLength(1);
+      expect(collectResults(() => RM.every(() => true))).toHaveLength(1);
       expect(() =>
-        told(() => {
+        collectResults(() => {
           throw new Error("within");
         }),
       ).toThrow("within");
@@ -60,33 +62,33 @@ test("the outer listener is back when an inner one is done, even after an error"
   expect(outer.map(({ quantifier }) => quantifier)).toEqual(["some"]);
 });
 
-test("nobody is told when nobody listens", () => {
-  const heard: QuantifierResult[] = [];
+test("a listener receives nothing after its scope has ended", () => {
+  const results: QuantifierResult[] = [];
   withQuantifierListener(
-    (quantified) => heard.push(quantified),
+    (quantified) => results.push(quantified),
     () => {},
   );
   RM.every(() => true);
-  expect(heard).toEqual([]);
+  expect(results).toEqual([]);
 });
 
 test.each<[string, () => unknown, string]>([
   ["a function that is never called", () => () => true, "a function"],
   ["nothing", () => undefined, "nothing"],
-  ["a word", () => "idle", '"idle"'],
+  ["a string", () => "idle", '"idle"'],
   ["a number", () => 0, "0"],
   ["null", () => null, "null"],
   ["an object", () => ({}), "an object"],
   ["a promise", async () => true, "a promise"],
-])("a predicate that returns %s is refused by every quantifier", (_what, predicate, given) => {
+])("every quantifier rejects a predicate that returns %s", (_what, predicate, description) => {
   for (const quantifier of ["every", "some", "filter", "count"] as const) {
     expect(() => RM[quantifier](predicate as () => boolean)).toThrow(
-      `the predicate given to ${quantifier} of rm returned ${given}. A predicate must return true or false.`,
+      `the predicate given to ${quantifier} of rm returned ${description}. A predicate must return true or false.`,
     );
   }
 });
 
-test("implies inside a predicate is refused, since nobody would call what it returns", () => {
+test("implies throws if it is called with booleans inside a predicate", () => {
   expect(() => RM.every(() => implies(true as never, false as never) as never)).toThrow(
     "implies: expected two functions of the state. Use it as a whole invariant: implies((s) => ..., (s) => ...). Inside a predicate write !a || b",
   );

@@ -1,4 +1,5 @@
-// What `spec` infers from one literal that has every optional member, with actions of every kind beside each other.
+// Type tests: the types that `spec` infers from a literal with every optional member and every kind
+// of action.
 import {
   type Args,
   boolean,
@@ -33,7 +34,7 @@ import {
   unordered,
   when,
 } from "../../specs/language/index.ts";
-import { claim, type Equal, same } from "./equal.ts";
+import { assertType, type Equal, expectType } from "./type-assertions.ts";
 
 type Rm = Id<"rm">;
 const RM = ids("rm", 2);
@@ -60,8 +61,8 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
     init: {
       params: { first: RM, level: Level },
       state: ({ first, level }) => {
-        same<Rm>()(first);
-        same<"low" | "high">()(level);
+        expectType<Rm>()(first);
+        expectType<"low" | "high">()(level);
         return {
           process: (rm) => ({ up: true, level: rm === first ? level : "low", known: [first], past: { asked: false } }),
           wire: [],
@@ -73,8 +74,8 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
     actions: {
       withoutParameters: {
         effect: (s, args) => {
-          same<Args<unknown>>()(args);
-          same<number>()(s.wire.size);
+          expectType<Args<unknown>>()(args);
+          expectType<number>()(s.wire.size);
         },
       },
       ask: {
@@ -84,8 +85,8 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
           n: {
             of: Index,
             from: (s, { from, to }) => {
-              same<Rm>()(from);
-              same<"low" | "high">()(s.process[to].level);
+              expectType<Rm>()(from);
+              expectType<"low" | "high">()(s.process[to].level);
               return Index.filter((n) => n < s.process[from].known.size);
             },
           },
@@ -94,7 +95,7 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
         guard: {
           low: (s, { from }) => s.process[from].level === "low",
           other: (_, { from, to, n }) => {
-            same<number>()(n);
+            expectType<number>()(n);
             return from !== to;
           },
         },
@@ -109,7 +110,7 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
         params: { m: wire.any("Ask") },
         by: ({ m }) => m.to,
         guard: (s, { m }) => {
-          same<number>()(m.n);
+          expectType<number>()(m.n);
           return s.posted.where({ type: "Posted", rm: m.to }).every(({ level }) => level === "low");
         },
         effect: (s, { m }) => {
@@ -119,7 +120,7 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
       receive: {
         params: { m: wire.any() },
         effect: (s, { m }) => {
-          same<"Ask" | "Answer">()(m.type);
+          expectType<"Ask" | "Answer">()(m.type);
           s.wire.consume(m);
         },
       },
@@ -132,34 +133,34 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
       },
       lose: loses(wire),
       duplicate: duplicates(wire, { copies: 2 }),
-      crash: crashes(process, ({ up }) => same<boolean>()(up), { up: false, known: [] }),
+      crash: crashes(process, ({ up }) => expectType<boolean>()(up), { up: false, known: [] }),
       restart: { ...restarts(process, { level: "low", known: [] }), when: constants.crashes },
     },
     invariants: {
       plain: (s) => RM.every((rm) => !s.process[rm].past.asked || s.history.heard.size > 0),
       implied: implies(
-        (s) => same<boolean>()(s.process[someone].past.asked) && s.wire.size > 0,
+        (s) => expectType<boolean>()(s.process[someone].past.asked) && s.wire.size > 0,
         (s) => s.history.heard.size > 0,
       ),
       optional: when(constants.answers, (s) => s.wire.where({ type: "Answer", granted: false }).length === 0),
     },
     steps: {
       named: (before, after, action) => {
-        if (action.name === "ask") same<Rm>()(action.args.from);
-        if (action.name === "climb") same<"low" | "high">()(action.args.level);
-        if (action.name === "withoutParameters") same<Args<unknown>>()(action.args);
-        if (action.name === "lose") same<"Ask" | "Answer">()(action.args.message.type);
-        if (action.name === "crash" || action.name === "restart") same<Rm>()(action.args.process);
+        if (action.name === "ask") expectType<Rm>()(action.args.from);
+        if (action.name === "climb") expectType<"low" | "high">()(action.args.level);
+        if (action.name === "withoutParameters") expectType<Args<unknown>>()(action.args);
+        if (action.name === "lose") expectType<"Ask" | "Answer">()(action.args.message.type);
+        if (action.name === "crash" || action.name === "restart") expectType<Rm>()(action.args.process);
         return before.wire.size <= after.wire.size || action.name !== "ask";
       },
       taken: (_before, after, { name, args }) => name !== "ask" || after.process[args.from].past.asked,
       optionalStep: when(constants.crashes, (before, after, action) => {
-        same<keyof Actions>()(action.name);
+        expectType<keyof Actions>()(action.name);
         return before.wire.size === after.wire.size;
       }),
     },
     witnesses: { asked: (s) => s.wire.size > 0, optionalWitness: when(constants.crashes, (s) => !s.process[someone].up) },
-    fairness: { ask: { weak: ["from"], where: ({ n }) => same<number>()(n) > 0 }, answer: "strong" },
+    fairness: { ask: { weak: ["from"], where: ({ n }) => expectType<number>()(n) > 0 }, answer: "strong" },
     fairTogether: [{ weak: ["crash", "restart"], each: ["process"], where: ({ name }) => name !== "ask" }],
     liveness: {
       heard: eventually((s) => s.history.heard.size === 2),
@@ -171,44 +172,44 @@ export const everything = (constants: { answers: boolean; crashes: boolean }) =>
       quiet: eventuallyAlways((s) => s.wire.size === 0),
       each: forEach(RM, (rm) =>
         leadsTo(
-          (s) => s.process[same<Rm>()(rm)].level === "high",
+          (s) => s.process[expectType<Rm>()(rm)].level === "high",
           (s) => !s.process[rm].up,
         ),
       ),
     },
     refines: {
       upper: refinement(instance(upper, {}), (s) => {
-        same<boolean>()(s.history.heard.has(someone));
+        expectType<boolean>()(s.history.heard.has(someone));
         return { rm: (rm) => ({ state: s.process[rm].level === "low" ? "working" : "done" }) };
       }),
     },
     terminal: (s) => s.wire.size === 0,
   });
 
-type D = ReturnType<typeof everything>;
-type Actions = D extends Spec<infer _S, infer A, infer _P> ? A : never;
+type Everything = ReturnType<typeof everything>;
+type Actions = Everything extends Spec<infer _S, infer A, infer _P> ? A : never;
 
-claim<
+assertType<
   Equal<
     keyof Actions,
     "withoutParameters" | "ask" | "answer" | "receive" | "climb" | "lose" | "duplicate" | "crash" | "restart"
   >
 >();
-claim<Equal<Args<Actions["ask"]>, { readonly from: Rm; readonly to: Rm; readonly n: number }>>();
-claim<Equal<keyof Args<Actions["withoutParameters"]>, never>>();
-claim<Equal<Args<Actions["crash"]>, { readonly process: Rm }>>();
-claim<
+assertType<Equal<Args<Actions["ask"]>, { readonly from: Rm; readonly to: Rm; readonly n: number }>>();
+assertType<Equal<keyof Args<Actions["withoutParameters"]>, never>>();
+assertType<Equal<Args<Actions["crash"]>, { readonly process: Rm }>>();
+assertType<
   Equal<
-    D["properties"][number],
+    Everything["properties"][number],
     | ("plain" | "implied" | "optional" | "named" | "taken" | "optionalStep" | "asked" | "optionalWitness")
     | ("heard" | "answered" | "again" | "quiet" | "each" | "upper")
   >
 >();
-claim<Equal<keyof Seen<D["state"]>, "process" | "wire" | "posted">>();
-claim<Equal<keyof Read<D["state"]>["process"][Rm], "up" | "level" | "known" | "past">>();
+assertType<Equal<keyof Seen<Everything["state"]>, "process" | "wire" | "posted">>();
+assertType<Equal<keyof Read<Everything["state"]>["process"][Rm], "up" | "level" | "known" | "past">>();
 
-// Words stay words in what a function returns, which is typed before the state is known.
-export const wordsInFunctions = spec({
+// String literals are not widened in functions that are typed before the state is known.
+export const literalsInFunctions = spec({
   name: "words",
   state: {
     level: Level,
@@ -233,7 +234,7 @@ export const wordsInFunctions = spec({
     set: {
       params: { level: { of: Level, from: () => ["low", "high"] } },
       effect: (s, { level }) => {
-        same<"low" | "high">()(level);
+        expectType<"low" | "high">()(level);
         s.level = level;
         s.levels = ["low"];
         s.pairs.assign([["low", someone]]);
@@ -243,11 +244,11 @@ export const wordsInFunctions = spec({
   refines: { upper: refinement(instance(upper, {}), () => ({ rm: () => ({ state: "done" }) })) },
 });
 
-// A spec without properties of a kind names nothing of that kind.
-claim<Equal<ReturnType<typeof upper>["properties"][number], never>>();
+// A spec without properties has no property names.
+assertType<Equal<ReturnType<typeof upper>["properties"][number], never>>();
 
-// A step of the spec is an action's name and the arguments that it determines.
-claim<Equal<Step<Actions>["name"], keyof Actions>>();
+// The name of a step determines the type of its arguments.
+assertType<Equal<Step<Actions>["name"], keyof Actions>>();
 export const run: Step<Actions>[] = [
   { name: "ask", args: { from: someone, to: someone, n: 1 } },
   { name: "withoutParameters", args: {} },

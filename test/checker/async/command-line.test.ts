@@ -3,8 +3,9 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
 import { builtCommand } from "../../build.setup.ts";
-import { called, calledWith } from "../cli/called.ts";
-import { folder, light } from "../cli/folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { LIGHT_SPEC } from "../cli/fixtures.ts";
+import { runCli, runCliWithEnv } from "../cli/run-cli.ts";
 
 const entry = new URL("../async/index.js", pathToFileURL(builtCommand));
 
@@ -22,7 +23,7 @@ export const racing = scenario(increments(["a", "b"]));
 export const escaping = scenario(() => readFileSync("counter.scenario.mjs"));
 `;
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 writeFileSync(join(cwd, "package.json"), '{"name":"project","type":"module"}');
 writeFileSync(join(cwd, "counter.scenario.mjs"), SCENARIOS);
 const file = "counter.scenario.mjs";
@@ -33,7 +34,7 @@ test.each([
   [`${file}#escaping`, 2, "error counter/escaping"],
   [`${file}#alone --states 1`, 3, "incomplete counter/alone"],
 ])("check %s exits with %i", async (args, expected, lastLine) => {
-  const { status, stdout } = await called(cwd, "check", ...args.split(" "));
+  const { status, stdout } = await runCli(cwd, "check", ...args.split(" "));
   expect([status, stdout.trim().split("\n").at(-1)]).toEqual([
     expected,
     expect.stringMatching(`^${lastLine} schedules=`),
@@ -41,29 +42,29 @@ test.each([
 });
 
 test("the printed command replays the failure", async () => {
-  const first = await called(cwd, "check", `${file}#racing`);
+  const first = await runCli(cwd, "check", `${file}#racing`);
   const [, target, schedule] = /quorate check (\S+) --replay "(.+)"/.exec(first.stdout)!;
-  const { status, stdout } = await called(cwd, "check", target, "--replay", schedule, "--json");
+  const { status, stdout } = await runCli(cwd, "check", target, "--replay", schedule, "--json");
   expect(status).toBe(1);
   expect(JSON.parse(stdout)).toMatchObject({ schedules: 1, counterexample: { schedule } });
 });
 
 test("a project's scenarios are found without a target, and beside its specs", async () => {
-  expect((await called(cwd, "check")).stdout).toMatch(/\n1 of 3 as recorded\n$/);
+  expect((await runCli(cwd, "check")).stdout).toMatch(/\n1 of 3 as recorded\n$/);
   mkdirSync(join(cwd, "mixed"));
   writeFileSync(join(cwd, "mixed", file), SCENARIOS);
-  writeFileSync(join(cwd, "mixed/light.scenario.ts"), light);
-  const twice = await called(cwd, "check", `${file}#alone`, `mixed/${file}#alone`);
+  writeFileSync(join(cwd, "mixed/light.scenario.ts"), LIGHT_SPEC);
+  const twice = await runCli(cwd, "check", `${file}#alone`, `mixed/${file}#alone`);
   expect(twice.stdout).toContain(`verified mixed/${file}#alone `);
-  expect((await called(cwd, "check", "./mixed")).stdout).toMatch(/\n1 of 4 as recorded\n$/);
-  expect((await called(cwd, "check", "mixed/light.scenario.ts")).stdout).toMatch(
+  expect((await runCli(cwd, "check", "./mixed")).stdout).toMatch(/\n1 of 4 as recorded\n$/);
+  expect((await runCli(cwd, "check", "mixed/light.scenario.ts")).stdout).toMatch(
     /^violated light/m,
   );
 });
 
 test("the CI reporters show the failure at its line", async () => {
   const report = async (reporter: string) =>
-    (await called(cwd, "check", `${file}#racing`, `${file}#alone`, "--reporter", reporter)).stdout;
+    (await runCli(cwd, "check", `${file}#racing`, `${file}#alone`, "--reporter", reporter)).stdout;
   expect(await report("junit")).toMatch(/tests="2" failures="1" errors="0".*an update &#60;b/s);
   const [result] = JSON.parse(await report("sarif")).runs[0].results;
   expect(result.locations[0].physicalLocation).toEqual({
@@ -76,13 +77,13 @@ test("the CI reporters show the failure at its line", async () => {
     GITHUB_WORKSPACE: cwd,
     GITHUB_STEP_SUMMARY: summary,
   };
-  const { stdout } = await calledWith(environment, cwd, "check", `${file}#racing`);
+  const { stdout } = await runCliWithEnv(environment, cwd, "check", `${file}#racing`);
   expect(stdout).toContain(`::error file=${file},line=7,title=counter/racing%3A violated::`);
   expect(readFileSync(summary, "utf8")).toContain("| ✗ | counter/racing | violated, expected");
 });
 
 test("--html writes the trace page, with a lane for each actor and an arrow for each message", async () => {
-  await called(cwd, "check", `${file}#racing`, "--html", "trace.html");
+  await runCli(cwd, "check", `${file}#racing`, "--html", "trace.html");
   const page = readFileSync(join(cwd, "trace.html"), "utf8");
   const { facts } = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
   expect(facts.processes.map(({ name }: { name: string }) => name).sort()).toEqual([
@@ -103,6 +104,6 @@ test.each([
   ["missing.scenario.ts", /no such file/],
 ])("check %s is an error", async (args, message) => {
   writeFileSync(join(cwd, "empty.scenario.mjs"), "export const run = () => {};");
-  const { status, stderr } = await called(cwd, "check", ...args.split(" "));
+  const { status, stderr } = await runCli(cwd, "check", ...args.split(" "));
   expect([status, stderr]).toEqual([2, expect.stringMatching(message)]);
 });

@@ -4,11 +4,11 @@ import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
 import { renderScenarioPage } from "../../../checker/async/report/scenario-page.ts";
-import { folder } from "../cli/folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { browserPath, openBrowser, openPage } from "../report/browser.ts";
 import { checkout, claimThenCharge } from "./payments.ts";
 
-const file = join(folder(), "trace.html");
+const file = join(temporaryFolder("suite"), "trace.html");
 
 test.runIf(browserPath)("the page shows each step with its source and its changes", async () => {
   const { counterexample } = await explore(checkout(claimThenCharge), { faults: { lose: 1 } });

@@ -4,9 +4,9 @@ import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { builtCommand, top } from "../../build.setup.ts";
-import { folder } from "../cli/folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 mkdirSync(join(cwd, "node_modules"));
 for (const name of ["vitest", "jest"])
   symlinkSync(join(top, "node_modules", name), join(cwd, "node_modules", name));

@@ -2,10 +2,10 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { built } from "../../build.setup.ts";
-import { called } from "./called.ts";
-import { folder } from "./folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 const IMPORT = `import { boolean, instance, range, spec } from "${built("specs/language/index.ts")}";`;
 
 const write = (name: string, text: string) => {
@@ -20,15 +20,15 @@ const jsonLines = (text: string) =>
     .split("\n")
     .map((line) => JSON.parse(line));
 
-const auto = async (...args: string[]) => {
-  const { status, stdout, stderr } = await called(cwd, "mutants", "--auto", "--json", ...args);
+const runAutoMutants = async (...args: string[]) => {
+  const { status, stdout, stderr } = await runCli(cwd, "mutants", "--auto", "--json", ...args);
   expect(stderr).toBe("");
   const lines = jsonLines(stdout);
   return { status, mutants: lines.filter(({ type }) => type === "mutant"), summary: lines.at(-1) };
 };
 
 /** A spec with one counter, from the text of its one action. */
-const counter = (
+const counterSource = (
   action: string,
   { before = "", members = "", instances = "export const one = instance(counter, {});" } = {},
 ) => `${IMPORT}
@@ -43,7 +43,7 @@ const counter = (constants: any) => spec({
 });
 ${instances}`;
 
-describe("a spec with a helper in another file", () => {
+describe("mutants --auto on a spec with helpers in another file", () => {
   const HELPERS = `export const hasRoom = (level: number, size: number): boolean => level < size;
 export function drain(s: { level: number; open: boolean }): void {
   if (s.level > 9) s.open = true
@@ -68,11 +68,11 @@ const tank = ({ size }: { size: number }) => spec({
 export const large = instance(tank, { size: 3 }, { outOfReach: ["flooded"] });
 export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
 `;
-  let run: Awaited<ReturnType<typeof auto>>;
+  let run: Awaited<ReturnType<typeof runAutoMutants>>;
   beforeAll(async () => {
     write("helpers.ts", HELPERS);
     write("tank.ts", TANK.replaceAll("\n", "\r\n"));
-    run = await auto("./tank.ts");
+    run = await runAutoMutants("./tank.ts");
   });
   const find = (original: string, replacement: string) =>
     run.mutants.find(
@@ -99,7 +99,7 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
     });
   });
 
-  test("a deadlock and a lost witness kill", () => {
+  test("a deadlock or an unreached witness kills a mutant", () => {
     expect(find("s.level >= size", "s.level > size")).toMatchObject({
       outcome: "killed",
       verdict: "deadlocked",
@@ -111,7 +111,7 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
     });
   });
 
-  test("a changed count does not kill, and survivors have a kind", () => {
+  test("a changed state count does not kill a mutant, and survivors are classified", () => {
     expect(find("s.open", "true")).toMatchObject({ outcome: "survived", kind: "more" });
     expect(find("s.level > 9", "false")).toMatchObject({
       outcome: "survived",
@@ -129,7 +129,7 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
     });
   });
 
-  test("each outcome is that of editing the source as printed, and checking it", async () => {
+  test("each outcome matches that of applying the printed edit and running check", async () => {
     // A property would see an edit of the helper that it shares, so that one is tested above.
     const mutants = run.mutants.filter(({ file, line }) => file !== "helpers.ts" || line !== 1);
     const killed = [];
@@ -146,14 +146,14 @@ export const small = instance(tank, { size: 1 }, { outOfReach: ["flooded"] });
         }
         write(`edited/${index}/${name}`, lines.join("\n"));
       }
-      killed.push((await called(cwd, "check", `./edited/${index}/tank.ts`)).status !== 0);
+      killed.push((await runCli(cwd, "check", `./edited/${index}/tank.ts`)).status !== 0);
     }
     expect(mutants.map(({ outcome }) => outcome === "killed")).toEqual(killed);
     expect(new Set(killed).size).toBe(2);
   });
 
   test("--at selects lines", async () => {
-    const { mutants, status } = await auto("./tank.ts", "--at", "./helpers.ts:1-2");
+    const { mutants, status } = await runAutoMutants("./tank.ts", "--at", "./helpers.ts:1-2");
     expect(mutants).toEqual(
       run.mutants.filter(({ file, line }) => file === "helpers.ts" && line === 1),
     );
@@ -168,9 +168,9 @@ test("a mutant that reaches a limit is undecided, and an instance that does is l
     "{ guard: (s) => s.n !== constants.max,\n effect: (s) => { s.n = (s.n + 1) % 50; } }";
   write(
     "limit.ts",
-    counter(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }),
+    counterSource(action, { instances, members: "witnesses: { moved: (s) => s.n > 0 }" }),
   );
-  const { status, mutants, summary } = await auto("./limit.ts", "--states", "10");
+  const { status, mutants, summary } = await runAutoMutants("./limit.ts", "--states", "10");
   expect(mutants[0]).toMatchObject({
     replacement: "true",
     outcome: "undecided",
@@ -184,20 +184,20 @@ test("a mutant that reaches a limit is undecided, and an instance that does is l
     leftOut: ["counter/40"],
   });
   expect(status).toBe(3);
-  expect(await auto("./limit.ts", "--states", "2")).toMatchObject({
+  expect(await runAutoMutants("./limit.ts", "--states", "2")).toMatchObject({
     status: 3,
     summary: { mutants: 0, instances: [] },
   });
 });
 
-test("an endless loop is undecided, and an error kills", async () => {
+test("a mutant that loops forever is undecided, and one that causes an error is killed", async () => {
   write(
     "loop.ts",
-    counter(
+    counterSource(
       "{ guard: (s) => s.n < 50,\n effect: (s) => { let i = 0; while (i < 1) i++; s.n += i; } }",
     ),
   );
-  const { mutants } = await auto("./loop.ts", "--at", "loop.ts");
+  const { mutants } = await runAutoMutants("./loop.ts", "--at", "loop.ts");
   expect(mutants.find(({ original }) => original === "i++")).toMatchObject({
     outcome: "undecided",
     message: expect.stringContaining("a loop did not end"),
@@ -205,7 +205,7 @@ test("an endless loop is undecided, and an error kills", async () => {
   expect(mutants[0]).toMatchObject({ replacement: "true", outcome: "killed", verdict: "error" });
 });
 
-test("an expected violation that disappears kills, in a CommonJS package with import.meta", async () => {
+test("a mutant that removes an expected violation is killed, in a CommonJS package with import.meta", async () => {
   const instances =
     'export const one = instance(counter, {}, { expect: { verdict: "violated" } });';
   const before =
@@ -213,20 +213,20 @@ test("an expected violation that disappears kills, in a CommonJS package with im
   write("common/package.json", '{"type":"commonjs"}');
   write(
     "common/expected.ts",
-    counter("{ effect: (s) => { s.n = 1; } }", {
+    counterSource("{ effect: (s) => { s.n = 1; } }", {
       before,
       instances,
       members: "invariants: { zero: (s) => s.n === 0 }",
     }),
   );
-  expect(await auto("./common/expected.ts")).toMatchObject({
+  expect(await runAutoMutants("./common/expected.ts")).toMatchObject({
     status: 0,
     mutants: [{ outcome: "killed", verdict: "verified" }],
   });
 });
 
 test("a protocol of the catalogue is mutated", async () => {
-  const { mutants, summary } = await auto("consensus");
+  const { mutants, summary } = await runAutoMutants("consensus");
   expect(summary.killed).toBeGreaterThan(0);
   expect(mutants[0].file).toMatch(
     /^specs\/consensus\/consensus\.[jt]s$|dist\/specs\/consensus\/consensus\.js$/,
@@ -242,11 +242,11 @@ test.each([
 ])("mutants %j is an error", async (args, message) => {
   write(
     "failing.ts",
-    counter("{ effect: (s) => { s.n = 1; } }", {
+    counterSource("{ effect: (s) => { s.n = 1; } }", {
       members: "invariants: { zero: (s) => s.n === 0 }",
     }),
   );
-  expect(await called(cwd, "mutants", ...args)).toMatchObject({
+  expect(await runCli(cwd, "mutants", ...args)).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(message),
   });

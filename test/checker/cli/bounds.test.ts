@@ -2,27 +2,34 @@ import { expect, test } from "vitest";
 import { createLocator, loadInstance } from "../../../checker/loader/instance-locator.ts";
 import { lamportMutex, two } from "../../../specs/clocks/lamport-mutex.instances.ts";
 import { instance, instancesOf } from "../../../specs/language/index.ts";
-import { start, top } from "./quorate.ts";
+import { ROOT, spawnCli } from "./spawn-cli.ts";
 
-const checked = async (target: string, constants: object) =>
+const checkWithConstants = async (target: string, constants: object) =>
   JSON.parse(
-    (await start(top, "check", target, "--constants", JSON.stringify(constants), "--json").ended)
-      .stdout,
+    (
+      await spawnCli(ROOT, "check", target, "--constants", JSON.stringify(constants), "--json")
+        .ended
+    ).stdout,
   );
 
 test.each(["lamport-mutex", "lamport-mutex/3"])(
   "the bounds of %s follow --constants",
   async (target) => {
-    expect(await checked(target, two.constants as object)).toMatchObject({
+    expect(await checkWithConstants(target, two.constants as object)).toMatchObject({
       verdict: "verified",
       ...two.options.expect,
     });
   },
 );
 
-test("raft takes other constants", async () => {
-  const { verdict, cut } = await checked("raft", { servers: 2, terms: 1, entries: 1, inFlight: 1 });
-  // One term has no second leader.
+test("the bounds of raft follow --constants", async () => {
+  const { verdict, cut } = await checkWithConstants("raft", {
+    servers: 2,
+    terms: 1,
+    entries: 1,
+    inFlight: 1,
+  });
+  // The witness for a second leader cannot be reached in one term.
   expect(verdict).toBe("unwitnessed");
   expect(cut.inFlight).toBeGreaterThan(0);
 });
@@ -30,22 +37,22 @@ test("raft takes other constants", async () => {
 const constants = { processes: 2, maxClock: 5 };
 const bounds = two.options.bounds!;
 
-test("a worker makes the same bounds", async () => {
-  const made = instancesOf(two.address!.module)(lamportMutex, constants, {
+test("a worker rebuilds the same bounds from the constants", async () => {
+  const original = instancesOf(two.address!.module)(lamportMutex, constants, {
     symmetry: false,
     bounds,
   });
-  const { options } = await loadInstance(structuredClone(createLocator(made)!));
+  const { options } = await loadInstance(structuredClone(createLocator(original)!));
   const { clock } = options.within as Record<string, (s: object) => boolean>;
   expect([5, 6].map((at) => clock({ process: [{ clock: at }] }))).toEqual([true, false]);
 });
 
-test("a bound that is given by itself wins", () => {
+test("an explicit within overrides the bounds function", () => {
   const within = () => true;
   expect(instance(lamportMutex, constants, { bounds, within }).options).toEqual({ within });
 });
 
-test("bounds that return no object are refused", () => {
+test("instance rejects a bounds function that does not return an object", () => {
   expect(() => instance(lamportMutex, constants, { bounds: (() => true) as never })).toThrow(
     "bounds returned true; expected",
   );

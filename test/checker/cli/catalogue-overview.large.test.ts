@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test } from "vitest";
 import { catalogue } from "../../../specs/index.ts";
-import { calledWith } from "./called.ts";
-import { folder } from "./folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCliWithEnv } from "./run-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 
 test("a terminal shows one line for each protocol of the catalogue", async () => {
   const { isTTY } = process.stdout;
@@ -11,7 +11,7 @@ test("a terminal shows one line for each protocol of the catalogue", async () =>
   onTestFinished(() => {
     process.stdout.isTTY = isTTY;
   });
-  const { status, stdout } = await calledWith({ NO_COLOR: "1" }, cwd, "check");
+  const { status, stdout } = await runCliWithEnv({ NO_COLOR: "1" }, cwd, "check");
   const lines = stdout.trimEnd().split("\n");
   expect(lines.pop()).toMatch(/^(\d+) of \1 as recorded$/);
   expect(lines.map((line) => line.split(/ +/, 2))).toEqual(

@@ -8,14 +8,15 @@ import { catalogue } from "../../../specs/index.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
 import { isLarge } from "../../large.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
-import { called } from "./called.ts";
-import { folder, light, transcript } from "./folder.ts";
-import { counters, start, top } from "./quorate.ts";
+import { LIGHT_SPEC, transcript } from "./fixtures.ts";
+import { runCli } from "./run-cli.ts";
+import { counters, ROOT, spawnCli } from "./spawn-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 
-describe("what is printed, and the exit status", () => {
+describe("the command's output and exit status", () => {
   const cases: [string, string[]][] = [
     ["verified", ["check", `${counters}#good`]],
     ["miscounted", ["check", `${counters}#miscounted`]],
@@ -36,11 +37,11 @@ describe("what is printed, and the exit status", () => {
   ];
   for (const [name, args] of cases)
     test(name, async () =>
-      expectGolden(`cli/${name}`, transcript(await called(cwd, ...args), cwd)),
+      expectGolden(`cli/${name}`, transcript(await runCli(cwd, ...args), cwd)),
     );
 
-  test("several at once are counted at last", async () => {
-    const { stdout } = await called(
+  test("a check of several targets ends with a count", async () => {
+    const { stdout } = await runCli(
       cwd,
       "check",
       `${counters}#violatedAsRecorded`,
@@ -50,8 +51,8 @@ describe("what is printed, and the exit status", () => {
     expect(stdout.trimEnd().split("\n").at(-1)).toBe("2 of 3 as recorded");
   });
 
-  test("mutants as lines of JSON, and nothing else", async () => {
-    const { stdout, status } = await called(cwd, "mutants", counters, "--json");
+  test("mutants --json prints only lines of JSON", async () => {
+    const { stdout, status } = await runCli(cwd, "mutants", counters, "--json");
     const lines = stdout
       .trimEnd()
       .split("\n")
@@ -75,8 +76,8 @@ describe("what is printed, and the exit status", () => {
     expect(status).toBe(1);
   });
 
-  test("several at once: an error goes before a violation", async () => {
-    const { status, stdout } = await called(
+  test("an error in one target outranks a violation in another", async () => {
+    const { status, stdout } = await runCli(
       cwd,
       "check",
       `${counters}#violated`,
@@ -93,8 +94,8 @@ describe("what is printed, and the exit status", () => {
 });
 
 describe("the catalogue", () => {
-  test("is listed", async () => {
-    const { status, stdout } = await called(cwd, "list");
+  test("list shows every protocol, as text or JSON", async () => {
+    const { status, stdout } = await runCli(cwd, "list");
     expect(status).toBe(0);
     expect(stdout).toMatch(
       /^commit\n {2}transaction-commit +5 properties +4 instances, 5 mutants +-\n/m,
@@ -102,34 +103,38 @@ describe("the catalogue", () => {
     expect(stdout).toMatch(
       /^ {2}raft +\d+ properties +\d+ instances, \d+ mutants +quorate run raft\n/m,
     );
-    const lines = (await called(cwd, "list", "--json")).stdout
+    const lines = (await runCli(cwd, "list", "--json")).stdout
       .trim()
       .split("\n")
       .map((line) => JSON.parse(line));
     expect(lines).toMatchObject(catalogue.map(({ protocol, family }) => ({ protocol, family })));
     expect(lines.find(({ protocol }) => protocol === "two-phase-commit")).toMatchObject({
-      ...{ schema: 1, family: "commit", specified: true, checked: true },
-      ...{ runs: true, implementations: expect.arrayContaining(["quorate run two-phase-commit"]) },
+      schema: 1,
+      family: "commit",
+      specified: true,
+      checked: true,
+      runs: true,
+      implementations: expect.arrayContaining(["quorate run two-phase-commit"]),
     });
   });
 
-  test("one that is named is listed with all that it has", async () => {
-    const { stdout } = await called(cwd, "list", "transaction-commit");
+  test("list PROTOCOL shows that protocol's targets", async () => {
+    const { stdout } = await runCli(cwd, "list", "transaction-commit");
     expect(stdout).toMatch(
       /^commit\n {2}transaction-commit\n {4}targets {5}transaction-commit\/2\n/,
     );
   });
 
-  test("is told of when a protocol is misspelt", async () => {
-    const { status, stdout, stderr } = await called(cwd, "check", "two-phase-comit");
+  test("a misspelled protocol gets a suggestion", async () => {
+    const { status, stdout, stderr } = await runCli(cwd, "check", "two-phase-comit");
     expect(stderr).toMatch(
       /^quorate: unknown protocol "two-phase-comit"; did you mean two-phase-commit/,
     );
     expect([stdout, status]).toEqual(["", 2]);
   });
 
-  test("a target greps as the contract has it", async () => {
-    const { status, stdout } = await called(cwd, "check", "two-phase-commit/3");
+  test("the last line of a result has the documented format", async () => {
+    const { status, stdout } = await runCli(cwd, "check", "two-phase-commit/3");
     expect(stdout).toMatch(
       /^verified two-phase-commit\/3 states=288 generated=1146 depth=11 seconds=\d+\.\d$/m,
     );
@@ -137,28 +142,28 @@ describe("the catalogue", () => {
   });
 });
 
-describe("a file of the user's", () => {
-  test("is found from where she stands, whatever her package says of modules, and its traces find it again", async () => {
+describe("a user's spec file", () => {
+  test("loads by a relative path in a CommonJS package, and its trace replays", async () => {
     writeFileSync(join(cwd, "package.json"), "{}");
-    writeFileSync(join(cwd, "light.ts"), light);
-    const { status, stdout } = await called(cwd, "check", "light.ts");
+    writeFileSync(join(cwd, "light.ts"), LIGHT_SPEC);
+    const { status, stdout } = await runCli(cwd, "check", "light.ts");
     expect(stdout).toMatch(/^ {4}at light\.ts:7$/m);
     expect(stdout).toMatch(/^violated light\/1 states=2 /m);
     expect(status).toBe(1);
-    expect((await called(cwd, "replay", ".quorate/light-1.dark.trace.json")).status).toBe(0);
+    expect((await runCli(cwd, "replay", ".quorate/light-1.dark.trace.json")).status).toBe(0);
   });
 
-  test("that cannot be loaded is named with the cause, and without a stack", async () => {
+  test("reports a syntax error without a stack, unless --stack is given", async () => {
     writeFileSync(join(cwd, "broken.ts"), "export const x: = 3;\n");
-    const { status, stderr } = await called(cwd, "check", "broken.ts");
+    const { status, stderr } = await runCli(cwd, "check", "broken.ts");
     expect(stderr).toMatch(/^quorate: cannot load broken\.ts: .*\n.*broken\.ts:1:16: /);
     expect(stderr).not.toMatch(/^\s+at /m);
     expect(status).toBe(2);
-    expect((await called(cwd, "check", "broken.ts", "--stack")).stderr).toMatch(/^\s+at /m);
+    expect((await runCli(cwd, "check", "broken.ts", "--stack")).stderr).toMatch(/^\s+at /m);
   });
 });
 
-describe("a module that ends the process is an error, whatever it ends it with", () => {
+describe("a spec module that ends the process gives exit status 2", () => {
   test.each([
     [
       "exits.mjs",
@@ -176,15 +181,15 @@ describe("a module that ends the process is an error, whatever it ends it with",
       'setImmediate(() => { throw Error("late"); }); await new Promise((go) => setTimeout(go, 1000));',
       /late/,
     ],
-  ])("%s", async (file, text, said) => {
+  ])("%s", async (file, text, message) => {
     writeFileSync(join(cwd, file), text);
-    const { status, stdout, stderr } = await start(cwd, "check", file).ended;
+    const { status, stdout, stderr } = await spawnCli(cwd, "check", file).ended;
     expect([status, stdout]).toEqual([2, ""]);
-    expect(stderr).toMatch(said);
+    expect(stderr).toMatch(message);
   });
 });
 
-test("where stdout cannot be written the status is that of an error", {
+test("the exit status is 2 if stdout cannot be written", {
   skip: !existsSync("/dev/full"),
 }, async () => {
   const command = [
@@ -195,21 +200,21 @@ test("where stdout cannot be written the status is that of an error", {
     "check",
     `${counters}#good`,
   ];
-  const { status, stderr } = spawnSync("sh", command, { cwd: top, encoding: "utf8" });
+  const { status, stderr } = spawnSync("sh", command, { cwd: ROOT, encoding: "utf8" });
   expect(stderr).toBe("quorate: cannot write to stdout: ENOSPC: no space left on device, write\n");
   expect(status).toBe(2);
 });
 
 describe("--json", () => {
-  test("what a module prints goes to stderr", async () => {
-    writeFileSync(join(cwd, "says.ts"), `console.log("loaded");\n${light}`);
-    const { stdout, stderr } = await called(cwd, "check", "says.ts", "--json");
+  test("sends a module's console output to stderr", async () => {
+    writeFileSync(join(cwd, "says.ts"), `console.log("loaded");\n${LIGHT_SPEC}`);
+    const { stdout, stderr } = await runCli(cwd, "check", "says.ts", "--json");
     expect(JSON.parse(stdout)).toMatchObject({ target: "light/1" });
     expect(stderr).toBe("loaded\n");
   });
 
-  test("is one line a target, and nothing else on stdout", async () => {
-    const { stdout, stderr, status } = await called(
+  test("prints one line per target, and nothing else on stdout", async () => {
+    const { stdout, stderr, status } = await runCli(
       cwd,
       "check",
       `${counters}#good`,
@@ -244,37 +249,37 @@ describe("--json", () => {
   });
 });
 
-describe("colours", () => {
-  test("none in a pipe", async () => {
-    const { stdout, stderr } = await called(cwd, "check", `${counters}#violated`);
+describe("colors", () => {
+  test("are not written to a pipe", async () => {
+    const { stdout, stderr } = await runCli(cwd, "check", `${counters}#violated`);
     expect(`${stdout}${stderr}`).not.toContain("\u001b");
   });
 });
 
 describe("Ctrl-C", () => {
-  test("ends the searches with what they have covered, and begins nothing more", async () => {
-    // One for each processor, and one more.
+  test("reports running searches as incomplete, and starts no more", async () => {
+    // There is one target more than there are processors, so the last one never starts.
     const endless = Array.from({ length: availableParallelism() + 1 }, (_, i) => `endless${i}`);
     const exported = endless.map(
       (name) =>
-        `export const ${name} = instance(counters, constants, { name: "${name}", within: { begun: begun("${name}") } });`,
+        `export const ${name} = instance(counters, constants, { name: "${name}", within: { started: started("${name}") } });`,
     );
-    // What a thread prints is held back until its search has ended.
+    // A thread's output is buffered until its search ends, so it signals its start with a file.
     const imported = `import { writeFileSync } from "node:fs";
 import { counters, endless } from ${JSON.stringify(pathToFileURL(counters).href)};
-import { instancesOf } from ${JSON.stringify(pathToFileURL(join(top, "specs/language/index.ts")).href)};
+import { instancesOf } from ${JSON.stringify(pathToFileURL(join(ROOT, "specs/language/index.ts")).href)};
 const instance = instancesOf(import.meta.url);
 const { constants } = endless;
-const begun = (name) => {
-  let isTold = false;
+const started = (name) => {
+  let isMarked = false;
   return () => {
-    if (!isTold) writeFileSync(name + ".begun", "");
-    return (isTold = true);
+    if (!isMarked) writeFileSync(name + ".started", "");
+    return (isMarked = true);
   };
 };`;
     writeFileSync(join(cwd, "endless.ts"), [imported, ...exported].join("\n"));
-    const running = start(cwd, "check", `${counters}#good`, "endless.ts");
-    await until("the first is searched", () => existsSync(join(cwd, "endless0.begun")));
+    const running = spawnCli(cwd, "check", `${counters}#good`, "endless.ts");
+    await until("the first search to start", () => existsSync(join(cwd, "endless0.started")));
     running.child.kill("SIGINT");
     const { status, stdout, stderr } = await running.ended;
     expect(stdout).toMatch(/^verified counters\/good /m);
@@ -284,10 +289,10 @@ const begun = (name) => {
     expect(status).toBe(3);
   });
 
-  // Two threads search only after some seconds.
-  test.runIf(isLarge)("ends all threads of a search as well", async () => {
+  // The second thread joins only after a few seconds.
+  test.runIf(isLarge)("stops all threads of a parallel search", async () => {
     const target = ["two-phase-commit", "--constants", '{"resourceManagers":11}'];
-    const { child, ended } = start(cwd, "check", ...target, "--workers", "2", "--json");
+    const { child, ended } = spawnCli(cwd, "check", ...target, "--workers", "2", "--json");
     setTimeout(() => child.kill("SIGINT"), 10_000);
     const { status, stdout, stderr } = await ended;
     expect(JSON.parse(stdout)).toMatchObject({

@@ -1,16 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { called } from "./called.ts";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-conform-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("suite");
 
-const saved = (name: string, content: string): string => {
+const writeLog = (name: string, content: string): string => {
   const path = join(folder, name);
   writeFileSync(path, content);
   return path;
@@ -20,16 +16,16 @@ const PREPARED = ["rm1", "rm2"].map(
   (rm) =>
     `{"does":"rmPrepare","args":{"rm":"${rm}"},"after":{"rm":{"${rm}":{"state":"prepared"}}}}`,
 );
-const HEARD = ["rm1", "rm2"].map((rm) => `{"does":"tmReceivePrepared","args":{"rm":"${rm}"}}`);
+const RECEIVED = ["rm1", "rm2"].map((rm) => `{"does":"tmReceivePrepared","args":{"rm":"${rm}"}}`);
 const COMMIT = `{"does":"tmCommit","after":{"tm":{"state":"committed"}}}`;
-const RUN = [...PREPARED, ...HEARD, COMMIT].join("\n");
+const RUN = [...PREPARED, ...RECEIVED, COMMIT].join("\n");
 
-test("a log that the spec can follow is status 0, however it was saved", async () => {
-  const expected = await called(
+test("conform exits with 0 for a valid log, in any encoding and with any line endings", async () => {
+  const expected = await runCli(
     folder,
     "conform",
     "two-phase-commit/2",
-    saved("run.ndjson", `${RUN}\n`),
+    writeLog("run.ndjson", `${RUN}\n`),
   );
   expect(expected).toMatchObject({
     status: 0,
@@ -45,14 +41,14 @@ test("a log that the spec can follow is status 0, however it was saved", async (
   ]) {
     writeFileSync(join(folder, "run.ndjson"), content);
     expect(
-      await called(folder, "conform", "two-phase-commit/2", join(folder, "run.ndjson")),
+      await runCli(folder, "conform", "two-phase-commit/2", join(folder, "run.ndjson")),
     ).toEqual(expected);
   }
 });
 
-test("one that it cannot is status 1: the line, the run up to there, the state, and the condition that is false", async () => {
-  const path = saved("early.ndjson", [...PREPARED, HEARD[0], COMMIT].join("\n"));
-  const { status, stdout } = await called(folder, "conform", "two-phase-commit/2", path);
+test("conform exits with 1 for an invalid log, and shows the line and the false condition", async () => {
+  const path = writeLog("early.ndjson", [...PREPARED, RECEIVED[0], COMMIT].join("\n"));
+  const { status, stdout } = await runCli(folder, "conform", "two-phase-commit/2", path);
   expect(status).toBe(1);
   expect(stdout).toContain(
     "tmCommit() is disabled: everyonePrepared: RM.every((rm) => s.tm.prepared.has(rm))",
@@ -63,36 +59,36 @@ test("one that it cannot is status 1: the line, the run up to there, the state, 
   );
 });
 
-test("logs of several nodes need no common clock, in files of their own or in one", async () => {
+test("conform interleaves the logs of several nodes, from separate files or with --by-node", async () => {
   const [tm, rm1, rm2] = [
-    saved("tm.ndjson", [...HEARD, COMMIT].join("\n")),
-    saved("rm1.ndjson", PREPARED[0]),
-    saved("rm2.ndjson", PREPARED[1]),
+    writeLog("tm.ndjson", [...RECEIVED, COMMIT].join("\n")),
+    writeLog("rm1.ndjson", PREPARED[0]),
+    writeLog("rm2.ndjson", PREPARED[1]),
   ];
-  expect(await called(folder, "conform", "two-phase-commit/2", tm, rm1, rm2)).toMatchObject({
+  expect(await runCli(folder, "conform", "two-phase-commit/2", tm, rm1, rm2)).toMatchObject({
     status: 0,
   });
-  const by = (node: string, lines: readonly string[]) =>
+  const withNode = (node: string, lines: readonly string[]) =>
     lines.map((line) => line.replace("{", `{"node":"${node}",`));
-  const all = saved(
+  const all = writeLog(
     "all.ndjson",
     [
-      ...by("tm", [...HEARD, COMMIT]),
-      ...by("rm1", [PREPARED[0]]),
-      ...by("rm2", [PREPARED[1]]),
+      ...withNode("tm", [...RECEIVED, COMMIT]),
+      ...withNode("rm1", [PREPARED[0]]),
+      ...withNode("rm2", [PREPARED[1]]),
     ].join("\n"),
   );
-  expect(await called(folder, "conform", "two-phase-commit/2", all)).toMatchObject({ status: 1 });
-  expect(await called(folder, "conform", "two-phase-commit/2", all, "--by-node")).toMatchObject({
+  expect(await runCli(folder, "conform", "two-phase-commit/2", all)).toMatchObject({ status: 1 });
+  expect(await runCli(folder, "conform", "two-phase-commit/2", all, "--by-node")).toMatchObject({
     status: 0,
   });
 });
 
-test("steps that nobody logs are named", async () => {
-  const path = saved("quiet.ndjson", [...PREPARED, COMMIT].join("\n"));
-  expect(await called(folder, "conform", "two-phase-commit/2", path)).toMatchObject({ status: 1 });
+test("--hidden allows steps that are missing from the log", async () => {
+  const path = writeLog("quiet.ndjson", [...PREPARED, COMMIT].join("\n"));
+  expect(await runCli(folder, "conform", "two-phase-commit/2", path)).toMatchObject({ status: 1 });
   expect(
-    await called(
+    await runCli(
       folder,
       "conform",
       "two-phase-commit/2",
@@ -126,20 +122,20 @@ test.each([
   ["", "bad.ndjson is empty"],
   ['[{"does":"tmCommit"}', "bad.ndjson:1: expected one event per line, not a JSON array."],
   ['{"does":"tmCommit",}', "bad.ndjson:1:20: expected one JSON value per line."],
-])("%s is refused: %s", async (line, message) => {
-  const { status, stderr } = await called(
+])("conform rejects the line %s: %s", async (line, message) => {
+  const { status, stderr } = await runCli(
     folder,
     "conform",
     "two-phase-commit/2",
-    saved("bad.ndjson", `${line}\n`),
+    writeLog("bad.ndjson", `${line}\n`),
   );
   expect(stderr).toContain(message);
   expect(status).toBe(2);
 });
 
-test("a protocol with several instances is not enough", async () => {
+test("conform rejects a target with several instances", async () => {
   expect(
-    await called(folder, "conform", "two-phase-commit", saved("run.ndjson", RUN)),
+    await runCli(folder, "conform", "two-phase-commit", writeLog("run.ndjson", RUN)),
   ).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(
@@ -152,7 +148,7 @@ const PLANS = resolve("test/checker/testing/vote-plan.ts");
 
 test("--simulate checks a user's plan, and prints a command that replays a divergence", async () => {
   const simulate = (name: string, ...flags: string[]) =>
-    called(folder, "conform", `${PLANS}#${name}`, "--simulate", ...flags);
+    runCli(folder, "conform", `${PLANS}#${name}`, "--simulate", ...flags);
   expect(await simulate("right", "--nodes", "5", "--runs", "2")).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/never taken +none\n.*\nconforms vote nodes=5 runs=2 steps=\d+/),
@@ -179,7 +175,7 @@ test.each([
   [["nothing", "--simulate"], 'no implementation "nothing"'],
   [[PLANS, "--simulate"], "Choose one of: #hasty, #right"],
 ])("conform %j is an error", async (args, message) => {
-  expect(await called(folder, "conform", ...args)).toMatchObject({
+  expect(await runCli(folder, "conform", ...args)).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(message),
   });

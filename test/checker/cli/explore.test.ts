@@ -17,8 +17,8 @@ import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instan
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "../report/sending.ts";
 
-const odd = instance(sending, { node: "</script><b>é.~&?#\u001b", messages: 2 });
-const instances = [two, commitsEarly, odd];
+const withSpecialCharacters = instance(sending, { node: "</script><b>é.~&?#\u001b", messages: 2 });
+const instances = [two, commitsEarly, withSpecialCharacters];
 let server: Awaited<ReturnType<typeof startExploreServer>>;
 beforeAll(async () => {
   server = await startExploreServer(instances, 0, process.cwd());
@@ -51,7 +51,7 @@ const pageAt = async (path: string): Promise<Page> => {
   return JSON.parse(/<script type="application\/json" id="data">(.*?)<\/script>/s.exec(page)![1]);
 };
 
-test("each choice has an address, which takes it", async () => {
+test("each enabled step has a URL that takes it", async () => {
   const start = await pageAt(getInstancePath(two));
   const { turn } = start.explore.choices.find(
     ({ args }) => JSON.stringify(args) === '{"rm":"rm2"}',
@@ -71,7 +71,7 @@ test("each choice has an address, which takes it", async () => {
   );
 });
 
-test("an address is followed as far as the spec allows, and the page says why no further", async () => {
+test("the steps of a URL are taken up to the first invalid one, and the page says why", async () => {
   const { explore } = await pageAt(`${getInstancePath(two)}?run=rmPrepare.tmCommit.rmPrepare`);
   expect(explore.taken).toEqual(["rmPrepare"]);
   expect(explore.error).toBe(
@@ -86,37 +86,37 @@ test("an address is followed as far as the spec allows, and the page says why no
   expect((await get(`${getInstancePath(two)}?from=7`)).status).toBe(400);
 });
 
-test("a property that the walk breaks is named, in a mutant, too", async () => {
+test("the page names a property that the steps violate in a mutant", async () => {
   const run = "rmPrepare.rmChooseToAbort~1.tmReceivePrepared.tmCommit.rmReceiveCommit";
   const { property, explore } = await pageAt(`${getInstancePath(commitsEarly)}?run=${run}`);
   expect(explore.error).toBeUndefined();
   expect(property).toBe("consistent");
 });
 
-test("names of any signs can be walked through", async () => {
-  const path = getInstancePath(odd);
+test("names with special characters are escaped, and work in URLs", async () => {
+  const path = getInstancePath(withSpecialCharacters);
   expect(await (await get(path)).text()).not.toContain("<b>");
   const { explore } = await pageAt(path);
   const next = await pageAt(`${path}?run=${explore.choices[0].turn}`);
   expect(next.steps).toHaveLength(2);
 });
 
-test("only this machine is answered, and only by its own name", async () => {
+test("the server listens on loopback, and rejects a foreign Host header", async () => {
   expect(server.address()).toMatchObject({ address: "127.0.0.1" });
   expect((await get("/nothing")).status).toBe(404);
   const { port } = server.address() as AddressInfo;
-  const asked = request({
+  const foreignRequest = request({
     host: "127.0.0.1",
     port,
     path: getInstancePath(two),
     headers: { host: "spec.example" },
   }).end();
-  const [response] = await once(asked, "response");
+  const [response] = await once(foreignRequest, "response");
   response.resume();
   expect(response.statusCode).toBe(403);
 });
 
-test("the route along a run leads to its end again", () => {
+test("buildRoute encodes the steps of a trace", () => {
   const run = walk(two)
     .take("rmPrepare", { rm: "rm2" })
     .take("rmPrepare", { rm: "rm1" })
@@ -127,16 +127,16 @@ test("the route along a run leads to its end again", () => {
   });
 });
 
-test("in the terminal, numbers take steps", async () => {
+test("in the terminal, entering a number takes that step", async () => {
   const [input, output] = [new PassThrough(), new PassThrough()];
   input.end("1\nr\nb\n99\nq\n");
-  const said = text(output);
+  const printed = text(output);
   expect(await exploreInTerminal(two, { from: 0, run: "" }, { input, output })).toBe(0);
   output.end();
-  const lines = (await said).split("\n");
+  const lines = (await printed).split("\n");
   expect(lines).toContain("  1  rmPrepare(rm1)");
   expect(lines).toContain("> step 1: rmPrepare(rm1)");
   expect(lines).toContain("  tmCommit(): everyonePrepared does not hold");
   expect(lines.filter((line) => line === "> initially")).toHaveLength(1);
-  expect(await said).toContain("> Enter a number from 1 to 5, or a command.");
+  expect(await printed).toContain("> Enter a number from 1 to 5, or a command.");
 });

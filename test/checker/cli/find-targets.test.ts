@@ -38,7 +38,7 @@ const modules: Record<string, Record<string, unknown>> = {
   lamp: { lamp, helper, one, two, again: two, large, stuck, flickers },
   lantern: { large },
 };
-const places: TargetSources = {
+const sources: TargetSources = {
   cwd: "/house",
   catalogue: async () =>
     Object.entries(modules).map(([protocol, module]) => ({
@@ -53,181 +53,189 @@ const places: TargetSources = {
     ),
 };
 
-const found = async (...targets: string[]) =>
-  (await findTargets({ targets }, places)).map(({ target }) => target);
-const complaint = async (run: Promise<unknown>) =>
+const findNames = async (...targets: string[]) =>
+  (await findTargets({ targets }, sources)).map(({ target }) => target);
+const getErrorMessage = async (run: Promise<unknown>) =>
   run.then(
     () => "found",
     ({ message }: Error) => message,
   );
-const refused = (...targets: string[]) => complaint(findTargets({ targets }, places));
+const getTargetError = (...targets: string[]) => getErrorMessage(findTargets({ targets }, sources));
 
-describe("a target names", () => {
-  test("a protocol: its default instances, each once", async () =>
-    expect(await found("lamp", "lamp/2")).toEqual(["lamp/1", "lamp/2"]));
-  test("an instance, by its name or its export's", async () =>
-    expect(await found("lamp/large", "lamp/one")).toEqual(["lamp/large", "lamp/1"]));
-  test("every instance of a file, and no mutant", async () =>
-    expect(await found("x/lamp.ts")).toEqual(["lamp/1", "lamp/2", "lamp/large"]));
+describe("findTargets resolves", () => {
+  test("a protocol to its default instances, without duplicates", async () =>
+    expect(await findNames("lamp", "lamp/2")).toEqual(["lamp/1", "lamp/2"]));
+  test("an instance by its name or by its export name", async () =>
+    expect(await findNames("lamp/large", "lamp/one")).toEqual(["lamp/large", "lamp/1"]));
+  test("a file to all its instances, without mutants", async () =>
+    expect(await findNames("x/lamp.ts")).toEqual(["lamp/1", "lamp/2", "lamp/large"]));
   test("an export of a file, even a mutant", async () => {
-    expect(await found("x/lamp.ts#two")).toEqual(["lamp/2"]);
-    expect(await findTargets({ targets: ["x/lamp.ts#stuck"] }, places)).toMatchObject([
+    expect(await findNames("x/lamp.ts#two")).toEqual(["lamp/2"]);
+    expect(await findTargets({ targets: ["x/lamp.ts#stuck"] }, sources)).toMatchObject([
       { mutant: "does not light" },
     ]);
   });
-  test("a spec under its own name, though the protocol has another", async () => {
+  test("a spec by its own name, if the protocol's name differs", async () => {
     const renamed: TargetSources = {
-      ...places,
+      ...sources,
       catalogue: async () => [{ protocol: "light", family: "x", load: async () => modules.lamp }],
     };
     expect(await findTargets({ targets: ["lamp/2"] }, renamed)).toMatchObject([
       { target: "lamp/2" },
     ]);
   });
-  test("nothing: all default instances of the catalogue", async () => {
+  test("no target to all default instances of the catalogue", async () => {
     await expect(
       findTargets(
         { targets: [] },
-        { ...places, catalogue: async () => (await places.catalogue()).slice(0, 1) },
+        { ...sources, catalogue: async () => (await sources.catalogue()).slice(0, 1) },
       ),
     ).resolves.toHaveLength(2);
   });
 });
 
-test("two instances of one name are refused, and found by their exports", async () => {
-  const twins: TargetSources = {
-    ...places,
+test("two instances with the same name are an error, but can be selected by export name", async () => {
+  const duplicates: TargetSources = {
+    ...sources,
     load: async (path) => classifyExports({ two, other: instance(lamp, { lamps: 2 }) }, path),
   };
-  expect(await complaint(findTargets({ targets: ["twins.ts"] }, twins))).toBe(
+  expect(await getErrorMessage(findTargets({ targets: ["twins.ts"] }, duplicates))).toBe(
     'twins.ts exports 2 instances with the same name lamp/2: two, other. Give each a unique name: instance(spec, constants, { name: "..." })',
   );
-  expect(await findTargets({ targets: ["twins.ts#other"] }, twins)).toHaveLength(1);
+  expect(await findTargets({ targets: ["twins.ts#other"] }, duplicates)).toHaveLength(1);
 });
 
-describe("what does not exist is told beside what does", () => {
-  test("a protocol", async () => {
-    expect(await refused("lump")).toBe(
+describe("findTargets suggests alternatives for", () => {
+  test("an unknown protocol", async () => {
+    expect(await getTargetError("lump")).toBe(
       'unknown protocol "lump"; did you mean lamp? `quorate list catalogue` lists all protocols. To use a file, give its path: ./path/to/spec.ts',
     );
-    expect(await refused("lump/3")).toContain('(of "lump/3")');
+    expect(await getTargetError("lump/3")).toContain('(of "lump/3")');
   });
-  test("an instance", async () => {
-    expect(await refused("lamp/mountains")).toBe(
+  test("an unknown instance", async () => {
+    expect(await getTargetError("lamp/mountains")).toBe(
       'lamp has no "mountains"; the instances are 1, 2, large.',
     );
-    expect(await refused("lamp/larg")).toBe(
+    expect(await getTargetError("lamp/larg")).toBe(
       'lamp has no "larg"; did you mean large? The instances are 1, 2, large.',
     );
   });
-  test("a protocol's default instance", async () => {
-    expect(await refused("lantern")).toBe(
+  test("a protocol without a default instance", async () => {
+    expect(await getTargetError("lantern")).toBe(
       "lantern has no default instance; name one of lamp/large",
     );
   });
-  test("an export", async () => {
-    expect(await refused("x/lamp.ts#thre")).toContain('x/lamp.ts has no "thre"; ');
-    expect(await refused("x/lamp.ts#lamp")).toBe(
+  test("an unknown export, or a spec function without constants", async () => {
+    expect(await getTargetError("x/lamp.ts#thre")).toContain('x/lamp.ts has no "thre"; ');
+    expect(await getTargetError("x/lamp.ts#lamp")).toBe(
       "x/lamp.ts#lamp is a spec function and needs constants: --constants '{...}'",
     );
   });
-  test("an export, mutants among the others", async () => {
-    expect(await refused("x/lamp.ts#flicker")).toBe(
+  test("a misspelled export of a mutant", async () => {
+    expect(await getTargetError("x/lamp.ts#flicker")).toBe(
       'x/lamp.ts has no "flicker"; did you mean flickers? The exports are one, two, large, stuck, flickers, lamp, helper.',
     );
   });
-  test("instances in a file", async () => {
-    expect(await refused("bare.ts")).toContain(
+  test("a file without instances", async () => {
+    expect(await getTargetError("bare.ts")).toContain(
       "pass constants to a spec function: bare.ts#lamp --constants '{...}'",
     );
-    expect(await refused("empty.ts")).toContain("create one with instance(spec, constants)");
+    expect(await getTargetError("empty.ts")).toContain("create one with instance(spec, constants)");
   });
-  test("a mutant", async () => {
-    expect(await complaint(findTargets({ targets: ["lamp"], mutant: "flicker" }, places))).toBe(
+  test("an unknown mutant", async () => {
+    expect(
+      await getErrorMessage(findTargets({ targets: ["lamp"], mutant: "flicker" }, sources)),
+    ).toBe(
       'unknown mutant "flicker"; did you mean "flickers"? The mutants are "does not light", "flickers".',
     );
   });
 });
 
 describe("mutants", () => {
-  test("of a protocol, of an instance, of a name", async () => {
-    expect((await findMutants(["lamp"], places)).map(({ mutant }) => mutant)).toEqual([
+  test("are found by protocol, by instance and by name", async () => {
+    expect((await findMutants(["lamp"], sources)).map(({ mutant }) => mutant)).toEqual([
       "does not light",
       "flickers",
     ]);
-    expect((await findMutants(["lamp/2"], places)).map(({ mutant }) => mutant)).toEqual([
+    expect((await findMutants(["lamp/2"], sources)).map(({ mutant }) => mutant)).toEqual([
       "flickers",
     ]);
-    expect((await findMutants(["x/lamp.ts#two"], places)).map(({ mutant }) => mutant)).toEqual([
+    expect((await findMutants(["x/lamp.ts#two"], sources)).map(({ mutant }) => mutant)).toEqual([
       "flickers",
     ]);
-    expect((await findMutants(["x/lamp.ts#stuck"], places)).map(({ mutant }) => mutant)).toEqual([
+    expect((await findMutants(["x/lamp.ts#stuck"], sources)).map(({ mutant }) => mutant)).toEqual([
       "does not light",
     ]);
-    expect(await findMutants(["lamp/large"], places)).toEqual([]);
-    expect(await complaint(findMutants(["lamp/3"], places))).toContain('lamp has no "3"');
-    expect(await findTargets({ targets: ["lamp"], mutant: "flickers" }, places)).toEqual([
+    expect(await findMutants(["lamp/large"], sources)).toEqual([]);
+    expect(await getErrorMessage(findMutants(["lamp/3"], sources))).toContain('lamp has no "3"');
+    expect(await findTargets({ targets: ["lamp"], mutant: "flickers" }, sources)).toEqual([
       flickers,
     ]);
   });
-  test("under the name of their export, as far as they are the target's", async () => {
-    const named = (target: string, name: string) =>
-      findTargets({ targets: [target], mutant: name }, places);
-    expect(await named("lamp", "stuck")).toEqual([stuck]);
-    expect(await named("x/lamp.ts#one", "stuck")).toMatchObject([{ mutant: "does not light" }]);
-    expect(await complaint(named("lamp/2", "stuck"))).toContain('unknown mutant "stuck"; ');
+  test("are found by export name, if they belong to the target", async () => {
+    const findMutant = (target: string, name: string) =>
+      findTargets({ targets: [target], mutant: name }, sources);
+    expect(await findMutant("lamp", "stuck")).toEqual([stuck]);
+    expect(await findMutant("x/lamp.ts#one", "stuck")).toMatchObject([
+      { mutant: "does not light" },
+    ]);
+    expect(await getErrorMessage(findMutant("lamp/2", "stuck"))).toContain(
+      'unknown mutant "stuck"; ',
+    );
   });
 });
 
 describe("--constants", () => {
   const withConstants = (constants: unknown, ...targets: string[]) =>
-    findTargets({ targets, constants }, places);
+    findTargets({ targets, constants }, sources);
 
-  test("are given to the protocol's spec, and nothing is recorded of them", async () => {
+  test("create an instance of the protocol's spec, without expected results", async () => {
     expect(await withConstants({ lamps: 5 }, "lamp")).toMatchObject([
       { target: "lamp/5", constants: { lamps: 5 }, options: {} },
     ]);
   });
-  test("keep the bounds of the instance they are named with", async () => {
-    const [made] = await withConstants({ lamps: 5 }, "lamp/1");
-    expect(made.options.within).toBe(one.options.within);
-    expect(made.options.expect).toBeUndefined();
+  test("keep the bounds of the target instance", async () => {
+    const [created] = await withConstants({ lamps: 5 }, "lamp/1");
+    expect(created.options.within).toBe(one.options.within);
+    expect(created.options.expect).toBeUndefined();
   });
-  test("make a file's spec an instance that a trace can find again", async () => {
+  test("create an instance of a file's spec that records its module", async () => {
     expect(await withConstants({ lamps: 5 }, "bare.ts#lamp")).toMatchObject([
       { target: "lamp/5", address: { module: "file:///house/bare.ts" } },
     ]);
   });
-  test("may be some that no instance gives, where the spec function itself is named", async () => {
+  test("may add a new constant only if the target is the spec function", async () => {
     expect(await withConstants({ lamps: 2, bright: true }, "x/lamp.ts#lamp")).toMatchObject([
       { target: "lamp/2-bright" },
     ]);
-    expect(await complaint(withConstants({ lamps: 2, bright: true }, "x/lamp.ts#two"))).toContain(
-      'unknown constant "bright"; the only constant is lamps.',
-    );
+    expect(
+      await getErrorMessage(withConstants({ lamps: 2, bright: true }, "x/lamp.ts#two")),
+    ).toContain('unknown constant "bright"; the only constant is lamps.');
   });
-  test("are refused where nothing takes them", async () => {
-    expect(await complaint(withConstants({ lamps: 5 }))).toContain("--constants needs a target");
-    expect(await complaint(withConstants({ lamps: 5 }, "lantern"))).toContain(
+  test("are rejected without a spec function, or if they are invalid or misspelled", async () => {
+    expect(await getErrorMessage(withConstants({ lamps: 5 }))).toContain(
+      "--constants needs a target",
+    );
+    expect(await getErrorMessage(withConstants({ lamps: 5 }, "lantern"))).toContain(
       "lantern exports no spec function",
     );
-    expect(await complaint(withConstants({ lamps: 0 }, "lamp"))).toBe(
+    expect(await getErrorMessage(withConstants({ lamps: 0 }, "lamp"))).toBe(
       'lamp#lamp failed with the constants {"lamps":0}: lamps must be some. For comparison, lamp/1 has the constants {"lamps":1}',
     );
-    expect(await complaint(withConstants({ lamps: 2, lumps: 1 }, "lamp"))).toContain(
+    expect(await getErrorMessage(withConstants({ lamps: 2, lumps: 1 }, "lamp"))).toContain(
       'unknown constant "lumps"; did you mean lamps?',
     );
-    expect(await complaint(withConstants({ lamps: 2, birght: true }, "x/lamp.ts#lamp"))).toContain(
-      'lamp.ts#lamp does not use the constant "birght"; did you mean bright?',
-    );
+    expect(
+      await getErrorMessage(withConstants({ lamps: 2, birght: true }, "x/lamp.ts#lamp")),
+    ).toContain('lamp.ts#lamp does not use the constant "birght"; did you mean bright?');
     expect(await withConstants({ lamps: 2, colour: "red" }, "x/lamp.ts#lamp")).toMatchObject([
       { target: "lamp/2-red" },
     ]);
   });
 });
 
-test("an instance of a file that gives no address of its own gets the file's", async () => {
-  expect(await findTargets({ targets: ["x/lamp.ts#one"] }, places)).toMatchObject([
+test("an instance without an address gets that of its file", async () => {
+  expect(await findTargets({ targets: ["x/lamp.ts#one"] }, sources)).toMatchObject([
     { address: { module: "file:///house/x/lamp.ts" } },
   ]);
 });
@@ -243,7 +251,7 @@ test.each([
     classifyExports({ lamp, two, bright: instance(lamp, { lamps: 2, bright: true }) });
   await findTargets(
     { targets: [target], constants },
-    { ...places, load, notify: (note) => notes.push(note) },
+    { ...sources, load, notify: (note) => notes.push(note) },
   );
   expect(notes).toEqual(expected.map((text) => expect.stringContaining(text)));
 });

@@ -1,17 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { called } from "./called.ts";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-history-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("suite");
 
-/** A queue from which so many values came, of three that went in. */
-const file = (name: string, ...out: readonly (number | null)[]): string => {
+/** Writes a history that enqueues 1, 2 and 3, and then dequeues the given values. */
+const writeQueueHistory = (name: string, ...dequeued: readonly (number | null)[]): string => {
   const events = [
     ...[1, 2, 3].map((value, i) => ({
       process: "in",
@@ -20,7 +16,7 @@ const file = (name: string, ...out: readonly (number | null)[]): string => {
       start: 2 * i,
       end: 2 * i + 1,
     })),
-    ...out.map((value, i) => ({
+    ...dequeued.map((value, i) => ({
       process: "out",
       f: "dequeue",
       value,
@@ -33,13 +29,16 @@ const file = (name: string, ...out: readonly (number | null)[]): string => {
   return path;
 };
 
-test("the status says whether every promise holds", async () => {
-  const [good, bad] = [file("good.ndjson", 1, 2), file("bad.ndjson", 2, 1)];
-  expect(await called(folder, "history", good)).toMatchObject({
+test("history exits with 0 if every file is consistent, and otherwise with 1", async () => {
+  const [good, bad] = [
+    writeQueueHistory("good.ndjson", 1, 2),
+    writeQueueHistory("bad.ndjson", 2, 1),
+  ];
+  expect(await runCli(folder, "history", good)).toMatchObject({
     status: 0,
     stdout: expect.stringMatching(/^holds .*good.ndjson model=queue/),
   });
-  expect(await called(folder, "history", good, bad)).toMatchObject({
+  expect(await runCli(folder, "history", good, bad)).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(
       /the value that was enqueued first was dequeued last[\s\S]*\nviolated .*bad.ndjson model=queue/,
@@ -48,7 +47,12 @@ test("the status says whether every promise holds", async () => {
 });
 
 test("--json prints the result as data", async () => {
-  const { stdout } = await called(folder, "history", file("lost.ndjson", 1, null), "--json");
+  const { stdout } = await runCli(
+    folder,
+    "history",
+    writeQueueHistory("lost.ndjson", 1, null),
+    "--json",
+  );
   expect(JSON.parse(stdout)).toMatchObject({
     schema: 1,
     verdict: "violated",
@@ -63,32 +67,38 @@ test("--json prints the result as data", async () => {
   });
 });
 
-test("a mistake in the call is status 2, and says what is allowed", async () => {
-  const good = file("good.ndjson", 1);
-  expect(await called(folder, "history", good, "--model", "stack")).toMatchObject({
+test("history exits with 2 for an invalid option or a missing file", async () => {
+  const good = writeQueueHistory("good.ndjson", 1);
+  expect(await runCli(folder, "history", good, "--model", "stack")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("Allowed choices are register,"),
   });
-  expect(await called(folder, "history", good, "--consistency", "serializable")).toMatchObject({
+  expect(await runCli(folder, "history", good, "--consistency", "serializable")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining(
       'the level "serializable" is not available for the model queue',
     ),
   });
-  expect(await called(folder, "history", join(folder, "none.ndjson"))).toMatchObject({
+  expect(await runCli(folder, "history", join(folder, "none.ndjson"))).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("cannot read"),
   });
 });
 
-test("a bad file does not end the run, and decides the status", async () => {
+test("an invalid file gives exit status 2, and the other files are still checked", async () => {
   const broken = join(folder, "broken.ndjson");
   writeFileSync(
     broken,
     '{"process":1,"start":0,"end":1,"f":"acquire"}\n{"process":1,"start":2,"end":3,"f":"dequeue"}\n',
   );
   expect(
-    await called(folder, "history", broken, file("good.ndjson", 1), file("bad.ndjson", 2)),
+    await runCli(
+      folder,
+      "history",
+      broken,
+      writeQueueHistory("good.ndjson", 1),
+      writeQueueHistory("bad.ndjson", 2),
+    ),
   ).toMatchObject({
     status: 2,
     stdout: expect.stringMatching(/^holds .*good.ndjson[\s\S]*\nviolated .*bad.ndjson/),
@@ -107,7 +117,7 @@ test("--time stops a search, which reports its progress meanwhile", async () => 
   }));
   const events = [...adds, { process: "reader", f: "read", value: 2 ** 40 + 1, start: 1, end: 2 }];
   writeFileSync(join(folder, "hard.json"), JSON.stringify(events));
-  expect(await called(folder, "history", join(folder, "hard.json"), "--time", "1.2")).toMatchObject(
+  expect(await runCli(folder, "history", join(folder, "hard.json"), "--time", "1.2")).toMatchObject(
     {
       status: 3,
       stdout: expect.stringMatching(/\nincomplete .*model=counter/),

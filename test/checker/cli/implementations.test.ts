@@ -1,4 +1,5 @@
-// `quorate list` says what runs of each protocol. The tables that say so are compared with the catalogue, the commands and the files.
+// Compares the implementations that `quorate list` shows with the catalogue, the commands and the
+// files.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { expect, test } from "vitest";
@@ -12,7 +13,7 @@ import { runCommit, runStore } from "../../../impl/cli/node-commands.ts";
 import { createQueryRow } from "../../../impl/cli/query-command.ts";
 import { catalogue } from "../../../specs/index.ts";
 
-const TOP = resolve(import.meta.dirname, "../../..");
+const ROOT = resolve(import.meta.dirname, "../../..");
 const protocols = catalogue.map(({ protocol }) => protocol);
 const commands = [
   ...[...Object.keys(kitProtocols), runStore.usage, runCommit.usage].map(
@@ -20,30 +21,30 @@ const commands = [
   ),
   `quorate ${createQueryRow(loadModule).usage.split(" ")[0]}`,
 ];
-const { exports } = JSON.parse(readFileSync(join(TOP, "package.json"), "utf8"));
+const { exports } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
 /** `quorate/crdt` is an entry of the package, `quorate/impl/a/b` a file. */
 const isModule = (name: string): boolean => {
   const path = name.replace(/^quorate\//, "./");
-  return path in exports || existsSync(join(TOP, `${path}.ts`));
+  return path in exports || existsSync(join(ROOT, `${path}.ts`));
 };
 
-test("what implements a protocol names one of the catalogue; if its own name is another, its row says `of`", () => {
+test("every implemented protocol is in the catalogue (set `of` in its row if the names differ)", () => {
   expect(IMPLEMENTED_PROTOCOLS.filter((protocol) => !protocols.includes(protocol))).toEqual([]);
 });
 
 test("every implementation is a command or a module", () => {
-  const named = protocols.flatMap(listImplementations);
-  expect(named.filter((name) => !commands.includes(name) && !isModule(name))).toEqual([]);
+  const implementations = protocols.flatMap(listImplementations);
+  expect(implementations.filter((name) => !commands.includes(name) && !isModule(name))).toEqual([]);
 });
 
-test("every command that runs a protocol is listed beside one", () => {
-  const named = protocols.flatMap(listImplementations);
-  expect(commands.filter((command) => !named.includes(command))).toEqual([]);
+test("every command that runs a protocol is listed as an implementation", () => {
+  const implementations = protocols.flatMap(listImplementations);
+  expect(commands.filter((command) => !implementations.includes(command))).toEqual([]);
 });
 
 test("a protocol with a file of its name under impl/ has a row in checker/cli/implementations.ts", () => {
-  const files = readdirSync(join(TOP, "impl"), { recursive: true, encoding: "utf8" }).map((file) =>
+  const files = readdirSync(join(ROOT, "impl"), { recursive: true, encoding: "utf8" }).map((file) =>
     basename(file),
   );
   const missing = protocols.filter(

@@ -1,23 +1,22 @@
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join, posix } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test, vi } from "vitest";
 import { readCatalogueSources } from "../../../checker/cli/catalogue-sources.ts";
 import { initCommand } from "../../../checker/cli/init-command.ts";
 import { catalogue } from "../../../specs/index.ts";
 import * as language from "../../../specs/language/index.ts";
-import { called } from "./called.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-test("init writes what is not there, for the package manager in use, and keeps the rest", async () => {
-  const cwd = mkdtempSync(join(tmpdir(), "quorate-init-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
-  expect(await called(cwd, "init")).toMatchObject({
+test("init writes missing files for the project's package manager, and keeps existing ones", async () => {
+  const cwd = temporaryFolder();
+  expect(await runCli(cwd, "init")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("no package.json"),
   });
   writeFileSync(join(cwd, "package.json"), JSON.stringify({ devDependencies: { vitest: "^4" } }));
   writeFileSync(join(cwd, "pnpm-lock.yaml"), "");
-  const first = await called(cwd, "init");
+  const first = await runCli(cwd, "init");
   expect(first).toMatchObject({ status: 0, stderr: "" });
   expect(first.stdout.match(/^written/gm)).toHaveLength(5);
   expect(readFileSync(join(cwd, ".github/workflows/specs.yml"), "utf8")).toContain(
@@ -28,34 +27,32 @@ test("init writes what is not there, for the package manager in use, and keeps t
   );
   writeFileSync(join(cwd, "specs/lock.ts"), "mine");
   writeFileSync(join(cwd, "pnpm-workspace.yaml"), "packages: []\n");
-  const second = await called(cwd, "init");
+  const second = await runCli(cwd, "init");
   expect(second.stdout.match(/^kept/gm)).toHaveLength(5);
   expect(second.stdout).toContain("add this to pnpm-workspace.yaml");
   expect(readFileSync(join(cwd, "specs/lock.ts"), "utf8")).toBe("mine");
 });
 
-test("without vitest the test is for Node's own runner, and what comes next can be typed as it stands", async () => {
-  const cwd = mkdtempSync(join(tmpdir(), "quorate-init-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+test("without Vitest, init writes a test for Node's runner and prints the next command", async () => {
+  const cwd = temporaryFolder();
   writeFileSync(join(cwd, "package.json"), "{}");
-  expect((await called(cwd, "init", "protocols")).stdout).toMatch(
+  expect((await runCli(cwd, "init", "protocols")).stdout).toMatch(
     /\nnext: npx quorate check \.\/protocols\n$/,
   );
   expect(readFileSync(join(cwd, "protocols/lock.test.ts"), "utf8")).toContain(
     "npx tsx --test protocols/lock.test.ts",
   );
-  // Who leaves out the path is told where the file is.
+  // A file name without its path gets a suggestion.
   writeFileSync(join(cwd, "mine.ts"), "");
-  expect((await called(cwd, "check", "mine")).stderr).toContain(
+  expect((await runCli(cwd, "check", "mine")).stderr).toContain(
     'unknown protocol "mine"; did you mean ./mine.ts',
   );
 });
 
 test("--from copies a catalogue spec that can be checked and edited", async () => {
-  const cwd = mkdtempSync(join(tmpdir(), "quorate-init-"));
-  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  const cwd = temporaryFolder();
   writeFileSync(join(cwd, "package.json"), "{}");
-  expect(await called(cwd, "init", "--from", "sagas")).toMatchObject({
+  expect(await runCli(cwd, "init", "--from", "sagas")).toMatchObject({
     status: 2,
     stderr: expect.stringContaining("did you mean saga?"),
   });
@@ -79,7 +76,7 @@ test("--from copies a catalogue spec that can be checked and edited", async () =
     const text = readFileSync(path, "utf8").replace('"quorate"', JSON.stringify(source));
     writeFileSync(path, text.replace("tombstones || ", ""));
   }
-  const { stdout } = await called(cwd, "check", "./specs/saga/saga.instances.ts#fixed");
+  const { stdout } = await runCli(cwd, "check", "./specs/saga/saga.instances.ts#fixed");
   expect(stdout).toMatch(/^violated saga\/fixed /m);
   await init();
   expect(readFileSync(join(cwd, "specs/saga/saga.ts"), "utf8")).not.toContain("tombstones || ");

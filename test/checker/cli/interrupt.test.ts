@@ -7,19 +7,19 @@ test.each([
   ["SIGINT", 130],
   ["SIGTERM", 143],
 ] as const)(
-  "the first %s aborts, the second leaves at once, and afterwards nobody listens",
-  (name, left) => {
+  "the first %s aborts, the second exits, and release removes the listener",
+  (name, exitStatus) => {
     const exit = vi.spyOn(process, "exit").mockImplementation((() => undefined) as never);
     const before = process.listenerCount(name);
-    const said: string[] = [];
-    const { signal, release } = listenForInterrupt((line) => said.push(line));
+    const printed: string[] = [];
+    const { signal, release } = listenForInterrupt((line) => printed.push(line));
     expect(signal.aborted).toBe(false);
     process.emit(name);
     expect(signal.aborted).toBe(true);
-    expect(said).toHaveLength(1);
+    expect(printed).toHaveLength(1);
     expect(exit).not.toHaveBeenCalled();
     process.emit(name);
-    expect(exit).toHaveBeenCalledExactlyOnceWith(left);
+    expect(exit).toHaveBeenCalledExactlyOnceWith(exitStatus);
     release();
     expect(process.listenerCount(name)).toBe(before);
   },

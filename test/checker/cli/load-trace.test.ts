@@ -1,12 +1,12 @@
-// Traces and logs as editors and shells save them.
+// Traces and logs must load in the encodings that editors and shells produce.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readItf, readTrace } from "../../../checker/cli/traces/load-trace.ts";
 import { readLog } from "../../../checker/conform/logs/read-log.ts";
-import { folder } from "./folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 const trace = {
   schema: 1,
   target: "lämp/1",

@@ -9,11 +9,11 @@ import { findExportedInstances } from "../../../checker/loader/exported-instance
 import { createLocator, loadInstance } from "../../../checker/loader/instance-locator.ts";
 import { buildSpecTests } from "../../../checker/testing/spec-tests.ts";
 import { built } from "../../build.setup.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { three, two } from "../testing/lamp.ts";
-import { called } from "./called.ts";
-import { folder } from "./folder.ts";
+import { runCli } from "./run-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 const header = `import { instance, mutant, range, spec } from "${built("specs/language/index.ts")}";
 const counter = ({ most }) => spec({
   name: "counter", state: { x: range(0, 9) }, init: { x: 0 },
@@ -67,37 +67,44 @@ test.each([
   ["./specs/nested.mjs#named.deep.one", ["counter/1"]],
   ["./default.mjs#0", ["counter/8"]],
   ["./specs/nested.mjs#named", ["counter/1"]],
-])("the target %s", async (target, expected) => expect(await targetsOf(target)).toEqual(expected));
+])("the target %s resolves to its nested instances", async (target, expected) =>
+  expect(await targetsOf(target)).toEqual(expected),
+);
 
-test("mutants, workers and test suites find them", async () => {
-  const places = createTargetSources(cwd);
-  expect(await findMutants(["./specs/nested.mjs#named.bugs"], places)).toMatchObject([
+test("mutants, workers and test suites find nested instances", async () => {
+  const sources = createTargetSources(cwd);
+  expect(await findMutants(["./specs/nested.mjs#named.bugs"], sources)).toMatchObject([
     { mutant: "no limit" },
   ]);
-  const [nine] = await findTargets({ targets: ["./specs/nested.mjs#sizes[1]"] }, places);
+  const [nine] = await findTargets({ targets: ["./specs/nested.mjs#sizes[1]"] }, sources);
   expect((await loadInstance(createLocator(nine)!)).spec).toBe(nine.spec);
   const tests = buildSpecTests(await import(pathToFileURL(join(cwd, "specs/nested.mjs")).href));
   expect([...tests.keys()]).toEqual(["counter/1", "counter/3", "counter/9"]);
 });
 
 test("a violation is reported, and its trace replays and becomes a test", async () => {
-  const checked = await called(cwd, "check", "./specs/nested.mjs");
+  const checked = await runCli(cwd, "check", "./specs/nested.mjs");
   expect([checked.status, checked.stdout]).toEqual([
     1,
     expect.stringMatching(/^violated counter\/9 /m),
   ]);
   expect(readdirSync(join(cwd, ".quorate"))).toContain("counter-9.low.trace.json");
   const trace = ".quorate/counter-9.low.trace.json";
-  expect((await called(cwd, "replay", trace, "./specs/nested.mjs#sizes")).stdout).toMatch(
+  expect((await runCli(cwd, "replay", trace, "./specs/nested.mjs#sizes")).stdout).toMatch(
     /^confirmed counter\/9 /m,
   );
-  const { stdout } = await called(cwd, "replay", trace, "--emit-test");
+  const { stdout } = await runCli(cwd, "replay", trace, "--emit-test");
   expect(stdout).toContain('import { sizes } from "./specs/nested.mjs";');
   expect(stdout).toContain("assertAvoids(sizes[1], {");
 
-  await called(cwd, "check", "./default.mjs");
-  const ofDefault = await called(cwd, "replay", ".quorate/counter-8.low.trace.json", "--emit-test");
-  expect(ofDefault.stdout).toMatch(
+  await runCli(cwd, "check", "./default.mjs");
+  const defaultExportTest = await runCli(
+    cwd,
+    "replay",
+    ".quorate/counter-8.low.trace.json",
+    "--emit-test",
+  );
+  expect(defaultExportTest.stdout).toMatch(
     /import \{ default as exported \}[\s\S]*assertAvoids\(exported\[0\], /,
   );
 });

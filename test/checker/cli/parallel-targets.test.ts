@@ -1,4 +1,3 @@
-// Targets that are checked by several threads come out as from one, in the same order.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkInParallel, type ParallelCheck } from "../../../checker/cli/parallel-targets.ts";
@@ -21,48 +20,54 @@ const instances = [
   four,
   five,
 ] as unknown as Instance<AnySpec>[];
-/** Not why it fails: the text of a predicate depends on who has compiled it. */
-const facts = ({ target, verdict, states, violations }: Result) => ({
-  ...{ target, verdict, states },
+/** Omits explanations, because the quoted text of a predicate depends on the compiler. */
+const summarize = ({ target, verdict, states, violations }: Result) => ({
+  target,
+  verdict,
+  states,
   runs: violations.map(({ property, steps }) => ({ property, steps })),
 });
 
-const checked = async (
+const checkAll = async (
   threads: number,
   signal = new AbortController().signal,
   wait = async () => {},
 ) => {
-  const told: Result[] = [];
-  const here: string[] = [];
+  const results: Result[] = [];
+  const inMainThread: string[] = [];
   const job: ParallelCheck = {
     instances,
     options: {},
     signal,
-    checkInMainThread: async (one) => {
-      if (here.push(one.target) === 1) await wait();
-      return check(one);
+    checkInMainThread: async (subject) => {
+      if (inMainThread.push(subject.target) === 1) await wait();
+      return check(subject);
     },
     onProgress: () => {},
-    onResult: ({ result }) => void told.push(result),
+    onResult: ({ result }) => void results.push(result),
   };
-  const begun = await checkInParallel(job, threads, 0);
-  return { begun, here, told: told.map(facts) };
+  const started = await checkInParallel(job, threads, 0);
+  return { started, inMainThread, results: results.map(summarize) };
 };
 
-test("by two threads", async () => {
-  const alone = await checked(1);
-  expect(alone.here).toHaveLength(instances.length);
-  // This thread waits until the other has taken one.
-  const together = await checked(
+test("two threads give the same results as one, in the same order", async () => {
+  const sequential = await checkAll(1);
+  expect(sequential.inMainThread).toHaveLength(instances.length);
+  // The main thread yields, so that the worker gets a target.
+  const parallel = await checkAll(
     2,
     undefined,
     () => new Promise((resolve) => setTimeout(resolve, 1)),
   );
-  expect(together.here).toContain("two-phase-commit/nowhere");
-  expect(together.here.length).toBeLessThan(instances.length);
-  expect(together).toMatchObject({ begun: instances.length, told: alone.told });
+  expect(parallel.inMainThread).toContain("two-phase-commit/nowhere");
+  expect(parallel.inMainThread.length).toBeLessThan(instances.length);
+  expect(parallel).toMatchObject({ started: instances.length, results: sequential.results });
 });
 
-test("after an interruption nothing more is begun", async () => {
-  expect(await checked(2, AbortSignal.abort())).toEqual({ begun: 0, here: [], told: [] });
+test("no target is started after an interruption", async () => {
+  expect(await checkAll(2, AbortSignal.abort())).toEqual({
+    started: 0,
+    inMainThread: [],
+    results: [],
+  });
 });

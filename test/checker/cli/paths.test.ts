@@ -13,11 +13,11 @@ test.each([
   ["\\\\server\\share\\specs", { kind: "folder", path: "\\\\server\\share\\specs" }],
   [".\\specs\\lock.ts#two", { kind: "file", path: "C:\\app\\specs\\lock.ts", name: "two" }],
   ["raft/3", { kind: "protocol", protocol: "raft", instance: "3" }],
-])("on Windows the target %s", (text, expected) =>
+])("parseTarget parses %s on Windows", (text, expected) =>
   expect(parseTarget(text, "C:\\app", win32)).toMatchObject(expected),
 );
 
-test("elsewhere a backslash is part of a name", () => {
+test("on POSIX, a backslash is part of a name", () => {
   expect(parseTarget("a\\b", "/app", posix).kind).toBe("protocol");
   expect(parseTarget("/specs", "/app", posix)).toMatchObject({ kind: "folder", path: "/specs" });
   expect(toPortablePath("/app", "/app/a\\b.ts", posix)).toBe("a\\b.ts");
@@ -29,6 +29,6 @@ test.each([
   ["C:\\app\\..lock.ts", "./..lock.ts"],
   ["D:\\my specs\\lock.ts", "file:///D:/my%20specs/lock.ts"],
   ["\\\\server\\share\\lock.ts", "file://server/share/lock.ts"],
-])("on Windows a test imports %s", (file, expected) =>
+])("toImportSpecifier converts %s on Windows", (file, expected) =>
   expect(toImportSpecifier("C:\\app", file, win32)).toBe(expected),
 );

@@ -1,24 +1,30 @@
-// Mistakes in a call of `quorate query` that are found before a database starts. docs/reference/services/queries.md shows what it prints.
+// These errors are found before a database starts. docs/reference/services/queries.md tests normal
+// output.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { called } from "./called.ts";
-import { folder } from "./folder.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 
 const table = (more: object) =>
   JSON.stringify({ tables: { people: { columns: { id: "integer" }, key: "id", ...more } } });
 
 test.each([
-  ["no file", [], undefined, "--tables is missing; pass the file that declares the tables"],
+  [
+    "a missing --tables",
+    [],
+    undefined,
+    "--tables is missing; pass the file that declares the tables",
+  ],
   [
     "a file that is not there",
     ["--tables", "none.json"],
     undefined,
     /^quorate: cannot read .*none\.json: ENOENT/,
   ],
-  ["no JSON", ["--tables", "people.json"], "{", /people\.json is not JSON: /],
+  ["invalid JSON", ["--tables", "people.json"], "{", /people\.json is not JSON: /],
   [
     "an unknown field",
     ["--tables", "people.json"],
@@ -26,14 +32,19 @@ test.each([
     /invalid table declarations: tables\.people: .*"sites"/,
   ],
   [
-    "a byte order mark is read past",
+    "an invalid table after a byte order mark",
     ["--tables", "people.json"],
     `\uFEFF${table({})}`,
     "people needs either a site",
   ],
-  ["no place", ["--tables", "people.json"], table({}), "people needs either a site or fragments"],
   [
-    "a key that is no column",
+    "a table without a site",
+    ["--tables", "people.json"],
+    table({}),
+    "people needs either a site or fragments",
+  ],
+  [
+    "a key that is not a column",
     ["--tables", "people.json"],
     table({ key: "nr", site: "a" }),
     "people has no column nr, which is its key; it has id",
@@ -45,14 +56,14 @@ test.each([
     "people is stored like people: one of them needs fragments",
   ],
   [
-    "another strategy",
+    "an unknown strategy",
     ["--strategy", "guess"],
     undefined,
     "Allowed choices are ship-whole, push-down, semi-join, bloom, broadcast, collocated.",
   ],
-])("%s", async (_, flags, text, message) => {
+])("query exits with 2 for %s", async (_, flags, text, message) => {
   if (text !== undefined) writeFileSync(join(cwd, "people.json"), text);
-  const { status, stdout, stderr } = await called(cwd, "query", "select 1", ...flags);
+  const { status, stdout, stderr } = await runCli(cwd, "query", "select 1", ...flags);
   expect([status, stdout]).toEqual([2, ""]);
   if (typeof message === "string") expect(stderr).toContain(message);
   else expect(stderr).toMatch(message);

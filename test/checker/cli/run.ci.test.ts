@@ -1,4 +1,4 @@
-// The commands that run nodes and ask them, as processes of their own.
+// Tests `quorate run` and its client commands, each in a separate process.
 import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -17,7 +17,7 @@ import {
 } from "../../impl/processes/quorate-run.ts";
 import { storeClient } from "../../impl/processes/store-client.ts";
 
-describe("what a call says that starts nothing, and its exit status", () => {
+describe("help and usage errors of run and its clients", () => {
   const cases: [string, string[]][] = [
     ["help", ["run", "quorum-store", "--help"]],
     ["help-two-phase-commit", ["run", "two-phase-commit", "--help"]],
@@ -118,7 +118,7 @@ describe("what a call says that starts nothing, and its exit status", () => {
     for (const machine of [["--machine", locks], [`--machine=${locks}`]])
       expect((await said("ask", "raft", ...machine, "--help"))[1]).toMatch(/^ {2}acquire /m);
   });
-  test("no protocol: all that can run are listed", async () => {
+  test("run without a protocol lists the runnable protocols", async () => {
     const [status, text] = await said("run");
     expect(status).toBe(2);
     expect(text).toMatch(
@@ -127,17 +127,17 @@ describe("what a call says that starts nothing, and its exit status", () => {
   });
 });
 
-const single = (data: string, ...more: string[]) =>
-  quorate("run", "quorum-store", "--id", "a", "--listen", "127.0.0.1:0", "--data", data, ...more);
+const startSingleNode = (data: string, ...flags: string[]) =>
+  quorate("run", "quorum-store", "--id", "a", "--listen", "127.0.0.1:0", "--data", data, ...flags);
 
 /** The log's last line, without its time. */
 const lastLine = (stderr: string): string =>
   stderr.trimEnd().split("\n").at(-1)!.replace(/^\S+ /, "");
 
-describe("a node's life", () => {
-  test("says where it is ready, stops at Ctrl-C, and goes on from its log", async () => {
+describe("a node", () => {
+  test("prints its address, stops on Ctrl-C, and recovers from its log", async () => {
     const data = join(folder(), "new/a");
-    const first = single(data, "--initialise");
+    const first = startSingleNode(data, "--initialise");
     const at = ["--at", formatAddress(await ready(first))];
     expect(first.stdout()).toBe(`quorum-store a is ready at ${at[1]}\n`);
     expect(await said("get", "k", ...at)).toEqual([1, 'quorate: "k" has no value']);
@@ -146,9 +146,9 @@ describe("a node's life", () => {
     expect(await first.ended).toEqual({ status: 0, signal: null });
     expect(lastLine(first.stderr())).toBe("a stopped");
 
-    const second = single(data);
-    const again = ["--at", formatAddress(await ready(second)), "--json"];
-    const [status, line] = await said("get", "k", ...again);
+    const second = startSingleNode(data);
+    const restartedFlags = ["--at", formatAddress(await ready(second)), "--json"];
+    const [status, line] = await said("get", "k", ...restartedFlags);
     expect([status, JSON.parse(line)]).toEqual([
       0,
       {
@@ -158,7 +158,7 @@ describe("a node's life", () => {
         version: { counter: 1, node: "a", start: 1, operation: 2 },
       },
     ]);
-    const [refused, why] = await said("put", "k".repeat(300), "one", ...again);
+    const [refused, why] = await said("put", "k".repeat(300), "one", ...restartedFlags);
     expect([refused, JSON.parse(why)]).toMatchObject([
       1,
       { type: "refused", why: expect.stringContaining("at most 256") },
@@ -167,57 +167,60 @@ describe("a node's life", () => {
     expect(await second.ended).toEqual({ status: 0, signal: null });
   });
 
-  test("is refused where its folder or its address is not its own", async () => {
+  test("does not start with a missing, locked or foreign log, or on an address in use", async () => {
     const home = folder();
     const data = join(home, "a");
-    const refusal = async (...args: Parameters<typeof single>) => {
-      const node = single(...args);
+    const getStartupError = async (...args: Parameters<typeof startSingleNode>) => {
+      const node = startSingleNode(...args);
       const { status } = await node.ended;
       return [status, lastLine(node.stderr())];
     };
-    expect(await refusal(data)).toEqual([
+    expect(await getStartupError(data)).toEqual([
       2,
       expect.stringMatching(/holds no log\. .*\(For a new node, pass --initialise\.\)/),
     ]);
-    const node = single(data, "--initialise");
+    const node = startSingleNode(data, "--initialise");
     const address = formatAddress(await ready(node));
-    expect(await refusal(data)).toEqual([
+    expect(await getStartupError(data)).toEqual([
       2,
       expect.stringContaining(`Process ${node.child.pid} has the log`),
     ]);
-    expect(await refusal(data, "--initialise")).toEqual([
+    expect(await getStartupError(data, "--initialise")).toEqual([
       2,
       expect.stringMatching(/\(Omit --initialise\.\)/),
     ]);
-    expect(await refusal(data, "--cluster", "other")).toEqual([
+    expect(await getStartupError(data, "--cluster", "other")).toEqual([
       2,
       expect.stringContaining("the log of another cluster"),
     ]);
-    expect(await refusal(data, "--peers", "a=7001,b=7002")).toEqual([
+    expect(await getStartupError(data, "--peers", "a=7001,b=7002")).toEqual([
       2,
       expect.stringContaining("was previously started with a, not with a,b"),
     ]);
-    expect(await refusal(join(home, "b"), "--initialise", "--listen", address)).toEqual([
+    expect(await getStartupError(join(home, "b"), "--initialise", "--listen", address)).toEqual([
       2,
       expect.stringMatching(/EADDRINUSE.*: another process is listening there\./),
     ]);
-    const two = ["--peers", `a=${address},b=127.0.0.1:9`];
-    await refusal(join(home, "d"), ...two, "--initialise", "--listen", address);
-    expect(await refusal(join(home, "d"), ...two, "--replace")).toEqual([
+    const twoPeers = ["--peers", `a=${address},b=127.0.0.1:9`];
+    await getStartupError(join(home, "d"), ...twoPeers, "--initialise", "--listen", address);
+    expect(await getStartupError(join(home, "d"), ...twoPeers, "--replace")).toEqual([
       2,
       expect.stringContaining("--replace needs an empty folder"),
     ]);
     mkdirSync(join(home, "c"));
-    expect(await refusal(join(home, "c"))).toEqual([2, expect.stringContaining("holds no log")]);
+    expect(await getStartupError(join(home, "c"))).toEqual([
+      2,
+      expect.stringContaining("holds no log"),
+    ]);
     await kill(node);
     rmSync(data, { recursive: true });
-    expect(await refusal(data)).toEqual([2, expect.stringContaining("holds no log")]);
+    expect(await getStartupError(data)).toEqual([2, expect.stringContaining("holds no log")]);
   });
 
   test("ends with status 2 when its disk fails", async () => {
     const address = formatAddress(await findFreeAddress());
     const data = join(folder(), "a");
-    // A file of more than so many KiB is an error.
+    // Limit the size of files, so that writing the log fails.
     const limited = `ulimit -f 4096 && exec "$0" "$@"`;
     const node = quorateBy(
       ["bash", "-c", limited],
@@ -243,7 +246,7 @@ describe("a node's life", () => {
   });
 });
 
-test("a bank: what its clients are told", async () => {
+test("the bank's client commands report commits, aborts, retries and timeouts", async () => {
   const { nodes, addresses } = await operated(
     ["bank", "east", "west"],
     "two-phase-commit",
@@ -251,8 +254,8 @@ test("a bank: what its clients are told", async () => {
     "bank",
   );
   const at = (site: "bank" | "east" | "west") => ["--at", formatAddress(addresses[site])];
-  const transfer = (...more: string[]) =>
-    said("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...more);
+  const transfer = (...flags: string[]) =>
+    said("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...flags);
   const balances = async () => [
     (await said("account", "balance", "alice", ...at("east")))[1],
     (await said("account", "balance", "bob", ...at("west")))[1],

@@ -1,24 +1,23 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import {
   createStdoutContext,
   saveTrace,
   saveTraces,
 } from "../../../checker/cli/traces/save-trace.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { violated } from "../report/results.ts";
 import { good } from "./specs/counters.ts";
 
 const [trace] = violated.violations;
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-save-"));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
-test("a trace is saved under its target and property, and the command that replays it given", () => {
+test("saveTrace names the file after the target and property, and returns the replay command", () => {
   expect(saveTrace(trace, folder)).toBe("quorate replay .quorate/relay-2.oneOwner.trace.json");
   expect(
     JSON.parse(readFileSync(join(folder, ".quorate/relay-2.oneOwner.trace.json"), "utf8")),
@@ -26,7 +25,7 @@ test("a trace is saved under its target and property, and the command that repla
   expect(readFileSync(join(folder, ".quorate/.gitignore"), "utf8")).toBe("*\n");
 });
 
-test("with the way to its spec, since both may be moved", () => {
+test("saveTrace stores the relative path to the spec", () => {
   const module = pathToFileURL(join(folder, "specs/relay.ts")).href;
   saveTrace({ ...trace, module }, folder);
   const saved = JSON.parse(
@@ -35,13 +34,13 @@ test("with the way to its spec, since both may be moved", () => {
   expect(saved).toEqual({ ...trace, module, path: "../specs/relay.ts" });
 });
 
-test("a mutant's under its name", () => {
+test("saveTrace puts a mutant's name in the file name", () => {
   expect(saveTrace({ ...trace, mutant: "it's too early!" }, folder)).toBe(
     "quorate replay .quorate/relay-2.it-s-too-early.oneOwner.trace.json",
   );
 });
 
-test("names in other alphabets are kept, and names that are too long for a file are cut", () => {
+test("saveTrace keeps non-Latin names, and truncates long ones", () => {
   expect(saveTrace({ ...trace, property: "互斥" }, folder)).toBe(
     "quorate replay .quorate/relay-2.互斥.trace.json",
   );
@@ -57,21 +56,19 @@ test("names in other alphabets are kept, and names that are too long for a file 
   ).toBe("safe".repeat(100));
 });
 
-test("runs to properties that differ in signs alone are saved each in a file of its own", () => {
+test("properties whose names differ only in punctuation get separate files", () => {
   const [less, more] = ["n < 2", "n > 2"].map((property) => ({ ...trace, property }));
-  const { getReplayCommand: again } = createStdoutContext(
-    saveTraces([less, more], folder),
-    good,
-    folder,
+  const { getReplayCommand } = createStdoutContext(saveTraces([less, more], folder), good, folder);
+  const files = [less, more].map((saved) =>
+    getReplayCommand(saved)!.slice("quorate replay ".length),
   );
-  const files = [less, more].map((one) => again(one)!.slice("quorate replay ".length));
   expect(files).toEqual([".quorate/relay-2.n-2.trace.json", ".quorate/relay-2.n-2.2.trace.json"]);
   expect(
     files.map((file) => JSON.parse(readFileSync(join(folder, file), "utf8")).property),
   ).toEqual(["n < 2", "n > 2"]);
 });
 
-test("where nothing can be written, the other way is told", () => {
+test("saveTrace suggests --json if it cannot write the file", () => {
   writeFileSync(join(folder, ".quorate"), "a file in the way");
   expect(saveTrace(trace, folder)).toMatch(
     /^the trace could not be saved \(.*\); add --json > run\.json to this check, then: quorate replay run\.json$/,

@@ -1,22 +1,18 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { quoteForShell } from "../../../checker/cli/paths.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { normalised } from "../../golden.ts";
-import { called } from "./called.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCli } from "./run-cli.ts";
 
-let cwd: string;
-beforeAll(() => {
-  cwd = mkdtempSync(join(tmpdir(), "quorate-cli-"));
-});
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder("suite");
 
-/** What a shell makes of a line, word by word. */
-const wordsOf = (line: string): string[] =>
+/** Splits a command line with a real shell. */
+const splitWithShell = (line: string): string[] =>
   execFileSync("sh", ["-c", `printf '%s\\0' ${line}`], { encoding: "utf8" })
     .split("\0")
     .slice(0, -1);
@@ -34,15 +30,15 @@ test.each([
   "two\nlines",
   "é",
   "~",
-])("%j stands for itself on a command line", (word) => {
-  expect(wordsOf(quoteForShell(word))).toEqual([word]);
+])("the shell reads the quoted form of %j as the same single argument", (word) => {
+  expect(splitWithShell(quoteForShell(word))).toEqual([word]);
 });
 
-test("what needs no quotes has none", () => {
+test("quoteForShell leaves a safe argument unquoted", () => {
   expect(quoteForShell("./specs/my-spec.ts#small")).toBe("./specs/my-spec.ts#small");
 });
 
-test("a simulation of odd names names the command that is the same again", async () => {
+test("the rerun command of simulate works for names with special characters", async () => {
   const language = pathToFileURL(join(dirname(builtCommand), "../../specs/language/index.js")).href;
   mkdirSync(join(cwd, "my $dir (x)"));
   writeFileSync(
@@ -57,14 +53,14 @@ export const mine = instance(odd, {}, { within: (s) => s.n < 2 });
 export const worse = mutant(mine, 'it\\'s "$WORSE"', { actions: { up: { effect: (s) => { s.n = 3; } } }, breaks: "it's $LOW" });
 `,
   );
-  const again = async (...args: string[]) => {
-    const first = await called(cwd, "simulate", ...args);
+  const expectSameRerun = async (...args: string[]) => {
+    const first = await runCli(cwd, "simulate", ...args);
     const line = /rerun +(quorate .*)/.exec(first.stdout)![1];
-    const second = await called(cwd, ...wordsOf(line).slice(1));
+    const second = await runCli(cwd, ...splitWithShell(line).slice(1));
     expect(normalised(second.stdout)).toBe(normalised(first.stdout));
   };
   const file = "my $dir (x)/it's.mjs";
-  await again(
+  await expectSameRerun(
     `${file}#odd`,
     "--constants",
     '{"what":"it\'s $HOME"}',
@@ -73,5 +69,5 @@ export const worse = mutant(mine, 'it\\'s "$WORSE"', { actions: { up: { effect: 
     "--seed",
     "1",
   );
-  await again(file, "--mutant", 'it\'s "$WORSE"', "--seed", "1");
+  await expectSameRerun(file, "--mutant", 'it\'s "$WORSE"', "--seed", "1");
 });

@@ -3,20 +3,21 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { expectGolden, normalised } from "../../golden.ts";
 import { isLarge } from "../../large.ts";
-import { called } from "./called.ts";
-import { folder, transcript } from "./folder.ts";
-import { counters, interruptAt, start } from "./quorate.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { transcript } from "./fixtures.ts";
+import { runCli } from "./run-cli.ts";
+import { counters, interruptAt, spawnCli } from "./spawn-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 
-/** A run that is long, and made shorter. */
-const late = "a snapshot is taken of what is not committed";
-const long: [string, string[]] = [
+/** This mutant gives a long counterexample, which is then shrunk. */
+const DEEP_MUTANT = "a snapshot is taken of what is not committed";
+const longCase: [string, string[]] = [
   "long",
-  ["raft/compaction", "--mutant", late, "--seed", "1", "--guide", "rare"],
+  ["raft/compaction", "--mutant", DEEP_MUTANT, "--seed", "1", "--guide", "rare"],
 ];
 
-describe("what is printed, and the exit status", () => {
+describe("the output and exit status of simulate", () => {
   const cases: [string, string[]][] = [
     ["nothing", [`${counters}#good`, "--seed", "1", "--runs", "200", "--depth", "20"]],
     ["violated", [`${counters}#violated`, "--seed", "1"]],
@@ -24,7 +25,7 @@ describe("what is printed, and the exit status", () => {
     ["deadlocked", [`${counters}#deadlocked`, "--seed", "1"]],
     ["error", [`${counters}#erroneous`, "--seed", "1"]],
     ["mutant", [`${counters}#good`, "--mutant", "all go up together", "--seed", "1"]],
-    ...(isLarge ? [long] : []),
+    ...(isLarge ? [longCase] : []),
     ["run", [`${counters}#good`, "--seed", "1", "--run", "3", "--depth", "5"]],
     ["no-target", []],
     ["usage", [`${counters}#good`, "--guide", "wild"]],
@@ -32,26 +33,26 @@ describe("what is printed, and the exit status", () => {
   ];
   for (const [name, args] of cases)
     test(name, async () =>
-      expectGolden(`cli/simulate-${name}`, transcript(await called(cwd, "simulate", ...args), cwd)),
+      expectGolden(`cli/simulate-${name}`, transcript(await runCli(cwd, "simulate", ...args), cwd)),
     );
 });
 
-test("the command that it names runs to the same end", async () => {
-  const first = await called(cwd, "simulate", `${counters}#violated`, "--property", "someoneLags");
+test("the printed rerun command gives the same output", async () => {
+  const first = await runCli(cwd, "simulate", `${counters}#violated`, "--property", "someoneLags");
   const [, command] = /rerun +quorate (.*)/.exec(first.stdout)!;
-  expect(normalised((await called(cwd, ...command.split(" "))).stdout)).toBe(
+  expect(normalised((await runCli(cwd, ...command.split(" "))).stdout)).toBe(
     normalised(first.stdout),
   );
 });
 
-test("the run that it saves is replayed", async () => {
-  const { stdout } = await called(cwd, "simulate", `${counters}#violated`, "--seed", "2");
+test("the trace that simulate saves can be replayed", async () => {
+  const { stdout } = await runCli(cwd, "simulate", `${counters}#violated`, "--seed", "2");
   const [, file] = /quorate replay (\S+)/.exec(stdout)!;
-  expect(await called(cwd, "replay", file)).toMatchObject({ status: 0 });
+  expect(await runCli(cwd, "replay", file)).toMatchObject({ status: 0 });
 });
 
-test("a run that was only to be looked at is replayed from its JSON", async () => {
-  const { stdout } = await called(
+test("a run without a violation, printed by --run --json, can be replayed", async () => {
+  const { stdout } = await runCli(
     cwd,
     "simulate",
     `${counters}#good`,
@@ -64,7 +65,7 @@ test("a run that was only to be looked at is replayed from its JSON", async () =
     "--json",
   );
   writeFileSync(join(cwd, "run.json"), stdout);
-  const replayed = await called(cwd, "replay", "run.json");
+  const replayed = await runCli(cwd, "replay", "run.json");
   expect(replayed).toMatchObject({ status: 0, stderr: "" });
   expect(replayed.stdout).toBe(
     [
@@ -84,14 +85,14 @@ test("a run that was only to be looked at is replayed from its JSON", async () =
     join(cwd, "odd.json"),
     stdout.replace('"args":{"counter":"counter1"}', '"args":{"counter":"counter2"}'),
   );
-  expect(await called(cwd, "replay", "odd.json")).toMatchObject({
+  expect(await runCli(cwd, "replay", "odd.json")).toMatchObject({
     status: 1,
     stdout: expect.stringMatching(/refuted/),
   });
 });
 
-test("a line of JSON a target", async () => {
-  const { stdout, status } = await called(
+test("simulate --json prints one line per target", async () => {
+  const { stdout, status } = await runCli(
     cwd,
     "simulate",
     `${counters}#violated`,
@@ -122,17 +123,17 @@ test("a line of JSON a target", async () => {
   expect(status).toBe(1);
 });
 
-test("Ctrl-C ends it with what is covered", async () => {
+test("Ctrl-C stops a simulation, which reports an incomplete result", async () => {
   writeFileSync(
     join(cwd, "loud.ts"),
     `import { endless as silent } from ${JSON.stringify(counters)};
-let isTold = false;
-const told = () => isTold ||= process.stderr.write("walking\\n") || true;
-export const endless = { ...silent, options: { ...silent.options, within: { told } } };
+let hasStarted = false;
+const announce = () => hasStarted ||= process.stderr.write("walking\\n") || true;
+export const endless = { ...silent, options: { ...silent.options, within: { announce } } };
 `,
   );
   const runs = ["--guide", "uniform", "--runs", "1000000000", "--seed", "1", "--json"];
-  const running = start(cwd, "simulate", "loud.ts#endless", ...runs);
+  const running = spawnCli(cwd, "simulate", "loud.ts#endless", ...runs);
   interruptAt("walking", running);
   const { status, stdout, stderr } = await running.ended;
   expect(stderr).toMatch(/interrupted/);

@@ -1,11 +1,12 @@
-// What is meant by a folder, and by no target at all.
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+// Tests how a folder, or a missing target, is resolved to spec files.
+
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { findTargets } from "../../../checker/cli/targets/find-targets.ts";
 import { findProjectSpecFiles, findSpecFiles } from "../../../checker/cli/targets/spec-files.ts";
 import { createTargetSources } from "../../../checker/cli/targets/target-sources.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const language = JSON.stringify(join(import.meta.dirname, "../../../specs/language/index.ts"));
 const lamp = `import { boolean, instance, spec } from ${language};
@@ -13,18 +14,17 @@ const lamp = () => spec({ name: "lamp", state: { on: boolean }, init: { on: fals
 export const one = instance(lamp, {}, { name: "one" });
 export const slow = instance(lamp, {}, { name: "slow", default: false });
 `;
-/** Whoever imports this is found out. */
+/** This module fails the test if it is imported. */
 const server = `throw new Error("a server was started"); export const port = 1;`;
 
-let folder: string;
+const folder = temporaryFolder("suite");
 const write = (file: string, text: string) => writeFileSync(join(folder, file), text);
-const named = async (...targets: string[]) =>
+const findNames = async (...targets: string[]) =>
   (await findTargets({ targets }, createTargetSources(join(folder, "specs")))).map(
     ({ target }) => target,
   );
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-own-"));
   for (const inner of ["specs", "node_modules", "empty"]) mkdirSync(join(folder, inner));
   write("package.json", `{ "name": "mine", "type": "module" }`);
   write("server.ts", server);
@@ -32,24 +32,23 @@ beforeAll(() => {
   write("specs/lamp.test.ts", lamp);
   write("node_modules/lamp.ts", lamp);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("files that export instances are found, and no others", () => {
   expect(findSpecFiles(folder)).toEqual([join(folder, "specs/lamp.ts")]);
   expect(findProjectSpecFiles(join(folder, "specs"))).toEqual([join(folder, "specs/lamp.ts")]);
 });
 
-test("a folder stands for the default instances in it", async () => {
-  expect(await named("..")).toEqual(["lamp/one"]);
-  await expect(named("../empty/")).rejects.toThrow("no file in ../empty/ exports an instance");
-  await expect(named("./none")).rejects.toThrow("no such folder: ./none");
+test("a folder resolves to the default instances in it", async () => {
+  expect(await findNames("..")).toEqual(["lamp/one"]);
+  await expect(findNames("../empty/")).rejects.toThrow("no file in ../empty/ exports an instance");
+  await expect(findNames("./none")).rejects.toThrow("no such folder: ./none");
 });
 
-test("without a target the project's own specs are meant, and the catalogue goes by its name", async () => {
-  expect(await named()).toEqual(["lamp/one"]);
-  expect(await named("catalogue")).toContain("two-phase-commit/3");
+test('no target selects the project\'s specs, and "catalogue" selects the catalogue', async () => {
+  expect(await findNames()).toEqual(["lamp/one"]);
+  expect(await findNames("catalogue")).toContain("two-phase-commit/3");
 });
 
-test("in a clone of Quorate the catalogue is meant", () => {
+test("Quorate's own repository has no project specs", () => {
   expect(findProjectSpecFiles(import.meta.dirname)).toEqual([]);
 });

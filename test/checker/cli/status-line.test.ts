@@ -2,13 +2,13 @@ import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { createStatusLine } from "../../../checker/cli/status-line.ts";
 
-const terminal = (more: object) => {
-  const stream = Object.assign(new PassThrough(), more) as unknown as NodeJS.WriteStream;
+const createStream = (properties: object) => {
+  const stream = Object.assign(new PassThrough(), properties) as unknown as NodeJS.WriteStream;
   return { stream, written: () => String((stream as unknown as PassThrough).read() ?? "") };
 };
 
-test("a terminal has one line that is written over, and cleared at the end", () => {
-  const { stream, written } = terminal({ isTTY: true, columns: 40 });
+test("on a terminal, the status line is overwritten and finally cleared", () => {
+  const { stream, written } = createStream({ isTTY: true, columns: 40 });
   const line = createStatusLine(stream);
   line.show((columns) => `${columns} columns`);
   expect(written()).toBe("\u001b[2K\u001b[1G40 columns");
@@ -21,13 +21,13 @@ test("a terminal has one line that is written over, and cleared at the end", () 
 });
 
 test("a terminal that does not know its width gets 80 columns", () => {
-  const { stream, written } = terminal({ isTTY: true, columns: 0 });
+  const { stream, written } = createStream({ isTTY: true, columns: 0 });
   createStatusLine(stream).show(String);
   expect(written()).toContain("80");
 });
 
-test("a log gets a line every half minute, and none of a search that is over sooner", () => {
-  const { stream, written } = terminal({});
+test("without a terminal, a status line is printed only every 30 seconds", () => {
+  const { stream, written } = createStream({});
   let now = 5_000;
   const line = createStatusLine(stream, () => now);
   const shownAfter = (seconds: number) => {

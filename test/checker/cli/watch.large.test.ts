@@ -1,50 +1,41 @@
 import type { ChildProcess } from "node:child_process";
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { built, builtCommand } from "../../build.setup.ts";
-import { start, top } from "./quorate.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { ROOT, spawnCli } from "./spawn-cli.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "quorate-watch-"));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder("suite");
 
 /** Returns a function that waits for a pattern and gives the output since the last call. */
 const listen = (child: ChildProcess) => {
-  let said = "";
+  let buffered = "";
   return (pattern: RegExp) =>
     new Promise<string>((resolve) => {
-      const look = () => {
-        const at = said.search(pattern);
+      const checkOutput = () => {
+        const at = buffered.search(pattern);
         if (at < 0) return;
-        child.stdout!.off("data", hear);
-        child.stderr!.off("data", hear);
-        const seen = said;
-        said = "";
-        resolve(seen);
+        child.stdout!.off("data", onData);
+        child.stderr!.off("data", onData);
+        const output = buffered;
+        buffered = "";
+        resolve(output);
       };
-      const hear = (chunk: Buffer) => {
-        said += chunk;
-        look();
+      const onData = (chunk: Buffer) => {
+        buffered += chunk;
+        checkOutput();
       };
-      child.stdout!.on("data", hear);
-      child.stderr!.on("data", hear);
+      child.stdout!.on("data", onData);
+      child.stderr!.on("data", onData);
     });
 };
 
-test("what a saved file is part of is checked again, and nothing else", async () => {
+test("--watch rechecks only the targets that depend on the saved file", async () => {
   mkdirSync(join(cwd, "node_modules"));
   symlinkSync(join(dirname(builtCommand), "../../.."), join(cwd, "node_modules/quorate"));
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
-  copyFileSync(join(top, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
+  copyFileSync(join(ROOT, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
   const text = readFileSync(join(cwd, "lamp.ts"), "utf8").replace(/from ".*"/, 'from "quorate"');
   writeFileSync(join(cwd, "lamp.ts"), text);
   writeFileSync(
@@ -53,24 +44,24 @@ test("what a saved file is part of is checked again, and nothing else", async ()
   );
   writeFileSync(join(cwd, "lamp.ts"), text.replace("const lamp =", "export const lamp ="));
 
-  const { child, ended } = start(cwd, "check", "./lamp.ts#three", "./other.ts", "--watch");
-  const until = listen(child);
+  const { child, ended } = spawnCli(cwd, "check", "./lamp.ts#three", "./other.ts", "--watch");
+  const waitForOutput = listen(child);
   const READY = /^watching 2 files; press Ctrl-C to stop$/m;
-  expect(await until(READY)).toMatch(/^verified lamp\/3 [\s\S]*^verified lamp\/2 /m);
+  expect(await waitForOutput(READY)).toMatch(/^verified lamp\/3 [\s\S]*^verified lamp\/2 /m);
 
   writeFileSync(join(cwd, "other.ts"), `${readFileSync(join(cwd, "other.ts"), "utf8")}// saved\n`);
-  const once = await until(READY);
-  expect(once).toMatch(/^other.ts saved\n[\s\S]*^verified lamp\/2 /m);
-  expect(once).not.toContain("lamp/3");
+  const afterSave = await waitForOutput(READY);
+  expect(afterSave).toMatch(/^other.ts saved\n[\s\S]*^verified lamp\/2 /m);
+  expect(afterSave).not.toContain("lamp/3");
 
-  // A mistake is said, and what was not checked then is checked afterwards.
+  // A syntax error is reported, and the skipped targets are checked once it is fixed.
   writeFileSync(join(cwd, "lamp.ts"), "export const {");
-  expect(await until(READY)).toContain("cannot load");
+  expect(await waitForOutput(READY)).toContain("cannot load");
   writeFileSync(
     join(cwd, "lamp.ts"),
     text.replace("const lamp =", "export const lamp =").replace("s.n <= 3", "s.n <= 2"),
   );
-  expect(await until(READY)).toMatch(/^violated lamp\/3 [\s\S]*^verified lamp\/2 /m);
+  expect(await waitForOutput(READY)).toMatch(/^violated lamp\/3 [\s\S]*^verified lamp\/2 /m);
 
   child.kill("SIGINT");
   expect((await ended).status).toBe(0);
@@ -100,11 +91,11 @@ test.each(["module", "commonjs"])(
       invariants: { low: (s) => s.x < limit, high: (s) => s.x >= floor },
     }), {});`,
     );
-    const { child, ended } = start(project, "check", "./gauge.ts", "--watch");
-    const until = listen(child);
+    const { child, ended } = spawnCli(project, "check", "./gauge.ts", "--watch");
+    const waitForOutput = listen(child);
     const after = (change: () => void) => {
       change();
-      return until(/^watching \d+ files?;/m);
+      return waitForOutput(/^watching \d+ files?;/m);
     };
     expect(await after(() => {})).toMatch(/^verified [\s\S]*^watching 3 files/m);
     expect(await after(() => write("lib/limit.ts", "export const limit = 5;"))).toMatch(

@@ -1,29 +1,28 @@
-import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { FileWatcher } from "../../../checker/cli/watch/file-watcher.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "quorate-saved-"));
-afterAll(() => rmSync(cwd, { recursive: true }));
+const cwd = temporaryFolder("suite");
 
-test("a file is told of when its text changes, also where an editor replaces it", async () => {
+test("FileWatcher reports a file that is changed, replaced or added", async () => {
   const [file, other, added] = ["a.ts", "b.ts", "c.ts"].map((name) => join(cwd, name));
   writeFileSync(file, "1");
   writeFileSync(other, "1");
-  const told: (readonly string[])[] = [];
-  let heard = () => {};
-  const saved = new FileWatcher(
+  const reports: (readonly string[])[] = [];
+  let notify = () => {};
+  const watcher = new FileWatcher(
     (path) => path === added,
     (files) => {
-      told.push(files);
-      heard();
+      reports.push(files);
+      notify();
     },
   );
-  const next = () => new Promise<void>((resolve) => (heard = resolve));
-  saved.add([file]);
+  const next = () => new Promise<void>((resolve) => (notify = resolve));
+  watcher.add([file]);
   let wait = next();
-  // Neither what says the same, nor what is not watched.
+  // An unchanged text and an unwatched file are not reported.
   writeFileSync(file, "1");
   writeFileSync(other, "2");
   writeFileSync(file, "2");
@@ -35,6 +34,6 @@ test("a file is told of when its text changes, also where an editor replaces it"
   wait = next();
   writeFileSync(added, "1");
   await wait;
-  saved.close();
-  expect(told).toEqual([[file], [file], [added]]);
+  watcher.close();
+  expect(reports).toEqual([[file], [file], [added]]);
 });

@@ -14,7 +14,7 @@ import {
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { oneAcceptor } from "../../../specs/consensus/paxos.instances.ts";
 import type { Id } from "../../../specs/language/index.ts";
-import { same } from "../../language/equal.ts";
+import { expectType } from "../../language/type-assertions.ts";
 
 type TwoPhase = typeof two.spec;
 interface State {
@@ -37,15 +37,15 @@ const rm1 = RM.values[0];
 // The whole of it: nothing needs an annotation.
 const whole: Mapping<TwoPhase, State, Step> = {
   view: (s) => ({
-    rm: (rm) => ({ state: s.phases[RM.values.indexOf(same<Id<"rm">>()(rm))] }),
+    rm: (rm) => ({ state: s.phases[RM.values.indexOf(expectType<Id<"rm">>()(rm))] }),
     tm: { state: s.decision, prepared: unobserved },
     messages: { has: [{ type: "Prepared", rm: rm1 }], lacks: [{ type: "Abort" }], size: 1 },
   }),
   actions: {
     vote: ({ node }, before, after, step) => {
-      same<State>()(before);
-      same<State>()(after);
-      same<readonly string[]>()(step.effects);
+      expectType<State>()(before);
+      expectType<State>()(after);
+      expectType<readonly string[]>()(step.effects);
       return node > 0 ? { action: "rmPrepare", args: { rm: RM.values[node] } } : ["stutter", "rmChooseToAbort"];
     },
     decide: ({ commit }) =>
@@ -150,14 +150,14 @@ matcher.step({ does: "tmAbort", before: { rm: { [rm1]: { state: "working" } } },
 matcher.step({ does: "tmAbort", after: { tm: { stat: "aborted" } } });
 // @ts-expect-error an action of another name
 matcher.step({ does: ["tmAbort", "tmAbrot"] });
-same<{ readonly state: "init" | "committed" | "aborted" }["state"]>()(matcher.candidates[0].tm.state);
+expectType<{ readonly state: "init" | "committed" | "aborted" }["state"]>()(matcher.candidates[0].tm.state);
 
 // Drivers have each action of the spec, typed by its parameters.
 
 const driver: Driver<TwoPhase> = {
   start: () => undefined,
   actions: {
-    rmPrepare: ({ rm }) => void same<Id<"rm">>()(rm),
+    rmPrepare: ({ rm }) => void expectType<Id<"rm">>()(rm),
     rmChooseToAbort: "not offered",
     tmReceivePrepared: () => "not offered",
     tmCommit: () => undefined,
@@ -174,5 +174,5 @@ replayTours(tours(two), { ...driver, actions: fewer });
 // @ts-expect-error an argument that the action does not have
 replayTours(tours(two), { ...driver, actions: { ...driver.actions, tmAbort: ({ rm }) => void rm } });
 for (const { steps } of tours(two).tests) {
-  for (const step of steps) if (step.name === "rmPrepare") same<Id<"rm">>()(step.args.rm);
+  for (const step of steps) if (step.name === "rmPrepare") expectType<Id<"rm">>()(step.args.rm);
 }

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { packageDist } from "../../package/dist.ts";
-import { top } from "../cli/quorate.ts";
+import { ROOT } from "../cli/spawn-cli.ts";
 
 const cwd = mkdtempSync(join(tmpdir(), "quorate-runners-"));
 const command = join(cwd, "node_modules/quorate/dist/checker/cli/main.js");
@@ -38,10 +38,10 @@ const run = (args: readonly string[], env = {}) => {
 beforeAll(() => {
   mkdirSync(join(cwd, "node_modules"));
   for (const name of ["vitest", "jest", "tsx"])
-    symlinkSync(join(top, "node_modules", name), join(cwd, "node_modules", name));
+    symlinkSync(join(ROOT, "node_modules", name), join(cwd, "node_modules", name));
   symlinkSync(dirname(packageDist()), join(cwd, "node_modules/quorate"));
   writeFileSync(join(cwd, "package.json"), '{ "type": "module" }');
-  copyFileSync(join(top, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
+  copyFileSync(join(ROOT, "test/checker/testing/lamp.ts"), join(cwd, "lamp.ts"));
   writeFileSync(
     join(cwd, "lamp.ts"),
     readFileSync(join(cwd, "lamp.ts"), "utf8").replace(/from ".*"/, 'from "quorate"'),

@@ -6,7 +6,7 @@ import { onTestFinished } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress, parseAddress } from "../../../impl/runtime/tcp/address.ts";
 import { builtCommand } from "../../build.setup.ts";
-import { called } from "../../checker/cli/called.ts";
+import { runCli } from "../../checker/cli/run-cli.ts";
 import { kill, type Process, started } from "./processes.ts";
 
 export const folder = (): string => {
@@ -37,7 +37,7 @@ export const ready = (node: Process): Promise<Address> =>
 export const said = async (
   ...args: string[]
 ): Promise<readonly [status: number | null, text: string]> => {
-  const { status, stdout, stderr } = await called(tmpdir(), ...args);
+  const { status, stdout, stderr } = await runCli(tmpdir(), ...args);
   return [status, (stdout || stderr).trimEnd()];
 };
 

@@ -1,4 +1,4 @@
-// Mistakes in what a spec does.
+// Type mistakes in actions. mistakes.test.ts records the compiler's message for each.
 import { crashes, loses, restarts, spec } from "../../../specs/language/index.ts";
 import {
   Index,
@@ -12,7 +12,7 @@ import {
   started,
   state,
   wire,
-} from "./setting.ts";
+} from "./fixtures.ts";
 
 export const actions = spec({
   name: "actions",
@@ -28,7 +28,7 @@ export const actions = spec({
         s.rn[i].level = "high";
         // @ts-expect-error a field that is misspelt
         s.rm[i].levle = "high";
-        // @ts-expect-error a number for a word
+        // @ts-expect-error a number for a string
         s.rm[i].level = 1;
         // @ts-expect-error an id for a number
         s.count[i] = i;
@@ -60,7 +60,7 @@ export const actions = spec({
     },
     ids: {
       params: { i: RM, j: RM, k: Place },
-      // @ts-expect-error ids in an order
+      // @ts-expect-error ids compared with <
       guard: (_, { i, j }) => i < j,
       effect: (s, { i, j, k }) => {
         // @ts-expect-error arithmetic with an id
@@ -90,7 +90,7 @@ export const actions = spec({
         pushes: (s, { i }) => s.rm[i].log.push({ level: "low" }) > 0,
         // @ts-expect-error a guard that reads a ghost
         ghost: (s) => s.history.heard.size > 0,
-        // @ts-expect-error a condition that is no boolean
+        // @ts-expect-error a condition that is not a boolean
         number: (s, { i }) => s.rm[i].known.size,
       },
       effect: () => {},
@@ -133,7 +133,7 @@ export const actions = spec({
         s.wire.reply(m, { type: "Answer", granted: true, from: m.to, to: m.from });
         // @ts-expect-error a message that is changed
         m.n = 2;
-        // @ts-expect-error a verb of another network
+        // @ts-expect-error a method of another kind of network
         s.sent.consume({ type: "Answer", granted: true });
       },
     },
@@ -149,11 +149,11 @@ export const actions = spec({
     restart: restarts(rm, { role: "low" }),
     // @ts-expect-error a restart to a value that the field cannot have
     restartTo: restarts(rm, { level: "medium" }),
-    // @ts-expect-error a crash of processes that are down, when nothing says so
+    // @ts-expect-error a crash whose predicate reads an unknown field
     crash: crashes(rm, ({ up }) => up, { level: "low" }),
     // @ts-expect-error a loss of messages that are never lost
     lose: loses(sent),
-    /** Its neighbours' mistakes leave this one as it was. */
+    /** This valid action must still compile beside the invalid ones. */
     right: {
       params: { i: RM },
       guard: (s, { i }) => s.rm[i].level === "low",

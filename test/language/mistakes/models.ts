@@ -1,6 +1,6 @@
 // Mistakes in instances, mutants and steps.
 import { instance, mutant, type Spec, type Step } from "../../../specs/language/index.ts";
-import { sent, someone, two, upper } from "./setting.ts";
+import { sent, someone, two, upper } from "./fixtures.ts";
 
 // Instances.
 
@@ -12,11 +12,11 @@ instance((constants: { now: Date }) => upper({ managers: constants.now.getDay() 
 instance(upper, { managers: 2 }, { within: (s) => s.tm.state === "init" });
 // @ts-expect-error a named bound on an action that the spec does not have
 instance(upper, { managers: 2 }, { allow: { once: (_before, _after, { name }) => name !== "finnish" } });
-// @ts-expect-error a verdict that there is not
+// @ts-expect-error an unknown verdict
 instance(upper, { managers: 2 }, { expect: { verdict: "proven" } });
-// @ts-expect-error a property that there is not
+// @ts-expect-error an unknown property
 instance(upper, { managers: 2 }, { expect: { verdict: "violated", breaks: "fien" } });
-// @ts-expect-error a witness that there is not
+// @ts-expect-error an unknown witness
 instance(upper, { managers: 2 }, { outOfReach: ["finnished"] });
 
 // Mutants.

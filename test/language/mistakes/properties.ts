@@ -1,4 +1,4 @@
-// Mistakes in what a spec promises.
+// Type mistakes in properties, refinements and fairness.
 import {
   eventually,
   implies,
@@ -7,7 +7,7 @@ import {
   spec,
   when,
 } from "../../../specs/language/index.ts";
-import { RM, someone, started, state, two } from "./setting.ts";
+import { RM, someone, started, state, two } from "./fixtures.ts";
 
 const yes = () => true;
 
@@ -26,11 +26,11 @@ export const properties = spec({
     ),
     // @ts-expect-error an implication inside a predicate
     inside: (s) => RM.every((i) => implies(yes, () => s.rm[i].level === "high")),
-    // @ts-expect-error a word for the answer of a predicate
+    // @ts-expect-error a predicate that returns a string
     word: (s) => RM.some((i) => s.rm[i].level),
-    // @ts-expect-error a conditional property that reads what there is not
+    // @ts-expect-error a conditional property that reads an unknown variable
     conditional: when(true, (s) => s.wier.size === 0),
-    // @ts-expect-error an obligation of liveness for an invariant
+    // @ts-expect-error a liveness property for an invariant
     kind: eventually((s) => s.wire.size === 0),
   },
   steps: {
@@ -58,10 +58,10 @@ export const properties = spec({
     { weak: ["right"], each: ["j"] },
   ],
   liveness: {
-    // @ts-expect-error a predicate for an obligation
+    // @ts-expect-error a predicate for a liveness property
     plain: (s) => s.wire.size === 0,
     unknownVariable: leadsTo(
-      // @ts-expect-error an obligation that reads what there is not
+      // @ts-expect-error a liveness property that reads an unknown variable
       (s) => s.wier.size > 0,
       () => true,
     ),

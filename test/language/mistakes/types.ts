@@ -1,6 +1,6 @@
 // Mistakes in types, and in initial values.
 import { boolean, listOf, mapOf, record, sentMessages, setOf, spec, unordered } from "../../../specs/language/index.ts";
-import { count, Index, Level, RM, rm, started, state } from "./setting.ts";
+import { count, Index, Level, RM, rm, started, state } from "./fixtures.ts";
 
 // Types that do not nest.
 
@@ -14,7 +14,7 @@ listOf(record({ known: setOf(RM) }), { atMost: 2 });
 listOf(RM);
 // @ts-expect-error a network without a bound
 unordered({ between: RM, messages: { Ask: {} } });
-// @ts-expect-error a map whose keys are no keys
+// @ts-expect-error a map with boolean keys
 mapOf(boolean, Index);
 
 // Initial states.

@@ -1,4 +1,4 @@
-/** Counters that go up and, if they may, down: small, and with one instance for every verdict. */
+/** A small spec of counters, with an instance for every verdict. */
 import {
   type Id,
   ids,
@@ -14,7 +14,7 @@ import {
 
 const instance = instancesOf(import.meta.url);
 
-/** What is wanted: one thing at a time. */
+/** The abstract spec: the total changes by one in each step. */
 const ticking = (constants: { most: number }) =>
   spec({
     name: "ticking",

@@ -1,4 +1,5 @@
 // The two commands as processes, with a Redis of their own.
+
 import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -8,10 +9,10 @@ import {
   realServer,
   startRealServer,
 } from "../../../impl/services/key-value/redis/real-server.ts";
-import { folder } from "../../cli/folder.ts";
-import { type Ended, quorate, start } from "../../cli/quorate.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { type CliResult, runCliProcess, spawnCli } from "../../cli/spawn-cli.ts";
 
-const base = folder();
+const base = temporaryFolder("suite");
 
 /** The first worker that comes to x = 3 while the file `fatal` is there is killed in the middle of its job. */
 const GRID = `import { existsSync, rmSync } from "node:fs";
@@ -34,13 +35,13 @@ export const one = instance(grid, {});
 const allow = (cwd: string, most: number) =>
   writeFileSync(join(cwd, "most.mts"), `export const most = ${most};`);
 
-const told = ({ status, stdout }: Ended) => {
+const told = ({ status, stdout }: CliResult) => {
   const { seconds, statesPerSecond, generatedPerSecond, bytesPerState, ...result } =
     JSON.parse(stdout);
   return { status, ...result };
 };
 
-const says = ({ child }: ReturnType<typeof start>, text: string) =>
+const says = ({ child }: ReturnType<typeof spawnCli>, text: string) =>
   new Promise<void>((resolve) =>
     child.stderr!.on("data", (chunk) => String(chunk).includes(text) && resolve()),
   );
@@ -60,9 +61,9 @@ const project = async () => {
   ];
   return {
     ...{ redis, cwd, store },
-    worker: (at = cwd, ...args: string[]) => start(at, "worker", ...flags, ...args),
-    check: (...args: string[]) => start(cwd, "check", "--json", ...flags, ...args),
-    alone: async (...args: string[]) => told(await quorate(cwd, "check", "--json", ...args)),
+    worker: (at = cwd, ...args: string[]) => spawnCli(at, "worker", ...flags, ...args),
+    check: (...args: string[]) => spawnCli(cwd, "check", "--json", ...flags, ...args),
+    alone: async (...args: string[]) => told(await runCliProcess(cwd, "check", "--json", ...args)),
   };
 };
 

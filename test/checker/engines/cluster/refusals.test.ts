@@ -12,16 +12,16 @@ import {
   instancesOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { folder } from "../../cli/folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-const cluster = { redis: "no address", store: folder() };
+const cluster = { redis: "no address", store: temporaryFolder("suite") };
 const two = instancesOf(import.meta.url)(twoPhaseCommit, { resourceManagers: 2 });
 const refusal = (said: string) => ({
   verdict: "error",
   states: 0,
   message: expect.stringContaining(said),
 });
-const file = join(folder(), "file");
+const file = join(temporaryFolder("suite"), "file");
 writeFileSync(file, "");
 
 test.for<[string, CheckOptions]>([

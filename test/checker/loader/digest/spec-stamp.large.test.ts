@@ -1,12 +1,13 @@
 // Real threads that import another spec than the one that is being checked.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { built } from "../../../build.setup.ts";
-import { folder } from "../../cli/folder.ts";
-import { quorate } from "../../cli/quorate.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { runCliProcess } from "../../cli/spawn-cli.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 
 /** Only the main thread's copy fails, and only far from the states that workers rehearse. */
 const cube = (limit: string) => `import { isMainThread } from "node:worker_threads";
@@ -25,7 +26,9 @@ export const one = instancesOf(import.meta.url)(cube, {});
 
 const checked = async (file: string, limit: string) => {
   writeFileSync(join(cwd, file), cube(limit));
-  return JSON.parse((await quorate(cwd, "check", `./${file}`, "--workers", "2", "--json")).stdout);
+  return JSON.parse(
+    (await runCliProcess(cwd, "check", `./${file}`, "--workers", "2", "--json")).stdout,
+  );
 };
 
 test("a worker with the same spec takes part", async () => {

@@ -19,7 +19,7 @@ import {
   tuple,
   variants,
 } from "../../../../specs/language/index.ts";
-import { same } from "../../../language/equal.ts";
+import { expectType } from "../../../language/type-assertions.ts";
 
 const Node = ids("node", 2);
 const Command = variants({ Set: { to: range(0, 1) }, Clear: {} });
@@ -48,7 +48,7 @@ const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
       name: {
         params: { to: ["c", "b"] },
         effect: (s, { to }) => {
-          s.word = same<"b" | "c">()(to);
+          s.word = expectType<"b" | "c">()(to);
         },
       },
       transfer: {
@@ -70,7 +70,7 @@ const accounts = (constants: { readonly transfers: readonly Transfer[] }) =>
         params: { seen: tuple(Node, range(0, 1)), who: record({ n: Node }) },
         guard: (_s, { seen, who }) => seen[0] === who.n,
         effect: (s, { seen: [n, by] }) => {
-          s.seen[same<Id<"node">>()(n)] = by;
+          s.seen[expectType<Id<"node">>()(n)] = by;
         },
       },
     },

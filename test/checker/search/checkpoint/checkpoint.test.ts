@@ -1,7 +1,6 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -17,15 +16,15 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { ended, summaryOf, UNLIMITED } from "../../engines/compiled/summary.ts";
 import { OneThread } from "../../engines/compiled/threads/one-thread.ts";
 import * as grids from "../../engines/compiled/threads/workers/grids.ts";
 
 let folder: string;
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-checkpoint-"));
+  folder = temporaryFolder();
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 /** Runs a search in stages. Each stage is a new search that resumes from the previous checkpoint. */
 const searchInStages = (subject: Instance<AnySpec>, threads: number) => {

@@ -15,9 +15,9 @@ import {
   when,
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { folder } from "../../cli/folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-const base = folder();
+const base = temporaryFolder("suite");
 const newFolder = () => mkdtempSync(join(base, "kept-"));
 
 const LAST = 600;

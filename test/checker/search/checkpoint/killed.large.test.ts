@@ -1,15 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync, watch } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, watch } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { quorate, start } from "../../cli/quorate.ts";
+import { expect, test } from "vitest";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { runCliProcess, spawnCli } from "../../cli/spawn-cli.ts";
 
 const TARGET = "two-phase-commit/8";
 
 test("a killed process resumes from its checkpoint, and gives the same result", async () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-killed-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  const { child, ended } = start(folder, "check", TARGET, "--checkpoint", "kept", "--json");
+  const folder = temporaryFolder();
+  const { child, ended } = spawnCli(folder, "check", TARGET, "--checkpoint", "kept", "--json");
   const isWritten = () => {
     try {
       return readdirSync(join(folder, "kept"), { recursive: true }).some((file) =>
@@ -26,9 +25,9 @@ test("a killed process resumes from its checkpoint, and gives the same result", 
   watcher.close();
   expect(status).toBeNull();
   const resultOf = ({ stdout }: { readonly stdout: string }) => JSON.parse(stdout);
-  const uninterrupted = resultOf(await quorate(folder, "check", TARGET, "--json"));
+  const uninterrupted = resultOf(await runCliProcess(folder, "check", TARGET, "--json"));
   const { checkpoint, ...rest } = resultOf(
-    await quorate(folder, "check", TARGET, "--checkpoint", "kept", "--json"),
+    await runCliProcess(folder, "check", TARGET, "--checkpoint", "kept", "--json"),
   );
   expect(checkpoint.from).toBeGreaterThan(0);
   expect(checkpoint.from).toBeLessThan(uninterrupted.states);

@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { builtCommand } from "../../../build.setup.ts";
-import { folder } from "../../cli/folder.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-const cwd = folder();
+const cwd = temporaryFolder("suite");
 
 const check = (blocks: string, ...args: string[]) => {
   const command = [

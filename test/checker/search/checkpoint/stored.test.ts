@@ -3,10 +3,10 @@ import { copyFileSync, cpSync, mkdirSync, mkdtempSync, symlinkSync } from "node:
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { builtCommand } from "../../../build.setup.ts";
-import { folder } from "../../cli/folder.ts";
-import { quorate } from "../../cli/quorate.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
+import { runCliProcess } from "../../cli/spawn-cli.ts";
 
-const base = folder();
+const base = temporaryFolder("suite");
 const stored = join(import.meta.dirname, "stored");
 
 /** The built command is used because a checkpoint hashes the text of the language's functions as they are published. */
@@ -17,7 +17,7 @@ const projectWith = (format: string) => {
   copyFileSync(join(stored, "relay.mjs.txt"), join(cwd, "relay.mjs"));
   cpSync(join(stored, format), join(cwd, "kept"), { recursive: true });
   return async (...args: string[]) =>
-    (await quorate(cwd, "check", "./relay.mjs", "--checkpoint", "kept", ...args)).stdout;
+    (await runCliProcess(cwd, "check", "./relay.mjs", "--checkpoint", "kept", ...args)).stdout;
 };
 
 test("format 1 resumes, and every result that builds on it says what could not be checked", async () => {

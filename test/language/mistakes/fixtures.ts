@@ -1,4 +1,4 @@
-// The variables, the spec and the instance about which the other files here are mistaken.
+// Valid variables, a spec and an instance, which the other files in this folder misuse.
 import {
   boolean,
   ghost,

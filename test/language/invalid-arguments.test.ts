@@ -20,10 +20,10 @@ import {
   unordered,
 } from "../../specs/language/index.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: what the types refuse is given here as JavaScript would give it.
+// biome-ignore lint/suspicious/noExplicitAny: these calls are ill-typed on purpose.
 type Loose = any;
 
-describe("what a word would not do is refused where it is written", () => {
+describe("the language's functions reject", () => {
   const Node = ids("node", 2);
   const node = mapOf(Node, record({ up: boolean }));
   const net = unordered({ between: Node, messages: { Ping: {} }, atMost: 2 });
@@ -31,59 +31,55 @@ describe("what a word would not do is refused where it is written", () => {
 
   test.each<[string, () => unknown, string]>([
     [
-      "a set's limit",
+      "a misspelled option of setOf",
       () => setOf(Node, { most: 1 } as Loose),
       'setOf(node): unknown member "most"; did you mean atMost?',
     ],
     [
-      "a list's limit",
+      "a misspelled option of listOf",
       () => listOf(Node, { atmost: 1 } as Loose),
       'listOf(node): unknown member "atmost"; did you mean atMost?',
     ],
     [
-      "of what was sent",
+      "a misspelled option of sentMessages",
       () => sentMessages({ A: {} }, { most: 1 } as Loose),
       'sentMessages: unknown member "most"',
     ],
     [
-      "of a network",
+      "a misspelled option of unordered",
       () => unordered({ between: Node, messages: {}, atMost: 1, whenfull: "error" } as Loose),
       'unordered: unknown member "whenfull"; did you mean whenFull? The members are between, messages, atMost, whenFull.',
     ],
     [
-      "of queues",
+      "a misspelled option of ordered",
       () => ordered({ amid: Node, messages: {}, atMost: 1 } as Loose),
       'ordered: unknown member "amid"',
     ],
     [
-      "a message of nothing",
+      "null as the fields of a message",
       () => unordered({ between: Node, messages: { A: null }, atMost: 1 } as Loose),
       "message A: expected its fields, or {} if it has none: { A: {} }",
     ],
-    ["numbers as words", () => oneOf(...([1, 2] as Loose)), 'oneOf takes strings: oneOf("a", "b")'],
-    ["words in a list", () => oneOf(["a", "b"] as Loose), "oneOf takes strings"],
+    ["numbers in oneOf", () => oneOf(...([1, 2] as Loose)), 'oneOf takes strings: oneOf("a", "b")'],
+    ["an array in oneOf", () => oneOf(["a", "b"] as Loose), "oneOf takes strings"],
+    ["a range of unsafe integers", () => range(2 ** 53, 2 ** 53 + 3), "expected two integers"],
     [
-      "numbers that run into each other",
-      () => range(2 ** 53, 2 ** 53 + 3),
-      "expected two integers",
-    ],
-    [
-      "a set or none",
+      "an optional set",
       () => optional(setOf(boolean) as Loose),
       "expected a type of immutable values, got set",
     ],
     [
-      "nothing or none",
+      "optional(undefined)",
       () => optional(undefined as Loose),
       "optional(undefined): expected a type of immutable values, got undefined",
     ],
     [
-      "a copy that is never made",
+      "duplicates with zero copies",
       () => duplicates(net, { copies: 0 }),
       "duplicates: expected copies to be a whole number of at least 1, got 0",
     ],
     [
-      "copies of no number",
+      "duplicates without copies",
       () => duplicates(net, { copy: 2 } as Loose),
       "duplicates: expected copies to be a whole number of at least 1, got undefined",
     ],
@@ -93,21 +89,21 @@ describe("what a word would not do is refused where it is written", () => {
       'crashes: unknown field "upp" of a process; did you mean up? The only field is up.',
     ],
     [
-      "a crash of whom",
+      "crashes without a predicate",
       () => crashes(node, undefined as Loose, { up: false }),
       "crashes: expected a function that tells whether a process is running",
     ],
     [
-      "a restart to nothing",
+      "restarts without fields",
       () => restarts(node, false as Loose),
       "restarts: expected the fields that a crash changes",
     ],
-  ])("%s", (_name, make, message) => {
-    expect(make).toThrow(message);
+  ])("%s", (_name, create, message) => {
+    expect(create).toThrow(message);
   });
 });
 
-describe("what a mutant could not keep is refused where it is written", () => {
+describe("mutant rejects", () => {
   const counting = () =>
     spec({
       name: "counting",
@@ -120,36 +116,41 @@ describe("what a mutant could not keep is refused where it is written", () => {
   const breaks = "low";
 
   test.each<[string, Loose, Loose, string]>([
-    ["no name", undefined, { breaks }, "a mutant needs a one-line name"],
-    ["two lines", "one\ntwo", { breaks }, "a mutant needs a one-line name"],
-    ["nothing", "odd", undefined, 'mutant "odd": name the property that it breaks'],
-    ["no property", "odd", { actions: {} }, 'mutant "odd": name the property that it breaks'],
+    ["a missing name", undefined, { breaks }, "a mutant needs a one-line name"],
+    ["a name of two lines", "one\ntwo", { breaks }, "a mutant needs a one-line name"],
+    ["a missing mutation", "odd", undefined, 'mutant "odd": name the property that it breaks'],
     [
-      "a number in words",
+      "a mutation without breaks",
+      "odd",
+      { actions: {} },
+      'mutant "odd": name the property that it breaks',
+    ],
+    [
+      "a string in place of after",
       "odd",
       { breaks, after: "6" },
       'mutant "odd": expected after to be a number of actions, got "6"',
     ],
     [
-      "one in place of several",
+      "a string in place of also",
       "odd",
       { breaks, also: "low" },
       'mutant "odd": expected also to be a list of properties',
     ],
     [
-      "an action by a name that objects have",
+      "an unknown action named toString",
       "odd",
       { breaks, actions: { toString: { effect: () => undefined } } },
       'mutant "odd": unknown action "toString"; expected up',
     ],
     [
-      "a condition by such a name",
+      "an unknown condition named toString",
       "odd",
       { breaks, actions: { up: { guard: { toString: () => true } } } },
       'mutant "odd": unknown condition "toString" of up; expected room',
     ],
     [
-      "a change of nothing",
+      "null as the change of an action",
       "odd",
       { breaks, actions: { up: null } },
       'mutant "odd": the change of up is empty',
