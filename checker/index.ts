@@ -33,6 +33,7 @@ export {
   type RunReport,
   type Watch,
   watch,
+  watchConformance,
 } from "./conform/watch.ts";
 export {
   type CustomHistoryOptions,
@@ -53,20 +54,32 @@ export type {
   Because,
   CheckOptions,
   ClusterOptions,
+  FalseSubexpression,
   Json,
   Limits,
   Part,
   Progress,
   PropertyKind,
   PropertyResult,
+  QuantifierResult,
   Result,
+  SpecCoverage,
   Stop,
+  StopReason,
   Strength,
   Trace,
   TraceStep,
+  ViolationExplanation,
   Why,
 } from "./result.ts";
-export { type Exploration, type ExploreOptions, explore, type Wrong } from "./search/explore.ts";
+export {
+  type Exploration,
+  type ExplorationViolation,
+  type ExploreOptions,
+  explore,
+  exploreSystem,
+  type Wrong,
+} from "./search/explore.ts";
 export { simulate } from "./simulate/simulate.ts";
 export type {
   SimulateOptions,

@@ -76,15 +76,18 @@ export interface TraceStep {
 }
 
 /** The subexpression that makes a predicate false. */
-export interface Part {
+export interface FalseSubexpression {
   /** Its source, as compiled. Absent if it is the whole predicate. */
   readonly text?: string;
   /** The expressions in it that read the state, each with its value. */
   readonly values: readonly { readonly text: string; readonly value: Json }[];
 }
 
+/** @deprecated Use `FalseSubexpression`. */
+export type Part = FalseSubexpression;
+
 /** A quantifier that determined a predicate's result, with the values responsible. */
-export interface Because {
+export interface QuantifierResult {
   /** The name of the domain, set or network that was quantified over. */
   readonly over: string;
   /** The quantifier that was called. */
@@ -96,8 +99,11 @@ export interface Because {
   /** The value that failed `every` or satisfied `some`, or all matches of `filter` or `count`. */
   readonly values: readonly Json[];
   /** For a failed `every`, the part of its predicate that is false. */
-  readonly part?: Part;
+  readonly part?: FalseSubexpression;
 }
+
+/** @deprecated Use `QuantifierResult`. */
+export type Because = QuantifierResult;
 
 /** A part of the state that a violated property read. */
 export interface StateRead {
@@ -128,11 +134,11 @@ export interface AbstractFairnessConstraint {
 }
 
 /** The reasons why a property is violated. */
-export interface Why {
+export interface ViolationExplanation {
   /** The quantifiers that determined the result. */
-  readonly because: readonly Because[];
+  readonly because: readonly QuantifierResult[];
   /** The part of the property that is false, unless it is a quantifier. */
-  readonly part?: Part;
+  readonly part?: FalseSubexpression;
   /** Every value that the property read, in the order of the first read. */
   readonly reads?: readonly StateRead[];
   /** Reasons that the spec gave by `explain`. */
@@ -173,6 +179,9 @@ export interface Why {
   readonly error?: string;
 }
 
+/** @deprecated Use `ViolationExplanation`. */
+export type Why = ViolationExplanation;
+
 /** Why an action is disabled in a deadlocked state. */
 export interface DisabledAction {
   readonly action: string;
@@ -208,7 +217,7 @@ export interface Trace {
   /** The kind of the violated property. */
   readonly kind?: PropertyKind;
   /** An explanation of the violation. */
-  readonly why?: Why;
+  readonly why?: ViolationExplanation;
   /** The steps in order, starting with the initial state. */
   readonly steps: readonly TraceStep[];
   /** For an infinite run: the index of the state to which the last step loops back. */
@@ -219,7 +228,7 @@ export interface Trace {
  * Coverage of a successful check: the parts of the spec that it did not exercise, and the depth of
  * each witness.
  */
-export interface Strength {
+export interface SpecCoverage {
   /** Actions that were not taken in any state. */
   readonly actionsNeverTaken: readonly string[];
   /** Guards (`action`) and conditions (`action.condition`) that were evaluated but never false. */
@@ -236,8 +245,14 @@ export interface Strength {
   readonly witnesses: { readonly [name: string]: number };
 }
 
+/** @deprecated Use `SpecCoverage`. */
+export type Strength = SpecCoverage;
+
 /** The limit or signal that ended the search early. */
-export type Stop = "states" | "memory" | "time" | "interrupted";
+export type StopReason = "states" | "memory" | "time" | "interrupted";
+
+/** @deprecated Use `StopReason`. */
+export type Stop = StopReason;
 
 /** The outcome of partial order reduction. */
 export interface ReductionReport {
@@ -352,11 +367,11 @@ export interface Result {
   /** How often each action was taken. */
   readonly actions: { readonly [name: string]: number };
   /** Coverage of a successful check. The symbolic engine does not measure it. */
-  readonly strength?: Strength;
+  readonly strength?: SpecCoverage;
   /** The counterexamples. See the options `all` and `keepGoing` for more than one. */
   readonly violations: readonly Trace[];
   /** The limit or signal that ended the search early. */
-  readonly stoppedBy?: Stop;
+  readonly stoppedBy?: StopReason;
   /** With `hash`: a hash of the set of all states, which is the same for every engine. */
   readonly stateHash?: string;
   /** The error, or the reason why the search is incomplete. */

@@ -1,6 +1,6 @@
 // The options and the result of exploring a scenario. The result is also the output of --json.
 
-import type { Json, Limits, Stop } from "../result.ts";
+import type { Json, Limits, StopReason } from "../result.ts";
 
 /**
  * - `lose`: a call fails, before or after it took effect.
@@ -164,7 +164,7 @@ export interface ScenarioResult {
   /** The duration of the search. */
   readonly seconds: number;
   /** The limit or signal that ended the search early. */
-  readonly stoppedBy?: Stop;
+  readonly stoppedBy?: StopReason;
   /** The failure, or the reason why the search is incomplete. */
   readonly message?: string;
   /** The failing schedule, if there is one. */

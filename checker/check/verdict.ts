@@ -10,7 +10,7 @@ import type {
   PropertyKind,
   PropertyResult,
   Result,
-  Strength,
+  SpecCoverage,
   Trace,
   Verdict,
 } from "../result.ts";
@@ -24,7 +24,7 @@ export const measureStrength = (
   search: SearchSummary,
   coverage: SearchCoverage,
   unmetLivenessPremises: readonly string[],
-): Strength => {
+): SpecCoverage => {
   return {
     actionsNeverTaken: Object.entries(search.taken)
       .filter(([, times]) => times === 0)
@@ -43,7 +43,7 @@ const adjustForSymmetry = (
   model: Model,
   coverage: SearchCoverage,
   sampleState: PlainState,
-): Partial<Strength> => ({
+): Partial<SpecCoverage> => ({
   variablesNeverChanged: findConstantLeaves(model, coverage.variablesNeverChanged, sampleState),
   mappingsNeverChanged: findConstantMappings(model, coverage.mappingsNeverChanged, sampleState),
 });

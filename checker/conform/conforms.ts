@@ -13,7 +13,7 @@
 // - tours/ covers the edges of the spec's state graph.
 
 import type { AnySpec, Instance, Mapping } from "../../specs/language/index.ts";
-import type { Happened } from "../../specs/language/mapping.ts";
+import type { ImplementationStep } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import type { ConformOptions, ConformResult, Inconclusive } from "./conform-result.ts";
@@ -41,7 +41,7 @@ const MAX_STATES = 2 ** 28;
  * A breadth-first search of the product of implementation and spec. Its nodes are pairs of an
  * implementation state and a set of candidates, and each is expanded once.
  */
-export class ProductSearch<State, T extends Happened> {
+export class ProductSearch<State, T extends ImplementationStep> {
   readonly tally: MatchTally;
   /** The first run that certainly diverges. */
   divergence: Divergence | undefined;
@@ -216,7 +216,7 @@ const OPTIONS = listMembers<ConformOptions>({
  * @throws SpecError if the spec, the mapping or an option is invalid. Errors thrown by the mapping
  * are passed on.
  */
-export const conforms = async <D extends AnySpec, State, T extends Happened>(
+export const conforms = async <D extends AnySpec, State, T extends ImplementationStep>(
   instance: Instance<D>,
   system: ConformSystem<State, T>,
   mapping: NoInfer<Mapping<D, State, T>>,
@@ -259,7 +259,7 @@ const validateOptions = (options: ConformOptions): void => {
 };
 
 /** Searches in short slices, so that the abort signal and other tasks get a turn. */
-const runSearch = async <State, T extends Happened>(
+const runSearch = async <State, T extends ImplementationStep>(
   product: ProductSearch<State, T>,
   implementation: ImplementationGraph<State, T>,
   options: ConformOptions,
@@ -298,7 +298,7 @@ const runSearch = async <State, T extends Happened>(
   }
 };
 
-const buildResult = <State, T extends Happened>(
+const buildResult = <State, T extends ImplementationStep>(
   tracker: Tracker,
   implementation: ImplementationGraph<State, T>,
   product: ProductSearch<State, T>,
@@ -325,7 +325,7 @@ const buildResult = <State, T extends Happened>(
   };
 };
 
-const findInconclusiveReason = <State, T extends Happened>(
+const findInconclusiveReason = <State, T extends ImplementationStep>(
   product: ProductSearch<State, T>,
   stopReason: StopReason,
 ): Inconclusive | undefined => {

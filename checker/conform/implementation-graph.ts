@@ -1,7 +1,7 @@
 // The state graph of the system under test, built on demand. States are numbered, and each step is
 // stored as the mapping observes it.
 
-import type { Happened } from "../../specs/language/mapping.ts";
+import type { ImplementationStep } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import { formatUnknown } from "../model/schema/format.ts";
@@ -10,7 +10,7 @@ import type { ObservedStep } from "./path-search.ts";
 import type { InternedView } from "./tracker.ts";
 
 /** A transition system that `conforms` can compare with a spec. */
-export interface ConformSystem<State, T extends Happened> {
+export interface ConformSystem<State, T extends ImplementationStep> {
   /** Lists the initial states. */
   initial(): Iterable<State>;
   /** Lists the steps from a state, each with the next state. It must not modify `state`. */
@@ -39,7 +39,7 @@ export class ImplementationError extends Error {
   }
 }
 
-export class ImplementationGraph<State, T extends Happened> {
+export class ImplementationGraph<State, T extends ImplementationStep> {
   transitions = 0;
   /** The number of states beyond each bound of the system. */
   readonly cut: Record<string, number> = {};

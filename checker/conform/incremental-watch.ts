@@ -1,7 +1,11 @@
 // Watches a run with an incremental mapping. Such a mapping has no view to parse and leaves no
 // choice of actions, so its hints go straight to the lockstep engine.
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
-import type { Happened, IncrementalMapping, Mismatch } from "../../specs/language/mapping.ts";
+import type {
+  ImplementationStep,
+  IncrementalMapping,
+  Mismatch,
+} from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
@@ -37,7 +41,7 @@ interface IncrementalOptions {
 const MAX_DIFFERENCES = 10;
 const NONE: readonly never[] = [];
 
-export class IncrementalWatch<State, T extends Happened> {
+export class IncrementalWatch<State, T extends ImplementationStep> {
   private readonly model: Model;
   private readonly mapping: IncrementalMapping<AnySpec, State, T>;
   private readonly actions: ReadonlyMap<string, ModelAction>;

@@ -1,6 +1,6 @@
 // Applies a user's mapping to the states and steps of an implementation.
 
-import type { Happened, Mapping } from "../../specs/language/mapping.ts";
+import type { ImplementationStep, Mapping } from "../../specs/language/mapping.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
 import type { AnySpec } from "../../specs/language/spec.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
@@ -9,7 +9,7 @@ import type { ObservedStep } from "./path-search.ts";
 import { EMPTY_VIEW, type InternedView, type Tracker } from "./tracker.ts";
 
 /** Turns states and steps into the tracker's observations. Its errors name the mapping. */
-export class MappingAdapter<State, T extends Happened> {
+export class MappingAdapter<State, T extends ImplementationStep> {
   private readonly tracker: Tracker;
   private readonly mapping: Mapping<AnySpec, State, T>;
 
@@ -36,7 +36,7 @@ export class MappingAdapter<State, T extends Happened> {
 export const mapStep = <State>(
   target: string,
   { actions }: { readonly actions: Untyped },
-  step: Happened,
+  step: ImplementationStep,
   before: State,
   after: State,
 ): unknown => {

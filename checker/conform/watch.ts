@@ -1,15 +1,15 @@
-// The two public ways to check a single run while it happens. `watch` takes the implementation's
+// The two public ways to check a single run while it happens. `watchConformance` takes the implementation's
 // own states and steps, with a mapping. `Matcher` takes observations in the spec's terms.
 
 import type {
   AnySpec,
-  Glimpse,
   IncrementalMapping,
   Instance,
   Mapping,
   Observation,
+  PartialView,
 } from "../../specs/language/index.ts";
-import type { Happened, HiddenSteps } from "../../specs/language/mapping.ts";
+import type { HiddenSteps, ImplementationStep } from "../../specs/language/mapping.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Read } from "../../specs/language/type.ts";
@@ -29,7 +29,7 @@ const WATCH_OPTIONS = listMembers<FollowOptions>({
 });
 
 /** Compares one run of a system with the spec while it happens. */
-export interface Watch<State, T extends Happened> {
+export interface Watch<State, T extends ImplementationStep> {
   /** Reports the initial state. */
   start(state: State): Outcome;
   /** Reports a step and the state after it. The previous state must not have been modified. */
@@ -42,7 +42,7 @@ export interface Watch<State, T extends Happened> {
  * Compares one run of an implementation with its spec, step by step, in bounded memory. Use a new
  * watch for every run.
  */
-export const watch = <D extends AnySpec, State, T extends Happened>(
+export const watchConformance = <D extends AnySpec, State, T extends ImplementationStep>(
   instance: Instance<D>,
   mapping: Mapping<NoInfer<D>, State, T> | IncrementalMapping<NoInfer<D>, State, T>,
   options: FollowOptions = {},
@@ -81,6 +81,9 @@ export const watch = <D extends AnySpec, State, T extends Happened>(
   };
 };
 
+/** @deprecated Use `watchConformance`. */
+export const watch: typeof watchConformance = watchConformance;
+
 /** The outcome of a run, and how much of the spec it covered. */
 export interface RunReport extends Coverage {
   /** The number of steps that were compared. */
@@ -89,7 +92,7 @@ export interface RunReport extends Coverage {
   readonly outcome: Outcome;
 }
 
-/** The options of `watch`. */
+/** The options of `watchConformance`. */
 export interface FollowOptions {
   /** The maximum number of states that the spec may be in at the same time (default: 4,096). */
   readonly candidates?: number;
@@ -156,7 +159,7 @@ export class Matcher<D extends AnySpec> {
   }
 
   /** Starts a run. The observation of its initial state may be empty. */
-  start(initial: Glimpse<D["state"]> = {} as Glimpse<D["state"]>): Outcome {
+  start(initial: PartialView<D["state"]> = {} as PartialView<D["state"]>): Outcome {
     return this.follower.begin(this.tracker.internView(initial, "the initial state"));
   }
 

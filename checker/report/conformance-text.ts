@@ -1,5 +1,5 @@
 // Formats the results of conformance checks, which compare an implementation with its spec: by
-// exploring it (`conforms`), watching one run (`watch`), replaying tests (`replayTours`) or reading
+// exploring it (`conforms`), watching one run (`watchConformance`), replaying tests (`replayTours`) or reading
 // its log (`quorate conform`). divergence-text.ts explains a mismatch.
 
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
@@ -60,7 +60,7 @@ export const formatConformResult = (
   ];
 };
 
-/** Formats the report on a single run that was checked by `watch` or a `Matcher`. */
+/** Formats the report on a single run that was checked by `watchConformance` or a `Matcher`. */
 export const formatRunReport = (
   target: string,
   report: RunReport,
@@ -227,7 +227,7 @@ export const conformanceText = (instance: AnyInstance, result: ConformResult): s
   formatConformResult(result, createPlainContext(instance)).join("\n");
 
 /**
- * Formats the report of `watch` or a `Matcher` as text: the divergence with the steps before it,
+ * Formats the report of `watchConformance` or a `Matcher` as text: the divergence with the steps before it,
  * and how often each action was matched.
  */
 export const runText = (instance: AnyInstance, report: RunReport): string =>

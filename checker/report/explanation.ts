@@ -4,11 +4,11 @@ import type { AnySpec } from "../../specs/language/index.ts";
 import type { Schema } from "../model/schema/schema.ts";
 import type {
   AbstractFairnessConstraint,
-  Because,
   DisabledAction,
-  Part,
+  FalseSubexpression,
+  QuantifierResult,
   Trace,
-  Why,
+  ViolationExplanation,
 } from "../result.ts";
 import type { ReportContext } from "./context.ts";
 import { describeFairnessAdvice } from "./fairness-text.ts";
@@ -94,7 +94,7 @@ const formatFairnessViolation = ({
 };
 
 /** Names the values for which a `forEach` property fails: ` for node2`. */
-const formatChoice = (choice: Why["choice"] = []): string =>
+const formatChoice = (choice: ViolationExplanation["choice"] = []): string =>
   choice.length === 0 ? "" : ` for ${choice.map((value) => formatValue(value)).join(" and ")}`;
 
 /** The fallback if the property's source is not found: the compiled text of its function. */
@@ -108,7 +108,7 @@ const formatCompiledPredicate = ({ property }: Trace, spec: AnySpec | undefined)
 
 /** Only an action without parameters is suggested, and only if the spec has no clock yet. */
 const suggestClock = (
-  steps: NonNullable<Why["environment"]>,
+  steps: NonNullable<ViolationExplanation["environment"]>,
   spec: ReportContext["spec"],
 ): string[] => {
   const actions = Object.values<{ readonly clock?: boolean }>(spec?.actions ?? {});
@@ -120,7 +120,7 @@ const suggestClock = (
 
 const formatReasons = (
   trace: Trace,
-  why: Why,
+  why: ViolationExplanation,
   definition: Definition | undefined,
   context: ReportContext,
 ): string[] => [
@@ -137,7 +137,7 @@ const formatReasons = (
   ...(why.abstract === undefined ? [] : formatAbstractStep(trace, why.abstract, context.spec)),
 ];
 
-const formatFairnessAdvice = (why: Why): string[] => {
+const formatFairnessAdvice = (why: ViolationExplanation): string[] => {
   const advice = describeFairnessAdvice(why);
   return advice === undefined ? [] : [advice.summary, ...indent(advice.literals, 2)];
 };
@@ -147,26 +147,26 @@ const formatFairnessAdvice = (why: Why): string[] => {
  * useful.
  */
 const formatCauses = (
-  { because, explanations = [], part, reads = [] }: Why,
+  { because, explanations = [], part, reads = [] }: ViolationExplanation,
   definition: Definition | undefined,
   { spec, findOriginal = () => undefined }: ReportContext,
 ): string[] => {
   const toSourceText = (text: string) =>
     definition?.original(`()=>${text}`) ?? findOriginal(`()=>${text}`) ?? decodeEscapes(text);
-  const formatValues = ({ values }: Part) =>
+  const formatValues = ({ values }: FalseSubexpression) =>
     values
       .map(
         ({ text, value }) =>
           `${toSourceText(text)} is ${formatValue(value, findSchemaOfExpression(text, spec))}`,
       )
       .join(", ");
-  const formatWhere = (one: Part) =>
+  const formatWhere = (one: FalseSubexpression) =>
     one.values.length === 0 ? [] : [`  where ${formatValues(one)}`];
-  const explainPart = (one: Part) =>
+  const explainPart = (one: FalseSubexpression) =>
     one.text === undefined
       ? [formatValues(one)]
       : [`${toSourceText(one.text)} is false`, ...formatWhere(one)];
-  const explainQuantifier = (one: Because) =>
+  const explainQuantifier = (one: QuantifierResult) =>
     one.part === undefined
       ? [formatQuantifier(one, definition)]
       : [formatQuantifier(narrowToPart(one, one.part), definition), ...formatWhere(one.part)];
@@ -185,9 +185,12 @@ const formatCauses = (
  * Lists the paths whose values the false parts show, such as `node[node2].term` for
  * `s.node[n].term` in a quantifier that `node2` decided.
  */
-const listShownPaths = (part: Part | undefined, because: readonly Because[]): Set<string> => {
+const listShownPaths = (
+  part: FalseSubexpression | undefined,
+  because: readonly QuantifierResult[],
+): Set<string> => {
   const bound = new Map<string | undefined, string>();
-  const listPaths = (one: Part | undefined) =>
+  const listPaths = (one: FalseSubexpression | undefined) =>
     (one?.values ?? []).map(({ text }) =>
       text
         .replace(/^[\w$]+\./, "")
@@ -205,7 +208,7 @@ const findParameter = (predicate: string): string | undefined =>
   /^\(?\s*([A-Za-z_$][\w$]*)\s*\)?\s*=>/.exec(predicate)?.[1];
 
 /** Replaces the body of a quantifier's predicate with the part that is false. */
-const narrowToPart = (because: Because, { text }: Part): Because =>
+const narrowToPart = (because: QuantifierResult, { text }: FalseSubexpression): QuantifierResult =>
   text === undefined
     ? because
     : { ...because, predicate: because.predicate.replace(/=>.*$/s, () => `=>${text}`) };
@@ -252,7 +255,7 @@ const formatDisabledActions = (
 
 /** Names the values that decided a quantifier: `rm = rm2 fails s.rm[rm].state === "prepared"`. */
 const formatQuantifier = (
-  { over, quantifier, predicate, result, values }: Because,
+  { over, quantifier, predicate, result, values }: QuantifierResult,
   definition: Definition | undefined,
 ): string => {
   const parameter = findParameter(predicate);
@@ -275,7 +278,7 @@ const formatQuantifier = (
 /** For a refinement, shows the offending step in terms of the abstract spec's variables. */
 const formatAbstractStep = (
   trace: Trace,
-  { of, before, after }: NonNullable<Why["abstract"]>,
+  { of, before, after }: NonNullable<ViolationExplanation["abstract"]>,
   spec: AnySpec | undefined,
 ): string[] => {
   const refined = trace.property === undefined ? undefined : spec?.refines?.[trace.property];

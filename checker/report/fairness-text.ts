@@ -1,5 +1,5 @@
 // Words the advice about fairness for a violated liveness property, for the terminal and the page.
-import type { FairnessSuggestion, Why } from "../result.ts";
+import type { FairnessSuggestion, ViolationExplanation } from "../result.ts";
 import { escapeControlCharacters } from "./text-layout.ts";
 
 export interface FairnessAdvice {
@@ -9,7 +9,7 @@ export interface FairnessAdvice {
 }
 
 /** Returns undefined if nothing is known, as when a limit stopped the search for advice. */
-export const describeFairnessAdvice = (why: Why): FairnessAdvice | undefined => {
+export const describeFairnessAdvice = (why: ViolationExplanation): FairnessAdvice | undefined => {
   const { sufficient = [], together = [], boundedRunsOnly, fullyFair } = why;
   const claim = boundedRunsOnly
     ? "no run within the bounds would violate the property"

@@ -10,7 +10,14 @@ import { match } from "ts-pattern";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { getCheckedInstance } from "../check/check.ts";
 import { getWorkingDirectory } from "../platform/files.ts";
-import type { PropertyKind, PropertyResult, Result, Stop, Strength, Trace } from "../result.ts";
+import type {
+  PropertyKind,
+  PropertyResult,
+  Result,
+  SpecCoverage,
+  StopReason,
+  Trace,
+} from "../result.ts";
 import { NO_COLORS } from "./colors.ts";
 import { createReportContext, EMPTY_CONTEXT, type ReportContext } from "./context.ts";
 import { explainViolation } from "./explanation.ts";
@@ -55,7 +62,7 @@ const formatReachedWitness = ([name, { kind, verdict, depth }]: [
     ? [depth === undefined ? name : `${name} after ${formatCount(depth - 1, "action")}`]
     : [];
 
-const buildCoverageGapRows = (strength: Strength): Row[] => [
+const buildCoverageGapRows = (strength: SpecCoverage): Row[] => [
   ["never taken", formatList(strength.actionsNeverTaken)],
   ["never false", formatList(strength.guardsAlwaysTrue.map((guard) => `guard of ${guard}`))],
   ["never changed", formatList(strength.variablesNeverChanged)],
@@ -396,7 +403,7 @@ const formatUnreachedWitnesses = (result: Result, context: ReportContext): strin
 const formatStopReason = ({ message, stoppedBy }: Result): string =>
   message ?? STOP_REASONS[stoppedBy ?? "interrupted"];
 
-const STOP_REASONS: { readonly [S in Stop]: string } = {
+const STOP_REASONS: { readonly [S in StopReason]: string } = {
   states: "the state limit was reached. Raise --states to search further",
   memory: "the memory limit was reached. Raise --memory to search further",
   time: "the time limit was reached. Raise --time to search further",

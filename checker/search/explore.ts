@@ -4,7 +4,7 @@ import { requireSync } from "../../specs/language/synchronous.ts";
 import type { Transition, TransitionSystem } from "../model/semantics/transition-system.ts";
 import { VisitedStates } from "./visited-states.ts";
 
-/** Limits and checks for `explore`. */
+/** Limits and checks for `exploreSystem`. */
 export interface ExploreOptions<State, Args> {
   /** The maximum number of states to store. */
   readonly states?: number;
@@ -18,8 +18,8 @@ export interface ExploreOptions<State, Args> {
   readonly wrongStep?: (before: State, step: Transition<State, Args>) => string | undefined;
 }
 
-/** A violation that `explore` found, with a shortest trace to it. */
-export interface Wrong<State, Args> {
+/** A violation that `exploreSystem` found, with a shortest trace to it. */
+export interface ExplorationViolation<State, Args> {
   /** The description that `wrongState` or `wrongStep` returned. */
   readonly what: string;
   /** The initial state of the trace. */
@@ -28,7 +28,10 @@ export interface Wrong<State, Args> {
   readonly steps: readonly Transition<State, Args>[];
 }
 
-/** The result of `explore`. */
+/** @deprecated Use `ExplorationViolation`. */
+export type Wrong<State, Args> = ExplorationViolation<State, Args>;
+
+/** The result of `exploreSystem`. */
 export interface Exploration<State, Args> {
   /**
    * `exhausted` if all states were explored, and `wrong` if a violation was found. `bounded` means
@@ -42,7 +45,7 @@ export interface Exploration<State, Args> {
   /** The greatest depth reached. An initial state has depth 1. */
   readonly depth: number;
   /** The first violation, if one was found. */
-  readonly wrong: Wrong<State, Args> | undefined;
+  readonly wrong: ExplorationViolation<State, Args> | undefined;
   /** All distinct states, in order of discovery. */
   readonly reached: Iterable<State>;
 }
@@ -51,7 +54,7 @@ export interface Exploration<State, Args> {
  * Explores a transition system breadth first, until all states are visited, a limit is reached or
  * a violation is found.
  */
-export const explore = <State, Args>(
+export const exploreSystem = <State, Args>(
   system: TransitionSystem<State, Args>,
   options: ExploreOptions<State, Args> = {},
 ): Exploration<State, Args> => {
@@ -61,10 +64,13 @@ export const explore = <State, Args>(
   return { ended, states: reached.size, generated, depth: reached.depth, wrong, reached };
 };
 
+/** @deprecated Use `exploreSystem`. */
+export const explore: typeof exploreSystem = exploreSystem;
+
 class Explorer<State, Args> {
   readonly reached = new VisitedStates<State>();
   generated = 0;
-  wrong: Wrong<State, Args> | undefined;
+  wrong: ExplorationViolation<State, Args> | undefined;
   private full = false;
   /** The step that first led to each state. */
   private readonly steps: (Transition<State, Args> | undefined)[] = [];

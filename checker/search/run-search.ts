@@ -5,12 +5,12 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
 import { hasLiveness } from "../model/definition/model.ts";
 import { yieldToEventLoop } from "../platform/runtime.ts";
-import type { CheckOptions, Progress, Stop } from "../result.ts";
+import type { CheckOptions, Progress, StopReason } from "../result.ts";
 import type { Finding, RunnableSearch, Search, SearchSummary } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
 /** How a search ended: it completed, found a violation, reached a limit or threw an error. */
-export type SearchOutcome = "exhausted" | "violated" | Stop | { readonly thrown: unknown };
+export type SearchOutcome = "exhausted" | "violated" | StopReason | { readonly thrown: unknown };
 
 export const SLICE_MS = 50;
 const PROGRESS_INTERVAL_MS = 100;
@@ -173,7 +173,7 @@ const findStopReason = (
   { signal, seconds, memory }: CheckOptions,
   elapsedSeconds: number,
   bytes: number,
-): Stop | undefined => {
+): StopReason | undefined => {
   if (signal?.aborted) return "interrupted";
   if (seconds !== undefined && elapsedSeconds >= seconds) return "time";
   return memory !== undefined && bytes > memory * MEBIBYTE ? "memory" : undefined;

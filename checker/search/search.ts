@@ -13,7 +13,7 @@
 import type { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments } from "../model/definition/model.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
-import type { PropertyKind, Result, SingleThreadReason, Why } from "../result.ts";
+import type { PropertyKind, Result, SingleThreadReason, ViolationExplanation } from "../result.ts";
 import type { LivenessTable } from "./liveness-table.ts";
 import type { GraphBuilder } from "./state-graph.ts";
 
@@ -33,13 +33,13 @@ export interface Finding {
   /** Liveness only: whether this action may be reported as leading to the state at index `step`. */
   readonly isTaken?: (step: number, action: number, args: Arguments) => boolean;
   /** For a liveness property made with `forEach`: the values for which it is violated. */
-  readonly choice?: NonNullable<Why["choice"]>;
+  readonly choice?: NonNullable<ViolationExplanation["choice"]>;
   /** For a refinement violated by an infinite run: the abstract fairness that the run lacks. */
-  readonly abstractFairness?: NonNullable<Why["abstractFairness"]>;
+  readonly abstractFairness?: NonNullable<ViolationExplanation["abstractFairness"]>;
   /** Liveness only: fairness assumptions, any one of which would make the property hold. */
-  readonly sufficient?: NonNullable<Why["sufficient"]>;
+  readonly sufficient?: NonNullable<ViolationExplanation["sufficient"]>;
   /** If no single assumption is enough: a set of assumptions that is enough together. */
-  readonly together?: NonNullable<Why["together"]>;
+  readonly together?: NonNullable<ViolationExplanation["together"]>;
   /** Set if bounds cut the search, so that the assumptions cover only the runs within them. */
   readonly boundedRunsOnly?: true;
   /** Set if the run is fair under every assumption about the protocol's actions. */

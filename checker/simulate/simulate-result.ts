@@ -1,5 +1,5 @@
 // The options and the result of `simulate`. `report/` turns the result into text.
-import type { PropertyResult, Stop, Trace, Verdict } from "../result.ts";
+import type { PropertyResult, StopReason, Trace, Verdict } from "../result.ts";
 import type { Guide } from "./guide.ts";
 
 /** The options of `simulate`. */
@@ -103,12 +103,12 @@ export interface SimulateResult {
     /** Whether it is known that no shorter run fails in the same way. */
     readonly isShortest: boolean;
     /** Set if shrinking was interrupted. */
-    readonly stoppedBy?: Extract<Stop, "interrupted">;
+    readonly stoppedBy?: Extract<StopReason, "interrupted">;
   };
   /** The run that the option `run` asked for, not shrunk. */
   readonly shown?: Trace;
   /** Why the simulation stopped before its last run. */
-  readonly stoppedBy?: Extract<Stop, "time" | "interrupted">;
+  readonly stoppedBy?: Extract<StopReason, "time" | "interrupted">;
   /** For the verdict `error`: what went wrong. */
   readonly message?: string;
 }

@@ -12,7 +12,14 @@ import { argumentsToJson, stateToJson } from "../model/semantics/json.ts";
 import { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { createAsymmetricTraceError } from "../model/symmetry/symmetry-check.ts";
-import type { Json, PropertyKind, Trace, TraceStep, Verdict, Why } from "../result.ts";
+import type {
+  Json,
+  PropertyKind,
+  Trace,
+  TraceStep,
+  Verdict,
+  ViolationExplanation,
+} from "../result.ts";
 import type { Finding } from "../search/search.ts";
 import { endsAsClaimed } from "./confirm-trace.ts";
 import { explainDeadlock, explainViolation } from "./explain/explain-violation.ts";
@@ -85,7 +92,7 @@ const explainClaim = (
   model: Model,
   run: SpecRun,
   { kind, property, error, lasso }: TraceClaim,
-): Why | undefined => {
+): ViolationExplanation | undefined => {
   if (error !== undefined) return { because: [], error };
   if (kind === "deadlock") return explainDeadlock(model, run.steps.at(-1)?.after ?? run.initial);
   if (lasso?.sufficient) {
@@ -108,7 +115,7 @@ const explainLastStep = (
   { initial, steps }: SpecRun,
   kind: PropertyKind | undefined,
   property: string | undefined,
-): Why | undefined => {
+): ViolationExplanation | undefined => {
   if (kind === undefined || property === undefined) return undefined;
   const last = steps.at(-1);
   if (!last) return explainViolation(model, kind, property, { after: initial });

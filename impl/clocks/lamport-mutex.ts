@@ -194,7 +194,7 @@ export const lamportMutex = protocol(
           "waiting",
         ),
     },
-    standing: ({ process: { critical, clock, line } }) => ({
+    status: ({ process: { critical, clock, line } }) => ({
       role: critical ? "holder" : "member",
       also: { clock, "in line": line.length, ...(critical && { owner: JSON.stringify(line[0]) }) },
     }),

@@ -192,7 +192,7 @@ export const paxosCommit = protocol(
         node.expireIn({ type: "patience", transaction }, node.config.patience);
       },
     },
-    standing: (state) => {
+    status: (state) => {
       const all = Object.values(state);
       return {
         role: "site",

@@ -149,7 +149,7 @@ export const byzantineBroadcast = protocol(
         node.expireIn({ type: "again", sender, name }, node.config.again);
       },
     },
-    standing: (state) => {
+    status: (state) => {
       const all = Object.values(state);
       return {
         role: "member",

@@ -8,7 +8,7 @@
  */
 import { dictionary, interval, name, natural, text, z } from "../kit/fields.ts";
 import { inParts, type Node, protocol, type RequestId } from "../kit/protocol.ts";
-import { type Rejoining, rejoining, rejoiningWords } from "../kit/rejoining.ts";
+import { type Rejoining, rejoining, rejoiningSchema } from "../kit/rejoining.ts";
 import { schema, type Union } from "../kit/schema.ts";
 
 export const ballot = z.object({ round: natural, proposer: z.string() });
@@ -19,7 +19,7 @@ const value = text(MAX_VALUE_LENGTH)
   .nullable()
   .describe("text of up to 65536 UTF-16 units, or the node's --max-value; omit it for no value");
 const vote = z.object({ key, accepted: ballot, value });
-const rejoinFields = rejoiningWords(key, vote);
+const rejoinFields = rejoiningSchema(key, vote);
 export type Ballot = z.infer<typeof ballot>;
 
 export const casPaxosSchema = schema({

@@ -167,7 +167,7 @@ export const paxos = protocol(
         beginBallot(node, name, [...asked, ...late], highestRound);
       },
     },
-    standing: ({ acceptors, proposals }) => ({
+    status: ({ acceptors, proposals }) => ({
       role: "acceptor",
       also: { names: Object.keys(acceptors).length, proposing: Object.keys(proposals).length },
     }),

@@ -79,7 +79,7 @@ export const failureDetector = protocol(
         if (!node.state.suspects.includes(peer)) node.state.suspects.push(peer);
       },
     },
-    standing: ({ suspects }) => ({
+    status: ({ suspects }) => ({
       role: "watcher",
       also: { suspects: [...suspects].sort().join(" ") || "none" },
     }),

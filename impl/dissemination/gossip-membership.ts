@@ -215,7 +215,7 @@ export const gossipMembership = protocol(
       },
     },
     isAdminCommand: ({ type }) => type === "add-member" || type === "remove-member",
-    standing: ({ members }) => {
+    status: ({ members }) => {
       const count = (status: MemberUpdate["status"]) =>
         Object.values(members).filter((member) => member.status === status).length;
       return {

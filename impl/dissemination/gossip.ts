@@ -198,7 +198,7 @@ export const gossip = protocol(
         node.expireIn({ type: "compare" }, config.compare);
       },
     },
-    standing: ({ items, interest }) => {
+    status: ({ items, interest }) => {
       const keys = Object.values(items).reduce(
         (sum, leafItems) => sum + Object.keys(leafItems).length,
         0,

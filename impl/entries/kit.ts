@@ -8,7 +8,7 @@ export {
   type RestoreResult,
   restore,
 } from "../kit/backup.ts";
-export type { CallOptions, Calls, Given } from "../kit/client.ts";
+export type { CallOptions, Calls, CommandInput, Given } from "../kit/client.ts";
 export { type Client, type ClientOptions, connect } from "../kit/client.ts";
 export {
   type ClusterOf,
@@ -33,13 +33,20 @@ export {
   mutate,
   type Node,
   type Protocol,
+  type ProtocolMutation,
   protocol,
   type RequestId,
   SOON,
 } from "../kit/protocol.ts";
-export { type Rejoining, rejoining, rejoiningWords } from "../kit/rejoining.ts";
+export { type Rejoining, rejoining, rejoiningSchema, rejoiningWords } from "../kit/rejoining.ts";
 export { type Schema, schema } from "../kit/schema.ts";
-export { type NodeMonitoring, type Started, type StartOptions, start } from "../kit/start.ts";
+export {
+  type NodeMonitoring,
+  type Started,
+  type StartedNode,
+  type StartOptions,
+  start,
+} from "../kit/start.ts";
 export type { AdmitContext, Chunks, WithResultTypes } from "../kit/state-machine.ts";
 export { replicated, type StateMachine } from "../kit/state-machine.ts";
 export type { AppliedCommand } from "../kit/supervisor/replica-monitor.ts";

@@ -21,13 +21,16 @@ import {
 } from "./schema.ts";
 
 /** The values that a caller passes for these fields. Fields with a default may be omitted. */
-export type Given<F extends FieldTypes> = {
+export type CommandInput<F extends FieldTypes> = {
   readonly [K in keyof F as undefined extends z.input<F[K]> ? never : K]: z.input<F[K]>;
 } & {
   readonly [K in keyof F as undefined extends z.input<F[K]> ? K : never]?:
     | z.input<F[K]>
     | undefined;
 };
+
+/** @deprecated Use `CommandInput`. */
+export type Given<F extends FieldTypes> = CommandInput<F>;
 
 /** The options of one request, which are the second argument of a command's method. */
 export interface CallOptions {
@@ -65,9 +68,15 @@ type CommandMethods<W extends ClientSchema> = {
     readonly cursor: FeedMarker<infer Options, infer Item>;
   }
     ? FeedMarker<Options, Item>["feed"]
-    : Record<never, never> extends Given<W["commands"][T]>
-      ? (command?: Given<W["commands"][T]>, options?: CallOptions | number) => CallResult<W, T>
-      : (command: Given<W["commands"][T]>, options?: CallOptions | number) => CallResult<W, T>;
+    : Record<never, never> extends CommandInput<W["commands"][T]>
+      ? (
+          command?: CommandInput<W["commands"][T]>,
+          options?: CallOptions | number,
+        ) => CallResult<W, T>
+      : (
+          command: CommandInput<W["commands"][T]>,
+          options?: CallOptions | number,
+        ) => CallResult<W, T>;
 };
 
 /** A spread followed by a new field would make V8 create a hidden class for each command. */

@@ -15,6 +15,7 @@ import { joinFragmentRuns } from "./fragments.ts";
 import { ReplicaError } from "./machine/replica.ts";
 import { createRequestCache, type NodeMemory } from "./node-memory.ts";
 import type { ConfigOf, Protocol } from "./protocol.ts";
+import { resolveHandlerNames } from "./protocol.ts";
 import { type AnyHandlers, Runner } from "./runner.ts";
 import { compiledUnionOf, formatIssues, type Schema, type Tagged, type Union } from "./schema.ts";
 import { separateCheckpoint } from "./streamed-checkpoint.ts";
@@ -102,6 +103,10 @@ export const createLiveCore = <W extends Schema, S>(
   } as Core<RuntimeTypes<W, S>>;
 };
 
+/** Names are resolved again, because a program may have spread the protocol to replace a handler. */
+const guardProtocol = <W extends Schema, S>(protocol: Protocol<W, S>): Protocol<W, S> =>
+  guardHandlers(protocol.name, resolveHandlerNames(protocol.name, protocol));
+
 /** Returns all members of a `Core` except `boot` and `step`. */
 export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
   const {
@@ -111,13 +116,13 @@ export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
     members,
     isServing,
     stopping,
-    standing,
+    status,
     leadership,
     replacing,
     missed,
     isRedundant,
     ifLost,
-  } = guardHandlers(protocol.name, protocol);
+  } = guardProtocol(protocol);
   return {
     name,
     version,
@@ -136,7 +141,7 @@ export const coreMetadata = <W extends Schema, S>(protocol: Protocol<W, S>) => {
     }),
     ...(protocol.backup && { backup: toBackupSupport(protocol.backup) }),
     ...(leadership && { leadership: ({ state }: NodeMemory<S>) => leadership(state) }),
-    ...(standing && { standing: ({ state }: NodeMemory<S>) => standing(state) }),
+    ...(status && { standing: ({ state }: NodeMemory<S>) => status(state) }),
   };
 };
 
@@ -157,7 +162,7 @@ export const prepareHandlers = <W extends Schema, S>(protocol: Protocol<W, S>): 
     return error === undefined ? { command: data } : { why: formatIssues(error, command) };
   };
   return {
-    ...(guardHandlers(protocol.name, protocol) as unknown as Omit<AnyHandlers<S>, "read">),
+    ...(guardProtocol(protocol) as unknown as Omit<AnyHandlers<S>, "read">),
     read,
   };
 };

@@ -8,6 +8,7 @@
 
 import type { BackupSupport, Member as ClusterMember, Lsn, NodeId } from "../runtime/core.ts";
 import type { CoreStatus, Leadership } from "../runtime/status.ts";
+import { resolveRenamedKeys } from "./renamed-keys.ts";
 import type { Member, Schema, Shape, Union, Variants } from "./schema.ts";
 import type { AnyStateMachine } from "./state-machine.ts";
 import { rejectAsyncFunctions } from "./synchronous.ts";
@@ -211,6 +212,8 @@ export interface Handlers<W extends Schema, S> {
   /** Writes the checkpoint in ordered pages. See `inPages`. */
   readonly pages?: Pages<S, Union<W["records"]>>;
   /** Decides whether a log of this many records needs a checkpoint, in place of the kit's rule. */
+  readonly needsCheckpoint?: (state: S, records: number) => boolean;
+  /** @deprecated Use `needsCheckpoint`. */
   readonly isLong?: (state: S, records: number) => boolean;
   /** Returns a reason to reject a message, or undefined to pass it to `receive`. */
   readonly refuses?: (
@@ -265,6 +268,8 @@ export interface Handlers<W extends Schema, S> {
   /** Enables `backup` and `restore`, if one node's log holds all of the cluster's data. */
   readonly backup?: BackupHandlers<Node<W, S>, S>;
   /** Summarizes the state for `quorate status`. */
+  readonly status?: (state: S) => CoreStatus;
+  /** @deprecated Use `status`. */
   readonly standing?: (state: S) => CoreStatus;
   /** Tells who leads, for events and the log. It runs after every step, so it must be cheap. */
   readonly leadership?: (state: S) => Leadership;
@@ -323,9 +328,13 @@ export interface Protocol<W extends Schema, S> extends Handlers<W, S>, ProtocolO
   readonly early: readonly (keyof W["messages"] & string)[];
 }
 
+/** Returns a copy that has each renamed handler under both its current and its deprecated name. */
+export const resolveHandlerNames = <T extends object>(owner: string, handlers: T): T =>
+  resolveRenamedKeys(owner, handlers, { status: "standing", needsCheckpoint: "isLong" });
+
 /**
  * Declares a protocol from its name, version and schema, and its handlers.
- * @throws TypeError if a handler is an async function.
+ * @throws TypeError if a handler is an async function, or is also given under its deprecated name.
  */
 export const protocol = <W extends Schema, S>(
   identity: Pick<Protocol<W, S>, "name" | "version" | "schema"> &
@@ -335,13 +344,13 @@ export const protocol = <W extends Schema, S>(
 ): Protocol<W, S> => {
   const declared = { repeatable: false, opens: [], ...identity, ...handlers, early: [] };
   rejectAsyncFunctions(identity.name, declared);
-  return declared;
+  return resolveHandlerNames(identity.name, declared);
 };
 
 /**
  * A bug to seed with `mutate`: replacement handlers, and messages that skip the wait for the disk.
  */
-export type Mistake<W extends Schema, S> = {
+export type ProtocolMutation<W extends Schema, S> = {
   readonly [Part in keyof Handlers<W, S>]?: NonNullable<Handlers<W, S>[Part]> extends (
     ...args: never
   ) => unknown
@@ -349,20 +358,25 @@ export type Mistake<W extends Schema, S> = {
     : Partial<Handlers<W, S>[Part]>;
 } & { readonly early?: readonly (keyof W["messages"] & string)[] };
 
+/** @deprecated Use `ProtocolMutation`. */
+export type Mistake<W extends Schema, S> = ProtocolMutation<W, S>;
+
 /** Returns a copy of a protocol with a seeded bug, to show that a test would catch it. */
 export const mutate = <W extends Schema, S>(
   base: Protocol<W, S>,
-  { early = [], ...handlers }: Mistake<W, S>,
+  { early = [], ...handlers }: ProtocolMutation<W, S>,
 ): Protocol<W, S> => {
   rejectAsyncFunctions(base.name, handlers);
-  const replaced = Object.entries(handlers).map(([part, replacement]) => {
-    const old = base[part as keyof Handlers<W, S>];
-    return [part, typeof replacement === "function" ? replacement : { ...old, ...replacement }];
-  });
+  const replaced = Object.entries(resolveHandlerNames(base.name, handlers)).map(
+    ([part, replacement]) => {
+      const old = base[part as keyof Handlers<W, S>];
+      return [part, typeof replacement === "function" ? replacement : { ...old, ...replacement }];
+    },
+  );
   const { parts, pages, ...others } = base;
   // A replaced `checkpoint` must also override the incremental forms, which take precedence.
   const kept = handlers.checkpoint !== undefined ? others : base;
-  return { ...kept, ...Object.fromEntries(replaced), early };
+  return resolveHandlerNames(base.name, { ...kept, ...Object.fromEntries(replaced), early });
 };
 
 type AnyProtocol = Protocol<Schema, unknown>;

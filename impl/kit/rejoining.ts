@@ -10,6 +10,7 @@
 // Spec: specs/consensus/cas-paxos-replacement.ts.
 import type { NodeId } from "../runtime/core.ts";
 import { natural, z } from "./fields.ts";
+import { resolveHandlerNames } from "./protocol.ts";
 import type { Member, Union } from "./schema.ts";
 import { estimateSize } from "./values.ts";
 
@@ -21,7 +22,7 @@ export interface Keyed {
  * Returns the messages, records and timers that `rejoining` needs in a protocol's schema. `key` is
  * the type of a key, and `register` that of one register in a message.
  */
-export const rejoiningWords = <T extends Keyed>(key: z.ZodString, register: z.ZodType<T>) => ({
+export const rejoiningSchema = <T extends Keyed>(key: z.ZodString, register: z.ZodType<T>) => ({
   messages: {
     /** The sender lost its disk. Discard its earlier answers, and report your highest round. */
     Fence: {},
@@ -40,7 +41,10 @@ export const rejoiningWords = <T extends Keyed>(key: z.ZodString, register: z.Zo
   timers: { join: {} },
 });
 
-type RejoiningSchema<T extends Keyed = Keyed> = ReturnType<typeof rejoiningWords<T>>;
+/** @deprecated Use `rejoiningSchema`. */
+export const rejoiningWords: typeof rejoiningSchema = rejoiningSchema;
+
+type RejoiningSchema<T extends Keyed = Keyed> = ReturnType<typeof rejoiningSchema<T>>;
 type Message<Type extends keyof RejoiningSchema["messages"]> = Member<
   RejoiningSchema["messages"],
   Type
@@ -68,7 +72,7 @@ export interface Rejoining<Register = unknown> {
   joining: Joining | null;
 }
 
-/** Any node whose schema includes `rejoiningWords`. */
+/** Any node whose schema includes `rejoiningSchema`. */
 export interface RejoiningNode<T = never> {
   readonly self: NodeId;
   readonly config: { readonly nodes: readonly NodeId[]; readonly retry: readonly [number, number] };
@@ -96,6 +100,11 @@ export interface RegisterHooks<N, T> {
 const MAX_KEYS_PER_MESSAGE = 1_000;
 const MAX_MESSAGE_SIZE = 1_000_000;
 
+const describeStatus = ({ registers, joining }: Rejoining) => ({
+  role: joining === null ? "replica" : "joining",
+  also: { keys: Object.keys(registers).length },
+});
+
 /**
  * Creates the handlers that let a node rejoin after losing its disk. Merge each part of the result
  * into the protocol's handler of the same name, and spread `handlers` beside them.
@@ -106,14 +115,13 @@ export const rejoining = <T extends Keyed, N extends RejoiningNode<T>>({
   learn,
 }: RegisterHooks<N, T>) => ({
   initial: { start: 0, fence: 0, joining: null },
-  handlers: {
+  handlers: resolveHandlerNames("rejoining", {
     start: sendRequests,
     replacing: (start: number): RejoiningRecord => ({ type: "Joining", start }),
-    standing: ({ registers, joining }: Rejoining) => ({
-      role: joining === null ? "replica" : "joining",
-      also: { keys: Object.keys(registers).length },
-    }),
-  },
+    status: describeStatus,
+    /** @deprecated Use `status`. */
+    standing: describeStatus,
+  }),
   apply: {
     Joining: (state: Rejoining, { start }: Member<RejoiningSchema["records"], "Joining">): void => {
       state.start = start;

@@ -13,7 +13,7 @@ import { type AddressLike, formatAddress, toAddress } from "../runtime/tcp/addre
 import { limitsForText } from "../runtime/tcp/limits.ts";
 import { loadTlsCredentials, type TlsOptions, USES_TLS } from "../runtime/tcp/tls.ts";
 import { IDENTITY_FILE } from "../runtime/wal/metadata.ts";
-import { createCalls, type ExposedCalls, exposeCalls, type Given } from "./client.ts";
+import { type CommandInput, createCalls, type ExposedCalls, exposeCalls } from "./client.ts";
 import { withRequestTime } from "./clock.ts";
 import { resolveConfig } from "./config.ts";
 import { createLiveCore, type RuntimeTypes } from "./create-core.ts";
@@ -130,7 +130,7 @@ export interface CommonStartOptions {
 /** The options of `start`. */
 export interface StartOptions<W extends Schema> extends CommonStartOptions {
   /** The protocol's own settings. Omitted ones take their defaults. */
-  readonly config?: Given<W["config"]>;
+  readonly config?: CommandInput<W["config"]>;
   /** Serves Prometheus metrics at `http://127.0.0.1:PORT/metrics`. With 0, the system chooses. */
   readonly metrics?: number;
   /**
@@ -149,13 +149,16 @@ export interface NodeMonitoring extends LeadershipEvents {
 }
 
 /** A running node. It has a method for each command, like a client, but needs no connection. */
-export type Started<W extends Schema, S> = ExposedCalls<W> &
+export type StartedNode<W extends Schema, S> = ExposedCalls<W> &
   Omit<NodeMonitoring, keyof W["commands"]> & {
     /** Stops the node. Everything that it acknowledged stays on disk. */
     readonly close: () => Promise<void>;
     /** The underlying node, with its address, its state, and a promise of its end. */
     readonly node: RunningNode<RuntimeTypes<W, S>>;
   };
+
+/** @deprecated Use `StartedNode`. */
+export type Started<W extends Schema, S> = StartedNode<W, S>;
 
 /**
  * Starts a node of `protocol` in this process. Rejects with a `LogError` if its log cannot be
@@ -164,7 +167,7 @@ export type Started<W extends Schema, S> = ExposedCalls<W> &
 export const start = async <W extends Schema, S>(
   protocol: Protocol<W, S>,
   options: StartOptions<W>,
-): Promise<Started<W, S>> => {
+): Promise<StartedNode<W, S>> => {
   const placement = resolveStartOptions(options);
   // If the members can change, the log records them, so the list of peers need not stay fixed.
   const settings = protocol.members ? {} : fixedPeers(Object.keys(placement.peers));

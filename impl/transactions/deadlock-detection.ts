@@ -183,7 +183,7 @@ export const deadlockDetection = protocol(
           "waiting",
         ),
     },
-    standing: (state) => ({
+    status: (state) => ({
       role: "site",
       also: {
         locks: state.locks.filter(({ isGranted }) => isGranted).length,

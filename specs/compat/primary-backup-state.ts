@@ -5,6 +5,7 @@ import { register } from "../histories/register.ts";
 import { registerHistory } from "../histories/register-history.ts";
 import {
   boolean,
+  type GuardState,
   ghost,
   type Id,
   type Initial,
@@ -16,7 +17,6 @@ import {
   type Read,
   range,
   record,
-  type Seen,
   SpecError,
   variants,
   type Write,
@@ -79,7 +79,7 @@ export const primaryBackupState = (constants: PrimaryBackup) => {
     history: ghost({ observed: observed.type }),
   };
   type State = Read<typeof state>;
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
   type Draft = Write<typeof state>;
 
   const [first, second] = Server.values;

@@ -14,6 +14,7 @@
  */
 import {
   eventually,
+  type GuardState,
   type Id,
   ids,
   leadsTo,
@@ -21,7 +22,6 @@ import {
   optional,
   type Read,
   record,
-  type Seen,
   setOf,
   spec,
   type Write,
@@ -56,7 +56,7 @@ export const byzantineBroadcast = (constants: ByzantineBroadcast) => {
     node: mapOf(Correct, record({ echoed: setOf(Value), ready: setOf(Value), delivered: optional(Value) })),
   };
   type State = Read<typeof state>;
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
 
   const echoes = (s: Visible, value: V) => Correct.count((n) => s.node[n].echoed.has(value));
   const readies = (s: Visible, value: V) => Correct.count((n) => s.node[n].ready.has(value));

@@ -10,7 +10,7 @@
  *            replicas is up, as it would be on Raft. The number of views is bounded, so replies are guaranteed only if the view
  *            server makes no unnecessary view changes (`exact`).
  */
-import { boolean, type Id, leadsTo, mapOf, range, record, type Seen, spec, when } from "../language/index.ts";
+import { boolean, type GuardState, type Id, leadsTo, mapOf, range, record, spec, when } from "../language/index.ts";
 import { initOf, variantOf, withFields } from "../variant.ts";
 import { type PlainPrimaryBackup, plainPrimaryBackup } from "./primary-backup.ts";
 
@@ -41,7 +41,7 @@ export const primaryBackup = (constants: PrimaryBackup) => {
     viewFaultsLeft: range(0, viewFaults),
     history: plain.state.history,
   };
-  type State = Seen<typeof state>;
+  type State = GuardState<typeof state>;
   type S = Id<"server">;
 
   const isUp = (s: State, p: S | null) => p !== null && s.server[p].up;

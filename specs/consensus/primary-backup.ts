@@ -14,7 +14,7 @@
  */
 import { planOf } from "../histories/plan.ts";
 import { registerClients } from "../histories/register-clients.ts";
-import type { Id, Seen, Write } from "../language/index.ts";
+import type { GuardState, Id, Write } from "../language/index.ts";
 import { boolean, ids, listOf, mapOf, oneOf, optional, range, record, SpecError, spec, variants } from "../language/index.ts";
 
 export interface PlainPrimaryBackup {
@@ -51,7 +51,7 @@ export const plainPrimaryBackup = ({ servers, clients, views }: PlainPrimaryBack
     operation: mapOf(Operation, oneOf("waiting", "pending", "done")),
     ...register.state,
   };
-  type State = Seen<typeof state>;
+  type State = GuardState<typeof state>;
   type S = Id<"server">;
 
   const viewOf = (number: number, primary: S | null, backup: S | null) => ({ type: "View", number, primary, backup }) as const;

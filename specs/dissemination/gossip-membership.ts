@@ -14,6 +14,7 @@
 import {
   boolean,
   eventuallyAlways,
+  type GuardState,
   type Id,
   ids,
   implies,
@@ -22,7 +23,6 @@ import {
   type Read,
   range,
   record,
-  type Seen,
   spec,
 } from "../language/index.ts";
 
@@ -45,7 +45,7 @@ export const gossipMembership = ({ observers, delays }: GossipMembership) => {
     delaysLeft: range(0, delays),
   };
   type State = Read<typeof state>;
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
 
   const rank = { alive: 0, suspect: 1, dead: 2 };
 

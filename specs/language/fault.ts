@@ -4,7 +4,7 @@
 
 import type { Domain } from "./domain.ts";
 import { suggestion } from "./nearest.ts";
-import type { Drawn, Flight, Network } from "./network.ts";
+import type { InFlightMessages, MessageParameter, Network } from "./network.ts";
 import { SpecError } from "./spec-error.ts";
 import type { MapOf } from "./state.ts";
 import type { AnyType, Fields, Nothing } from "./type.ts";
@@ -48,14 +48,14 @@ export interface Fault<P> {
   /** The type of the variable that it changes. */
   readonly upon: AnyType;
   /** The parameters, as in an action. */
-  readonly params: { readonly [N in keyof P]: Domain<P[N]> | Drawn<P[N]> };
+  readonly params: { readonly [N in keyof P]: Domain<P[N]> | MessageParameter<P[N]> };
   /** The guard. It is given the variable, not the whole state. */
   readonly guard?: (held: any, args: any) => boolean;
   /** The effect. It is given the variable, not the whole state. */
   readonly effect: (held: any, args: any) => Nothing;
 }
 
-type InFlight<M> = Network<M, Flight<M>>;
+type InFlight<M> = Network<M, InFlightMessages<M>>;
 
 /** A fault in which the network loses a message: `lose: loses(network)`. */
 export const loses = <M>(network: InFlight<M>): Fault<{ message: M }> => ({
@@ -63,7 +63,7 @@ export const loses = <M>(network: InFlight<M>): Fault<{ message: M }> => ({
   fault: "loses",
   upon: network,
   params: { message: network.any() },
-  effect: (flight: Flight<M>, { message }) => void flight.consume(message),
+  effect: (flight: InFlightMessages<M>, { message }) => void flight.consume(message),
 });
 
 /**
@@ -78,8 +78,8 @@ export const duplicates = <M>(network: InFlight<M>, limits: { copies: number }):
     fault: "duplicates",
     upon: network,
     params: { message: network.any() },
-    guard: (flight: Flight<M>, { message }) => flight.copies(message) < copies,
-    effect: (flight: Flight<M>, { message }) => void flight.send(message),
+    guard: (flight: InFlightMessages<M>, { message }) => flight.copies(message) < copies,
+    effect: (flight: InFlightMessages<M>, { message }) => void flight.send(message),
   };
 };
 

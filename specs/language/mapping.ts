@@ -51,9 +51,12 @@ type LiteralHint =
 export type View<F> = { readonly [K in keyof F]: OrUnobserved<ObservedValue<F[K]>> };
 
 /** A partial `View`, for log entries. Anything that is left out is unobserved. */
-export type Glimpse<F> = { readonly [K in keyof F]?: OrUnobserved<PartlyObservedValue<F[K]>> };
+export type PartialView<F> = { readonly [K in keyof F]?: OrUnobserved<PartlyObservedValue<F[K]>> };
+
+/** @deprecated Use `PartialView`. */
+export type Glimpse<F> = PartialView<F>;
 type PartlyObservedValue<T> = T extends { readonly kind: "record" | "ghost"; readonly fields: infer F }
-  ? Glimpse<F>
+  ? PartialView<F>
   : T extends { readonly kind: "map"; readonly keys: Domain<infer K>; readonly values: infer V }
     ? { readonly [k in Key<K>]?: OrUnobserved<PartlyObservedValue<V>> } | ((key: K) => OrUnobserved<PartlyObservedValue<V>>)
     : ObservedValue<T>;
@@ -76,9 +79,9 @@ export interface Observation<D extends AnySpec> {
   /** The actions of the spec that the step may correspond to. */
   readonly does: Hints<ActionsOf<D>>;
   /** The observed parts of the state before the step. */
-  readonly before?: Glimpse<D["state"]>;
+  readonly before?: PartialView<D["state"]>;
   /** The observed parts of the state after the step. */
-  readonly after?: Glimpse<D["state"]>;
+  readonly after?: PartialView<D["state"]>;
 }
 
 /** Actions of the spec that can happen unobserved, before, during or after a step. */
@@ -90,17 +93,24 @@ export interface HiddenSteps<D extends AnySpec> {
 }
 
 /** A step of an implementation: its name and its arguments. Use a union where the arguments depend on the name. */
-export interface Happened {
+export interface ImplementationStep {
   /** The name of the step. */
   readonly action: string;
   /** The arguments of the step. */
   readonly args: unknown;
 }
+
+/** @deprecated Use `ImplementationStep`. */
+export type Happened = ImplementationStep;
 /** Selects the step type with this name. One type may cover several names. */
-type StepOf<T extends Happened, K extends T["action"]> = T extends Happened ? (K extends T["action"] ? T : never) : never;
+type StepOf<T extends ImplementationStep, K extends T["action"]> = T extends ImplementationStep
+  ? K extends T["action"]
+    ? T
+    : never
+  : never;
 
 /** How an implementation corresponds to a spec. */
-export interface Mapping<D extends AnySpec, State, T extends Happened = Happened> extends HiddenSteps<D> {
+export interface Mapping<D extends AnySpec, State, T extends ImplementationStep = ImplementationStep> extends HiddenSteps<D> {
   /** Translates a state of the implementation to the spec's variables (the abstraction function). */
   readonly view: (state: State) => View<D["state"]>;
   /**
@@ -131,7 +141,7 @@ export interface Mismatch {
  * A mapping for long runs, whose state is too large to translate after every step. Its `actions` must name every action with
  * all of its arguments. It follows one run, so it may keep state of its own.
  */
-export interface IncrementalMapping<D extends AnySpec, State, T extends Happened = Happened> {
+export interface IncrementalMapping<D extends AnySpec, State, T extends ImplementationStep = ImplementationStep> {
   /** As in `Mapping`, but without alternatives or unobserved arguments. */
   readonly actions: Mapping<D, State, T>["actions"];
   /**

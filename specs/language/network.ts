@@ -23,7 +23,7 @@ export interface Sent<M> extends Messages<M> {
 }
 
 /** Messages in flight, as effects see them. The same message can be in flight several times, and `size` counts every copy. */
-export interface Flight<M> extends Messages<M> {
+export interface InFlightMessages<M> extends Messages<M> {
   /** Sends a message: `s.network.send({ type: "Ask", from: n, to: keeper })`. */
   send(message: M): void;
   /** Receives the message: it is no longer in flight. */
@@ -34,8 +34,11 @@ export interface Flight<M> extends Messages<M> {
   copies(message: M): number;
 }
 
+/** @deprecated Use `InFlightMessages`. */
+export type Flight<M> = InFlightMessages<M>;
+
 /** An action parameter that ranges over the messages that can be received now. It is made by `network.any()`. */
-export interface Drawn<V> {
+export interface MessageParameter<V> {
   /** Marks this form of parameter. */
   readonly kind: "drawn";
   /** The network that the messages come from. */
@@ -48,14 +51,17 @@ export interface Drawn<V> {
   readonly of?: undefined;
 }
 
+/** @deprecated Use `MessageParameter`. */
+export type Drawn<V> = MessageParameter<V>;
+
 /** The type of a network variable with messages `M`. Effects see it as `W`. */
 export interface Network<M, W> extends Type<Messages<M>, W, Iterable<M>> {
   readonly kind: "network";
   /** How messages are delivered; see `sentMessages`, `unordered` and `ordered`. */
   readonly discipline: "sent" | "unordered" | "ordered";
   /** An action parameter for each message that can be received now: `params: { m: network.any("Ask") }`. */
-  any(): Drawn<M>;
-  any<T extends Tag<M>>(type: T): Drawn<OfType<M, T>>;
+  any(): MessageParameter<M>;
+  any<T extends Tag<M>>(type: T): MessageParameter<OfType<M, T>>;
 }
 
 type Enveloped<P, V extends Shapes> = VariantOf<{ [T in keyof V]: { from: Domain<P>; to: Domain<P> } & V[T] }>;
@@ -136,7 +142,7 @@ const NETWORK_OPTIONS = listMembers<NetworkOptions<unknown, unknown>>({
  */
 export const unordered = <P, const V extends Shapes>(
   of: NetworkOptions<P, V>,
-): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {
+): Network<Enveloped<P, V>, InFlightMessages<Enveloped<P, V>>> => {
   rejectUnknownMembers("unordered", of, NETWORK_OPTIONS);
   const { between, messages, atMost, whenFull = "error" } = of;
   return createNetwork("unordered", addEnvelopes(between, messages), { between, atMost, whenFull });
@@ -148,7 +154,7 @@ export const unordered = <P, const V extends Shapes>(
  */
 export const ordered = <P, const V extends Shapes>(
   of: NetworkOptions<P, V>,
-): Network<Enveloped<P, V>, Flight<Enveloped<P, V>>> => {
+): Network<Enveloped<P, V>, InFlightMessages<Enveloped<P, V>>> => {
   rejectUnknownMembers("ordered", of, NETWORK_OPTIONS);
   const { between, messages, atMost, whenFull = "error" } = of;
   return createNetwork("ordered", addEnvelopes(between, messages), { between, atMost, whenFull });

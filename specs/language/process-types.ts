@@ -1,11 +1,11 @@
 // The TypeScript types of processes. All of them are inferred from the literal that is passed to `program`.
 import type { Domain } from "./domain.ts";
-import type { Drawn } from "./network.ts";
+import type { MessageParameter } from "./network.ts";
 import type { Part, Parts } from "./part.ts";
 import type { Abstract, Obligation } from "./property.ts";
 import type { Choice, Definition, Param, Step } from "./spec.ts";
 import type { ListOf, MapOf, ReadSet, RecordOf, SetOf, WriteSet } from "./state.ts";
-import type { Fields, Initial, Nothing, Read, Seen, Type, ValueType, Write } from "./type.ts";
+import type { Fields, GuardState, Initial, Nothing, Read, Type, ValueType, Write } from "./type.ts";
 
 /** The types that the steps of one process are checked against. */
 export interface StepScope {
@@ -44,7 +44,7 @@ interface Jump<X extends StepScope> {
   goto(step: X["position"]): Nothing;
 }
 
-type StepGuard<X extends StepScope, C> = (state: Seen<X["state"]>, me: GuardContext<X, C>) => boolean;
+type StepGuard<X extends StepScope, C> = (state: GuardState<X["state"]>, me: GuardContext<X, C>) => boolean;
 type StepEffect<X extends StepScope, C> = (state: Write<X["state"]>, me: EffectContext<X, C> & Jump<X>) => Nothing;
 
 /** The guard and the effect of a step that chooses `C`. A mutant can replace them. */
@@ -56,7 +56,7 @@ export interface StepBody<X extends StepScope, C> {
 }
 
 type StepFairness = "weak" | "strong" | false;
-type ChoicesOf<V> = ValueType<V> | readonly V[] | Drawn<V> | { readonly of: ValueType<V> };
+type ChoicesOf<V> = ValueType<V> | readonly V[] | MessageParameter<V> | { readonly of: ValueType<V> };
 
 interface StepDefinition<X extends StepScope, C> extends StepBody<X, NoInfer<C>> {
   /** `false` leaves the step out, so that the process continues with the one below. */
@@ -114,7 +114,7 @@ export type DeclareProcess<S, P extends Parts> = <
   readonly fair?: StepFairness;
 }) => Process<ScopeOf<S, P, Id, L, Loop, Once>, C>;
 
-type PlainRecord<F> = RecordOf<F, Seen<F>>;
+type PlainRecord<F> = RecordOf<F, GuardState<F>>;
 type StoredLocal<T> = T extends { kind: "set" | "list" } ? T : Domain<ValueOf<T> | null>;
 type Frame<X extends StepScope> = PlainRecord<
   { at: Domain<X["position"]> } & { [K in keyof X["locals"]]: StoredLocal<X["locals"][K]> }

@@ -2,7 +2,7 @@
 //
 // Each helper returns a bare function, because only then does the compiler defer inference until it knows the spec's state.
 // Checkpoints of format 1 hash the source text of those functions. Do not edit them, or rename what they mention.
-import type { Among } from "./domain.ts";
+import type { ParameterValues } from "./domain.ts";
 import { PredicateError, requireBoolean } from "./predicate.ts";
 
 /** A predicate on states. */
@@ -76,7 +76,7 @@ export const eventuallyAlways =
  * ```
  */
 export const forEach = <V, S>(
-  domain: Among<V>,
+  domain: ParameterValues<V>,
   promised: (value: V) => (state: S) => Obligation,
 ): ((state: S) => Obligation) => {
   const alone = (): never => {

@@ -3,7 +3,7 @@
 import { requireBoolean } from "./predicate.ts";
 
 /** One evaluation of a quantifier. */
-export interface QuantifierResult {
+export interface EvaluatedQuantifier {
   /** The name of the domain, set or network. */
   readonly over: string;
   readonly quantifier: "every" | "some" | "filter" | "count";
@@ -13,7 +13,7 @@ export interface QuantifierResult {
   readonly because: readonly unknown[];
 }
 
-type Listener = (result: QuantifierResult) => void;
+type Listener = (result: EvaluatedQuantifier) => void;
 
 /** Evaluates quantifiers in place of the loops below. The symbolic engine uses it to merge the paths of a callback. */
 export interface QuantifierEvaluator {
@@ -48,10 +48,10 @@ export const withQuantifierListener = <R>(listener: Listener, run: () => R): R =
   }
 };
 
-const notify = (result: QuantifierResult) => current.listener?.(result);
+const notify = (result: EvaluatedQuantifier) => current.listener?.(result);
 
 /** Requires a boolean. The error's label is only built if the result is not one. */
-const isTrue = (over: string, quantifier: QuantifierResult["quantifier"], result: unknown): boolean =>
+const isTrue = (over: string, quantifier: EvaluatedQuantifier["quantifier"], result: unknown): boolean =>
   result === true || (result !== false && requireBoolean(`the predicate given to ${quantifier} of ${over}`, result));
 
 // The loops are written out, because a shared call of a built-in is megamorphic and costs a third of the search's speed.

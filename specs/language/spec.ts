@@ -1,19 +1,19 @@
 // The `spec` function and the types of its parts: actions, properties and fairness. A spec is one object literal. TypeScript
 // infers its types from `state` and `actions`, and checks every other member against them.
-import type { Among, Domain } from "./domain.ts";
-import type { Drawn } from "./network.ts";
+import type { Domain, ParameterValues } from "./domain.ts";
+import type { MessageParameter } from "./network.ts";
 import type { Abstract, Obligation } from "./property.ts";
-import type { Fields, Initial, Nothing, Read, Seen, Verbatim, Write } from "./type.ts";
+import type { Fields, GuardState, Initial, Nothing, Read, Verbatim, Write } from "./type.ts";
 
 /**
  * The values of a parameter: a domain, an array, the messages of a network, or a part of a domain that depends on the state.
  */
 export type Param<S, P, N extends keyof P> =
-  | { readonly of: Domain<P[N]>; readonly from: (state: Seen<S>, args: Omit<P, N>) => Iterable<Verbatim<P[N]>> }
-  | Among<P[N]>
-  | Drawn<P[N]>;
+  | { readonly of: Domain<P[N]>; readonly from: (state: GuardState<S>, args: Omit<P, N>) => Iterable<Verbatim<P[N]>> }
+  | ParameterValues<P[N]>
+  | MessageParameter<P[N]>;
 
-type Condition<S, P> = (state: Seen<S>, args: Args<P>) => boolean;
+type Condition<S, P> = (state: GuardState<S>, args: Args<P>) => boolean;
 /** An atomic step of a spec with variables `S`. `P` gives the types of its parameters. */
 export interface Action<S, P> {
   /** `false` leaves the action out, for example `when: constants.lossy ?? false`. */
@@ -48,7 +48,7 @@ export interface Action<S, P> {
  */
 export interface Choice<S, Q> {
   /** The values to choose from, as in an action. */
-  readonly params: { readonly [N in keyof Q]: Among<Q[N]> };
+  readonly params: { readonly [N in keyof Q]: ParameterValues<Q[N]> };
   /** Keeps only the choices for which it holds: `(s, { a, b }) => a < b && s.total > 0`. `s` is the result of `state`. */
   readonly guard?: (state: Read<S>, args: Args<Q>) => boolean;
   /** The initial state for one choice. */

@@ -1,7 +1,19 @@
 // The container types of variables: sets, lists, records and maps.
 import { type Domain, type Editable, formatTypeName, optional } from "./domain.ts";
 import { SpecError } from "./spec-error.ts";
-import type { AnyType, Fields, Hidden, Initial, NotAValue, Read, Seen, Type, ValueType, Write, WriteEach } from "./type.ts";
+import type {
+  AnyType,
+  Fields,
+  GuardState,
+  Hidden,
+  Initial,
+  NotAValue,
+  Read,
+  Type,
+  ValueType,
+  Write,
+  WriteEach,
+} from "./type.ts";
 import { rejectUnknownMembers } from "./unknown-members.ts";
 
 /** A set as guards and properties see it. `[...set]` is an array. */
@@ -74,7 +86,7 @@ export interface RecordOf<F, Sees> extends Type<Read<F>, Write<F>, Initial<F>, S
  * An object with these fields: `record({ term: range(0, 3), up: boolean })`. Effects assign its fields, or the whole record.
  * Inside a list, a set or a message it is one immutable value.
  */
-export const record = <F extends Fields>(fields: F): RecordOf<F, Seen<F>> => ({ kind: "record", fields });
+export const record = <F extends Fields>(fields: F): RecordOf<F, GuardState<F>> => ({ kind: "record", fields });
 
 /**
  * A record of history variables, which exist only for properties. Effects write them and properties read them, but guards

@@ -21,7 +21,7 @@ export type NotAValue = "changes in place, so it cannot be an element, a member 
  * The type of a variable, a field or an element. Except for `kind`, its members are never set; they only carry TypeScript
  * types.
  */
-export interface Type<out Read, out Write = Read, in Initial = never, out Seen = Read, out Element = NotAValue> {
+export interface Type<out Read, out Write = Read, in Initial = never, out GuardState = Read, out Element = NotAValue> {
   /** The kind of type, such as `"range"` or `"set"`. */
   readonly kind: string;
   /** The value that properties read. */
@@ -31,7 +31,7 @@ export interface Type<out Read, out Write = Read, in Initial = never, out Seen =
   /** Takes the value that `init` gives. */
   readonly initial?: ((value: Initial) => void) | undefined;
   /** The value that guards see. */
-  readonly seen?: Seen | undefined;
+  readonly seen?: GuardState | undefined;
   /** `{ of: V }` if lists, sets and messages can hold values `V` of this type, and otherwise `NotAValue`. */
   readonly element?: Element | undefined;
 }
@@ -63,7 +63,7 @@ export type Initial<S> = {
   readonly [K in keyof S]: S[K] extends Type<any, any, infer I extends LiteralHint, any, any> ? I : never;
 };
 /** The state as guards see it: without ghosts. */
-export type Seen<S> = {
+export type GuardState<S> = {
   readonly [K in keyof S as S[K] extends Type<any, any, any, Hidden, any> ? never : K]: S[K] extends Type<
     any,
     any,
@@ -74,6 +74,9 @@ export type Seen<S> = {
     ? V
     : never;
 };
+
+/** @deprecated Use `GuardState`. */
+export type Seen<S> = GuardState<S>;
 
 type InPlace = { readonly kind: "set" | "network" };
 type Nested = InPlace | { readonly kind: "record" | "ghost" | "map" };

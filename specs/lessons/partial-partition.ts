@@ -15,7 +15,7 @@
  *             new leader is later than all others. Logs are equal. The links do not change. Other partitions need more than
  *             PreVote, as the first source shows.
  */
-import { eventuallyAlways, type Id, ids, optional, type Seen, setOf, spec } from "../language/index.ts";
+import { eventuallyAlways, type GuardState, type Id, ids, optional, setOf, spec } from "../language/index.ts";
 
 export interface PartialPartition {
   readonly fixed: boolean;
@@ -39,7 +39,7 @@ export const partialPartition = ({ fixed, outside = 2 }: PartialPartition) => {
     /** The servers in a later term than the leader. */
     later: setOf(Server),
   };
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
   const hearsLeader = (s: Visible, i: S) => s.leader !== null && reaches(i, s.leader);
 
   return spec({

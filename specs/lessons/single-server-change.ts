@@ -14,6 +14,7 @@
  */
 import {
   boolean,
+  type GuardState,
   ghost,
   type Id,
   ids,
@@ -23,7 +24,6 @@ import {
   type Read,
   range,
   record,
-  type Seen,
   setOf,
   spec,
   subsets,
@@ -59,7 +59,7 @@ export const singleServerChange = ({ fixed, terms, entries }: SingleServerChange
     ),
     history: ghost({ committed: listOf(tuple(Term, optional(Server)), { atMost: entries }) }),
   };
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
   type State = Read<typeof state>;
 
   const removedAt = (s: Visible, i: S) => s.server[i].log.at(-1)?.[1] ?? null;

@@ -14,6 +14,7 @@
  *             crash is modelled by leaving the server out of the next election's quorum; all of its state is on disk.
  */
 import {
+  type GuardState,
   ghost,
   type Id,
   ids,
@@ -24,7 +25,6 @@ import {
   optional,
   range,
   record,
-  type Seen,
   spec,
 } from "../language/index.ts";
 import { isAtLeast } from "../prefixes.ts";
@@ -50,7 +50,7 @@ export const zabEpoch = ({ fixed, epochs }: ZabEpoch) => {
     following: mapOf(Server, oneOf("not", "half", "synced")),
     history: ghost({ committed: log }),
   };
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
 
   /** Compares the epochs, then the last transactions. */
   const rankOf = ({ epoch, log }: Visible["server"][S]) => [epoch, log.at(-1) ?? 0, log.length];

@@ -8,7 +8,7 @@
  * Source:     Saltzer and Kaashoek, "Principles of Computer System Design", 2009, section 9.3.
  * Simplified: The whole log is truncated in one step, between transactions, so no checkpoint has to list active transactions.
  */
-import { boolean, ghost, optional, type Seen, spec } from "../language/index.ts";
+import { boolean, type GuardState, ghost, optional, spec } from "../language/index.ts";
 import { initOf, variantOf } from "../variant.ts";
 import { plainWriteAheadLog, type WriteAheadLog } from "./write-ahead-log.ts";
 
@@ -23,7 +23,7 @@ export const writeAheadLog = (constants: WriteAheadLog) => {
     interrupted: boolean,
   });
 
-  const isClean = (s: Seen<typeof plain.state>) => Cell.every((c) => s.cell[c].disk === s.cell[c].cache);
+  const isClean = (s: GuardState<typeof plain.state>) => Cell.every((c) => s.cell[c].disk === s.cell[c].cache);
 
   const inUse = spec({
     name: "write-ahead-log",

@@ -14,7 +14,7 @@
  *             equal if atomicity holds, and their value identifies the last transaction. Numbers are not reused. Records
  *             reach the disk in any order. A torn record has a wrong checksum and counts as missing. At most one cell is torn.
  */
-import type { Seen } from "../language/index.ts";
+import type { GuardState } from "../language/index.ts";
 import { ghost, listOf, mapOf, oneOf, optional, range, record, setOf, spec, variants } from "../language/index.ts";
 
 export interface WriteAheadLog {
@@ -47,7 +47,7 @@ export const plainWriteAheadLog = ({ cells, transactions, tears = false }: Write
     /** The latest transaction whose commit was acknowledged, and the transactions whose client requested a commit. */
     history: ghost({ acknowledged: Value, wanted: setOf(Transaction) }),
   };
-  type State = Seen<typeof state>;
+  type State = GuardState<typeof state>;
 
   const commits = (s: State, by: number) => s.log.some((entry) => entry.type === "Commit" && entry.by === by);
   const isUpdated = (s: State, cell: number) =>

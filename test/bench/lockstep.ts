@@ -1,7 +1,7 @@
 // Measures how fast runs are followed in their specs, and whether a step costs more late in a long
 // run than early.
 import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
-import { Matcher, watch } from "../../checker/conform/watch.ts";
+import { Matcher, watchConformance } from "../../checker/conform/watch.ts";
 import { simulate } from "../../impl/runtime/simulator/simulate.ts";
 import { GROWING_STEPS, growingRuns } from "./growing.specs.ts";
 import { table } from "./table.ts";
@@ -38,7 +38,7 @@ const benchPlans = async (): Promise<string> => {
   for (const name of ["raft", "multi-paxos", "zab"]) {
     const [createSetup] = Object.values((await conformancePlans[name]()).setups);
     const { instance, simulation, mapping } = createSetup(NODES);
-    const watched = watch(instance, mapping(""), { invariants: false });
+    const watched = watchConformance(instance, mapping(""), { invariants: false });
     const stepMs: number[] = [];
     const startMs = performance.now();
     const observe = () => ({

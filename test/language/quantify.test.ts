@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 import { ids, implies, range } from "../../specs/language/index.ts";
-import { type QuantifierResult, withQuantifierListener } from "../../specs/language/quantify.ts";
+import { type EvaluatedQuantifier, withQuantifierListener } from "../../specs/language/quantify.ts";
 
 const RM = ids("rm", 3);
 const Index = range(0, 2);
 
 /** Collects the quantifier results that `run` produces, without their predicates. */
 const collectResults = (run: () => unknown) => {
-  const results: QuantifierResult[] = [];
+  const results: EvaluatedQuantifier[] = [];
   withQuantifierListener((quantified) => results.push(quantified), run);
   return results.map(({ predicate: _, ...rest }) => rest);
 };
@@ -46,7 +46,7 @@ test("inner quantifiers are reported before outer ones", () => {
 });
 
 test("the outer listener is restored after an inner one, even after an error", () => {
-  const outer: QuantifierResult[] = [];
+  const outer: EvaluatedQuantifier[] = [];
   withQuantifierListener(
     (quantified) => outer.push(quantified),
     () => {
@@ -63,7 +63,7 @@ test("the outer listener is restored after an inner one, even after an error", (
 });
 
 test("a listener receives nothing after its scope has ended", () => {
-  const results: QuantifierResult[] = [];
+  const results: EvaluatedQuantifier[] = [];
   withQuantifierListener(
     (quantified) => results.push(quantified),
     () => {},

@@ -1,6 +1,6 @@
 // Decides the verdict of an exploration, and says what it rests on.
 
-import type { Stop } from "../../result.ts";
+import type { StopReason } from "../../result.ts";
 import { FAULTS } from "../options.ts";
 import type { Counterexample, ScenarioBounds, ScenarioResult } from "../result.ts";
 import type { Exploration } from "./exploration.ts";
@@ -63,7 +63,7 @@ const listAssumptions = ({ settings, usesRandomness, usesClock }: Exploration): 
   ...(usesRandomness ? [`random numbers are those of seed ${settings.seed}`] : []),
 ];
 
-const STOP_REASONS: Readonly<Record<Stop, string>> = {
+const STOP_REASONS: Readonly<Record<StopReason, string>> = {
   time: "the search reached its time limit",
   states: "the search reached its limit of states",
   memory: "the search reached its memory limit",

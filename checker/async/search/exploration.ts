@@ -1,7 +1,7 @@
 // Drives the random and the exhaustive search, counts their work, and enforces the limits.
 
 import { getHeapStatistics } from "node:v8";
-import type { Stop } from "../../result.ts";
+import type { StopReason } from "../../result.ts";
 import type { Settings } from "../options.ts";
 import type { ExploreProgress, Fault } from "../result.ts";
 import type { Picker } from "../run/choice.ts";
@@ -30,7 +30,7 @@ export class Exploration {
   usesRandomness = false;
   usesClock = false;
   readonly injectedFaults = new Set<Fault>();
-  stoppedBy: Stop | undefined;
+  stoppedBy: StopReason | undefined;
   failed: Run | undefined;
   readonly maxFaults: number;
   private readonly histories: History | undefined;

@@ -4,7 +4,7 @@
 // event into actions of the spec, and compares what it logs with the spec's state.
 import { type AnySpec, type Instance, ids, instance } from "../../../specs/language/index.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
-import { watch } from "../watch.ts";
+import { watchConformance } from "../watch.ts";
 import { BOOTSTRAP_TERM, EtcdMapping, type SpecServer, type Translation } from "./etcd-mapping.ts";
 import {
   type EtcdCluster,
@@ -135,7 +135,7 @@ const watchEtcd = (spec: Instance<AnySpec>, cluster: EtcdCluster) => {
   };
   const actions = Object.fromEntries(cluster.eventNames.map((name) => [name, translate]));
   // The invariants read whole logs. They follow from the guards, which model checking shows.
-  const run = watch<AnySpec, EtcdEvent | undefined, { action: string; args: unknown }>(
+  const run = watchConformance<AnySpec, EtcdEvent | undefined, { action: string; args: unknown }>(
     spec,
     { actions, compare, bounds: ["room"] } as never,
     { invariants: false },

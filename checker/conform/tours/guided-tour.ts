@@ -3,7 +3,7 @@
 // on the size of the spec, and not on the number of interleavings.
 
 import type { AnySpec, Instance, Mapping } from "../../../specs/language/index.ts";
-import type { Happened } from "../../../specs/language/mapping.ts";
+import type { ImplementationStep } from "../../../specs/language/mapping.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { ConformSystem } from "../implementation-graph.ts";
@@ -11,7 +11,7 @@ import { MappingAdapter } from "../mapping-adapter.ts";
 import type { ObservedStep } from "../path-search.ts";
 import { type Candidates, Tracker } from "../tracker.ts";
 import type { RunReport } from "../watch.ts";
-import { watch } from "../watch.ts";
+import { watchConformance } from "../watch.ts";
 import { buildStateGraph, type StateGraph } from "./tours.ts";
 
 export interface GuidedTourResult {
@@ -34,7 +34,7 @@ interface TourNode<State, T> {
 const MAX_SPEC_STATES = 100_000;
 
 /** `detour` is the number of steps after which a run is dropped if it covered no new edge. */
-export const runGuidedTour = <State, T extends Happened>(
+export const runGuidedTour = <State, T extends ImplementationStep>(
   instance: Instance<AnySpec>,
   system: ConformSystem<State, T>,
   mapping: Mapping<AnySpec, State, T>,
@@ -63,7 +63,7 @@ export const runGuidedTour = <State, T extends Happened>(
         `no step named an action of ${instance.target} or showed any of its state. Check the mapping.`,
       );
     }
-    const watched = watch(instance, mapping, { eager: true, window: run.length });
+    const watched = watchConformance(instance, mapping, { eager: true, window: run.length });
     for (const { state, parent } of run) {
       if (parent === undefined) watched.start(state);
       else watched.step(parent.step, state);
@@ -102,7 +102,7 @@ const trackEdgeCoverage = ({ states, edges }: StateGraph, tracker: Tracker) => {
 };
 
 /** Runs the search, and returns the first run that the spec cannot follow. */
-const findDivergingRun = <State, T extends Happened>(
+const findDivergingRun = <State, T extends ImplementationStep>(
   system: ConformSystem<State, T>,
   tracker: Tracker,
   adapter: MappingAdapter<State, T>,

@@ -15,7 +15,7 @@ import { listMembers, rejectUnknownMembers } from "../../../specs/language/unkno
 import type { Model } from "../../model/definition/model.ts";
 import { hasLiveness, listLivenessNames } from "../../model/definition/model.ts";
 import { DEADLOCK } from "../../model/definition/properties.ts";
-import type { CheckOptions, ClusterOptions, Stop } from "../../result.ts";
+import type { CheckOptions, ClusterOptions, StopReason } from "../../result.ts";
 import { buildProgress, type SearchOutcome } from "../../search/run-search.ts";
 import type { SearchSummary } from "../../search/search.ts";
 import { ClusterSearch } from "./cluster-search.ts";
@@ -106,9 +106,9 @@ export const runClusterCheck = async (
     const start = performance.now();
     const seconds = () => (performance.now() - start) / 1_000;
     const poll = () => {
-      if (options.signal?.aborted) stop.abort("interrupted" satisfies Stop);
+      if (options.signal?.aborted) stop.abort("interrupted" satisfies StopReason);
       if (seconds() >= (options.seconds ?? Number.POSITIVE_INFINITY))
-        stop.abort("time" satisfies Stop);
+        stop.abort("time" satisfies StopReason);
       try {
         options.onProgress?.(buildProgress(search, seconds()));
       } catch (thrown) {

@@ -1,7 +1,7 @@
 // The three kinds of network in a plain state: `PlainSent` for `sentMessages`, `PlainBag` for
 // `unordered`, and `PlainChannels` for `ordered`.
 import { suggestion } from "../../../specs/language/nearest.ts";
-import type { Flight, Messages, Sent } from "../../../specs/language/network.ts";
+import type { InFlightMessages, Messages, Sent } from "../../../specs/language/network.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { indexInDomain } from "../schema/domain-index.ts";
 import { formatScalar, formatValue } from "../schema/format.ts";
@@ -125,7 +125,7 @@ export const recordLosses = <T>(
 };
 
 /** The base class of networks from which a message disappears when it is received. */
-export abstract class PlainFlight extends PlainNetwork implements Flight<Untyped> {
+export abstract class PlainFlight extends PlainNetwork implements InFlightMessages<Untyped> {
   abstract copies(message: Untyped): number;
   abstract consume(message: Untyped): void;
   protected abstract insert(message: Untyped): void;

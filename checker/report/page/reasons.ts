@@ -1,7 +1,7 @@
 // Builds the "because …" part of a page's headline: the failing condition, with the values that
 // decided it substituted in.
 import type { AnySpec } from "../../../specs/language/index.ts";
-import type { Because, Json, Trace, TraceStep } from "../../result.ts";
+import type { Json, QuantifierResult, Trace, TraceStep } from "../../result.ts";
 import { describeRead } from "../read-text.ts";
 import { formatValue } from "../value-text.ts";
 
@@ -29,7 +29,7 @@ export const buildReasons = (
 ): readonly Reason[] => {
   const { explanations = [], because = [], reads = [] } = why ?? {};
   const explained = explanations.map((text): Reason => ({ text, names: [] }));
-  const toReason = (one: Because) =>
+  const toReason = (one: QuantifierResult) =>
     buildQuantifierReason(one, steps[steps.length - 1].state, findOriginal);
   // A count says less than the values that it counted.
   const decisive = because.filter(({ result }) => typeof result === "boolean");
@@ -45,7 +45,7 @@ export const buildReasons = (
 };
 
 const buildQuantifierReason = (
-  because: Because,
+  because: QuantifierResult,
   state: TraceStep["state"],
   findOriginal: (predicate: string) => string | undefined,
 ): Reason => {

@@ -8,16 +8,23 @@
 import { test } from "vitest";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import type { Table } from "./table.ts";
+import type { ConformanceTable } from "./table.ts";
 import { buildTableTests } from "./table-tests.ts";
 
 export type { FailedRun, PlanResult, RunSize } from "../../conform/plan-result.ts";
 export { planText } from "../../report/plan-text.ts";
 export type { Model } from "./histories.ts";
-export { alone } from "./histories.ts";
+export { alone, modelOfMachine } from "./histories.ts";
 export { type PlanOptions, type PlanProgress, runPlan } from "./run-plan.ts";
 export type { Script, Scripted } from "./scripted.ts";
-export type { Mutant, Scene, Table } from "./table.ts";
+export type {
+  ConformanceTable,
+  Mutant,
+  ProtocolMutant,
+  RowContext,
+  Scene,
+  Table,
+} from "./table.ts";
 
 /** One hour, which only a test that hangs should reach. */
 const TIMEOUT_MS = 3_600_000;
@@ -29,7 +36,7 @@ const TIMEOUT_MS = 3_600_000;
  * in each mode. Set `CONFORMANCE=large` in the environment to get one.
  */
 export const conformance = <W extends Schema, S, State, C, D extends AnySpec>(
-  table: Table<W, S, State, C, D>,
+  table: ConformanceTable<W, S, State, C, D>,
   { large = process.env.CONFORMANCE === "large" }: { readonly large?: boolean } = {},
 ): void => {
   for (const { name, run } of buildTableTests(table, large))

@@ -15,7 +15,7 @@ import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import { conforms } from "../../conform/conforms.ts";
-import { watch } from "../../conform/watch.ts";
+import { watchConformance } from "../../conform/watch.ts";
 import { conformanceText, runText } from "../../report/conformance-text.ts";
 import { type ClusterShape, listNodes } from "./trials.ts";
 
@@ -134,7 +134,7 @@ const followRandomRuns = (
   let hasObservation = false;
   for (let seed = 0; seed < walks; seed++) {
     const tape = new Tape({ seed });
-    const watched = watch(target, mapping, { window: MAX_STEPS });
+    const watched = watchConformance(target, mapping, { window: MAX_STEPS });
     let [state] = runs.initial();
     let { verdict } = watched.start(state);
     for (let taken = 0; taken < MAX_STEPS && verdict === "conforms"; taken++) {

@@ -1,6 +1,7 @@
 // Records the requests and responses of a cluster's clients, and checks that this history is
 // linearizable with respect to a sequential model.
 
+import { readRenamedKey, resolveRenamedKeys } from "../../../impl/kit/renamed-keys.ts";
 import type { AnyStateMachine } from "../../../impl/kit/state-machine.ts";
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
@@ -46,19 +47,28 @@ export interface Model<State, Command extends Tagged = Tagged> {
   /** Names the independent part, such as a key, that a command uses. Each is checked separately. */
   partOf(command: Command): string;
   /** Whether a command is for the cluster itself and not for the service. It is not checked. */
+  isClusterCommand?(command: Command): boolean;
+  /** @deprecated Use `isClusterCommand`. */
   isBeside?(command: Command): boolean;
 }
+
+/** Returns the model's `isClusterCommand`. @throws TypeError if it has that under both names. */
+export const getClusterCommandTest = <State>(
+  model: Model<State>,
+): ((command: Tagged) => boolean) => {
+  const test = readRenamedKey("the model", model, "isClusterCommand", "isBeside");
+  return (command) =>
+    requireSync(test?.call(model, command) ?? false, "the model's isClusterCommand");
+};
 
 export const isLinearizable = <State>(
   history: readonly ClientOperation[],
   model: Model<State>,
 ): boolean => {
+  const isClusterCommand = getClusterCommandTest(model);
   // A result that leaves the outcome open is treated like no result.
   const relevant = history
-    .filter(
-      ({ call, result }) =>
-        result?.type !== "refused" && !requireSync(model.isBeside?.(call), "the model's isBeside"),
-    )
+    .filter(({ call, result }) => result?.type !== "refused" && !isClusterCommand(call))
     .filter(({ result }) => !model.undone?.includes(result?.type ?? ""))
     .map(
       (operation): ClientOperation =>
@@ -92,8 +102,9 @@ export const findHistoryViolation = <State>(
   model: Model<State>,
 ): string | undefined => {
   if (isLinearizable(history, model)) return undefined;
+  const isClusterCommand = getClusterCommandTest(model);
   const relevant = history.filter(
-    ({ call, result }) => result?.type !== "refused" && !model.isBeside?.(call),
+    ({ call, result }) => result?.type !== "refused" && !isClusterCommand(call),
   );
   const parts = [...new Set(relevant.map(({ call }) => model.partOf(call)))];
   const failingPart = parts
@@ -196,7 +207,7 @@ export const withHistory = <State extends Cluster<Protocol>>(
 });
 
 /** Uses a state machine as the model: replicated, it must look to clients like a single copy. */
-export const alone = (machine: AnyStateMachine): Model<unknown> => ({
+export const modelOfMachine = (machine: AnyStateMachine): Model<unknown> => ({
   initial: machine.initial(),
   apply: (state, command) => {
     const copy = structuredClone(state);
@@ -204,5 +215,12 @@ export const alone = (machine: AnyStateMachine): Model<unknown> => ({
   },
   open: [],
   partOf: () => "",
-  isBeside: ({ type }) => !(type in machine.commands),
+  ...resolveRenamedKeys(
+    machine.name,
+    { isClusterCommand: ({ type }: Tagged) => !(type in machine.commands) },
+    { isClusterCommand: "isBeside" },
+  ),
 });
+
+/** @deprecated Use `modelOfMachine`. */
+export const alone: typeof modelOfMachine = modelOfMachine;

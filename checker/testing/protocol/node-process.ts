@@ -1,6 +1,6 @@
 // The child process for one node. `process-cluster.ts` starts this file by name, and passes the
 // options as JSON in the first argument. The process sends a message once it listens.
-import { findProtocols, type Mistake, mutate } from "../../../impl/kit/protocol.ts";
+import { findProtocols, mutate, type ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { type StartOptions, start } from "../../../impl/kit/start.ts";
 import { importModule } from "../../loader/import-module.ts";
@@ -24,7 +24,7 @@ const [protocol, ...others] = findProtocols(loaded).filter((one) => one.name ===
 if (protocol === undefined || others.length > 0)
   throw new Error(`${module} must export exactly one protocol "${name}"`);
 const mutants = loaded.mutants as
-  | Record<string, { readonly mistake: Mistake<Schema, unknown> }>
+  | Record<string, { readonly mistake: ProtocolMutation<Schema, unknown> }>
   | undefined;
 const mistake = mutant === undefined ? undefined : mutants?.[mutant]?.mistake;
 if (mutant !== undefined && mistake === undefined)

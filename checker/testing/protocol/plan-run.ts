@@ -7,7 +7,12 @@ import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import type { ObservedStep, SimulationResult } from "../../../impl/runtime/simulator/simulation.ts";
 import type { TapeSource } from "../../../impl/runtime/simulator/tape.ts";
 import type { Outcome } from "../../conform/run-follower.ts";
-import { type FollowOptions, type RunReport, type Watch, watch } from "../../conform/watch.ts";
+import {
+  type FollowOptions,
+  type RunReport,
+  type Watch,
+  watchConformance,
+} from "../../conform/watch.ts";
 
 /** The result of one run. The simulator's `failure` is set whenever the run ended early. */
 export interface SetupRun extends SimulationResult {
@@ -43,7 +48,11 @@ export const runSetup = (
     for (const subject of subjects?.(step, step.before, step.after) ?? ONLY_SUBJECT) {
       if (watches.has(subject)) continue;
       const mapping = setup.mapping(subject);
-      const watched = watch(instance, mapping, { engine: "lockstep", invariants, ...options });
+      const watched = watchConformance(instance, mapping, {
+        engine: "lockstep",
+        invariants,
+        ...options,
+      });
       watches.set(subject, watched);
       if (endsRun(subject, watched.start(step.before))) return CANNOT_FOLLOW;
     }

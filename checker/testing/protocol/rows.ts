@@ -12,7 +12,7 @@ import { conformanceText, runText } from "../../report/conformance-text.ts";
 import { buildClientScene, type FollowedRow, followInSpec } from "./followed.ts";
 import { runProcessesRow } from "./processes.ts";
 import { runScriptedRow } from "./scripted.ts";
-import type { Scene, Table, TouredRow } from "./table.ts";
+import type { ConformanceTable, RowContext, TouredRow } from "./table.ts";
 import {
   buildScene,
   createTrials,
@@ -22,7 +22,7 @@ import {
   type SimulatedRow,
 } from "./trials.ts";
 
-export type AnyTable = Table<Schema, unknown, unknown, object, AnySpec> &
+export type AnyTable = ConformanceTable<Schema, unknown, unknown, object, AnySpec> &
   ProtocolChecks<unknown, unknown>;
 
 export interface ProtocolUnderTest {
@@ -74,7 +74,11 @@ export const listRows = (table: AnyTable): readonly RunnableRow[] => {
   ];
 };
 
-const instantiateSpec = ({ spec, mapping }: AnyTable, scene: Scene<Schema>, constants: object) => {
+const instantiateSpec = (
+  { spec, mapping }: AnyTable,
+  scene: RowContext<Schema>,
+  constants: object,
+) => {
   if (spec === undefined || mapping === undefined)
     throw new SpecError("a row has `constants`, so the table needs `spec` and `mapping`.");
   const target = instance(spec, constants);

@@ -11,7 +11,7 @@ import type { SystemState } from "../../../impl/runtime/system/state.ts";
 import { createSystem, type System } from "../../../impl/runtime/system/system.ts";
 import { requireSync, synchronous } from "../../../specs/language/synchronous.ts";
 import { type ClientOperation, extendHistory, findHistoryViolation } from "./histories.ts";
-import { type ClusterShape, NODE_NAMES, type ProtocolChecks } from "./trials.ts";
+import { type ClusterShape, getInvariant, NODE_NAMES, type ProtocolChecks } from "./trials.ts";
 
 /** A row of the table in which a script controls the run. */
 export interface Scripted<W extends Schema, S> extends ClusterShape {
@@ -42,9 +42,12 @@ export class Script<W extends Schema, S> {
   /** The first failed requirement or invariant. */
   failure: string | undefined;
 
-  constructor(system: System<Types<W, S>>, wrong: (states: readonly S[]) => string | undefined) {
+  constructor(
+    system: System<Types<W, S>>,
+    findViolation: (states: readonly S[]) => string | undefined,
+  ) {
     this.#system = system;
-    this.#findViolation = wrong;
+    this.#findViolation = findViolation;
     [this.#state] = [...system.initial()];
   }
 
@@ -170,7 +173,7 @@ export class Script<W extends Schema, S> {
 /** Returns a description of the failure, if there is one. */
 export const runScriptedRow = <W extends Schema, S, State>(
   protocol: Protocol<W, S>,
-  { config, model, wrong = () => undefined }: ProtocolChecks<S, State>,
+  { config, model, ...checks }: ProtocolChecks<S, State>,
   { nodes, joining = 0, config: rowConfig, requests, script, gathers }: Scripted<W, S>,
 ): string | undefined => {
   const nodeConfig = resolveConfig(protocol, {
@@ -186,7 +189,7 @@ export const runScriptedRow = <W extends Schema, S, State>(
     unchecked: true,
     requests: requests.map(([to, command], i) => ({ session: `client${i}`, seq: 1, command, to })),
   });
-  const run = new Script<W, S>(system, synchronous(wrong, "wrong"));
+  const run = new Script<W, S>(system, synchronous(getInvariant(checks), "findViolation"));
   // Make the records durable that each node writes when it starts.
   for (const node of NODE_NAMES.slice(0, nodes)) run.sync(node);
   requireSync(script(run), "the script");

@@ -1,12 +1,15 @@
 // Turns a table into tests for any runner: one for each row, and one or more for each mutant.
+
 import { mutate } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
 import { suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
+import { getClusterCommandTest } from "./histories.ts";
 import { type AnyTable, listRows, type ProtocolUnderTest, type RunnableRow } from "./rows.ts";
-import type { Mutant, Table } from "./table.ts";
+import type { ConformanceTable, ProtocolMutant } from "./table.ts";
+import { getInvariant } from "./trials.ts";
 
 export interface TableTest {
   readonly name: string;
@@ -14,13 +17,13 @@ export interface TableTest {
   readonly run: () => Promise<string | undefined>;
 }
 
-const TABLE_FIELDS = listMembers<AnyTable>({
+const TABLE_FIELDS = listMembers<Omit<AnyTable, "wrong">>({
   protocol: true,
   spec: true,
   mapping: true,
   config: true,
   model: true,
-  wrong: true,
+  findViolation: true,
   unsettled: true,
   mutants: true,
   explored: true,
@@ -37,11 +40,14 @@ const LARGE_SEED_FACTOR = 50;
 
 /** @throws SpecError if the table is invalid. */
 export const buildTableTests = <W extends Schema, S, State, C, D extends AnySpec>(
-  typedTable: Table<W, S, State, C, D>,
+  typedTable: ConformanceTable<W, S, State, C, D>,
   isLarge: boolean,
 ): readonly TableTest[] => {
   const table = typedTable as unknown as AnyTable;
-  rejectUnknownMembers("the conformance table", table, TABLE_FIELDS);
+  rejectUnknownMembers("the conformance table", table, TABLE_FIELDS, ["wrong"]);
+  // Reject a key that is given under two names now, and not in the middle of a run.
+  getInvariant(table);
+  if (table.model) getClusterCommandTest(table.model);
   if (table.protocol === undefined) throw new SpecError("the conformance table has no `protocol`.");
   const rows = listRows(table);
   if (
@@ -74,7 +80,7 @@ export const buildTableTests = <W extends Schema, S, State, C, D extends AnySpec
 const buildMutantTests = (
   original: ProtocolUnderTest,
   mutant: string,
-  { mistake, foundBy, large }: Mutant<Schema, unknown>,
+  { mistake, foundBy, large }: ProtocolMutant<Schema, unknown>,
   allRows: readonly RunnableRow[],
   isLarge: boolean,
 ): readonly TableTest[] => {

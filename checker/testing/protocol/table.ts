@@ -1,6 +1,6 @@
 // The table that users pass to `conformance`: a protocol, the rows that test it, and its mutants.
 import type { RuntimeTypes } from "../../../impl/kit/create-core.ts";
-import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
+import type { Protocol, ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
@@ -12,7 +12,7 @@ import type { Scripted } from "./scripted.ts";
 import type { BoundedRow, ExploredRow, ProtocolChecks, SimulatedRow } from "./trials.ts";
 
 /** The nodes and client requests of a row, which a mapping may depend on. */
-export interface Scene<W extends Schema> {
+export interface RowContext<W extends Schema> {
   /** The names of the nodes. */
   readonly nodes: readonly NodeId[];
   /** The requests of all clients. */
@@ -23,6 +23,9 @@ export interface Scene<W extends Schema> {
     readonly command: Union<W["commands"]>;
   }[];
 }
+
+/** @deprecated Use `RowContext`. */
+export type Scene<W extends Schema> = RowContext<W>;
 
 export interface TouredRow<W extends Schema, C> extends BoundedRow<W> {
   /** The constants of the spec's instance. */
@@ -36,9 +39,9 @@ export interface TouredRow<W extends Schema, C> extends BoundedRow<W> {
 }
 
 /** A deliberate bug in the protocol, which the table's rows must find. */
-export interface Mutant<W extends Schema, S> {
+export interface ProtocolMutant<W extends Schema, S> {
   /** The change to the protocol. */
-  readonly mistake: Mistake<W, S>;
+  readonly mistake: ProtocolMutation<W, S>;
   /**
    * The mode (`explored`, `toured`, `followed`, `simulated`, `scripted`, `processes`) or the row
    * that must find the bug. A list must name all modes that find it: a large run tries every mode,
@@ -49,11 +52,19 @@ export interface Mutant<W extends Schema, S> {
   readonly large?: true;
 }
 
+/** @deprecated Use `ProtocolMutant`. */
+export type Mutant<W extends Schema, S> = ProtocolMutant<W, S>;
+
 type Rows<Row> = Readonly<Record<string, Row>>;
 
 /** All tests of a protocol. Each row runs the protocol in one mode, and becomes one test. */
-export interface Table<W extends Schema, S, State, C = never, D extends AnySpec = AnySpec>
-  extends Omit<ProtocolChecks<NoInfer<S>, State>, "model"> {
+export interface ConformanceTable<
+  W extends Schema,
+  S,
+  State,
+  C = never,
+  D extends AnySpec = AnySpec,
+> extends Omit<ProtocolChecks<NoInfer<S>, State>, "model"> {
   /** The protocol under test. */
   readonly protocol: Protocol<W, S>;
   /** Client histories must be linearizable for this. Toured and followed rows do not need it. */
@@ -64,7 +75,7 @@ export interface Table<W extends Schema, S, State, C = never, D extends AnySpec 
   readonly mapping?: NoInfer<
     (
       target: Instance<D>,
-      scene: Scene<W>,
+      scene: RowContext<W>,
     ) => Mapping<D, Cluster<RuntimeTypes<W, S>>, ClusterEvent<RuntimeTypes<W, S>>>
   >;
   /** Explores every interleaving. A row with `constants` is also checked against the spec. */
@@ -82,5 +93,14 @@ export interface Table<W extends Schema, S, State, C = never, D extends AnySpec 
   /** Runs real processes over TCP, with logs on disk and `kill -9`. */
   readonly processes?: NoInfer<ProcessesRow<W>>;
   /** Deliberate bugs that the rows must find, by name. */
-  readonly mutants?: NoInfer<Rows<Mutant<W, S>>>;
+  readonly mutants?: NoInfer<Rows<ProtocolMutant<W, S>>>;
 }
+
+/** @deprecated Use `ConformanceTable`. */
+export type Table<
+  W extends Schema,
+  S,
+  State,
+  C = never,
+  D extends AnySpec = AnySpec,
+> = ConformanceTable<W, S, State, C, D>;

@@ -4,6 +4,7 @@
 import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createPureCore, type RuntimeTypes } from "../../../impl/kit/create-core.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
+import { readRenamedKey } from "../../../impl/kit/renamed-keys.ts";
 import type { Schema, Union } from "../../../impl/kit/schema.ts";
 import type { Faults } from "../../../impl/runtime/simulator/faults.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
@@ -13,7 +14,7 @@ import type { SystemState } from "../../../impl/runtime/system/state.ts";
 import { createSystem } from "../../../impl/runtime/system/system.ts";
 import { requireSync } from "../../../specs/language/synchronous.ts";
 import type { TransitionSystem } from "../../model/semantics/transition-system.ts";
-import { explore } from "../../search/explore.ts";
+import { exploreSystem } from "../../search/explore.ts";
 import {
   type ClientOperation,
   extendHistory,
@@ -70,12 +71,20 @@ export interface ProtocolChecks<S, State> {
   /** Client histories must be linearizable for this model. */
   readonly model: Model<State>;
   /** An invariant over the nodes' states. Returns a description of a violation, or undefined. */
+  readonly findViolation?: (states: readonly S[]) => string | undefined;
+  /** @deprecated Use `findViolation`. */
   readonly wrong?: (states: readonly S[]) => string | undefined;
   /**
    * For random runs after faults stop: describes what the cluster has yet to reach, if anything.
    */
   readonly unsettled?: (states: readonly S[]) => string | undefined;
 }
+
+/** Returns the table's `findViolation`. @throws TypeError if it has that under both names. */
+export const getInvariant = <S>(
+  checks: Omit<ProtocolChecks<S, unknown>, "model">,
+): ((states: readonly S[]) => string | undefined) =>
+  readRenamedKey("the conformance table", checks, "findViolation", "wrong") ?? (() => undefined);
 
 export const NODE_NAMES = ["a", "b", "c", "d", "e", "f"];
 
@@ -110,7 +119,8 @@ const DEFAULT_FAULTS: Partial<Faults> = {
 
 /** Returns the functions that explore and simulate a protocol under a table's checks. */
 export const createTrials = <W extends Schema, S, State>(checks: ProtocolChecks<S, State>) => {
-  const { config, model, wrong = () => undefined, unsettled = () => undefined } = checks;
+  const { config, model, unsettled = () => undefined } = checks;
+  const findViolation = getInvariant(checks);
   const buildConfigs = (
     protocol: Protocol<W, S>,
     { nodes, joining = 0, config: rowConfig }: ClusterShape,
@@ -125,7 +135,7 @@ export const createTrials = <W extends Schema, S, State>(checks: ProtocolChecks<
   const listStates = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
     Object.values(hosts).flatMap(({ core }) => (core === undefined ? [] : [core.state]));
   const checkInvariant = (hosts: SystemState<RuntimeTypes<W, S>>["nodes"]) =>
-    requireSync(wrong(listStates(hosts)), "wrong");
+    requireSync(findViolation(listStates(hosts)), "findViolation");
 
   const buildSystem = (protocol: Protocol<W, S>, row: BoundedRow<W>) => {
     const { crashes, losses, timers = 0, inFlight } = row;
@@ -145,7 +155,7 @@ export const createTrials = <W extends Schema, S, State>(checks: ProtocolChecks<
 
   const exploreRow = (protocol: Protocol<W, S>, row: BoundedRow<W>) => {
     const system = buildSystem(protocol, row);
-    return explore(
+    return exploreSystem(
       withHistory(system as unknown as TransitionSystem<SystemState<RuntimeTypes<W, S>>, unknown>),
       {
         states: MAX_EXPLORED_STATES,

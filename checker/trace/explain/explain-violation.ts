@@ -18,7 +18,12 @@ import { argumentsToJson, stateToJson } from "../../model/semantics/json.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
 import { findFailedCondition, listArguments } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
-import type { DisabledAction, PropertyKind, StateRead, Why } from "../../result.ts";
+import type {
+  DisabledAction,
+  PropertyKind,
+  StateRead,
+  ViolationExplanation,
+} from "../../result.ts";
 import { type FalseParts, findFalseParts } from "./false-part.ts";
 import { createDomainValueEncoder, explainQuantifiers } from "./quantifiers.ts";
 import { recordStateReads } from "./state-reads.ts";
@@ -62,12 +67,12 @@ export const explainViolation = (
   kind: PropertyKind,
   property: string,
   { before, after, step }: ViolationSite,
-): Why | undefined => {
+): ViolationExplanation | undefined => {
   const explainPredicate = (
     predicate: () => unknown,
     reads: readonly StateRead[],
     parts?: FalseParts,
-  ): Why => {
+  ): ViolationExplanation => {
     const explanations = collectExplanations(predicate);
     return {
       because: explainQuantifiers(predicate, createDomainValueEncoder(model), parts?.inQuantifier),
@@ -111,7 +116,7 @@ const explainRefinement = (
   property: string,
   before: PlainState | undefined,
   after: PlainState,
-): Why => {
+): ViolationExplanation => {
   const check = new RefinementCheck(model, findProperty(model.refinements, property));
   const toAbstractJson = (state: PlainState) =>
     stateToJson(check.abstractModel.variables, check.mapState(state));
@@ -132,7 +137,7 @@ const findProperty = <T extends { readonly name: string }>(
 };
 
 /** Lists the false conditions of each action, and the environment steps that are still enabled. */
-export const explainDeadlock = (model: Model, state: PlainState): Why => {
+export const explainDeadlock = (model: Model, state: PlainState): ViolationExplanation => {
   const environment: {
     readonly action: ModelAction;
     readonly args: ReturnType<typeof argumentsToJson>;

@@ -2,11 +2,11 @@
 // the state that it mentions. This works on the predicate's source text, and gives up when in
 // doubt.
 
-import type { QuantifierResult } from "../../../specs/language/quantify.ts";
+import type { EvaluatedQuantifier } from "../../../specs/language/quantify.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Schema, Untyped } from "../../model/schema/schema.ts";
 import { toJson } from "../../model/semantics/json.ts";
-import type { Part } from "../../result.ts";
+import type { FalseSubexpression } from "../../result.ts";
 import { type Expression, parseFunction } from "./expression-parser.ts";
 import {
   type EvaluationScope,
@@ -20,7 +20,10 @@ import { recordQuantifiers } from "./quantifiers.ts";
 /**
  * Returns undefined if the conjunct is unknown, or is a quantifier, which is explained separately.
  */
-export const findFalsePart = (predicate: unknown, scope: EvaluationScope): Part | undefined => {
+export const findFalsePart = (
+  predicate: unknown,
+  scope: EvaluationScope,
+): FalseSubexpression | undefined => {
   const parsed = parseFunction(String(predicate));
   if (parsed === undefined) return undefined;
   const { text, body } = parsed;
@@ -28,7 +31,7 @@ export const findFalsePart = (predicate: unknown, scope: EvaluationScope): Part 
   const part = findFalseConjunct(body, evaluator);
   if (part === undefined || callsQuantifier(part, evaluator)) return undefined;
   evaluator.evaluate(part);
-  const values = new Map<string, Part["values"][number]>();
+  const values = new Map<string, FalseSubexpression["values"][number]>();
   for (const path of listStatePaths(part)) {
     const known = evaluator.getCached(path);
     const source = text.slice(path.start, path.end);
@@ -102,9 +105,9 @@ const listStatePaths = (expression: Expression): readonly Expression[] => {
 
 export interface FalseParts {
   /** The false part of the property itself. */
-  readonly inProperty: Part | undefined;
+  readonly inProperty: FalseSubexpression | undefined;
   /** The false part of a quantifier's predicate. Call it for outer quantifiers first. */
-  readonly inQuantifier: (evaluated: QuantifierResult) => Part | undefined;
+  readonly inQuantifier: (evaluated: EvaluatedQuantifier) => FalseSubexpression | undefined;
 }
 
 /** Finds the false parts of a state property in the given state. */

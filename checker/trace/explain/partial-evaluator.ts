@@ -2,7 +2,7 @@
 // accessible, so the evaluator also uses a recording of the real call: its quantifiers and its
 // reads.
 
-import type { QuantifierResult } from "../../../specs/language/quantify.ts";
+import type { EvaluatedQuantifier } from "../../../specs/language/quantify.ts";
 import type { Schema } from "../../model/schema/schema.ts";
 import type { Expression } from "./expression-parser.ts";
 
@@ -38,7 +38,7 @@ export interface KnownValue {
 export interface EvaluationScope {
   readonly names: ReadonlyMap<string, KnownValue>;
   /** The quantifiers that ran. They provide the results of calls such as `every`. */
-  readonly quantifiers: readonly QuantifierResult[];
+  readonly quantifiers: readonly EvaluatedQuantifier[];
   /** The reads of the state, in order. They provide indices that cannot be evaluated. */
   readonly reads: readonly PropertyRead[];
 }
@@ -68,7 +68,7 @@ export class PartialEvaluator {
   }
 
   /** Returns the recorded quantifier that this expression calls, if it ran. */
-  findQuantifier(expression: Expression): QuantifierResult | undefined {
+  findQuantifier(expression: Expression): EvaluatedQuantifier | undefined {
     if (
       expression.kind !== "call" ||
       expression.callee.kind !== "member" ||

@@ -1,7 +1,10 @@
 // Finds the quantifiers (`every`, `some` and so on) that decided a predicate, and the values that
 // decided them, such as the node for which `every` failed.
 
-import { type QuantifierResult, withQuantifierListener } from "../../../specs/language/quantify.ts";
+import {
+  type EvaluatedQuantifier,
+  withQuantifierListener,
+} from "../../../specs/language/quantify.ts";
 import type { Model } from "../../model/definition/model.ts";
 import { getParameterSchema } from "../../model/definition/model.ts";
 import type { Untyped } from "../../model/schema/schema.ts";
@@ -12,7 +15,7 @@ import {
   type Schema,
 } from "../../model/schema/schema.ts";
 import { toJson } from "../../model/semantics/json.ts";
-import type { Because, Json, Part } from "../../result.ts";
+import type { FalseSubexpression, Json, QuantifierResult } from "../../result.ts";
 
 const MAX_QUANTIFIERS = 12;
 const MAX_SOURCE_LENGTH = 500;
@@ -24,8 +27,8 @@ const MAX_SOURCE_LENGTH = 500;
 export const explainQuantifiers = (
   predicate: () => unknown,
   encodeValue: DomainValueEncoder,
-  findPart: (evaluated: QuantifierResult) => Part | undefined = () => undefined,
-): readonly Because[] =>
+  findPart: (evaluated: EvaluatedQuantifier) => FalseSubexpression | undefined = () => undefined,
+): readonly QuantifierResult[] =>
   findDecisive(predicate, 3)
     .slice(0, MAX_QUANTIFIERS)
     .map((evaluated) => {
@@ -40,7 +43,7 @@ export const explainQuantifiers = (
       };
     });
 
-const findDecisive = (predicate: () => unknown, levels: number): readonly QuantifierResult[] => {
+const findDecisive = (predicate: () => unknown, levels: number): readonly EvaluatedQuantifier[] => {
   const evaluated = recordQuantifiers(predicate);
   const inner = new Map(
     evaluated.map((quantified) => [
@@ -60,8 +63,8 @@ const findDecisive = (predicate: () => unknown, levels: number): readonly Quanti
 };
 
 /** Runs a predicate, and returns the result of each quantifier in it. */
-export const recordQuantifiers = (predicate: () => unknown): readonly QuantifierResult[] => {
-  const evaluated: QuantifierResult[] = [];
+export const recordQuantifiers = (predicate: () => unknown): readonly EvaluatedQuantifier[] => {
+  const evaluated: EvaluatedQuantifier[] = [];
   try {
     withQuantifierListener((quantified) => void evaluated.push(quantified), predicate);
   } catch {
@@ -72,22 +75,24 @@ export const recordQuantifiers = (predicate: () => unknown): readonly Quantifier
 
 /** Finds the deciding quantifiers inside another, at the one value that decided that other. */
 const findDecisiveWithin = (
-  { predicate, because, quantifier }: QuantifierResult,
+  { predicate, because, quantifier }: EvaluatedQuantifier,
   levels: number,
-): readonly QuantifierResult[] =>
+): readonly EvaluatedQuantifier[] =>
   because.length === 1 && (quantifier === "every" || quantifier === "some")
     ? findDecisive(() => (predicate as Untyped)(because[0]), levels - 1)
     : [];
 
-const containsSource = (outer: QuantifierResult, inner: QuantifierResult): boolean => {
+const containsSource = (outer: EvaluatedQuantifier, inner: EvaluatedQuantifier): boolean => {
   const [whole, part] = [String(outer.predicate), String(inner.predicate)];
   return whole.length > part.length && whole.includes(part);
 };
 
-const quantifierKey = ({ over, quantifier, predicate }: QuantifierResult): string =>
+const quantifierKey = ({ over, quantifier, predicate }: EvaluatedQuantifier): string =>
   `${quantifier} ${over} ${String(predicate)}`;
 
-const removeDuplicates = (evaluated: readonly QuantifierResult[]): readonly QuantifierResult[] => {
+const removeDuplicates = (
+  evaluated: readonly EvaluatedQuantifier[],
+): readonly EvaluatedQuantifier[] => {
   const byKey = new Map(
     evaluated.map((quantified) => [
       `${quantifierKey(quantified)} ${String(quantified.result)} ${JSON.stringify(quantified.because)}`,

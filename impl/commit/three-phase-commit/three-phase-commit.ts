@@ -154,7 +154,7 @@ export const threePhaseCommit = protocol(
       },
       askAgain: (node, { transaction }) => requestOutcome(node, transaction),
     },
-    standing: ({ transactions }) => {
+    status: ({ transactions }) => {
       const all = Object.values(transactions);
       return {
         role: "site",

@@ -119,7 +119,7 @@ export const commit = protocol(
 
     apply,
     checkpoint,
-    isLong: needsCheckpoint,
+    needsCheckpoint,
     synced: (node) => {
       if (node.state.role !== "coordinator") return;
       for (const transaction of Object.values(node.state.transactions))
@@ -191,7 +191,7 @@ export const commit = protocol(
       locked: (node, { key }) => onRetryTimeout(asCoordinator(node), key as TransactionKey),
     },
 
-    standing: (state) => {
+    status: (state) => {
       const transactions = Object.keys(state.transactions).length;
       if (state.role === "coordinator")
         return {

@@ -158,7 +158,7 @@ export const bullyElection = protocol(
       },
       heartbeat: (node) => sendHeartbeat(node),
     },
-    standing: ({ role, leader, term }) => ({ role, also: { leader: leader ?? "none", term } }),
+    status: ({ role, leader, term }) => ({ role, also: { leader: leader ?? "none", term } }),
   },
 );
 

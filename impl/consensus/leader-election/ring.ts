@@ -84,7 +84,7 @@ export const ringElection = protocol(
         forwardCandidate(node, passedOn);
       },
     },
-    standing: ({ leader }) => ({ role: "member", also: { leader: leader ?? "none" } }),
+    status: ({ leader }) => ({ role: "member", also: { leader: leader ?? "none" } }),
   },
 );
 

@@ -245,7 +245,7 @@ const createMultiPaxos = (machine: AnyStateMachine) =>
       isServing: ({ leader }) => leader !== null,
       backup: createBackupHandlers(machine),
       leadership: ({ role, leader, promised }) => ({ role, leader, term: promised.round }),
-      standing: ({ role, joining, leader, round, executed }) => ({
+      status: ({ role, joining, leader, round, executed }) => ({
         role: joining === null ? role : "joining",
         also: { leader: leader ?? "none", round, executed },
       }),

@@ -220,7 +220,7 @@ const createPrimaryBackup = (machine: AnyStateMachine) =>
           term: view.number,
         };
       },
-      standing: ({ self, view, done }) => ({
+      status: ({ self, view, done }) => ({
         role: roleIn(view, self),
         also: {
           view: view.number,

@@ -261,7 +261,7 @@ const createRaft = (machine: AnyStateMachine) =>
       },
       isAdminCommand: (command) => isAdminCommand(machine, command),
       backup: createBackupHandlers(machine),
-      standing: describeStatus,
+      status: describeStatus,
       leadership: ({ role, leader, currentTerm }) => ({ role, leader, term: currentTerm }),
     },
   );

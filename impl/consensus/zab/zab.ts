@@ -208,7 +208,7 @@ const createZab = (machine: AnyStateMachine) =>
         if (phase !== "broadcast") return { role: phase, leader: null, term };
         return { role: Object.keys(followers).length > 0 ? "leader" : "follower", leader, term };
       },
-      standing: ({ phase, leader, acceptedEpoch, delivered, followers, history }) => {
+      status: ({ phase, leader, acceptedEpoch, delivered, followers, history }) => {
         const behind = Object.entries(followers).map(([id, { has }]) => [
           id,
           lastZxid(history).at - has,

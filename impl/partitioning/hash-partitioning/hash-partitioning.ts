@@ -111,7 +111,7 @@ export const hashPartitioning = protocol(
         node.expireIn({ type: "again" }, node.config.again);
       },
     },
-    standing: ({ keys, places }) => ({
+    status: ({ keys, places }) => ({
       role: "owner",
       also: {
         keys: Object.values(keys).reduce((sum, slotKeys) => sum + Object.keys(slotKeys).length, 0),

@@ -1,7 +1,7 @@
 // The client of the hash-partitioned store. It sends each request to the owner of the key's slot.
 // Its slot table may be out of date, in which case the nodes redirect it.
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Given } from "../../kit/client.ts";
+import type { CommandInput } from "../../kit/client.ts";
 import { type Client, type ClientOptions, connect } from "../../kit/client.ts";
 import { node, z } from "../../kit/fields.ts";
 import { formatIssues, type Union } from "../../kit/schema.ts";
@@ -21,7 +21,7 @@ export const routerCommands = {
 
 type Result = Union<(typeof hashPartitioningSchema)["results"]>;
 type RouterReply<T> = Promise<Extract<Result, { readonly type: T | "refused" }>>;
-type Fields<T extends keyof typeof routerCommands> = Given<(typeof routerCommands)[T]>;
+type Fields<T extends keyof typeof routerCommands> = CommandInput<(typeof routerCommands)[T]>;
 type Table = Extract<Result, { readonly type: "table" }>;
 type Connection = Client<typeof hashPartitioningSchema>;
 

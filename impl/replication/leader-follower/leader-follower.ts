@@ -182,7 +182,7 @@ const createLeaderFollower = (machine: AnyStateMachine) =>
       isAdminCommand: ({ type }) => type === "promote",
       backup: createBackupHandlers(machine),
       leadership: ({ role, leader, epoch }) => ({ role, leader, term: epoch }),
-      standing: ({ role, leader, epoch, committed, log, peers }) => ({
+      status: ({ role, leader, epoch, committed, log, peers }) => ({
         role,
         ...(role === "leader" && {
           behind: Object.fromEntries(

@@ -111,7 +111,7 @@ export const store = protocol(
       },
     },
     ...inPages(createCheckpointPages(quorumRules)),
-    isLong: needsCheckpoint,
+    needsCheckpoint,
 
     serve: (node, command, { session, seq }) => onRequest(node, { session, seq, command }),
 
@@ -146,7 +146,7 @@ export const store = protocol(
     isRedundant: ({ write }) => write > 1,
     // A `cas` carries two values.
     longestCommand: ({ limits }) => 2 * limits.value,
-    standing: ({ joining, keys, catchUp, operations }) => ({
+    status: ({ joining, keys, catchUp, operations }) => ({
       role: joining === null ? "replica" : "joining",
       also: {
         keys,

@@ -109,7 +109,7 @@ export const sloppyQuorum = protocol(
         node.expireIn({ type: "handoff" }, node.config.handoff);
       },
     },
-    standing: ({ copies, hints }) => {
+    status: ({ copies, hints }) => {
       const hintCount = Object.values(hints).reduce(
         (sum, byKey) => sum + Object.keys(byKey).length,
         0,

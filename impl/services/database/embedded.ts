@@ -1,5 +1,5 @@
 // The database's API for programs: run a node in this process, or connect to remote nodes.
-import { type ClientOptions, connect, type Given } from "../../kit/client.ts";
+import { type ClientOptions, type CommandInput, connect } from "../../kit/client.ts";
 import { type CommonStartOptions, start } from "../../kit/start.ts";
 import { createGroupClient } from "./client/group-client.ts";
 import { type Database, openDatabase } from "./client/open.ts";
@@ -9,7 +9,7 @@ import type { Isolation } from "./directory.ts";
 /**
  * Options of `startDatabase`: the node's identity, peers and folder, and the database's settings.
  */
-export type DatabaseOptions = CommonStartOptions & Given<typeof database.schema.config>;
+export type DatabaseOptions = CommonStartOptions & CommandInput<typeof database.schema.config>;
 
 /** A client of the database whose node runs in this process. */
 export interface RunningDatabase extends Database {

@@ -23,7 +23,7 @@ import { ANSWERS, type SplitQuery } from "./split-query.ts";
 import { formatSql } from "./syntax.ts";
 
 /** A statement that ran at a site. */
-export interface Ran {
+export interface ExecutedStatement {
   /** The name of the site. */
   readonly site: string;
   /** The SQL, or a description of the step. */
@@ -32,8 +32,11 @@ export interface Ran {
   readonly rows: number;
 }
 
+/** @deprecated Use `ExecutedStatement`. */
+export type Ran = ExecutedStatement;
+
 /** One step of a query's execution: a statement at a site, or a transfer between sites. */
-export type Step = Ran | Move;
+export type Step = ExecutedStatement | Move;
 
 export interface RunResult {
   readonly rows: readonly (readonly unknown[])[];

@@ -14,7 +14,7 @@
  *             number of terms.
  */
 import { partitionsOf } from "../../faults.ts";
-import type { Id, Read, Seen, Write } from "../../language/index.ts";
+import type { GuardState, Id, Read, Write } from "../../language/index.ts";
 import { ghost, mapOf, oneOf, optional, orderedIds, range, record, setOf, spec, tuple } from "../../language/index.ts";
 import { eventuallyAlways, when } from "../../language/property.ts";
 
@@ -50,7 +50,7 @@ export const bullyElection = ({ nodes, faults, partitions = false, majority = fa
     history: ghost({ leaders: setOf(tuple(Term, Node)) }),
   };
   type State = Read<typeof state>;
-  type Visible = Seen<typeof state>;
+  type Visible = GuardState<typeof state>;
 
   const isUp = (s: Visible, n: N) => s.node[n].role !== "down";
   const reaches = (s: Visible, n: N, other: N) => isUp(s, n) && isUp(s, other) && network.connects(s, n, other);

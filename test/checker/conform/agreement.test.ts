@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { conforms, Matcher, watch } from "../../../checker/index.ts";
+import { conforms, Matcher, watchConformance } from "../../../checker/index.ts";
 import { isLarge } from "../../large.ts";
 import { followed, naive } from "./naive.ts";
 import { type Case, cases, instanceOf, mappingOf, systemOf } from "./random-specs.ts";
@@ -37,7 +37,7 @@ const walk = (given: Case, choices: readonly number[]) => {
   const instance = instanceOf(given);
   const { hidden = [], maxHidden = 0 } = mappingOf(given);
   const matcher = new Matcher(instance, { hidden, maxHidden, eager: true });
-  const watched = watch(instance, mappingOf(given), { eager: true, window: 2 });
+  const watched = watchConformance(instance, mappingOf(given), { eager: true, window: 2 });
   const { actions, view } = mappingOf(given);
   let at = 0;
   let set = [0].filter(

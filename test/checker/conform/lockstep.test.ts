@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { Matcher, runText, watch } from "../../../checker/index.ts";
+import { Matcher, runText, watchConformance } from "../../../checker/index.ts";
 import {
   type IncrementalMapping,
   instance,
@@ -221,7 +221,7 @@ describe("an incremental mapping", () => {
     bounds: ["room"],
   };
   const follow = (steps: [Step["action"], number, size: number][], changes = {}) => {
-    const watched = watch(large, { ...mapping, ...changes });
+    const watched = watchConformance(large, { ...mapping, ...changes });
     watched.start({ size: 0 });
     for (const [action, value, size] of steps) watched.step({ action, args: { value } }, { size });
     return watched.report();

@@ -9,7 +9,7 @@ import {
   type TransitionSystem,
   tours,
   unobserved,
-  watch,
+  watchConformance,
 } from "../../../checker/index.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { oneAcceptor } from "../../../specs/consensus/paxos.instances.ts";
@@ -55,7 +55,7 @@ const whole: Mapping<TwoPhase, State, Step> = {
   maxHidden: 1,
 };
 void conforms(two, system, whole);
-watch(two, whole).step({ action: "decide", args: { commit: true } }, { phases: [], decision: "init" });
+watchConformance(two, whole).step({ action: "decide", args: { commit: true } }, { phases: [], decision: "init" });
 
 // A mapping that asks for less serves a system that has more; a system whose steps are of one type serves as well.
 declare const richer: TransitionSystem<State & { readonly clock: number }, { readonly node: number }>;

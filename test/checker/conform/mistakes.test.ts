@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { conforms, Matcher, type Observation, unobserved, watch } from "../../../checker/index.ts";
+import {
+  conforms,
+  Matcher,
+  type Observation,
+  unobserved,
+  watchConformance,
+} from "../../../checker/index.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { instance, range, spec } from "../../../specs/language/index.ts";
 import { script } from "./script.ts";
@@ -99,7 +105,7 @@ test("mistakes in calls", async () => {
   const changing = { ...system, successors: (at: number) => system.successors(at) };
   let calls = 0;
   changing.successors = (at) => (calls++ === 0 ? system.successors(at) : []);
-  const started = watch(two, mapping);
+  const started = watchConformance(two, mapping);
   started.start(0);
   expect([
     await thrown(() => conforms(two, system, { ...mapping, actions: {} } as Loose)),

@@ -4,7 +4,7 @@ import { followLog } from "../../../checker/conform/logs/follow-log.ts";
 import { runGuidedTour } from "../../../checker/conform/tours/guided-tour.ts";
 import {
   conforms,
-  explore,
+  exploreSystem,
   instance,
   Matcher,
   range,
@@ -16,7 +16,7 @@ import {
   tours,
   toursText,
   unobserved,
-  watch,
+  watchConformance,
 } from "../../../checker/index.ts";
 
 const lamp = instance(
@@ -96,11 +96,13 @@ test.each(
     wrongStep: { wrongStep: late },
   }),
 )("explore rejects a promise from %s", (_, changes) =>
-  expect(() => explore({ ...system, ...changes } as never, changes as never)).toThrow(REJECTED),
+  expect(() => exploreSystem({ ...system, ...changes } as never, changes as never)).toThrow(
+    REJECTED,
+  ),
 );
 
 const watchOneStep = (given: object) => {
-  const watched = watch(lamp, given as never);
+  const watched = watchConformance(lamp, given as never);
   watched.start(0);
   watched.step({ action: "press", args: {} }, 1);
   return watched.report();

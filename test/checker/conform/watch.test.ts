@@ -7,7 +7,7 @@ import {
   type MatcherOptions,
   range,
   spec,
-  watch,
+  watchConformance,
 } from "../../../checker/index.ts";
 import { formatRunReport } from "../../../checker/report/conformance-text.ts";
 import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
@@ -22,7 +22,7 @@ const around = { ...EMPTY_CONFORMANCE_CONTEXT, spec: three.spec };
 /** A run by chance of so many steps, told to a watch; the same seed, the same run. */
 const run = (steps: number, { bug = false, window = 50 } = {}) => {
   const system = server(3, bug);
-  const watched = watch(three, mapping(three), { window });
+  const watched = watchConformance(three, mapping(three), { window });
   let [state] = system.initial();
   let outcome = watched.start(state);
   let seed = 7;

@@ -3,7 +3,7 @@
 import { RequestFailed } from "../../../runtime/tcp/request-failed.ts";
 
 /** The reason why a transaction was aborted and is retried. */
-export type Reason =
+export type AbortReason =
   /** It was the youngest transaction in a deadlock. */
   | "deadlock"
   /** With snapshot isolation: another transaction wrote or locked the same keys meanwhile. */
@@ -15,12 +15,15 @@ export type Reason =
   /** Its snapshot was too old. */
   | "old";
 
+/** @deprecated Use `AbortReason`. */
+export type Reason = AbortReason;
+
 /** The attempt was aborted without any effect, and the transaction should be retried. */
 export class Again extends Error {
   override readonly name = "Again";
-  readonly reason: Reason;
+  readonly reason: AbortReason;
 
-  constructor(reason: Reason) {
+  constructor(reason: AbortReason) {
     super(`the transaction was aborted (${reason}), and will be retried once its function returns`);
     this.reason = reason;
   }

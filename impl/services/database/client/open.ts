@@ -8,7 +8,7 @@ import type { Isolation } from "../directory.ts";
 import { Attempt, type RetriableAttempt } from "./attempt.ts";
 import { AbandonedTransactions, BackgroundCleanup } from "./cleanup.ts";
 import type { ClientContext } from "./context.ts";
-import { Again, type Reason, TransactionFailed, toTransactionFailure } from "./errors.ts";
+import { type AbortReason, Again, TransactionFailed, toTransactionFailure } from "./errors.ts";
 import type { DirectoryAnswer, GroupClient } from "./group-client.ts";
 import { createLockingAttempt } from "./locking.ts";
 import {
@@ -29,7 +29,7 @@ export interface TransactionOptions {
   /** Milliseconds after which the transaction stops waiting and retrying (default: 30,000). */
   readonly patienceMs?: number;
   /** Called with the reason for the abort before each retry. */
-  readonly onRetry?: (reason: Reason) => void;
+  readonly onRetry?: (reason: AbortReason) => void;
 }
 
 /** A range of keys, and the shard that owns it. */
@@ -137,7 +137,7 @@ export const openDatabase = (
     startMs: number,
     run: (tx: Transaction) => Promise<T>,
     contested: Set<string>,
-    lastReason?: Reason,
+    lastReason?: AbortReason,
   ): Promise<T> => {
     const { isolation } = await awaitInitialised();
     if (lastReason === "moved") await resumeStalledMoves(attemptContext);
@@ -155,7 +155,7 @@ export const openDatabase = (
     { patienceMs = 30_000, onRetry } = {},
   ) => {
     const startMs = time.now();
-    let reason: Reason | undefined;
+    let reason: AbortReason | undefined;
     const contested = new Set<string>();
     for (let round = 1; ; round++) {
       try {

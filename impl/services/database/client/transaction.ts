@@ -8,7 +8,7 @@ import { assertWithinLimits } from "./limits.ts";
 import { earlierEnd, getPrefixEnd } from "./spans.ts";
 
 /** Selects the rows for `Transaction.list`. A key must meet every condition that is given. */
-export interface Wanted {
+export interface ListOptions {
   /** Only keys with this prefix. */
   readonly prefix?: string;
   /** Only keys from this one on. */
@@ -18,6 +18,9 @@ export interface Wanted {
   /** The maximum number of rows. */
   readonly most?: number;
 }
+
+/** @deprecated Use `ListOptions`. */
+export type Wanted = ListOptions;
 
 /** Options of `Transaction.get`. */
 export interface GetOptions {
@@ -37,7 +40,7 @@ export interface Transaction {
   /** Deletes a key, if it exists. */
   delete(key: string): Promise<void>;
   /** Returns rows in the order of their keys. */
-  list(wanted?: Wanted): Promise<{ key: string; value: string }[]>;
+  list(wanted?: ListOptions): Promise<{ key: string; value: string }[]>;
 }
 
 export interface TransactionHandle {
@@ -170,7 +173,7 @@ const validateRow = (input: KeyValue): KeyValue => {
   return data;
 };
 
-const toSpan = ({ prefix = "", from = "", until }: Wanted): Span => ({
+const toSpan = ({ prefix = "", from = "", until }: ListOptions): Span => ({
   from: from > prefix ? from : prefix,
   until: earlierEnd(until ?? null, getPrefixEnd(prefix)),
 });

@@ -23,7 +23,7 @@ import {
   unordered,
 } from "../../../../specs/language/index.ts";
 import {
-  type QuantifierResult,
+  type EvaluatedQuantifier,
   withQuantifierListener,
 } from "../../../../specs/language/quantify.ts";
 
@@ -255,7 +255,7 @@ describe("channels", () => {
 });
 
 test("a quantifier reports its result to the listener, with the name of its collection", () => {
-  const reports: QuantifierResult[] = [];
+  const reports: EvaluatedQuantifier[] = [];
   withQuantifierListener(
     (quantified) => void reports.push(quantified),
     () => {

@@ -55,8 +55,11 @@ test.each([
     "not linearizable:\n  client0",
     { model: { ...register, apply: () => ({ state: null, result: { type: "other" } }) } },
   ],
-  ["wrong returned a promise", { wrong: async () => undefined }],
-  ["isBeside returned a promise", { model: { ...register, isBeside: async () => false } }],
+  ["findViolation returned a promise", { findViolation: async () => undefined }],
+  [
+    "isClusterCommand returned a promise",
+    { model: { ...register, isClusterCommand: async () => false } },
+  ],
   ["allows returned a promise", following({ allows: async () => true })],
   [
     "the script returned a promise",
