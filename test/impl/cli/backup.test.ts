@@ -25,7 +25,7 @@ const quorate = async (...args: string[]): Promise<string> => {
   return `${status} ${text}`;
 };
 
-test("backup and restore find the protocol by themselves", async () => {
+test("backup and restore detect the protocol", async () => {
   const protocol = raft(lockService);
   const old = await startNode(protocol, { data: temporaryFolder(), config });
   await old.acquire({ name: "disk" });
@@ -52,7 +52,7 @@ test("backup and restore find the protocol by themselves", async () => {
   expect(await restored.holder({ name: "disk" })).toMatchObject({ type: "held" });
 });
 
-test("mistakes get status 2 and say what to do", async () => {
+test("invalid backup and restore commands exit with status 2 and give advice", async () => {
   const [own, other, file] = [temporaryFolder(), temporaryFolder(), newBackupFile()];
   await (await startNode(raft({ ...keyValue, name: "tickets" }), { data: own })).close();
   await (await startNode(casPaxos, { data: other })).close();

@@ -12,18 +12,18 @@ import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 
 const config = { election: [5, 10] as [number, number] };
 const store = raft(keyValue);
-let home: string;
+let folder: string;
 let node: Started<(typeof store)["schema"], ReturnType<(typeof store)["initial"]>>;
 let at: string;
 beforeAll(async () => {
-  home = mkdtempSync(join(tmpdir(), "quorate-kv-"));
-  node = await start(store, { data: join(home, "raft"), config });
-  // The first address leads nowhere: the next one is asked.
+  folder = mkdtempSync(join(tmpdir(), "quorate-kv-"));
+  node = await start(store, { data: join(folder, "raft"), config });
+  // Nothing listens at the first address, so the client must try the second.
   at = `127.0.0.1:1,${formatAddress(node.node.address)}`;
 });
 afterAll(async () => {
   await node.close();
-  rmSync(home, { recursive: true });
+  rmSync(folder, { recursive: true });
 });
 
 const kv = async (
@@ -44,7 +44,7 @@ const kv = async (
   return [status, text];
 };
 
-test("put, get, cas, delete and list", async () => {
+test("kv put, get, cas, delete and list print their results and exit statuses", async () => {
   expect(await kv("put", "colour", "blue")).toEqual([0, "written, as version 1\n"]);
   expect(await kv("get", "colour")).toEqual([0, "blue\n"]);
   expect(await kv("cas", "colour", "--expected", "red", "--value", "green")).toEqual([
@@ -75,14 +75,14 @@ test("put, get, cas, delete and list", async () => {
   ]);
 });
 
-test("all keys are listed, however many there are", async () => {
+test("kv list prints more keys than fit in one page", async () => {
   const keys = Array.from({ length: 1001 }, (_, i) => `many/${String(i).padStart(4, "0")}`);
   await node.run({ calls: [["MSET", ...keys.flatMap((key) => [key, "1"])]] });
   expect(await kv("list", "many/")).toEqual([0, `${keys.join("\n")}\n`]);
   expect(await kv("list", "many/", "--after", "many/0998")).toEqual([0, "many/0999\nmany/1000\n"]);
 });
 
-test("what is no text is printed as base64, as JSON alone", async () => {
+test("kv get prints a binary value only with --json, as base64", async () => {
   await node.run({ calls: [["SET", "photo", bytesToText(Buffer.from([0xff, 0xd8]))]] });
   expect(await kv("get", "photo")).toEqual([
     1,
@@ -95,7 +95,7 @@ test("what is no text is printed as base64, as JSON alone", async () => {
   ]);
 });
 
-test("a key that expires says when", async () => {
+test("kv get --json includes the expiry time", async () => {
   expect(await kv("put", "session", "7f3a", "--ttl", "3600")).toMatchObject([
     0,
     expect.stringMatching(/^written/),
@@ -105,8 +105,8 @@ test("a key that expires says when", async () => {
   expect(Math.abs(expires - Date.now() - 3_600_000)).toBeLessThan(600_000);
 });
 
-test("nodes of another protocol are asked what they run", async () => {
-  const other = await start(multiPaxos(keyValue), { data: join(home, "multi-paxos"), config });
+test("kv detects the node's protocol, and fails if --protocol differs", async () => {
+  const other = await start(multiPaxos(keyValue), { data: join(folder, "multi-paxos"), config });
   onTestFinished(other.close);
   const there = ["--at", formatAddress(other.node.address)];
   const refused = await kv("get", "colour", ...there, "--timeout", "5", "--protocol", "raft");

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { type Relay, relay } from "../runtime/tcp/relay.ts";
+import { type FaultyProxy, startProxy } from "../runtime/tcp/faulty-proxy.ts";
 import { kill, type Process } from "./processes.ts";
 import { folder, quorate, ready } from "./quorate-run.ts";
 
@@ -14,7 +14,7 @@ export interface Linked {
   /** Stops the process where it is, or lets it go on. */
   signal(node: string, signal: "SIGSTOP" | "SIGCONT"): void;
   /** Both directions between this node and all others. */
-  links(node: string): readonly Relay[];
+  links(node: string): readonly FaultyProxy[];
   /** The last lines that each node has logged. */
   logs(): string;
 }
@@ -27,10 +27,10 @@ export const linked = async (
   const home = folder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await findFreeAddress();
-  const relays = new Map<string, Relay>();
+  const relays = new Map<string, FaultyProxy>();
   for (const from of names)
     for (const to of names)
-      if (from !== to) relays.set(`${from} ${to}`, await relay(addresses[to]));
+      if (from !== to) relays.set(`${from} ${to}`, await startProxy(addresses[to]));
   const processes: Record<string, Process> = {};
   const start = async (node: string, ...more: string[]): Promise<void> => {
     const peers = names.map(

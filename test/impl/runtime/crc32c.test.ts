@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { crc32c, toDataView } from "../../../impl/runtime/crc32c.ts";
 
-test("the checksum of any range is the library's", () => {
+test("crc32c agrees with the crc-32 package on any byte range", () => {
   const property = fc.property(
     fc.uint8Array({ minLength: 20, size: "large" }),
     fc.nat(9),

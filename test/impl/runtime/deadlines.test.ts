@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createDeadlines, type HasDeadline } from "../../../impl/runtime/deadlines.ts";
 
-test("each request is late at its own time, unless it is settled before", () => {
+test("each pending request times out at its own deadline, and a settled one does not", () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const [pending, late, start] = [

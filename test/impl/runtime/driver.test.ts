@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Core } from "../../../impl/runtime/core.ts";
 import { createCheckedDriver, createDirectDriver } from "../../../impl/runtime/driver.ts";
-import { type Scripted, scripted } from "./scripted.ts";
+import { type Scripted, scripted } from "./scripted-core.ts";
 
 const input = { kind: "message", from: "b", message: { type: "note", text: "x" } } as const;
 const state = () => ({ script: {}, seen: ["before"] });
@@ -9,11 +9,11 @@ const withStep = (step: Core<Scripted>["step"]): Core<Scripted> => ({ ...scripte
 const run = (core: Core<Scripted>) =>
   createCheckedDriver(core, { a: {} }).step("a", state(), input);
 
-describe("a core that is no function of its arguments is found out", () => {
+describe("the checked driver rejects an impure core", () => {
   let calls = 0;
   const impure: [what: string, core: Core<Scripted>, message: string][] = [
     [
-      "it counts",
+      "it uses a global counter",
       withStep((s) => ({ state: { ...s, seen: [String(calls++)] }, effects: [] })),
       "gave two results for the same arguments",
     ],
@@ -53,14 +53,14 @@ describe("a core that is no function of its arguments is found out", () => {
   });
 });
 
-test("a core that throws is not hidden", () => {
+test("the checked driver passes on an error that the core throws", () => {
   const core = withStep(() => {
     throw new TypeError("undefined is not a function");
   });
   expect(() => run(core)).toThrow(new TypeError("undefined is not a function"));
 });
 
-test("a pure core is called twice, and its result frozen; unchecked once, and as it is", () => {
+test("the checked driver runs a step twice and freezes the result, and the direct driver does neither", () => {
   let calls = 0;
   const counted = withStep((s, i) => {
     calls++;

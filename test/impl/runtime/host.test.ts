@@ -9,18 +9,24 @@ import {
   handleInput,
   syncHost,
 } from "../../../impl/runtime/host-steps.ts";
-import { append, ask, reply, type Script, type Scripted, scripted, send } from "./scripted.ts";
+import {
+  append,
+  reply,
+  type Script,
+  type Scripted,
+  scripted,
+  scriptRequest,
+  send,
+} from "./scripted-core.ts";
 
-const node = (script: Script) => {
+const bootNode = (script: Script) => {
   const driver = createCheckedDriver(scripted, { a: script, b: {} });
-  const request = (moved: HostStep<Scripted>, what: string) =>
-    handleInput(driver, "a", moved.host, { kind: "request", ...ask(what) });
+  const request = (step: HostStep<Scripted>, what: string) =>
+    handleInput(driver, "a", step.host, { kind: "request", ...scriptRequest(what) });
   return { driver, booted: bootHost(driver, "a", emptyDisk), request };
 };
-const textsOf = (moved: HostStep<Scripted>) =>
-  moved.leaving.map((effect) =>
-    effect.kind === "send" ? effect.message.text : effect.result.what,
-  );
+const outgoingTexts = (step: HostStep<Scripted>) =>
+  step.leaving.map((effect) => (effect.kind === "send" ? effect.message.text : effect.result.what));
 const write = [
   append(1, "one", "two"),
   send("b", "now", 0),
@@ -29,29 +35,29 @@ const write = [
   append(3, "three"),
 ];
 
-describe("what leaves a node waits for its disk", () => {
-  test("only what waits for nothing leaves at once", () => {
-    const { booted, request } = node({ "do write": write });
-    const moved = request(booted, "write");
-    expect(textsOf(moved)).toEqual(["now"]);
-    expect(moved.host.held).toHaveLength(2);
-    expect(moved.effects).toEqual(write);
-    expect(moved.host.disk).toMatchObject({
+describe("messages and replies wait for the disk", () => {
+  test("only those that depend on no record are sent at once", () => {
+    const { booted, request } = bootNode({ "do write": write });
+    const step = request(booted, "write");
+    expect(outgoingTexts(step)).toEqual(["now"]);
+    expect(step.host.held).toHaveLength(2);
+    expect(step.effects).toEqual(write);
+    expect(step.host.disk).toMatchObject({
       lsn: 0,
       records: [],
       pending: [{ text: "one" }, { text: "two" }, { text: "three" }],
     });
   });
 
-  test("the rest leaves as the disk goes on, before what the core says to that", () => {
-    const { driver, booted, request } = node({
+  test("each sync releases those that waited for it, ahead of the core's reaction to the sync", () => {
+    const { driver, booted, request } = bootNode({
       "do write": write,
       "durable 2": [send("b", "heard of it", 2)],
     });
     const one = syncHost(driver, "a", request(booted, "write").host, 1);
-    expect(textsOf(one)).toEqual(["after one"]);
+    expect(outgoingTexts(one)).toEqual(["after one"]);
     const two = syncHost(driver, "a", one.host, 2);
-    expect(textsOf(two)).toEqual(["after two", "heard of it"]);
+    expect(outgoingTexts(two)).toEqual(["after two", "heard of it"]);
     expect(two.host.core.seen).toEqual(["do write", "durable 1", "durable 2"]);
     expect(two.host.disk).toMatchObject({
       lsn: 2,
@@ -61,9 +67,9 @@ describe("what leaves a node waits for its disk", () => {
   });
 
   test.each([0, 1, 2, 3])(
-    "a crash that keeps %i records keeps just those, and nothing that was held back",
+    "a crash that keeps %i records restores only those, and drops the waiting messages",
     (lsn) => {
-      const { driver, booted, request } = node({ "do write": write });
+      const { driver, booted, request } = bootNode({ "do write": write });
       const down = crashHost(request(booted, "write").host, lsn);
       expect(down).toMatchObject({
         up: false,
@@ -71,19 +77,19 @@ describe("what leaves a node waits for its disk", () => {
         held: [],
         disk: { lsn, pending: [] },
       });
-      const again = bootHost(driver, "a", down.disk);
-      expect(again.host.core.seen).toEqual(["one", "two", "three"].slice(0, lsn));
-      expect(again.leaving).toEqual([]);
+      const rebooted = bootHost(driver, "a", down.disk);
+      expect(rebooted.host.core.seen).toEqual(["one", "two", "three"].slice(0, lsn));
+      expect(rebooted.leaving).toEqual([]);
     },
   );
 });
 
-describe("what was discarded", () => {
+describe("discarded records", () => {
   const discard: Effect<Scripted> = { kind: "discard", upTo: 2, after: 3 };
   const script = { "do write": [append(1, "one", "two", "all so far"), discard] };
 
-  test("stays until what stands for it is durable", () => {
-    const { driver, booted, request } = node(script);
+  test("stay until the record that replaces them is durable", () => {
+    const { driver, booted, request } = bootNode(script);
     const two = syncHost(driver, "a", request(booted, "write").host, 2);
     expect(two.host.disk.discarded).toBe(0);
     const three = syncHost(driver, "a", two.host, 3);
@@ -96,8 +102,8 @@ describe("what was discarded", () => {
     [0, ["one", "two", "all so far"]],
     [1, ["two", "all so far"]],
     [2, ["all so far"]],
-  ])("with %i forgotten, boot gets the rest", (forgotten, records) => {
-    const { driver, booted, request } = node(script);
+  ])("a boot without the first %i receives the remaining records", (forgotten, records) => {
+    const { driver, booted, request } = bootNode(script);
     const down = crashHost(syncHost(driver, "a", request(booted, "write").host, 3).host, 3);
     expect(bootHost(driver, "a", down.disk, forgotten).host.core.seen).toEqual(records);
     expect(() => bootHost(driver, "a", down.disk, 3)).toThrow(
@@ -106,11 +112,11 @@ describe("what was discarded", () => {
   });
 });
 
-test("timers are armed, set anew, cancelled, and gone when they have fired", () => {
+test("timers can be set, reset and cancelled, and are removed when they fire", () => {
   const set = (timer: "first" | "second", max: number) =>
     ({ kind: "setTimer", timer, milliseconds: [10, max] }) as const;
   const cancel: Effect<Scripted> = { kind: "cancelTimer", timer: "first" };
-  const { driver, booted, request } = node({
+  const { driver, booted, request } = bootNode({
     boot: [set("first", 20), set("second", 20), set("first", 30)],
     "do stop": [cancel, cancel],
   });
@@ -123,15 +129,15 @@ test("timers are armed, set anew, cancelled, and gone when they have fired", () 
   expect(request(fired, "stop").host.timers).toEqual({});
 });
 
-test("a choice is answered before anything else happens", () => {
-  const { driver, booted, request } = node({
+test("a pending choice blocks all other inputs", () => {
+  const { driver, booted, request } = bootNode({
     "do toss": [{ kind: "choose", label: "coin", of: 2 }, append(1, "tossed")],
   });
   const { host } = request(booted, "toss");
   expect(host.choice).toEqual({ label: "coin", of: 2 });
-  expect(() => handleInput(driver, "a", host, { kind: "request", ...ask("toss") })).toThrow(
-    'is waiting for the choice "coin" among 2',
-  );
+  expect(() =>
+    handleInput(driver, "a", host, { kind: "request", ...scriptRequest("toss") }),
+  ).toThrow('is waiting for the choice "coin" among 2');
   expect(() => syncHost(driver, "a", host, 1)).toThrow('is waiting for the choice "coin"');
   expect(() => handleInput(driver, "a", host, { kind: "choice", label: "coin", index: 2 })).toThrow(
     "is waiting for the choice",
@@ -143,8 +149,8 @@ test("a choice is answered before anything else happens", () => {
   ).toThrow("but did not request one");
 });
 
-describe("effects that make no sense", () => {
-  const impossible: [what: string, effects: readonly unknown[], message: string][] = [
+describe("the host rejects invalid effects", () => {
+  const invalidEffects: [what: string, effects: readonly unknown[], message: string][] = [
     [
       "a gap in the log",
       [append(2, "x")],
@@ -166,9 +172,9 @@ describe("effects that make no sense", () => {
       [reply("x", 1), append(1, "x")],
       "`reply` waits for record 1, but the last one appended before it is 0.",
     ],
-    ["no position at all", [reply("x", Number.NaN)], "waits for record NaN"],
+    ["a record number of NaN", [reply("x", Number.NaN)], "waits for record NaN"],
     [
-      "a stranger",
+      "an unknown recipient",
       [send("c", "x", 0)],
       '`send` is addressed to unknown node "c"; the nodes are a, b.',
     ],
@@ -178,11 +184,15 @@ describe("effects that make no sense", () => {
       "discards records up to 2, but `upTo` must not exceed `after`, which is 1",
     ],
     [
-      "a strange interval",
+      "a reversed timer interval",
       [{ kind: "setTimer", timer: "first", milliseconds: [20, 10] }],
       "has the interval 20 to 10",
     ],
-    ["no possibility", [{ kind: "choose", label: "coin", of: 0 }], "`choose` has 0 possibilities"],
+    [
+      "a choice without options",
+      [{ kind: "choose", label: "coin", of: 0 }],
+      "`choose` has 0 possibilities",
+    ],
     [
       "two choices",
       [
@@ -194,14 +204,14 @@ describe("effects that make no sense", () => {
     ["no known kind", [{ kind: "wish" }], "`wish` is not a known kind of effect"],
   ];
 
-  test.each(impossible)("%s", (_, effects, message) => {
-    const { booted, request } = node({ "do it": effects as readonly Effect<Scripted>[] });
+  test.each(invalidEffects)("%s", (_, effects, message) => {
+    const { booted, request } = bootNode({ "do it": effects as readonly Effect<Scripted>[] });
     expect(() => request(booted, "it")).toThrow(message);
     expect(() => request(booted, "it")).toThrow(/^scripted, node a: /);
   });
 
-  test("a disk cannot sync or keep what is not there", () => {
-    const { driver, booted, request } = node({ "do write": [append(1, "x")] });
+  test("syncing or keeping records that the disk does not have", () => {
+    const { driver, booted, request } = bootNode({ "do write": [append(1, "x")] });
     const { host } = request(booted, "write");
     expect(() => syncHost(driver, "a", host, 2)).toThrow(
       "Node a cannot sync up to 2: the pending records are 1 to 1.",

@@ -6,7 +6,7 @@ type Shape =
   | { readonly type: "circle"; readonly radius: number }
   | { readonly type: "square"; readonly side: number };
 
-test("what depends on the type alone is chosen once for each", () => {
+test("memoizeByField calls the function once for each value of the field", () => {
   const chosen: string[] = [];
   const corners = memoizeByField("type", (shape: Shape) => {
     chosen.push(shape.type);
@@ -25,7 +25,7 @@ test("what depends on the type alone is chosen once for each", () => {
   expect(chosen).toEqual(["circle", "square"]);
 });
 
-test("what is no such type is refused each time", () => {
+test("memoizeByField throws again for a value that threw before", () => {
   const corners = memoizeByField("type", (shape: Shape) =>
     match(shape)
       .with({ type: "circle" }, { type: "square" }, () => 0)

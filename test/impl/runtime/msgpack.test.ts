@@ -14,11 +14,11 @@ const edges = [
   ...around([4]).map((length) =>
     Object.fromEntries(Array.from({ length }, (_, i) => [`k${i}`, i])),
   ),
-  // These share a place among the texts that are kept.
+  // These strings collide in the string cache.
   ["axbxc", "aybxc", "axbyc", "axbxc"],
 ];
 
-test("the bytes are the library's, stay as they are while others are written, and come back", () => {
+test("pack matches @msgpack/msgpack, does not overwrite earlier output, and round-trips", () => {
   const any = fc.oneof(fc.jsonValue({ maxDepth: 4, stringUnit: "binary" }), fc.maxSafeInteger());
   const values = [...edges, ...fc.sample(any, 500)].filter(
     (value) => !JSON.stringify(value).includes("__proto__"),
@@ -33,7 +33,7 @@ test("the bytes are the library's, stay as they are while others are written, an
   ).toEqual([]);
 });
 
-test("whatever is read, the library reads alike", () => {
+test("unpack agrees with @msgpack/msgpack on every input that it accepts", () => {
   const heads = new Set<number>();
   for (let head = 0; head < 256; head++)
     for (const length of [0, 1, 2, 4, 8])
@@ -49,7 +49,7 @@ test("whatever is read, the library reads alike", () => {
   expect([...heads]).toEqual(expect.arrayContaining([0xca, 0xcb, 0xcf, 0xd3, 0xdb, 0xdd, 0xdf]));
 });
 
-test("a text comes back whatever its length and its last character, wherever the room ends", () => {
+test("strings round-trip for any length and last character, across buffer boundaries", () => {
   for (let length = 28; length < 260; length++) {
     for (const text of ["a", "é", "€", "😀"].map((last) => "x".repeat(length) + last))
       expect(unpack(pack(text, 0), 0)).toBe(text);

@@ -5,7 +5,7 @@ import { Interner } from "../../../impl/runtime/system/interner.ts";
 
 const plain = fc.object({ withNullPrototype: false, withMap: false, withSet: false });
 
-test("equal values have the same text, whatever the order of their fields", async () => {
+test("canonicalText ignores the order of fields", async () => {
   const reversed = (value: unknown): unknown => {
     if (Array.isArray(value)) return value.map(reversed);
     if (typeof value !== "object" || value === null) return value;
@@ -20,7 +20,7 @@ test("equal values have the same text, whatever the order of their fields", asyn
   );
 });
 
-test("different values have different texts", () => {
+test("canonicalText distinguishes different values, and agrees with isDeepEqual", () => {
   const values = [
     0,
     -0,
@@ -58,7 +58,7 @@ test("different values have different texts", () => {
     for (const b of all) expect(isDeepEqual(a, b)).toBe(canonicalText(a) === canonicalText(b));
 });
 
-test("the same is what has the same text, and nothing that is not plain", () => {
+test("isDeepEqual compares plain data by value, and is false for anything else", () => {
   expect(isDeepEqual({ a: [1, { b: 2 }], c: 3 }, { c: 3, a: [1, { b: 2 }] })).toBe(true);
   expect(isDeepEqual({ a: 1 }, { a: 1, b: 2 })).toBe(false);
   expect(isDeepEqual({ a: undefined }, { b: undefined })).toBe(false);
@@ -71,33 +71,33 @@ test.each([
   [new Date(0), "The value is a Date"],
   [{ at: { deep: Symbol("x") } }, "at.deep is a symbol"],
   [[new (class Thing {})()], "0 is a Thing"],
-])("what is not plain is refused where it is: %o", (value, message) => {
+])("canonicalText names the path of a value that is not plain data: %o", (value, message) => {
   expect(() => canonicalText(value)).toThrow(message);
 });
 
-test("everything in it is frozen, what was frozen outside only included", () => {
+test("deepFreeze freezes nested values, even inside a frozen object", () => {
   const value = deepFreeze(Object.freeze({ a: [{ b: 1 }], c: { d: [] as number[] } }));
   expect(() => value.c.d.push(1)).toThrow(TypeError);
   expect(Object.isFrozen(value.a[0])).toBe(true);
 });
 
-test("a bag is the same list whatever the order in which it was filled", async () => {
+test("an interned bag does not depend on insertion order", async () => {
   const items = fc.array(fc.record({ a: fc.nat(3), b: fc.constantFrom("x", "y") }), {
     maxLength: 8,
   });
   await fc.assert(
     fc.property(items, (all) => {
-      const texts = new Interner();
+      const interner = new Interner();
       const filled = (from: readonly object[]) =>
-        from.reduce<readonly object[]>((bag, item) => texts.with(bag, item), []);
+        from.reduce<readonly object[]>((bag, item) => interner.with(bag, item), []);
       expect(filled(all)).toEqual(filled([...all].reverse()));
       expect(filled(all)).toHaveLength(all.length);
     }),
   );
 });
 
-test("names are equal for equal values alone", () => {
-  const texts = new Interner();
-  expect(texts.nameOf({ a: 1, b: 2 })).toBe(texts.nameOf({ b: 2, a: 1 }));
-  expect(texts.nameOf({ a: 1 })).not.toBe(texts.nameOf({ a: 2 }));
+test("Interner gives the same name only to equal values", () => {
+  const interner = new Interner();
+  expect(interner.nameOf({ a: 1, b: 2 })).toBe(interner.nameOf({ b: 2, a: 1 }));
+  expect(interner.nameOf({ a: 1 })).not.toBe(interner.nameOf({ a: 2 }));
 });

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { RequestTable } from "../../../impl/runtime/request-table.ts";
 
-test("requests that wait while thousands come and go are kept, in their order", () => {
+test("RequestTable keeps pending requests in order while thousands are added and deleted", () => {
   const requests = new RequestTable<string>();
   for (let seq = 10_000; seq > 0; seq--) {
     requests.add(seq, `request ${seq}`);

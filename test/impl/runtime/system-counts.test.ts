@@ -1,12 +1,15 @@
 import { describe, expect, test } from "vitest";
 import type { Core } from "../../../impl/runtime/core.ts";
-import { explored } from "./explored.ts";
-import { lostNumber, pair, tally } from "./tally.ts";
+import { exploreAll } from "./system-helpers.ts";
+import { findLostNumber, tally, tallyNodes } from "./tally.ts";
 
-/** A client has pings sent; each is answered by a pong; both sides count what they got. */
+/**
+ * Each request sends a ping, each ping is answered by a pong, and both nodes count what they
+ * receive.
+ */
 interface Ping {
   readonly config: { readonly peer: string };
-  readonly state: { readonly peer: string; readonly got: number };
+  readonly state: { readonly peer: string; readonly received: number };
   readonly message: { readonly type: "ping" } | { readonly type: "pong" };
   readonly record: { readonly type: "none" };
   readonly command: { readonly type: "ping" };
@@ -17,7 +20,7 @@ interface Ping {
 const ping: Core<Ping> = {
   name: "ping",
   version: 1,
-  boot: ({ peer }) => ({ state: { peer, got: 0 }, effects: [] }),
+  boot: ({ peer }) => ({ state: { peer, received: 0 }, effects: [] }),
   step: (state, input) => {
     if (input.kind === "request")
       return {
@@ -25,7 +28,7 @@ const ping: Core<Ping> = {
         effects: [{ kind: "send", to: state.peer, message: { type: "ping" }, after: 0 }],
       };
     if (input.kind !== "message") return { state, effects: [] };
-    const after = { ...state, got: state.got + 1 };
+    const after = { ...state, received: state.received + 1 };
     if (input.message.type === "pong") return { state: after, effects: [] };
     return {
       state: after,
@@ -34,8 +37,11 @@ const ping: Core<Ping> = {
   },
 };
 
-/** The same by numbers alone: requests made, pings and pongs in flight, pings and pongs got, losses and duplicates left, crashes. */
-const counted = (requests: number, losses: number, duplicates: number, crashes: number) => {
+/**
+ * Counts the states and transitions of an independent model of the same system, made only of
+ * counters.
+ */
+const countStates = (requests: number, losses: number, duplicates: number, crashes: number) => {
   type State = Record<
     | "made"
     | "pings"
@@ -91,7 +97,7 @@ const counted = (requests: number, losses: number, duplicates: number, crashes: 
   return { states: seen.size, generated };
 };
 
-describe("as many states and steps as there are by counting", () => {
+describe("createSystem has as many states and transitions as an independent model", () => {
   const bounds = [0, 1, 2].flatMap((losses) =>
     [0, 1].flatMap((duplicates) =>
       [0, 1].map((crashes) => [3, losses, duplicates, crashes] as const),
@@ -101,7 +107,7 @@ describe("as many states and steps as there are by counting", () => {
   test.each([...bounds, [2, 1, 2, 2] as const])(
     "%i requests, %i losses, %i duplicates, %i crashes",
     (count, losses, duplicates, crashes) => {
-      // One session each, all alike: which of them have asked must not matter, so they ask in the order of one queue.
+      // The model does not distinguish requests, so use one request with several attempts.
       const requests = Array.from({ length: 1 }, () => ({
         session: "s",
         seq: 1,
@@ -109,7 +115,7 @@ describe("as many states and steps as there are by counting", () => {
         to: "a",
         attempts: count,
       }));
-      const found = explored({
+      const found = exploreAll({
         core: ping,
         nodes: { a: { peer: "b" }, b: { peer: "a" } },
         requests,
@@ -118,14 +124,14 @@ describe("as many states and steps as there are by counting", () => {
         crashes,
       });
       expect({ states: found.states, generated: found.generated }).toEqual(
-        counted(count, losses, duplicates, crashes),
+        countStates(count, losses, duplicates, crashes),
       );
       expect(found.ended).toBe("exhausted");
     },
   );
 });
 
-describe("the sample protocol, whole", () => {
+describe("exhaustive exploration of the tally protocol", () => {
   const requests = ["x", "y"].map((session) => ({
     session,
     seq: 1,
@@ -135,17 +141,19 @@ describe("the sample protocol, whole", () => {
   }));
   const bounds = { core: tally, requests, crashes: 2, losses: 1, timers: 1, copies: 1 };
 
-  test("no number that was told is lost", () => {
-    const found = explored({ ...bounds, nodes: pair() }, lostNumber);
+  test("finds no acknowledged number that is lost", () => {
+    const found = exploreAll({ ...bounds, nodes: tallyNodes() }, findLostNumber);
     expect(found.ended).toBe("exhausted");
     expect(found.states).toBeGreaterThan(1_000);
-    expect(found.states).toBe(explored({ ...bounds, nodes: pair(), unchecked: true }).states);
+    expect(found.states).toBe(
+      exploreAll({ ...bounds, nodes: tallyNodes(), unchecked: true }).states,
+    );
   });
 
-  test("it is, if the backup answers before its disk, in as few steps as can be", () => {
-    const found = explored(
-      { ...bounds, nodes: pair("backup answers before its disk") },
-      lostNumber,
+  test("finds the shortest trace to a lost number if the backup acknowledges before syncing", () => {
+    const found = exploreAll(
+      { ...bounds, nodes: tallyNodes("backup answers before its disk") },
+      findLostNumber,
     );
     expect(found.wrong?.what).toBe("number 1 was told to x, and is lost");
     expect(found.wrong?.steps.map(({ action }) => action)).toEqual([

@@ -1,5 +1,5 @@
-// A protocol for the tests of the runtime: a primary numbers what clients ask for, and answers when the number is durable with
-// itself and with its backup.
+// A sample protocol for testing the runtime. A primary numbers the requests, and replies once the
+// number is durable on itself and its backup.
 import { produce } from "immer";
 import { match } from "ts-pattern";
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
@@ -10,7 +10,7 @@ export interface Tally {
   readonly config: {
     readonly primary: NodeId;
     readonly backup: NodeId;
-    readonly mistake?: Mistake;
+    readonly bug?: SeededBug;
   };
   readonly state: State;
   readonly message:
@@ -22,7 +22,7 @@ export interface Tally {
   readonly timer: "again";
 }
 
-export type Mistake = "backup answers before its disk" | "primary never asks again";
+export type SeededBug = "backup answers before its disk" | "primary never asks again";
 
 interface Entry {
   readonly session: string;
@@ -32,9 +32,9 @@ interface Entry {
 interface State {
   readonly self: NodeId;
   readonly config: Tally["config"];
-  /** Numbered from 1, as the records of the log. */
+  /** Entries are numbered from 1, like log records. */
   readonly entries: readonly Entry[];
-  /** Of the primary: the backup has so many. */
+  /** On the primary, the number of entries that the backup has acknowledged. */
   readonly copied: Lsn;
 }
 
@@ -55,7 +55,7 @@ export const tally: Core<Tally> = {
         store(state, from, message.number, message.entry),
       )
       .with({ kind: "message", message: { type: "copied" } }, ({ message }) =>
-        acknowledged(state, message.number),
+        handleAck(state, message.number),
       )
       .with({ kind: "timer" }, () => ({ state, effects: copyNext(state) }))
       .with({ kind: "durable" }, { kind: "choice" }, () => ({ state, effects: [] }))
@@ -87,17 +87,17 @@ const copyNext = (state: State): Effects => {
   const number = state.copied + 1;
   const message = { type: "copy", number, entry: state.entries[number - 1] } as const;
   const send = { kind: "send", to: state.config.backup, message, after: number } as const;
-  if (state.config.mistake === "primary never asks again") return [send];
+  if (state.config.bug === "primary never asks again") return [send];
   return [send, { kind: "setTimer", timer: "again", milliseconds: [100, 200] }];
 };
 
 const store = (state: State, from: NodeId, number: Lsn, entry: Entry): Step<Tally> => {
-  const has = state.entries.length;
-  if (number > has + 1)
-    return { state, effects: [{ kind: "reject", from, why: `${number} comes after ${has}` }] };
-  const after = state.config.mistake === "backup answers before its disk" ? 0 : number;
+  const length = state.entries.length;
+  if (number > length + 1)
+    return { state, effects: [{ kind: "reject", from, why: `${number} comes after ${length}` }] };
+  const after = state.config.bug === "backup answers before its disk" ? 0 : number;
   const send = { kind: "send", to: from, message: { type: "copied", number }, after } as const;
-  if (number <= has) return { state, effects: [send] };
+  if (number <= length) return { state, effects: [send] };
   const stored = produce(state, (draft) => {
     draft.entries.push(entry);
   });
@@ -107,7 +107,7 @@ const store = (state: State, from: NodeId, number: Lsn, entry: Entry): Step<Tall
   };
 };
 
-const acknowledged = (state: State, number: Lsn): Step<Tally> => {
+const handleAck = (state: State, number: Lsn): Step<Tally> => {
   if (number !== state.copied + 1) return { state, effects: [] };
   const after = produce(state, (draft) => {
     draft.copied = number;
@@ -122,15 +122,15 @@ const answer = (state: State, number: Lsn): Effect<Tally> => {
   return { kind: "reply", session, seq, result: { type: "number", number }, after: number };
 };
 
-/** What is wrong when a number that a client was told is no longer with both nodes. */
-export const lostNumber = ({ nodes, replies }: Cluster<Tally>): string | undefined => {
+/** Reports an acknowledged number that one of the nodes no longer has. */
+export const findLostNumber = ({ nodes, replies }: Cluster<Tally>): string | undefined => {
   const last = Math.min(...Object.values(nodes).map(({ disk }) => lastLsn(disk)));
   const lost = replies.find(({ result }) => result.number > last);
   return lost && `number ${lost.result.number} was told to ${lost.session}, and is lost`;
 };
 
 /** A primary p and a backup b. */
-export const pair = (mistake?: Mistake): Readonly<Record<"p" | "b", Tally["config"]>> => {
-  const config = { primary: "p", backup: "b", ...(mistake && { mistake }) };
+export const tallyNodes = (bug?: SeededBug): Readonly<Record<"p" | "b", Tally["config"]>> => {
+  const config = { primary: "p", backup: "b", ...(bug && { bug }) };
   return { p: config, b: config };
 };

@@ -6,7 +6,7 @@ import { saveAs } from "../../../impl/storage/shadow-copy.ts";
 import type { Observation } from "../../../specs/language/index.ts";
 import { twice } from "../../../specs/storage/shadow-copy.instances.ts";
 import { expectCoverage } from "../../spec-coverage.ts";
-import { everyChoice } from "../runtime/wal/choices.ts";
+import { forEachChoiceSequence } from "../runtime/wal/choices.ts";
 import { FakeDisk } from "../runtime/wal/fake-disk.ts";
 import { observer } from "./observer.ts";
 
@@ -26,7 +26,7 @@ const CALLS: Record<string, Seen["does"]> = {
 const followed = async (through: (files: Files) => Files) => {
   const { follow, missed, reports } = observer(twice);
   const known = new Set<string>();
-  const isComplete = await everyChoice(100_000, async (choose) => {
+  const isComplete = await forEachChoiceSequence(100_000, async (choose) => {
     const run: [string, Seen][] = [];
     const fault = () => (choose(2) === 1 ? "die" : undefined);
     let disk = new FakeDisk(fault);

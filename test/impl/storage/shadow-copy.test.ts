@@ -14,7 +14,7 @@ import { describe, expect, test } from "vitest";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
 import { replaceFile, saveAs } from "../../../impl/storage/shadow-copy.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { everyChoice } from "../runtime/wal/choices.ts";
+import { forEachChoiceSequence } from "../runtime/wal/choices.ts";
 import { FakeDisk } from "../runtime/wal/fake-disk.ts";
 
 const PATH = "folder/settings";
@@ -29,7 +29,7 @@ const outcomes = async (
 ): Promise<ReadonlySet<string>> => {
   const seen = new Set<string>();
   for (let point = 0, isOver = false; !isOver; point++) {
-    await everyChoice(3_000, async (choose) => {
+    await forEachChoiceSequence(3_000, async (choose) => {
       const disk = new FakeDisk((call) => (call === point ? "die" : undefined));
       disk.edit(PATH, () => Buffer.from(OLD));
       const saved = saveAs(through(disk.files), PATH, NEW).then(() => "saved" as const);

@@ -15,7 +15,7 @@ import {
 import { type RunningNode, startNode } from "../../../../impl/runtime/server/start-node.ts";
 import { connect } from "../../../../impl/runtime/tcp/client.ts";
 import { until } from "../../../support/until.ts";
-import { loopback, nowhere, quick } from "../../runtime/tcp/parrots.ts";
+import { closedAddress, fastLimits, loopback } from "../../runtime/tcp/echo-nodes.ts";
 
 const names = ["a", "b", "c"];
 const cluster = "store";
@@ -30,7 +30,7 @@ const started = async (
   more = {},
 ): Promise<void> => {
   const config = quorumStoreConfig({ nodes: names, limits: { log: 8 } });
-  const peers = Object.fromEntries(names.map((name) => [name, nowhere]));
+  const peers = Object.fromEntries(names.map((name) => [name, closedAddress]));
   const options = {
     core,
     config,
@@ -41,7 +41,7 @@ const started = async (
     initialise,
     isMessage,
     isCommand,
-    limits: quick,
+    limits: fastLimits,
   };
   const node = await startNode<QuorumStore>({ ...options, data: join(data, self), ...more });
   onTestFinished(() => node.stop());
@@ -67,7 +67,7 @@ const clientOf = (node: RunningNode<QuorumStore>) => {
     protocol: core.name,
     version: core.version,
     isResult,
-    limits: quick,
+    limits: fastLimits,
   };
   const client = connect<QuorumStore>({ ...options, timeoutMs: 30_000 });
   onTestFinished(() => client.close());
@@ -107,9 +107,9 @@ test("with one node down it goes on; with two it is unavailable; who comes back 
 });
 
 test("a node that was cut off catches up when it is back, though messages for it were dropped", async () => {
-  const { nodes } = await store({ limits: { ...quick, queueFrames: 1 } });
+  const { nodes } = await store({ limits: { ...fastLimits, queueFrames: 1 } });
   await until("a and c are connected", () => nodes.a.connected().includes("c"));
-  nodes.a.moved("c", nowhere);
+  nodes.a.moved("c", closedAddress);
   const a = clientOf(nodes.a);
   for (let i = 0; i < 5; i++)
     expect(await a.request(put(`k${i}`, "new"))).toMatchObject({ type: "written" });

@@ -18,7 +18,7 @@ import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
-import { authority } from "../tcp/certificates.ts";
+import { createAuthority } from "../tcp/certificates.ts";
 import {
   newBackupFile,
   planCluster,
@@ -29,7 +29,7 @@ import {
 } from "./clusters.ts";
 
 const store = raft(keyValue);
-const alone = { election: [5, 10] as [number, number] };
+const fastElection = { election: [5, 10] as [number, number] };
 const timeoutMs = 60_000;
 
 const logs = {
@@ -110,9 +110,9 @@ test.runIf(isLarge)(
     const c = await startNode(store, { ...optionsOfC, join: true });
     await a["add-member"]({ id: "c", address: extra.peers.c });
     await c.close();
-    const again = await startNode(store, optionsOfC);
+    const restarted = await startNode(store, optionsOfC);
     await a["transfer-leadership"]({ to: "c" });
-    expect(await again.get({ key: "k" })).toMatchObject({ value: "saved" });
+    expect(await restarted.get({ key: "k" })).toMatchObject({ value: "saved" });
     const originOf = ({ data }: { data: string }) =>
       readFileSync(join(data, ".origin.json"), "utf8");
     expect(originOf(optionsOfC)).toBe(originOf(options));
@@ -146,7 +146,7 @@ test.runIf(isLarge)(
     writeFileSync(segment, bytes);
     await backup(protocol, { file, data });
     expect(readFileSync(segment)).toEqual(bytes);
-    const options = { data: temporaryFolder(), config: alone };
+    const options = { data: temporaryFolder(), config: fastElection };
     await restore(protocol, { ...options, file });
     const node = await startNode(protocol, options);
     expect(await node.outcome({ transaction: 1 })).toEqual({ type: "committed" });
@@ -183,7 +183,7 @@ test("a machine's own command `members` is not run by a backup, and its version 
     initial: () => ({ count: 0 }),
     apply: { members: (state) => ({ type: "calls", count: ++state.count }) },
   });
-  const club = await startNode(raft(machine), { data: temporaryFolder(), config: alone });
+  const club = await startNode(raft(machine), { data: temporaryFolder(), config: fastElection });
   await club.members();
   const file = newBackupFile();
   await backup(raft(machine), { file, at: [club.node.address], timeoutMs });
@@ -204,11 +204,11 @@ test("other protocols are refused with advice", async () => {
 });
 
 test("a client's certificate allows neither a backup nor a change of the members", async () => {
-  const ours = authority();
+  const ours = createAuthority();
   const [tls, admin, client] = ["node", "admin", "client"].map((role) =>
     ours.issue(role, { units: [`quorate-${role}`] }),
   );
-  const { node } = await startNode(store, { data: temporaryFolder(), config: alone, tls });
+  const { node } = await startNode(store, { data: temporaryFolder(), config: fastElection, tls });
   const options = { file: newBackupFile(), at: [node.address], timeoutMs };
   await expect(backup(store, { ...options, tls: client })).rejects.toThrow("OU=quorate-admin");
   expect(await backup(store, { ...options, tls: admin })).toMatchObject({ protocol: store.name });

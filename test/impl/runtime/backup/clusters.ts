@@ -11,14 +11,14 @@ import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /** Names, addresses and folders for the nodes of a cluster. */
 export const planCluster = async <const Id extends string>(...ids: Id[]) => {
-  const home = temporaryFolder();
+  const folder = temporaryFolder();
   const peers = {} as Record<Id, string>;
   for (const id of ids) peers[id] = formatAddress(await findFreeAddress());
   return {
     ids,
     peers,
     at: ids.map((id) => peers[id]),
-    optionsOf: (id: string) => ({ id, peers, data: join(home, id), timeoutMs: 60_000 }),
+    optionsOf: (id: string) => ({ id, peers, data: join(folder, id), timeoutMs: 60_000 }),
   };
 };
 

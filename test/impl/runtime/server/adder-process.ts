@@ -1,5 +1,5 @@
-// A node of the adder protocol as a process of its own: `adder-process.ts NODE FOLDER PORT new|old [hangs|fails]`. It tells its
-// address to whoever started it, and is told its peer's by it.
+// Runs an adder node: `adder-process.ts NODE FOLDER PORT new|old [hangs|fails]`. It sends its
+// address to the parent process, and receives its peer's address from it.
 import { runNode } from "../../../../impl/runtime/server/run-node.ts";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import type { Files } from "../../../../impl/runtime/wal/files.ts";
@@ -7,17 +7,17 @@ import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../../impl/runtime/wal/real-files.ts";
 import { type Adder, adder, isCommand, isMessage } from "./adder.ts";
 
-const [self, data, port, age, disk] = process.argv.slice(2);
+const [self, data, port, logAge, disk] = process.argv.slice(2);
 const host = "127.0.0.1";
 const nowhere = { host, port: 9 };
 
-/** From the first record on, a sync of the disk fails or never ends. */
-let isBad = false;
+/** Once a request has arrived, every sync fails or hangs. */
+let isDiskFaulty = false;
 const files: Files = {
   ...realFiles,
   open: async (path, how) => {
     const file = await realFiles.open(path, how);
-    const bad = () =>
+    const faultySync = () =>
       disk === "fails"
         ? Promise.reject(new Error("EIO: i/o error, fdatasync"))
         : new Promise<void>(() => undefined);
@@ -25,7 +25,7 @@ const files: Files = {
       write: file.write,
       truncate: file.truncate,
       close: file.close,
-      sync: () => (isBad ? bad() : file.sync()),
+      sync: () => (isDiskFaulty ? faultySync() : file.sync()),
     };
   },
 };
@@ -34,13 +34,17 @@ process.exitCode = await runNode<Adder>(
   {
     core: adder,
     config: { peer: self === "a" ? "b" : "a" },
-    ...{ cluster: "two", self, data, isMessage, isCommand },
+    cluster: "two",
+    self,
+    data,
+    isMessage,
+    isCommand,
     peers: { a: nowhere, b: nowhere },
     listen: { host, port: Number(port) },
-    initialise: age === "new",
+    initialise: logAge === "new",
     limits: { beatMs: 50, backoffMs: [5, 50], lingerMs: 200 },
     onEvent: (event) => {
-      if (disk && event.kind === "step" && event.input?.kind === "request") isBad = true;
+      if (disk && event.kind === "step" && event.input?.kind === "request") isDiskFaulty = true;
     },
   },
   (node) => {

@@ -1,10 +1,11 @@
-// Two nodes that add up the same numbers: each number is on both disks before its client hears of it. A protocol no larger than it
-// must be to use all that a node offers: records, messages and replies that wait for them, timers, choices, discards.
+// A sample protocol in which two nodes sum the same numbers. A number is on both disks before it is
+// acknowledged. It uses every kind of effect: records, messages, replies, timers, choices and
+// discards.
 import { current, type Draft, produce } from "immer";
 import { isMatching, match, P } from "ts-pattern";
 import type { Core, Effect, Lsn, NodeId, Step } from "../../../../impl/runtime/core.ts";
 
-/** A number once added, by the request that asked for it. */
+/** A number that was added, with the id of its request. */
 interface Entry {
   readonly id: string;
   readonly amount: number;
@@ -13,10 +14,10 @@ interface Entry {
 interface State {
   readonly peer: NodeId;
   readonly lsn: Lsn;
-  /** By request, with the record that says so. */
+  /** The amount and log position for each request id. */
   readonly added: Readonly<Record<string, { readonly amount: number; readonly lsn: Lsn }>>;
   /** Requests that wait for the peer. */
-  readonly asking: Readonly<Record<string, { readonly session: string; readonly seq: number }>>;
+  readonly pending: Readonly<Record<string, { readonly session: string; readonly seq: number }>>;
   readonly tossing: readonly { readonly session: string; readonly seq: number }[];
   readonly total: number;
   readonly sinceSnapshot: number;
@@ -61,42 +62,45 @@ export const isResult = isMatching(
   ),
 );
 
-type Wanted = Effect<Adder>[];
+type Effects = Effect<Adder>[];
 
-const SNAPSHOT = 40;
+const RECORDS_PER_SNAPSHOT = 40;
 
-const edit = (state: State, change: (draft: Draft<State>, wanted: Wanted) => void): Step<Adder> => {
-  const wanted: Wanted = [];
-  return { state: produce(state, (draft) => change(draft, wanted)), effects: wanted };
+const edit = (
+  state: State,
+  change: (draft: Draft<State>, effects: Effects) => void,
+): Step<Adder> => {
+  const effects: Effects = [];
+  return { state: produce(state, (draft) => change(draft, effects)), effects: effects };
 };
 
-const write = (draft: Draft<State>, wanted: Wanted, { id, amount }: Entry): void => {
-  wanted.push({ kind: "append", lsn: ++draft.lsn, records: [{ type: "Added", id, amount }] });
+const write = (draft: Draft<State>, effects: Effects, { id, amount }: Entry): void => {
+  effects.push({ kind: "append", lsn: ++draft.lsn, records: [{ type: "Added", id, amount }] });
   draft.added[id] = { amount, lsn: draft.lsn };
   draft.total += amount;
-  if (++draft.sinceSnapshot < SNAPSHOT) return;
+  if (++draft.sinceSnapshot < RECORDS_PER_SNAPSHOT) return;
   const entries = Object.entries(current(draft.added)).map(([key, entry]) => ({
     id: key,
     amount: entry.amount,
   }));
-  wanted.push({ kind: "append", lsn: ++draft.lsn, records: [{ type: "Snapshot", entries }] });
-  wanted.push({ kind: "discard", upTo: draft.lsn - 1, after: draft.lsn });
+  effects.push({ kind: "append", lsn: ++draft.lsn, records: [{ type: "Snapshot", entries }] });
+  effects.push({ kind: "discard", upTo: draft.lsn - 1, after: draft.lsn });
   draft.sinceSnapshot = 0;
 };
 
-const copy = (draft: Draft<State>, wanted: Wanted, id: string): void => {
+const copy = (draft: Draft<State>, effects: Effects, id: string): void => {
   const { amount, lsn } = draft.added[id];
-  wanted.push({ kind: "send", to: draft.peer, message: { type: "Copy", id, amount }, after: lsn });
+  effects.push({ kind: "send", to: draft.peer, message: { type: "Copy", id, amount }, after: lsn });
 };
 
 const total = (
   draft: Draft<State>,
-  wanted: Wanted,
+  effects: Effects,
   session: string,
   seq: number,
   after: Lsn,
 ): void => {
-  wanted.push({
+  effects.push({
     kind: "reply",
     session,
     seq,
@@ -105,48 +109,57 @@ const total = (
   });
 };
 
-const booted = (peer: NodeId, lsn: Lsn, records: readonly Adder["record"][]): State => {
+const recoverState = (peer: NodeId, lsn: Lsn, records: readonly Adder["record"][]): State => {
   const first = lsn - records.length + 1;
   const added: Record<string, { amount: number; lsn: Lsn }> = {};
   for (const [i, record] of records.entries())
     if (record.type === "Added") added[record.id] = { amount: record.amount, lsn: first + i };
     else for (const { id, amount } of record.entries) added[id] ??= { amount, lsn: first + i };
   const total = Object.values(added).reduce((sum, { amount }) => sum + amount, 0);
-  return { peer, lsn, added, asking: {}, tossing: [], total, sinceSnapshot: 0 };
+  return { peer, lsn, added, pending: {}, tossing: [], total, sinceSnapshot: 0 };
 };
 
 export const adder: Core<Adder> = {
   name: "adder",
   version: 1,
-  boot: ({ peer }, _, { lsn, records }) => ({ state: booted(peer, lsn, records), effects: [] }),
+  boot: ({ peer }, _, { lsn, records }) => ({
+    state: recoverState(peer, lsn, records),
+    effects: [],
+  }),
   step: (state, input) =>
-    edit(state, (draft, wanted) =>
+    edit(state, (draft, effects) =>
       match(input)
         .with({ kind: "request", command: { type: "Add" } }, ({ session, seq, command }) => {
           const id = `${session}/${seq}`;
-          if (!(id in draft.added)) write(draft, wanted, { id, amount: command.amount });
-          draft.asking[id] = { session, seq };
-          copy(draft, wanted, id);
-          wanted.push({ kind: "setTimer", timer: "again", milliseconds: [50, 100] });
+          if (!(id in draft.added)) write(draft, effects, { id, amount: command.amount });
+          draft.pending[id] = { session, seq };
+          copy(draft, effects, id);
+          effects.push({ kind: "setTimer", timer: "again", milliseconds: [50, 100] });
         })
         .with({ kind: "request", command: { type: "Sum" } }, ({ session, seq }) =>
-          total(draft, wanted, session, seq, draft.lsn),
+          total(draft, effects, session, seq, draft.lsn),
         )
         .with({ kind: "request", command: { type: "Toss" } }, ({ session, seq, command }) => {
           draft.tossing.push({ session, seq });
-          wanted.push({ kind: "choose", label: "toss", of: command.of });
+          effects.push({ kind: "choose", label: "toss", of: command.of });
         })
         .with({ kind: "choice" }, ({ index }) => {
           const { session, seq } = draft.tossing.shift()!;
-          wanted.push({ kind: "reply", session, seq, result: { type: "Tossed", index }, after: 0 });
+          effects.push({
+            kind: "reply",
+            session,
+            seq,
+            result: { type: "Tossed", index },
+            after: 0,
+          });
         })
         .with(
           { kind: "message", message: { type: "Copy" } },
           ({ from, message: { id, amount } }) => {
             if (from !== draft.peer)
-              return void wanted.push({ kind: "reject", from, why: "it is not the peer" });
-            if (!(id in draft.added)) write(draft, wanted, { id, amount });
-            wanted.push({
+              return void effects.push({ kind: "reject", from, why: "it is not the peer" });
+            if (!(id in draft.added)) write(draft, effects, { id, amount });
+            effects.push({
               kind: "send",
               to: from,
               message: { type: "Copied", id },
@@ -155,22 +168,22 @@ export const adder: Core<Adder> = {
           },
         )
         .with({ kind: "message", message: { type: "Copied" } }, ({ from, message: { id } }) => {
-          const asked = draft.asking[id];
+          const request = draft.pending[id];
           if (!(id in draft.added))
-            return void wanted.push({
+            return void effects.push({
               kind: "reject",
               from,
               why: `it copied ${id}, which is not here`,
             });
-          if (!asked) return;
-          total(draft, wanted, asked.session, asked.seq, draft.added[id].lsn);
-          delete draft.asking[id];
-          if (Object.keys(draft.asking).length === 0)
-            wanted.push({ kind: "cancelTimer", timer: "again" });
+          if (!request) return;
+          total(draft, effects, request.session, request.seq, draft.added[id].lsn);
+          delete draft.pending[id];
+          if (Object.keys(draft.pending).length === 0)
+            effects.push({ kind: "cancelTimer", timer: "again" });
         })
         .with({ kind: "timer" }, () => {
-          for (const id of Object.keys(draft.asking)) copy(draft, wanted, id);
-          wanted.push({ kind: "setTimer", timer: "again", milliseconds: [50, 100] });
+          for (const id of Object.keys(draft.pending)) copy(draft, effects, id);
+          effects.push({ kind: "setTimer", timer: "again", milliseconds: [50, 100] });
         })
         .with({ kind: "durable" }, () => undefined)
         .exhaustive(),

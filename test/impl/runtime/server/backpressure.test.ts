@@ -1,46 +1,46 @@
 import { beforeEach, expect, test } from "vitest";
 import { createBackpressure } from "../../../../impl/runtime/server/backpressure.ts";
 
-let said: string[] = [];
-const tap = { pause: () => void said.push("pause"), resume: () => void said.push("resume") };
+let calls: string[] = [];
+const source = { pause: () => void calls.push("pause"), resume: () => void calls.push("resume") };
 beforeEach(() => {
-  said = [];
+  calls = [];
 });
 
-test("too many records pause, and half of them resume", () => {
-  const load = createBackpressure(tap, 10, 1000);
-  load.took(1, 10);
-  expect(said).toEqual([]);
-  load.took(1, 11);
-  load.took(1, 12);
-  expect(said).toEqual(["pause"]);
-  load.synced(6);
-  expect(said).toEqual(["pause"]);
-  load.synced(5);
-  expect(said).toEqual(["pause", "resume"]);
+test("input pauses above the record limit, and resumes at half of it", () => {
+  const backpressure = createBackpressure(source, 10, 1000);
+  backpressure.took(1, 10);
+  expect(calls).toEqual([]);
+  backpressure.took(1, 11);
+  backpressure.took(1, 12);
+  expect(calls).toEqual(["pause"]);
+  backpressure.synced(6);
+  expect(calls).toEqual(["pause"]);
+  backpressure.synced(5);
+  expect(calls).toEqual(["pause", "resume"]);
 });
 
-test("bytes count until the sync after the one that ran when they came", () => {
-  const load = createBackpressure(tap, 1000, 100);
-  load.took(60, 1);
-  load.took(60, 2);
-  expect(said).toEqual(["pause"]);
-  load.synced(1);
-  expect(said).toEqual(["pause"]);
-  load.synced(1);
-  expect(said).toEqual(["pause", "resume"]);
+test("bytes count until the second sync after their arrival, since the first may not include them", () => {
+  const backpressure = createBackpressure(source, 1000, 100);
+  backpressure.took(60, 1);
+  backpressure.took(60, 2);
+  expect(calls).toEqual(["pause"]);
+  backpressure.synced(1);
+  expect(calls).toEqual(["pause"]);
+  backpressure.synced(1);
+  expect(calls).toEqual(["pause", "resume"]);
 });
 
-test("inputs that nothing is written for weigh nothing", () => {
-  const load = createBackpressure(tap, 10, 100);
-  for (let i = 0; i < 100; i++) load.took(60, 0);
-  expect(said).toEqual([]);
+test("inputs that write no record do not count toward the byte limit", () => {
+  const backpressure = createBackpressure(source, 10, 100);
+  for (let i = 0; i < 100; i++) backpressure.took(60, 0);
+  expect(calls).toEqual([]);
 });
 
-test("what is held stays so", () => {
-  const load = createBackpressure(tap, 10, 100);
-  load.hold();
-  load.took(1, 100);
-  load.synced(0);
-  expect(said).toEqual(["pause"]);
+test("input never resumes after hold()", () => {
+  const backpressure = createBackpressure(source, 10, 100);
+  backpressure.hold();
+  backpressure.took(1, 100);
+  backpressure.synced(0);
+  expect(calls).toEqual(["pause"]);
 });

@@ -1,4 +1,4 @@
-// The engine on a log that tells when a sync ends, so that what waits for it can be seen waiting.
+// Runs the engine on a fake log whose syncs finish only when the test says so.
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import type { Core, Effect, Input } from "../../../../impl/runtime/core.ts";
 import type { Driver } from "../../../../impl/runtime/driver.ts";
@@ -8,7 +8,7 @@ import {
   startEngine,
 } from "../../../../impl/runtime/server/engine.ts";
 
-/** A protocol whose every message says what is wanted. */
+/** A protocol whose messages list the effects that the core should return. */
 interface Puppet {
   readonly config: undefined;
   readonly state: { readonly inputs: readonly Input<Puppet>[] };
@@ -24,7 +24,7 @@ const puppet: Core<Puppet> = {
   version: 1,
   boot: (_, __, { records }) => ({
     state: { inputs: [] },
-    effects: records.map(({ text }) => say("b", text)),
+    effects: records.map(({ text }) => send("b", text)),
   }),
   step: ({ inputs }, input) => ({
     state: { inputs: [...inputs, input] },
@@ -44,18 +44,18 @@ const driver: Driver<Puppet> = {
   step: (_, state, input) => puppet.step(state, input),
 };
 
-const note = (lsn: number, ...texts: string[]): Effect<Puppet> => ({
+const append = (lsn: number, ...texts: string[]): Effect<Puppet> => ({
   kind: "append",
   lsn,
   records: texts.map((text) => ({ type: "Note", text })),
 });
-const say = (to: string, text: string, after = 0): Effect<Puppet> => ({
+const send = (to: string, text: string, after = 0): Effect<Puppet> => ({
   kind: "send",
   to,
   message: { type: "Do", effects: [{ kind: "reject", from: text, why: "" }] },
   after,
 });
-const answer = (text: string, after = 0): Effect<Puppet> => ({
+const reply = (text: string, after = 0): Effect<Puppet> => ({
   kind: "reply",
   session: "s",
   seq: 1,
@@ -63,14 +63,14 @@ const answer = (text: string, after = 0): Effect<Puppet> => ({
   after,
 });
 
-interface Stage {
+interface Fixture {
   readonly node: Engine<Puppet>;
   readonly log: string[];
-  /** Has the core do this. */
-  want(...effects: Effect<Puppet>[]): void;
-  /** Ends the sync that runs. */
-  synced(upTo: number): Promise<void>;
-  broken(error: Error): Promise<void>;
+  /** Makes the core return these effects. */
+  emit(...effects: Effect<Puppet>[]): void;
+  /** Completes the sync in progress. */
+  finishSync(upTo: number): Promise<void>;
+  failSync(error: Error): Promise<void>;
   readonly syncs: number;
   readonly kinds: () => string[];
 }
@@ -78,10 +78,10 @@ interface Stage {
 const textIn = ({ effects }: Puppet["message"]): string =>
   effects[0].kind === "reject" ? effects[0].from : "";
 
-const stage = (
+const createFixture = (
   disk = { lsn: 0, records: [] as Puppet["record"][] },
-  around: Partial<EngineContext<Puppet>> = {},
-): Stage => {
+  context: Partial<EngineContext<Puppet>> = {},
+): Fixture => {
   const log: string[] = [];
   let running: { resolve(lsn: number): void; reject(error: Error): void } | undefined;
   let syncs = 0;
@@ -103,21 +103,21 @@ const stage = (
     reply: (session, seq, { text }) => void log.push(`reply ${session} ${seq} ${text}`),
     rejected: (from) => void log.push(`rejected ${from}`),
     failed: (error) => void log.push(`failed ${(error as Error).message}`),
-    ...around,
+    ...context,
   });
-  const turn = () => vi.advanceTimersByTimeAsync(0);
+  const flushPromises = () => vi.advanceTimersByTimeAsync(0);
   return {
     node,
     log,
-    want: (...effects) =>
+    emit: (...effects) =>
       node.take({ kind: "message", from: "b", message: { type: "Do", effects } }),
-    synced: async (upTo) => {
+    finishSync: async (upTo) => {
       running?.resolve(upTo);
-      await turn();
+      await flushPromises();
     },
-    broken: async (error) => {
+    failSync: async (error) => {
       running?.reject(error);
-      await turn();
+      await flushPromises();
     },
     get syncs() {
       return syncs;
@@ -129,50 +129,53 @@ const stage = (
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
 
-describe("what leaves, and when", () => {
-  test("at once what waits for nothing, the rest when its record is durable, and the core hears of it afterwards", async () => {
-    const { want, log, synced, kinds } = stage();
-    want(
-      note(1, "x", "y"),
-      say("b", "now"),
-      say("b", "later", 2),
-      answer("sooner", 1),
-      answer("now too"),
+describe("sending", () => {
+  test("an effect waits only for its own record, and the core is notified of each sync", async () => {
+    const { emit, log, finishSync, kinds } = createFixture();
+    emit(
+      append(1, "x", "y"),
+      send("b", "now"),
+      send("b", "later", 2),
+      reply("sooner", 1),
+      reply("now too"),
     );
     expect(log).toEqual(["append x,y", "send b now", "reply s 1 now too"]);
-    await synced(1);
+    await finishSync(1);
     expect(log.slice(3)).toEqual(["reply s 1 sooner"]);
-    await synced(2);
+    await finishSync(2);
     expect(log.slice(4)).toEqual(["send b later"]);
     expect(kinds()).toEqual(["message", "durable", "durable"]);
   });
 
-  test("what is appended while a sync runs shares the next one", async () => {
-    const stand = stage();
-    stand.want(note(1, "x"), answer("x", 1));
-    stand.want(note(2, "y"), answer("y", 2));
-    stand.want(note(3, "z"), answer("z", 3));
-    expect(stand.syncs).toBe(1);
-    await stand.synced(1);
-    expect(stand.log.slice(3)).toEqual(["reply s 1 x"]);
-    expect(stand.syncs).toBe(2);
-    await stand.synced(3);
-    expect(stand.log.slice(4)).toEqual(["reply s 1 y", "reply s 1 z"]);
-    expect(stand.syncs).toBe(2);
-    expect(stand.node.pending).toBe(0);
+  test("records appended during a sync share the next sync", async () => {
+    const fixture = createFixture();
+    fixture.emit(append(1, "x"), reply("x", 1));
+    fixture.emit(append(2, "y"), reply("y", 2));
+    fixture.emit(append(3, "z"), reply("z", 3));
+    expect(fixture.syncs).toBe(1);
+    await fixture.finishSync(1);
+    expect(fixture.log.slice(3)).toEqual(["reply s 1 x"]);
+    expect(fixture.syncs).toBe(2);
+    await fixture.finishSync(3);
+    expect(fixture.log.slice(4)).toEqual(["reply s 1 y", "reply s 1 z"]);
+    expect(fixture.syncs).toBe(2);
+    expect(fixture.node.pending).toBe(0);
   });
 
-  test("a discard waits like a message", async () => {
-    const { want, log, synced } = stage({ lsn: 5, records: [{ type: "Note", text: "old" }] });
-    want(note(6, "snapshot"), { kind: "discard", upTo: 5, after: 6 });
+  test("a discard waits until its record is durable", async () => {
+    const { emit, log, finishSync } = createFixture({
+      lsn: 5,
+      records: [{ type: "Note", text: "old" }],
+    });
+    emit(append(6, "snapshot"), { kind: "discard", upTo: 5, after: 6 });
     expect(log).toEqual(["send b old", "append snapshot"]);
-    await synced(6);
+    await finishSync(6);
     expect(log.slice(2)).toEqual(["discard 5"]);
   });
 
-  test("a message to itself comes back, but not at once", async () => {
-    const { want, log } = stage();
-    want(say("a", "myself"), say("b", "other"));
+  test("a message to the node itself is delivered asynchronously", async () => {
+    const { emit, log } = createFixture();
+    emit(send("a", "myself"), send("b", "other"));
     expect(log).toEqual(["send b other"]);
     await vi.advanceTimersByTimeAsync(1);
     expect(log).toEqual(["send b other", "rejected myself"]);
@@ -181,9 +184,9 @@ describe("what leaves, and when", () => {
 
 describe("choices", () => {
   test("are answered before anything else, within their range", () => {
-    const { want, node } = stage();
+    const { emit, node } = createFixture();
     const seen = new Set<number>();
-    for (let i = 0; i < 200; i++) want({ kind: "choose", label: "which", of: 3 });
+    for (let i = 0; i < 200; i++) emit({ kind: "choose", label: "which", of: 3 });
     for (const [i, input] of node.state.inputs.entries()) {
       expect(input.kind).toBe(i % 2 === 0 ? "message" : "choice");
       if (input.kind === "choice") seen.add(input.index);
@@ -199,32 +202,32 @@ describe("timers", () => {
     milliseconds: [ms, ms],
   });
 
-  test("fire once; set again they start anew; cancelled they do not fire", () => {
-    const { want, node } = stage();
+  test("fire once, restart when set again, and do not fire when cancelled", () => {
+    const { emit, node } = createFixture();
     const fired = () =>
       node.state.inputs.flatMap((input) => (input.kind === "timer" ? [input.timer] : []));
-    want(set("one", 100), set("two", 150));
+    emit(set("one", 100), set("two", 150));
     vi.advanceTimersByTime(60);
-    want(set("one", 100));
+    emit(set("one", 100));
     vi.advanceTimersByTime(60);
     expect(fired()).toEqual([]);
     vi.advanceTimersByTime(45);
     expect(fired()).toEqual(["two", "one"]);
-    want(set("one", 100));
-    want({ kind: "cancelTimer", timer: "one" }, { kind: "cancelTimer", timer: "two" });
+    emit(set("one", 100));
+    emit({ kind: "cancelTimer", timer: "one" }, { kind: "cancelTimer", timer: "two" });
     vi.advanceTimersByTime(1000);
     expect(fired()).toEqual(["two", "one"]);
   });
 });
 
 describe("failures", () => {
-  test("of a sync: nothing that waited for it leaves, now or later", async () => {
-    const { want, log, broken, synced, kinds } = stage();
-    want(note(1, "x"), answer("x", 1), { kind: "setTimer", timer: "one", milliseconds: [10, 10] });
-    await broken(new Error("fdatasync: EIO"));
+  test("after a failed sync, nothing is sent and no input is handled", async () => {
+    const { emit, log, failSync, finishSync, kinds } = createFixture();
+    emit(append(1, "x"), reply("x", 1), { kind: "setTimer", timer: "one", milliseconds: [10, 10] });
+    await failSync(new Error("fdatasync: EIO"));
     expect(log.slice(1)).toEqual(["failed fdatasync: EIO"]);
-    want(say("b", "more"));
-    await synced(1);
+    emit(send("b", "more"));
+    await finishSync(1);
     await vi.advanceTimersByTimeAsync(1000);
     expect(log.slice(2)).toEqual([]);
     expect(kinds()).toEqual(["message"]);
@@ -233,94 +236,101 @@ describe("failures", () => {
   test.each<[string, Effect<Puppet>[], string]>([
     [
       "numbers a record wrongly",
-      [note(7, "x")],
+      [append(7, "x")],
       "numbers its records from 7, but the next record of the log is 1",
     ],
     [
       "waits for a record that is not there",
-      [answer("x", 1)],
+      [reply("x", 1)],
       "waits for record 1, but the last one appended before it is 0",
     ],
-    ["sends to nobody", [say("c", "x")], 'is addressed to unknown node "c"; the nodes are a, b'],
-  ])("of a core that %s: told once, and nothing of it is done", async (_, effects, why) => {
-    const { want, log } = stage();
-    want(say("b", "first"), ...effects);
-    want(...effects);
-    expect(log).toEqual([expect.stringContaining(`failed puppet, node a: the effect`)]);
-    expect(log[0]).toContain(why);
-  });
+    [
+      "sends to an unknown node",
+      [send("c", "x")],
+      'is addressed to unknown node "c"; the nodes are a, b',
+    ],
+  ])(
+    "a core that %s is reported once, and none of the step's effects run",
+    async (_, effects, reason) => {
+      const { emit, log } = createFixture();
+      emit(send("b", "first"), ...effects);
+      emit(...effects);
+      expect(log).toEqual([expect.stringContaining(`failed puppet, node a: the effect`)]);
+      expect(log[0]).toContain(reason);
+    },
+  );
 
-  test("while a sync runs: what waits for it stays, though it succeeds", async () => {
-    const { want, log, synced, kinds } = stage();
-    want(note(1, "x"), answer("x", 1), say("a", "myself"));
-    want(say("c", "nobody"));
-    await synced(1);
+  test("after a failure during a sync, waiting replies are not sent even if the sync succeeds", async () => {
+    const { emit, log, finishSync, kinds } = createFixture();
+    emit(append(1, "x"), reply("x", 1), send("a", "myself"));
+    emit(send("c", "nobody"));
+    await finishSync(1);
     await vi.advanceTimersByTimeAsync(100);
     expect(log).toEqual(["append x", expect.stringContaining("failed puppet, node a")]);
     expect(kinds()).toEqual(["message"]);
   });
 
-  test("of a log that refuses a record", () => {
+  test("a record that the log rejects stops the engine", () => {
     const refuse = () => {
       throw new Error("not plain");
     };
-    const { want, log } = stage(undefined, {
+    const { emit, log } = createFixture(undefined, {
       log: { append: refuse, sync: async () => 0, discard: async () => undefined },
     });
-    want(note(1, "x"), say("b", "x"));
+    emit(append(1, "x"), send("b", "x"));
     expect(log).toEqual(["failed not plain"]);
   });
 });
 
-test("a boot whose records the log refuses is thrown, and the timers that it set are silent", async () => {
+test("startEngine throws and cancels its timers if the log rejects a boot record", async () => {
   const refuse = () => {
     throw new Error("not plain");
   };
-  const told: string[] = [];
+  const events: string[] = [];
   const core: Driver<Puppet> = {
     ...driver,
     boot: () => ({
       state: { inputs: [] },
-      effects: [{ kind: "setTimer", timer: "one", milliseconds: [10, 10] }, note(1, "x")],
+      effects: [{ kind: "setTimer", timer: "one", milliseconds: [10, 10] }, append(1, "x")],
     }),
   };
-  const around: EngineContext<Puppet> = {
+  const context: EngineContext<Puppet> = {
     log: { append: refuse, sync: async () => 0, discard: async () => undefined },
     send: () => undefined,
     reply: () => undefined,
     rejected: () => undefined,
-    stepped: (input) => void told.push(input?.kind ?? "boot"),
-    failed: () => void told.push("failed"),
+    stepped: (input) => void events.push(input?.kind ?? "boot"),
+    failed: () => void events.push("failed"),
   };
-  expect(() => startEngine<Puppet>(core, "a", { lsn: 0, records: [] }, around)).toThrow(
+  expect(() => startEngine<Puppet>(core, "a", { lsn: 0, records: [] }, context)).toThrow(
     "not plain",
   );
   expect(vi.getTimerCount()).toBe(0);
   await vi.advanceTimersByTimeAsync(100);
-  expect(told).toEqual(["boot"]);
+  expect(events).toEqual(["boot"]);
 });
 
 describe("draining", () => {
-  test("nothing more is taken, timers are silent, and what was taken is finished", async () => {
-    const { want, log, node, synced, kinds } = stage();
-    want(note(1, "x"), answer("x", 1), { kind: "setTimer", timer: "one", milliseconds: [10, 10] });
+  test("ignores new inputs and timers, and finishes the work in progress", async () => {
+    const { emit, log, node, finishSync, kinds } = createFixture();
+    emit(append(1, "x"), reply("x", 1), { kind: "setTimer", timer: "one", milliseconds: [10, 10] });
     let drained = false;
     const draining = node.drain().then(() => {
       drained = true;
     });
-    want(say("b", "late"));
+    emit(send("b", "late"));
     await vi.advanceTimersByTimeAsync(100);
     expect([drained, log, kinds()]).toEqual([false, ["append x"], ["message"]]);
-    await synced(1);
+    await finishSync(1);
     await draining;
     expect(log).toEqual(["append x", "reply s 1 x"]);
   });
 
-  test("ends at a failure too", async () => {
-    const { want, node, broken } = stage();
-    want(note(1, "x"));
+  test("ends if a sync fails", async () => {
+    const { emit, node, failSync } = createFixture();
+    emit(append(1, "x"));
     const draining = node.drain();
-    await broken(new Error("EIO"));
+    await failSync(new Error("EIO"));
     await draining;
   });
 });

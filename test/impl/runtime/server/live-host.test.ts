@@ -1,4 +1,4 @@
-// The host of a running node lets out the same, in the same order, as the one that explorer and simulator run.
+// Compares the host of a running node with the pure host of the explorer and the simulator.
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Effect, Step } from "../../../../impl/runtime/core.ts";
@@ -11,27 +11,30 @@ import {
 } from "../../../../impl/runtime/host.ts";
 import { bootHost, handleInput, syncHost } from "../../../../impl/runtime/host-steps.ts";
 import { LiveHost } from "../../../../impl/runtime/server/live-host.ts";
-import { append, reply, type Scripted, send } from "../scripted.ts";
+import { append, reply, type Scripted, send } from "../scripted-core.ts";
 
-/** What a step wants, with `after` counted back from the last record; or how much of what is pending is synced. */
+/**
+ * Either a step's effects, with `after` counted back from the last record, or a sync of some
+ * pending records.
+ */
 type Move =
-  | { readonly wants: readonly (readonly [kind: number, back: number])[] }
+  | { readonly effects: readonly (readonly [kind: number, back: number])[] }
   | { readonly synced: number };
 
 const moves: fc.Arbitrary<readonly Move[]> = fc.array(
   fc.oneof(
-    fc.record({ wants: fc.array(fc.tuple(fc.nat(3), fc.nat(4)), { maxLength: 5 }) }),
+    fc.record({ effects: fc.array(fc.tuple(fc.nat(3), fc.nat(4)), { maxLength: 5 }) }),
     fc.record({ synced: fc.nat(3) }),
   ),
   { maxLength: 30 },
 );
 
 const effectsOf = (
-  wants: readonly (readonly [number, number])[],
+  effects: readonly (readonly [number, number])[],
   from: number,
 ): readonly Effect<Scripted>[] => {
   let last = from;
-  return wants.map(([kind, back], i): Effect<Scripted> => {
+  return effects.map(([kind, back], i): Effect<Scripted> => {
     if (kind === 0) return append(++last, `record ${last}`);
     const after = Math.max(0, last - back);
     if (kind === 1) return send("b", `message ${i} after ${after}`, after);
@@ -41,7 +44,7 @@ const effectsOf = (
   });
 };
 
-test("what leaves, and when, is the same", async () => {
+test("LiveHost releases the same effects at the same steps as the pure host", async () => {
   const seen = { waited: 0 };
   await fc.assert(
     fc.property(moves, (all) => {
@@ -54,9 +57,12 @@ test("what leaves, and when, is the same", async () => {
       };
       let host: UpHost<Scripted> = bootHost(driver, "a", emptyDisk).host;
       const discarded: number[] = [0];
-      const nothing = () => undefined;
+      const noop = () => undefined;
       const live = new LiveHost<Scripted>("any", "a", ["a", "b"], 0, {
-        ...{ append: nothing, setTimer: nothing, cancelTimer: nothing, rejected: nothing },
+        append: noop,
+        setTimer: noop,
+        cancelTimer: noop,
+        rejected: noop,
         discard: (upTo) => void discarded.push(upTo),
       });
       const request = {
@@ -68,8 +74,8 @@ test("what leaves, and when, is the same", async () => {
       for (const move of all) {
         let leaving: readonly OutgoingEffect<Scripted>[];
         let expected: ReturnType<typeof handleInput<Scripted>>;
-        if ("wants" in move) {
-          next = { state: {} as never, effects: effectsOf(move.wants, lastLsn(host.disk)) };
+        if ("effects" in move) {
+          next = { state: {} as never, effects: effectsOf(move.effects, lastLsn(host.disk)) };
           expected = handleInput(driver, "a", host, request);
           leaving = live.perform(next);
         } else {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { createLogRateLimiter } from "../../../../impl/runtime/server/run-node.ts";
 
-test("so many lines of a kind in a second; the next one knows how many were left out", () => {
+test("the rate limiter caps lines per kind and second, and then reports how many it suppressed", () => {
   let now = 0;
   const limit = createLogRateLimiter(2, () => now);
   expect([

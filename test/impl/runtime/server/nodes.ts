@@ -1,4 +1,4 @@
-// Nodes of the adder protocol over real logs in a folder of the test's own.
+// Starts adder nodes with real logs, and clients for them.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,27 +12,31 @@ import {
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { type Client, type ClientOptions, connect } from "../../../../impl/runtime/tcp/client.ts";
 import type { LogEnvironment } from "../../../../impl/runtime/wal/open-log.ts";
-import { loopback, nowhere, quick } from "../tcp/parrots.ts";
+import { closedAddress, fastLimits, loopback } from "../tcp/echo-nodes.ts";
 import { type Adder, adder, isCommand, isMessage, isResult } from "./adder.ts";
 
 export const cluster = "two";
 
 export const folder = (): string => {
-  const made = mkdtempSync(join(tmpdir(), "quorate-"));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
+  const created = mkdtempSync(join(tmpdir(), "quorate-"));
+  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
+  return created;
 };
 
 export const optionsOf = (self: "a" | "b", data: string): NodeOptions<Adder> => ({
   core: adder,
   config: { peer: self === "a" ? "b" : "a" },
-  ...{ cluster, self, data, isMessage, isCommand },
-  peers: { a: nowhere, b: nowhere },
+  cluster,
+  self,
+  data,
+  isMessage,
+  isCommand,
+  peers: { a: closedAddress, b: closedAddress },
   listen: loopback(),
-  limits: quick,
+  limits: fastLimits,
 });
 
-export interface Standing {
+export interface AdderNode {
   readonly node: RunningNode<Adder>;
   readonly events: NodeEvent<Adder>[];
 }
@@ -41,16 +45,19 @@ export const startAdder = async (
   self: "a" | "b",
   data: string,
   options: Partial<NodeOptions<Adder>> = {},
-  ground?: LogEnvironment,
-): Promise<Standing> => {
+  environment?: LogEnvironment,
+): Promise<AdderNode> => {
   const events: NodeEvent<Adder>[] = [];
   const onEvent = (event: NodeEvent<Adder>) => void events.push(event);
-  const node = await startNode<Adder>({ ...optionsOf(self, data), onEvent, ...options }, ground);
+  const node = await startNode<Adder>(
+    { ...optionsOf(self, data), onEvent, ...options },
+    environment,
+  );
   onTestFinished(() => node.stop());
   return { node, events };
 };
 
-export const introduce = (a: Standing, b: Standing): void => {
+export const introduce = (a: AdderNode, b: AdderNode): void => {
   a.node.moved("b", b.node.address);
   b.node.moved("a", a.node.address);
 };
@@ -61,7 +68,13 @@ export const adderClient = (
 ): Client<Adder> => {
   const { name: protocol, version } = adder;
   const client = connect<Adder>({
-    ...{ addresses, cluster, protocol, version, isResult, limits: quick, timeoutMs: 60_000 },
+    addresses,
+    cluster,
+    protocol,
+    version,
+    isResult,
+    limits: fastLimits,
+    timeoutMs: 60_000,
     ...options,
   });
   onTestFinished(() => client.close());

@@ -1,4 +1,4 @@
-// Nodes as processes, started and killed by a test that knows each by its id.
+// Starts adder nodes as child processes, which are killed when the test ends.
 import { type ChildProcess, spawn } from "node:child_process";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
@@ -13,7 +13,7 @@ export interface NodeProcess {
     readonly signal: NodeJS.Signals | null;
   }>;
   stderr(): string;
-  tell(peer: string, address: Address): void;
+  setPeerAddress(peer: string, address: Address): void;
 }
 
 const program = built("test/impl/runtime/server/adder-process.ts");
@@ -22,9 +22,9 @@ export const startProcess = (
   self: string,
   data: string,
   port: number,
-  ...more: string[]
+  ...args: string[]
 ): NodeProcess => {
-  const child = spawn(process.execPath, [program, self, data, String(port), ...more], {
+  const child = spawn(process.execPath, [program, self, data, String(port), ...args], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
   let stderr = "";
@@ -35,7 +35,7 @@ export const startProcess = (
     child.on("close", (status, signal) => resolve({ status, signal })),
   );
   const address = new Promise<Address>((resolve, reject) => {
-    child.once("message", (said: { address: Address }) => resolve(said.address));
+    child.once("message", (message: { address: Address }) => resolve(message.address));
     void ended.then(() => reject(new Error(`node ${self} ended before it ran: ${stderr}`)));
   });
   address.catch(() => undefined);
@@ -48,7 +48,7 @@ export const startProcess = (
     address,
     ended,
     stderr: () => stderr,
-    tell: (peer, to) => {
+    setPeerAddress: (peer, to) => {
       if (child.connected) child.send({ peer, address: to });
     },
   };

@@ -1,4 +1,5 @@
-// Node b is restored from a backup. Only a and the lost folder of b had the acknowledged value.
+// Node b is restored from a stale copy of its folder. Only node a still has the last acknowledged
+// value.
 import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -16,21 +17,21 @@ type Node = Awaited<ReturnType<typeof startStore | typeof startPaxos>>;
 
 const isJoined = ({ node: { state } }: Node): boolean =>
   ("state" in state ? state.state : state).joining === null;
-const oldIn = (folder: string): string[] =>
+const listOldLogs = (folder: string): string[] =>
   readdirSync(folder).filter((name) => name.startsWith(".old"));
-const logIn = (folder: string): Buffer[] =>
+const readLogFiles = (folder: string): Buffer[] =>
   ["identity.json", "segment-0000000000000001.wal"].map((name) => readFileSync(join(folder, name)));
 
-const backedUp = async (startOne: (options: CommonStartOptions) => Promise<Node>) => {
-  const home = temporaryFolder();
-  const [folder, backup] = [join(home, "b"), join(home, "backup")];
+const prepareStaleBackup = async (startOne: (options: CommonStartOptions) => Promise<Node>) => {
+  const root = temporaryFolder();
+  const [folder, backup] = [join(root, "b"), join(root, "backup")];
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
-  const open = async (id: string, more: Partial<CommonStartOptions> = {}) => {
-    const node = await startOne({ id, peers, data: join(home, id), timeoutMs: 30_000, ...more });
+  const open = async (id: string, options: Partial<CommonStartOptions> = {}) => {
+    const node = await startOne({ id, peers, data: join(root, id), timeoutMs: 30_000, ...options });
     onTestFinished(node.close);
     return node;
   };
@@ -45,7 +46,7 @@ const backedUp = async (startOne: (options: CommonStartOptions) => Promise<Node>
     await b.close();
     if (key === "early") cpSync(folder, backup, { recursive: true });
   }
-  // What waits for c ends with this life of a.
+  // Stopping a drops the messages that it has queued for c.
   await a.close();
   const restore = (): void => {
     rmSync(folder, { recursive: true });
@@ -57,24 +58,29 @@ const backedUp = async (startOne: (options: CommonStartOptions) => Promise<Node>
 test.each([
   ["quorum-store", startStore],
   ["cas-paxos", startPaxos],
-])("%s: the node keeps the old log aside, and catches up before it counts", async (_, startOne) => {
-  const { open, restore, folder, backup } = await backedUp(startOne);
-  restore();
-  const [a, b] = [await open("a"), await open("b")];
-  expect(isJoined(b)).toBe(false);
-  expect(oldIn(folder).map((name) => logIn(join(folder, name)))).toEqual([logIn(backup)]);
-  await open("c");
-  await until("b has joined", () => isJoined(b));
-  await a.close();
-  expect(await b.get({ key: "k" })).toMatchObject({ value: "x" });
-  await b.close();
-  expect(await b.node.ended).toBeUndefined();
-});
+])(
+  "%s: a node with a stale folder sets its log aside, and catches up before it votes",
+  async (_, startOne) => {
+    const { open, restore, folder, backup } = await prepareStaleBackup(startOne);
+    restore();
+    const [a, b] = [await open("a"), await open("b")];
+    expect(isJoined(b)).toBe(false);
+    expect(listOldLogs(folder).map((name) => readLogFiles(join(folder, name)))).toEqual([
+      readLogFiles(backup),
+    ]);
+    await open("c");
+    await until("b has joined", () => isJoined(b));
+    await a.close();
+    expect(await b.get({ key: "k" })).toMatchObject({ value: "x" });
+    await b.close();
+    expect(await b.node.ended).toBeUndefined();
+  },
+);
 
 test.each([0, 2])(
-  "a peer that comes back later notices it, though the old log has grown over %i restarts",
+  "a returning peer detects a stale folder, even after more writes and %i restarts",
   async (restarts) => {
-    const { open, restore } = await backedUp(startPaxos);
+    const { open, restore } = await prepareStaleBackup(startPaxos);
     restore();
     const c = await open("c");
     let b = await open("b");
@@ -95,42 +101,42 @@ test.each([0, 2])(
   },
 );
 
-test("a node that has only lost the list of its runs is no older copy", async () => {
-  const { open, folder } = await backedUp(startPaxos);
+test("a node that has lost only .starts.json is not treated as stale", async () => {
+  const { open, folder } = await prepareStaleBackup(startPaxos);
   rmSync(join(folder, ".starts.json"));
   const [, b] = [await open("a"), await open("b")];
   expect(await b.get({ key: "k" })).toMatchObject({ value: "x" });
-  expect(oldIn(folder)).toEqual([]);
+  expect(listOldLogs(folder)).toEqual([]);
 });
 
-test("a copy that is started beside its original stops", async () => {
-  const { open, backup } = await backedUp(startStore);
+test("a stale copy stops if the original node is running", async () => {
+  const { open, backup } = await prepareStaleBackup(startStore);
   const [, b] = [await open("a"), await open("b")];
   const copy = await open("b", { data: backup, listen: "127.0.0.1:0" });
   expect((await copy.node.ended)?.message).toContain("its folder is an older copy");
-  expect(oldIn(backup)).toEqual([]);
+  expect(listOldLogs(backup)).toEqual([]);
   expect(await b.get({ key: "k" })).toMatchObject({ value: "x" });
 });
 
-test("where one replica is enough for a write, the node stops", async () => {
-  const { open, restore, folder } = await backedUp((options) =>
+test("a node with a stale folder stops if the write quorum is 1", async () => {
+  const { open, restore, folder } = await prepareStaleBackup((options) =>
     startStore({ ...options, config: { write: 1 } }),
   );
   restore();
   const [, b] = [await open("a"), await open("b")];
   expect((await b.node.ended)?.message).toMatch(/its folder is an older copy.*--replace/);
-  expect(oldIn(folder)).toEqual([]);
+  expect(listOldLogs(folder)).toEqual([]);
 });
 
-test("wherever setting the log aside is interrupted, the next start finishes it", async () => {
-  const { open, restore, folder, backup } = await backedUp(startPaxos);
+test("the next start finishes setting the log aside, wherever that was interrupted", async () => {
+  const { open, restore, folder, backup } = await prepareStaleBackup(startPaxos);
   const owner = {
     cluster: "quorate",
     node: "b",
     protocol: casPaxos.name,
     version: casPaxos.version,
   };
-  // Three files go, three come, and the folder gets its name.
+  // There are seven renames: three old files, three new files and the folder.
   for (let renames = 0; renames < 7; renames++) {
     restore();
     let left = renames;
@@ -143,6 +149,8 @@ test("wherever setting the log aside is interrupted, the next start finishes it"
     const b = await open("b");
     expect(isJoined(b)).toBe(false);
     await b.close();
-    expect(oldIn(folder).map((name) => logIn(join(folder, name)))).toEqual([logIn(backup)]);
+    expect(listOldLogs(folder).map((name) => readLogFiles(join(folder, name)))).toEqual([
+      readLogFiles(backup),
+    ]);
   }
 });

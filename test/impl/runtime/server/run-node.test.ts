@@ -16,8 +16,8 @@ const linesOf = (process: NodeProcess): string[] =>
       line.replace(/[0-9a-f]{32}/g, "INCARNATION").replace(/127\.0\.0\.1:(?!9\b)\d+/g, "ADDRESS"),
     );
 
-describe("a process that runs a node", () => {
-  test("stops at SIGTERM and SIGINT, says on stderr what matters, and starts again from its disk", async () => {
+describe("a node process", () => {
+  test("stops on SIGTERM and SIGINT, logs to stderr, and restarts from its disk", async () => {
     const data = join(folder(), "a");
     const first = startProcess("a", data, 0, "new");
     await first.address;
@@ -41,11 +41,11 @@ describe("a process that runs a node", () => {
     );
   });
 
-  test("leaves at once at the second signal, if its disk hangs", async () => {
+  test("exits at once on a second signal if its disk hangs", async () => {
     const process = startProcess("a", join(folder(), "a"), 0, "new", "hangs");
     const client = adderClient([await process.address]);
     const answer = client.request(add(1), { timeoutMs: 60_000 }).catch((error: Error) => error);
-    // It is answered after the one before it was taken.
+    // Requests are handled in order, so this reply shows that the add has arrived.
     await client.request({ type: "Toss", of: 1 });
     process.child.kill("SIGINT");
     await until("it begins to stop", () => process.stderr().includes("stopping"));
@@ -55,7 +55,7 @@ describe("a process that runs a node", () => {
     expect(await answer).toMatchObject({ outcome: "unknown" });
   });
 
-  test("ends with status 1 when its disk fails, and says so", async () => {
+  test("exits with status 1 and logs the error when its disk fails", async () => {
     const process = startProcess("a", join(folder(), "a"), 0, "new", "fails");
     const client = adderClient([await process.address]);
     await expect(client.request(add(1), { timeoutMs: 2000 })).rejects.toMatchObject({
@@ -67,7 +67,7 @@ describe("a process that runs a node", () => {
     );
   });
 
-  test("ends with status 2 when it cannot start, and says why", async () => {
+  test("exits with status 2 and logs the reason when it cannot start", async () => {
     const process = startProcess("a", join(folder(), "a"), 0, "old");
     expect(await process.ended).toEqual({ status: 2, signal: null });
     expect(linesOf(process)).toEqual([
@@ -78,15 +78,15 @@ describe("a process that runs a node", () => {
   });
 });
 
-/** Two processes, each killed and started again at will, always at the same address. */
-const cluster = async () => {
+/** Starts two processes that can be killed and restarted at the same addresses. */
+const startCluster = async () => {
   const data = folder();
   const start = (self: "a" | "b", port: number, age: "new" | "old") =>
     startProcess(self, join(data, self), port, age);
   const running = { a: start("a", 0, "new"), b: start("b", 0, "new") };
   const at: Record<"a" | "b", Address> = { a: await running.a.address, b: await running.b.address };
   const introduce = (self: "a" | "b") =>
-    running[self].tell(self === "a" ? "b" : "a", at[self === "a" ? "b" : "a"]);
+    running[self].setPeerAddress(self === "a" ? "b" : "a", at[self === "a" ? "b" : "a"]);
   introduce("a");
   introduce("b");
   return {
@@ -104,15 +104,15 @@ const cluster = async () => {
   };
 };
 
-test("kill -9 of either node, at any moment, loses nothing that was answered and does nothing twice", async () => {
-  const { at, kill, restart, running } = await cluster();
+test("SIGKILL of either node under load loses no acknowledged write and applies none twice", async () => {
+  const { at, kill, restart, running } = await startCluster();
   const clients = [at.a, at.b, at.a, at.b].map((address) => adderClient([address]));
-  let [answered, asked, over] = [0, 0, false];
-  let wanted = 0;
+  let [answered, submitted, isDone] = [0, 0, false];
+  let expectedTotal = 0;
   const work = clients.map(async (client) => {
-    while (!over) {
-      const amount = ++asked;
-      wanted += amount;
+    while (!isDone) {
+      const amount = ++submitted;
+      expectedTotal += amount;
       await client.request(add(amount), { timeoutMs: 120_000 });
       answered++;
     }
@@ -124,14 +124,17 @@ test("kill -9 of either node, at any moment, loses nothing that was answered and
     await kill(self);
     await restart(self);
   }
-  over = true;
+  isDone = true;
   await Promise.all(work);
   for (const self of ["a", "b"] as const) {
     await kill(self);
     await restart(self);
-    expect(await adderClient([at[self]]).request(sum)).toEqual({ type: "Total", total: wanted });
+    expect(await adderClient([at[self]]).request(sum)).toEqual({
+      type: "Total",
+      total: expectedTotal,
+    });
   }
-  expect(answered).toBe(asked);
+  expect(answered).toBe(submitted);
   for (const self of ["a", "b"] as const) {
     running[self].child.kill("SIGTERM");
     expect((await running[self].ended).status).toBe(0);

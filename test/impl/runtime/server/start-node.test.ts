@@ -6,11 +6,11 @@ import type { Files } from "../../../../impl/runtime/wal/files.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../../impl/runtime/wal/real-files.ts";
 import { until } from "../../../support/until.ts";
-import { nowhere } from "../tcp/parrots.ts";
-import { helloFrame, stranger } from "../tcp/stranger.ts";
+import { closedAddress } from "../tcp/echo-nodes.ts";
+import { connectRaw, helloFrame } from "../tcp/raw-connection.ts";
 import { add, adderClient, folder, introduce, optionsOf, startAdder, sum } from "./nodes.ts";
 
-const twoNodes = async (data = folder(), initialise = true) => {
+const startTwoNodes = async (data = folder(), initialise = true) => {
   const [a, b] = [
     await startAdder("a", join(data, "a"), { initialise }),
     await startAdder("b", join(data, "b"), { initialise }),
@@ -21,8 +21,8 @@ const twoNodes = async (data = folder(), initialise = true) => {
 
 const kindsOf = (events: readonly { kind: string }[]) => events.map(({ kind }) => kind);
 
-test("two nodes add up the same numbers, and know them after a restart", async () => {
-  const { a, b, data } = await twoNodes();
+test("two nodes compute the same sum, and keep it across a restart", async () => {
+  const { a, b, data } = await startTwoNodes();
   const [one, other] = [adderClient([a.node.address]), adderClient([b.node.address])];
   await Promise.all(Array.from({ length: 200 }, (_, i) => (i % 2 ? one : other).request(add(i))));
   const total = { type: "Total", total: 19_900 };
@@ -32,14 +32,14 @@ test("two nodes add up the same numbers, and know them after a restart", async (
   await b.node.stop();
   expect(await a.node.ended).toBeUndefined();
 
-  const again = await twoNodes(data, false);
-  expect(again.a.node.incarnation).toBe(a.node.incarnation);
-  expect(await adderClient([again.a.node.address]).request(sum)).toEqual(total);
-  expect(await adderClient([again.b.node.address]).request(sum)).toEqual(total);
+  const restarted = await startTwoNodes(data, false);
+  expect(restarted.a.node.incarnation).toBe(a.node.incarnation);
+  expect(await adderClient([restarted.a.node.address]).request(sum)).toEqual(total);
+  expect(await adderClient([restarted.b.node.address]).request(sum)).toEqual(total);
 });
 
-test("a client hears of nothing that is not on both disks", async () => {
-  const { a, b } = await twoNodes();
+test("a write is not acknowledged until it is on both disks", async () => {
+  const { a, b } = await startTwoNodes();
   const client = adderClient([a.node.address]);
   await client.request(add(1));
   await b.node.stop();
@@ -47,18 +47,18 @@ test("a client hears of nothing that is not on both disks", async () => {
   await expect(answer).rejects.toMatchObject({ outcome: "unknown" });
 });
 
-test("a request that is asked again after the node's restart is done once", async () => {
-  const { a, b, data } = await twoNodes();
+test("a request that is retried after a restart is applied once", async () => {
+  const { a, b, data } = await startTwoNodes();
   const client = adderClient([a.node.address]);
   expect(await client.request(add(7))).toEqual({ type: "Total", total: 7 });
   await a.node.stop();
-  const back = await startAdder("a", join(data, "a"), { listen: a.node.address });
-  introduce(back, b);
+  const restarted = await startAdder("a", join(data, "a"), { listen: a.node.address });
+  introduce(restarted, b);
   expect(await client.request(add(7), { seq: 1 })).toEqual({ type: "Total", total: 7 });
 });
 
-test("choices are drawn", async () => {
-  const { a } = await twoNodes();
+test("a running node resolves choices at random", async () => {
+  const { a } = await startTwoNodes();
   const client = adderClient([a.node.address]);
   const tossed = await Promise.all(
     Array.from({ length: 200 }, () => client.request({ type: "Toss", of: 2 })),
@@ -68,23 +68,23 @@ test("choices are drawn", async () => {
   );
 });
 
-test("what is discarded goes from the disk, and is not missed", async () => {
-  const { a, b, data } = await twoNodes();
+test("the state survives a restart after records were discarded", async () => {
+  const { a, b, data } = await startTwoNodes();
   const client = adderClient([a.node.address]);
   for (let i = 0; i < 120; i++) await client.request(add(1));
   await a.node.stop();
-  const back = await startAdder("a", join(data, "a"));
-  introduce(back, b);
-  expect(await adderClient([back.node.address]).request(sum)).toEqual({
+  const restarted = await startAdder("a", join(data, "a"));
+  introduce(restarted, b);
+  expect(await adderClient([restarted.node.address]).request(sum)).toEqual({
     type: "Total",
     total: 120,
   });
 });
 
-test("what the core makes nothing of is told and counted", async () => {
-  const { a, b } = await twoNodes();
+test("a message that the core rejects is reported and counted, and its connection stays open", async () => {
+  const { a, b } = await startTwoNodes();
   await b.node.stop();
-  const other = stranger(a.node.address);
+  const other = connectRaw(a.node.address);
   const hello = {
     cluster: "two",
     protocol: "adder",
@@ -92,7 +92,7 @@ test("what the core makes nothing of is told and counted", async () => {
     incarnation: b.node.incarnation,
   } as const;
   other.send(helloFrame(hello));
-  await other.welcome();
+  await other.waitForHello();
   other.sendFrame("message", { type: "Copied", id: "no such" });
   await until("the rejection", () => a.node.counts().rejected === 1);
   expect(a.events.find(({ kind }) => kind === "rejected")).toMatchObject({
@@ -102,18 +102,18 @@ test("what the core makes nothing of is told and counted", async () => {
   expect(other.closed).toBe(false);
 });
 
-test("each step of the core is told, from its boot on", async () => {
-  const { a } = await twoNodes();
+test("onEvent reports every step of the core, starting with the boot", async () => {
+  const { a } = await startTwoNodes();
   await adderClient([a.node.address]).request(add(5));
   const steps = a.events.flatMap((event) => (event.kind === "step" ? [event] : []));
   expect(steps[0].input).toBeUndefined();
-  const asked = steps.find(({ input }) => input?.kind === "request");
-  expect(asked?.effects.map(({ kind }) => kind)).toEqual(["append", "send", "setTimer"]);
+  const requestStep = steps.find(({ input }) => input?.kind === "request");
+  expect(requestStep?.effects.map(({ kind }) => kind)).toEqual(["append", "send", "setTimer"]);
   expect(steps.some(({ input }) => input?.kind === "durable" && input.lsn === 1)).toBe(true);
 });
 
-test("a node that is stopped finishes what it has taken, and its clients hear of it", async () => {
-  const disk = hanging();
+test("a stopping node finishes and answers the requests that it has accepted", async () => {
+  const disk = createHangingDisk();
   const a = await startAdder(
     "a",
     join(folder(), "a"),
@@ -127,28 +127,28 @@ test("a node that is stopped finishes what it has taken, and its clients hear of
   const answer = client.request(sum);
   await until("both are taken", () => a.events.filter(({ kind }) => kind === "step").length === 5);
   const stopped = a.node.stop();
-  disk.go();
+  disk.resume();
   expect(await answer).toEqual({ type: "Total", total: 5 });
   await stopped;
   expect(kindsOf(a.events).at(-1)).toBe("stopped");
 });
 
-describe("a node that cannot start says why, and leaves nothing open", () => {
+describe("startNode fails with a reason", () => {
   test("without an address", async () => {
     const { listen: _, ...options } = optionsOf("a", folder());
-    await expect(startNode({ ...options, peers: { b: nowhere } })).rejects.toThrow(
+    await expect(startNode({ ...options, peers: { b: closedAddress } })).rejects.toThrow(
       'node "a" has no address to listen at',
     );
   });
 
-  test("without a log, unless it is new", async () => {
+  test("without a log, unless `initialise` is set", async () => {
     const data = join(folder(), "a");
     await expect(startAdder("a", data)).rejects.toMatchObject({ code: "not-initialised" });
   });
 
-  test("at an address that is taken; then elsewhere, on the same log", async () => {
+  test("at an address in use, and releases the log", async () => {
     const data = join(folder(), "a");
-    const { a } = await twoNodes();
+    const { a } = await startTwoNodes();
     await expect(
       startAdder("a", data, { initialise: true, listen: a.node.address }),
     ).rejects.toThrow("EADDRINUSE");
@@ -156,14 +156,14 @@ describe("a node that cannot start says why, and leaves nothing open", () => {
   });
 
   test("on a log that another node has open", async () => {
-    const { data } = await twoNodes();
+    const { data } = await startTwoNodes();
     await expect(startAdder("a", join(data, "a"))).rejects.toMatchObject({ code: "locked" });
   });
 });
 
-describe("a disk", () => {
-  test("that was wiped does not let its node in again, nor after a restart of the one that remembers", async () => {
-    const { a, b, data } = await twoNodes();
+describe("disk faults", () => {
+  test("a node with a wiped disk cannot rejoin, even after its peer restarts", async () => {
+    const { a, b, data } = await startTwoNodes();
     await until("they have met", () => a.node.connected().length + b.node.connected().length === 2);
     await b.node.stop();
     rmSync(join(data, "b"), { recursive: true });
@@ -173,26 +173,26 @@ describe("a disk", () => {
       message: expect.stringContaining("its disk was wiped or replaced"),
     });
     await a.node.stop();
-    const again = await startAdder("a", join(data, "a"));
+    const restarted = await startAdder("a", join(data, "a"));
     const rewiped = await startAdder("b", join(data, "b"));
-    rewiped.node.moved("a", again.node.address);
+    rewiped.node.moved("a", restarted.node.address);
     expect(await rewiped.node.ended).toMatchObject({
       message: expect.stringContaining("its disk was wiped or replaced"),
     });
-    expect(again.node.connected()).toEqual([]);
+    expect(restarted.node.connected()).toEqual([]);
   });
 
-  test("that is an older copy of itself does not let its node in", async () => {
-    const { a, b, data } = await twoNodes();
+  test("a node with an older copy of its folder cannot rejoin", async () => {
+    const { a, b, data } = await startTwoNodes();
     await b.node.stop();
     cpSync(join(data, "b"), join(data, "copy"), {
       recursive: true,
       filter: (path) => !path.endsWith("lock"),
     });
-    const again = await startAdder("b", join(data, "b"));
-    introduce(a, again);
+    const restarted = await startAdder("b", join(data, "b"));
+    introduce(a, restarted);
     await adderClient([a.node.address]).request(add(1));
-    await again.node.stop();
+    await restarted.node.stop();
     const restored = await startAdder("b", join(data, "copy"));
     restored.node.moved("a", a.node.address);
     expect((await restored.node.ended)?.message).toMatch(
@@ -200,8 +200,8 @@ describe("a disk", () => {
     );
   });
 
-  test("whose log was cut is no torn write: it is refused, and left as it is", async () => {
-    const { a, b, data } = await twoNodes();
+  test("a truncated log is rejected unchanged, instead of being treated as a torn write", async () => {
+    const { a, b, data } = await startTwoNodes();
     await adderClient([a.node.address]).request(add(1));
     await b.node.stop();
     const file = join(data, "b", "segment-0000000000000001.wal");
@@ -214,11 +214,11 @@ describe("a disk", () => {
     expect(statSync(file).size).toBe(size);
   });
 
-  test("that fails stops the node, which says so and answers nothing that it may have lost", async () => {
+  test("a failed sync stops the node before it acknowledges the write", async () => {
     let broken = false;
     const data = folder();
-    const ground = { files: failing(() => broken), lock: lockDirectory };
-    const c = await startAdder("a", join(data, "a"), { initialise: true }, ground);
+    const environment = { files: failingFiles(() => broken), lock: lockDirectory };
+    const c = await startAdder("a", join(data, "a"), { initialise: true }, environment);
     const b = await startAdder("b", join(data, "b"), { initialise: true });
     introduce(c, b);
     const client = adderClient([c.node.address]);
@@ -248,42 +248,42 @@ describe("a disk", () => {
   });
 });
 
-test("a peer that cannot be written down is a failure of the disk too", async () => {
+test("a node stops if it cannot record a new peer on disk", async () => {
   let broken = false;
   const data = folder();
-  const ground = { files: failing(() => broken), lock: lockDirectory };
-  const c = await startAdder("a", join(data, "a"), { initialise: true }, ground);
+  const environment = { files: failingFiles(() => broken), lock: lockDirectory };
+  const c = await startAdder("a", join(data, "a"), { initialise: true }, environment);
   const b = await startAdder("b", join(data, "b"), { initialise: true });
   broken = true;
   introduce(c, b);
   expect(await c.node.ended).toMatchObject({ code: "input-output" });
 });
 
-/** A file system whose files do this before they sync. */
-const before = (sync: () => Promise<void>): Files => ({
+/** A file system that calls the hook before each sync. */
+const filesWithSyncHook = (sync: () => Promise<void>): Files => ({
   ...realFiles,
   open: async (path, how) => {
     const file = await realFiles.open(path, how);
-    const both = async () => {
+    const hookedSync = async () => {
       await sync();
       await file.sync();
     };
-    return { write: file.write, truncate: file.truncate, close: file.close, sync: both };
+    return { write: file.write, truncate: file.truncate, close: file.close, sync: hookedSync };
   },
 });
 
-const failing = (broken: () => boolean): Files =>
-  before(async () => {
+const failingFiles = (broken: () => boolean): Files =>
+  filesWithSyncHook(async () => {
     if (broken()) throw Object.assign(new Error("EIO: i/o error, fdatasync"), { code: "EIO" });
   });
 
-/** Syncs wait between `hang` and `go`. */
-const hanging = () => {
-  let [waiting, go] = [Promise.resolve(), (): void => undefined];
+/** Syncs block between `hang` and `resume`. */
+const createHangingDisk = () => {
+  let [waiting, resume] = [Promise.resolve(), (): void => undefined];
   const hang = () => {
     waiting = new Promise((resolve) => {
-      go = resolve;
+      resume = resolve;
     });
   };
-  return { files: before(() => waiting), hang, go: () => go() };
+  return { files: filesWithSyncHook(() => waiting), hang, resume: () => resume() };
 };

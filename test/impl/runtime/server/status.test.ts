@@ -9,31 +9,32 @@ import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 
-const nodesOf = async () => {
-  const home = temporaryFolder();
+const startCluster = async () => {
+  const folder = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
   const starting = (["a", "b", "c"] as const).map((id) =>
-    start(raft(keyValue), { id, peers, data: `${home}/${id}` }),
+    start(raft(keyValue), { id, peers, data: `${folder}/${id}` }),
   );
   const nodes = await Promise.all(starting);
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
   return { nodes, peers };
 };
 
-test("a node of any protocol says how it is, and who is behind", async () => {
-  const { nodes, peers } = await nodesOf();
+test("status and metrics report a node's role, log, requests and peers", async () => {
+  const { nodes, peers } = await startCluster();
   await nodes[0].put({ key: "colour", value: "blue" });
-  const all = () => Promise.all(Object.values(peers).map((address) => requestStatus(address)));
-  const leading = async () => (await all()).find(({ role }) => role === "leader");
+  const requestAllStatuses = () =>
+    Promise.all(Object.values(peers).map((address) => requestStatus(address)));
+  const findLeader = async () => (await requestAllStatuses()).find(({ role }) => role === "leader");
   await until("all have the entry", async () => {
-    const found = await leading();
+    const found = await findLeader();
     return found !== undefined && Object.values(found.peers).every(({ behind }) => behind === 0);
   });
-  const leader = (await leading())!;
+  const leader = (await findLeader())!;
   expect(leader).toMatchObject({
     schema: 1,
     protocol: "raft-key-value",
@@ -52,7 +53,7 @@ test("a node of any protocol says how it is, and who is behind", async () => {
   expect(Object.values(leader.peers)).toEqual(
     Array(2).fill({ address: expect.any(String), ...peer }),
   );
-  expect((await all())[0].requests).toEqual({ taken: 1, answered: 1, clients: 0 });
+  expect((await requestAllStatuses())[0].requests).toEqual({ taken: 1, answered: 1, clients: 0 });
 
   const metrics = await serveMetrics(nodes[0].node, 0);
   const text = await (await fetch(`http://127.0.0.1:${metrics.port}/metrics`)).text();
@@ -70,24 +71,25 @@ test("a node of any protocol says how it is, and who is behind", async () => {
   );
 });
 
-test("where nobody listens", async () => {
+test("requestStatus rejects with the address if nothing listens there", async () => {
   const nowhere = await findFreeAddress();
   await expect(requestStatus(nowhere)).rejects.toThrow(`127.0.0.1:${nowhere.port}: ECONNREFUSED`);
 });
 
-test("as a table", () => {
+test("formatStatus prints a summary and a table of peers", () => {
   const peer = { address: "10.0.0.2:7001", waiting: 0, dropped: 0 };
   const text = formatStatus({
-    ...{
-      schema: 1,
-      node: "a",
-      protocol: "raft-key-value",
-      version: 1,
-      cluster: "shop",
-      incarnation: "x",
-      address: "10.0.0.1:7001",
-    },
-    ...{ role: "leader", also: { term: 3 }, seconds: 3_700, rejected: 0 },
+    schema: 1,
+    node: "a",
+    protocol: "raft-key-value",
+    version: 1,
+    cluster: "shop",
+    incarnation: "x",
+    address: "10.0.0.1:7001",
+    role: "leader",
+    also: { term: 3 },
+    seconds: 3_700,
+    rejected: 0,
     peers: {
       b: { ...peer, connected: true, behind: 0 },
       c: { ...peer, connected: false, behind: 120, dropped: 7, silentSeconds: 75 },

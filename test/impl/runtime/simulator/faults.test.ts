@@ -7,7 +7,7 @@ import {
 } from "../../../../impl/runtime/simulator/faults.ts";
 import { Tape } from "../../../../impl/runtime/simulator/tape.ts";
 
-test("each run draws its own rates, never beyond the worst, and leaves kinds out", () => {
+test("drawRates varies each fault's rate between none and its maximum", () => {
   const runs = Array.from({ length: 200 }, (_, seed) => drawRates(new Tape({ seed }), usualFaults));
   for (const kind of Object.keys(usualFaults) as (keyof typeof usualFaults)[]) {
     const rates = runs.map((rates) => rates[kind]);
@@ -18,7 +18,7 @@ test("each run draws its own rates, never beyond the worst, and leaves kinds out
   expect(new Set(runs.map((rates) => JSON.stringify(rates))).size).toBeGreaterThan(190);
 });
 
-test("what is left out always is never drawn", () => {
+test("drawRates draws nothing for disabled faults", () => {
   const tape = new Tape({ seed: 1 });
   expect(drawRates(tape, noFaults)).toEqual(noFaults);
   expect(tape.entries).toEqual([]);
@@ -30,6 +30,6 @@ test.each([
   [{ crashes: Number.NaN }, 'The fault "crashes" is NaN; it must be from 0 to 1000.'],
   [{ loss: 0.5, duplication: 0.5 }, "their sum must be at most 1"],
   [{ rain: 1 }, 'Unknown fault "rain"; the faults are loss, duplication, delay'],
-])("%o is refused", (faults: object, message) => {
+])("resolveFaults rejects %o", (faults: object, message) => {
   expect(() => resolveFaults(faults)).toThrow(message);
 });

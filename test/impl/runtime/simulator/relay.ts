@@ -1,5 +1,5 @@
-// The least that a protocol does, for measuring the simulator: a request goes round all nodes, each of which counts it and writes
-// it to its disk, and its sender answers. With immer, or with plain spreading.
+// A minimal protocol for measuring the simulator. A request travels around a ring, each node logs
+// it, and the first node replies. One variant uses immer, and the other object spreads.
 import { produce } from "immer";
 import type { Core, Effect, NodeId, Step } from "../../../../impl/runtime/core.ts";
 
@@ -47,7 +47,7 @@ const relay = (name: string, count: Count): Core<Relay> => ({
   step: (state, input) => {
     switch (input.kind) {
       case "request":
-        return passed(state, count, {
+        return forward(state, count, {
           type: "pass",
           origin: state.self,
           session: input.session,
@@ -55,7 +55,7 @@ const relay = (name: string, count: Count): Core<Relay> => ({
         });
       case "message": {
         const { origin, session, seq } = input.message;
-        if (origin !== state.self) return passed(state, count, input.message);
+        if (origin !== state.self) return forward(state, count, input.message);
         const reply = {
           kind: "reply",
           session,
@@ -74,7 +74,7 @@ const relay = (name: string, count: Count): Core<Relay> => ({
   },
 });
 
-const passed = (state: Relay["state"], count: Count, message: Relay["message"]): Step<Relay> => {
+const forward = (state: Relay["state"], count: Count, message: Relay["message"]): Step<Relay> => {
   const { session, seq } = message;
   const lsn = state.lsn + 1;
   const effects: Effect<Relay>[] = [

@@ -1,14 +1,14 @@
 import { describe, expect, test } from "vitest";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { FaultKind } from "../../../../impl/runtime/simulator/simulation.ts";
-import { counting, watched } from "./watched.ts";
+import { recordRun, tallySimulation } from "./tally-simulation.ts";
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
-describe("what goes wrong", () => {
+describe("fault statistics", () => {
   const crowded = {
-    ...counting(),
-    workload: { ...counting().workload, clients: 8 },
+    ...tallySimulation(),
+    workload: { ...tallySimulation().workload, clients: 8 },
     faults: { latency: 100 },
   };
 
@@ -43,7 +43,7 @@ describe("what goes wrong", () => {
     ["syncError", { syncErrors: 0.3 }],
     ["fullDisk", { fullDisks: 5 }],
     ["skew", { skew: 3 }],
-  ])("%s comes from its own rate alone", (kind, rate) => {
+  ])("%s occurs when its rate is set, and not otherwise", (kind, rate) => {
     const none = {
       loss: 0,
       duplication: 0,
@@ -68,7 +68,7 @@ describe("what goes wrong", () => {
   });
 });
 
-describe("what a fault does", () => {
+describe("effects of faults", () => {
   const quiet = {
     loss: 0,
     duplication: 0,
@@ -81,9 +81,9 @@ describe("what a fault does", () => {
   const none = { ...quiet, fullDisks: 0, crashesOnAppend: 0, syncErrors: 0, skew: 1 };
   const stepsWith = (faults: object) =>
     seeds(20).flatMap(
-      (seed) => watched({ ...counting(), faults: { ...none, ...faults } }, { seed }).steps,
+      (seed) => recordRun({ ...tallySimulation(), faults: { ...none, ...faults } }, { seed }).steps,
     );
-  /** The longest that a node has something pending and does not sync. */
+  /** The longest time for which a node has unsynced records. */
   const longestWrite = (steps: ReturnType<typeof stepsWith>) => {
     let longest = 0;
     const since = new Map<string, number>();
@@ -99,15 +99,15 @@ describe("what a fault does", () => {
     return longest;
   };
 
-  test("a write takes 1 ms to the latency, and a full disk makes it wait for room", () => {
+  test("a write takes between 1 ms and the latency, and longer on a full disk", () => {
     expect(longestWrite(stepsWith({}))).toBe(1);
     expect(longestWrite(stepsWith({ latency: 10 }))).toBeGreaterThan(5);
     expect(longestWrite(stepsWith({ latency: 10 }))).toBeLessThanOrEqual(10);
     expect(longestWrite(stepsWith({ fullDisks: 5 }))).toBeGreaterThan(500);
   });
 
-  test("a clock that goes wrong stretches and squeezes the time of timers", () => {
-    /** The shortest and the longest from a timer's being set for 100 to 200 ms to its firing. */
+  test("clock skew makes timers fire early or late", () => {
+    /** The shortest and longest actual delays of a timer that is set for 100 to 200 ms. */
     const waits = (faults: object) => {
       const found: number[] = [];
       let set = 0;
@@ -117,24 +117,24 @@ describe("what a fault does", () => {
       }
       return [Math.min(...found), Math.max(...found)];
     };
-    const [least, most] = waits({});
-    expect(least).toBeGreaterThanOrEqual(100);
-    expect(most).toBeLessThanOrEqual(200);
+    const [shortest, maxMs] = waits({});
+    expect(shortest).toBeGreaterThanOrEqual(100);
+    expect(maxMs).toBeLessThanOrEqual(200);
     const [squeezed, stretched] = waits({ skew: 4 });
     expect(squeezed).toBeLessThan(90);
     expect(stretched).toBeGreaterThan(400);
   });
 
-  test("a node that stands still takes no step meanwhile, and then what has arrived", () => {
-    /** The longest from a message's being sent to its delivery. */
+  test("pauses and delays postpone the delivery of messages", () => {
+    /** The longest time between sending and delivering a message. */
     const longest = (faults: object) => {
       const sent = new Map<object, number>();
-      let most = 0;
+      let maxMs = 0;
       for (const { at, action, args, after } of stepsWith(faults)) {
-        if (action === "deliver") most = Math.max(most, at - (sent.get(args.message) ?? at));
+        if (action === "deliver") maxMs = Math.max(maxMs, at - (sent.get(args.message) ?? at));
         for (const { message } of after.network) if (!sent.has(message)) sent.set(message, at);
       }
-      return most;
+      return maxMs;
     };
     expect(longest({})).toBe(1);
     expect(longest({ pauses: 5 })).toBeGreaterThan(300);

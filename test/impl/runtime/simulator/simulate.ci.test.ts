@@ -6,37 +6,39 @@ import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
 import { isLarge } from "../../../large.ts";
-import { append, reply, type Script, type Scripted, scripted, send } from "../scripted.ts";
+import { append, reply, type Script, type Scripted, scripted, send } from "../scripted-core.ts";
 import type { Tally } from "../tally.ts";
-import { counting, transcript, watched } from "./watched.ts";
+import { recordRun, tallySimulation, transcript } from "./tally-simulation.ts";
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
-describe("a run is a function of its seed, and of its tape", () => {
-  const first = watched(counting(), { seed: 5 });
+describe("determinism", () => {
+  const first = recordRun(tallySimulation(), { seed: 5 });
 
-  test("the same seed gives the same run, another one another", () => {
+  test("the same seed gives the same run, and another seed a different one", () => {
     expect(first.steps.length).toBeGreaterThan(50);
-    const again = watched(counting(), { seed: 5 });
-    expect(transcript(again.steps)).toEqual(transcript(first.steps));
-    expect(again.outcome).toEqual(first.outcome);
-    expect(transcript(watched(counting(), { seed: 6 }).steps)).not.toEqual(transcript(first.steps));
+    const second = recordRun(tallySimulation(), { seed: 5 });
+    expect(transcript(second.steps)).toEqual(transcript(first.steps));
+    expect(second.outcome).toEqual(first.outcome);
+    expect(transcript(recordRun(tallySimulation(), { seed: 6 }).steps)).not.toEqual(
+      transcript(first.steps),
+    );
   });
 
-  test("the tape gives the same run, and the same tape", () => {
-    const replayed = watched(counting(), { tape: first.outcome.tape });
+  test("replaying a run's tape reproduces the run", () => {
+    const replayed = recordRun(tallySimulation(), { tape: first.outcome.tape });
     expect(transcript(replayed.steps)).toEqual(transcript(first.steps));
     expect(replayed.outcome).toEqual(first.outcome);
   });
 
-  test("whoever watches changes nothing", () => {
-    const { observe: _, ...alone } = counting();
-    expect(simulate(alone, { seed: 5 })).toEqual(first.outcome);
-    expect(simulate({ ...alone, checked: true }, { seed: 5 })).toEqual(first.outcome);
+  test("an observer or the checked driver does not change the run", () => {
+    const { observe: _, ...unobserved } = tallySimulation();
+    expect(simulate(unobserved, { seed: 5 })).toEqual(first.outcome);
+    expect(simulate({ ...unobserved, checked: true }, { seed: 5 })).toEqual(first.outcome);
   });
 
   test("an empty tape is a run without faults, in which each client is answered once", () => {
-    const { outcome } = watched(counting(), { tape: [] });
+    const { outcome } = recordRun(tallySimulation(), { tape: [] });
     expect(outcome.failure).toBeUndefined();
     expect(outcome.statistics).toMatchObject({ asked: 3, answered: 3 });
     expect(Object.values(outcome.statistics.faults)).toEqual(
@@ -45,9 +47,9 @@ describe("a run is a function of its seed, and of its tape", () => {
   });
 });
 
-describe("the explorer's world and the simulator's are one", () => {
-  /** The state that the explorer would have, with this much left of everything. */
-  const asExplored = ({ nodes, network, requests, replies }: Cluster<Tally>, open: number) => {
+describe("the simulator agrees with the explorer", () => {
+  /** Converts a simulator state to an explorer state that allows one more fault of each kind. */
+  const toExplorerState = ({ nodes, network, requests, replies }: Cluster<Tally>, open: number) => {
     const sorted = <T>(bag: readonly T[]) =>
       [...bag].sort((a, b) => (canonicalText(a) < canonicalText(b) ? -1 : 1));
     const left = { requests: [open], crashes: 1, losses: 1, duplicates: 1, timers: 1 };
@@ -67,14 +69,14 @@ describe("the explorer's world and the simulator's are one", () => {
   test.each(seeds(12))(
     "seed %i: each step is one of the explorer's, and leads to the same state",
     (seed) => {
-      const simulation = counting();
-      const { steps } = watched(simulation, { seed });
-      expect(asExplored(steps[0].before, 0).nodes).toEqual(
+      const simulation = tallySimulation();
+      const { steps } = recordRun(simulation, { seed });
+      expect(toExplorerState(steps[0].before, 0).nodes).toEqual(
         [...explorer(simulation, steps[0]).initial()][0].nodes,
       );
       for (const step of steps) {
         const { successors } = explorer(simulation, step);
-        const before = asExplored(step.before, step.action === "request" ? 1 : 0);
+        const before = toExplorerState(step.before, step.action === "request" ? 1 : 0);
         const isKnown =
           step.action === "request" &&
           step.before.replies.some(
@@ -90,18 +92,18 @@ describe("the explorer's world and the simulator's are one", () => {
             `no step ${step.action} ${canonicalText(step.args)} from ${canonicalText(before)}`,
           );
         const { left: _, ...after } = found.state;
-        const { left: __, ...observed } = asExplored(step.after, 0);
+        const { left: __, ...observed } = toExplorerState(step.after, 0);
         expect(observed).toEqual(after);
         expect(step.effects).toEqual(found.effects);
       }
     },
   );
 
-  test("what was shown before a step is what was shown after the one before it, and does not change any more", () => {
+  test("each observed step starts in the previous step's state, and states are never mutated", () => {
     const texts: string[] = [];
-    const { steps } = watched(
+    const { steps } = recordRun(
       {
-        ...counting(),
+        ...tallySimulation(),
         observe: () => ({ step: ({ after }) => void texts.push(canonicalText(after)) }),
       },
       { seed: 3 },
@@ -111,10 +113,10 @@ describe("the explorer's world and the simulator's are one", () => {
   });
 });
 
-describe("a healed cluster", () => {
-  test("that asks only once for what may be lost gets nowhere, and it is said who waits for what", () => {
+describe("after the faults end", () => {
+  test("a protocol that never retries fails with the requests that are stuck", () => {
     const failures = seeds(30).map(
-      (seed) => simulate(counting("primary never asks again"), { seed }).failure,
+      (seed) => simulate(tallySimulation("primary never asks again"), { seed }).failure,
     );
     const stuck = failures.filter((failure) => failure?.kind === "no progress");
     expect(stuck.length).toBeGreaterThan(5);
@@ -124,17 +126,19 @@ describe("a healed cluster", () => {
     expect(stuck[0]?.stuck?.length).toBeGreaterThan(0);
   });
 
-  test("has to settle as well", () => {
+  test("the run fails if `unsettled` keeps reporting a reason", () => {
     const unsettled = ({ network }: Cluster<Tally>) => (network.length >= 0 ? "peace" : undefined);
-    const { failure } = simulate({ ...counting(), unsettled }, { seed: 1 });
+    const { failure } = simulate({ ...tallySimulation(), unsettled }, { seed: 1 });
     expect(failure).toMatchObject({ kind: "no progress", stuck: ["peace"] });
     const isQuiet = ({ network }: Cluster<Tally>) =>
       network.length > 0 ? "messages are under way" : undefined;
-    expect(simulate({ ...counting(), unsettled: isQuiet }, { seed: 1 }).failure).toBeUndefined();
+    expect(
+      simulate({ ...tallySimulation(), unsettled: isQuiet }, { seed: 1 }).failure,
+    ).toBeUndefined();
   });
 
-  test("whose clients give up has to answer one of their new sessions", () => {
-    const { workload, ...rest } = counting();
+  test("clients that gave up succeed in new sessions", () => {
+    const { workload, ...rest } = tallySimulation();
     const run = { ...rest, workload: { ...workload, impatient: "gives up" as const } };
     const outcomes = seeds(60).map((seed) => simulate(run, { seed }));
     expect(outcomes.filter(({ failure }) => failure !== undefined)).toEqual([]);
@@ -148,10 +152,10 @@ describe("a healed cluster", () => {
   });
 });
 
-describe("a mistake", () => {
-  const run = counting("backup answers before its disk");
+describe("failures", () => {
+  const run = tallySimulation("backup answers before its disk");
 
-  test("is found, and its run shrinks to the one crash that matters", () => {
+  test("a seeded bug is found, and its run shrinks to a single crash", () => {
     const found = seeds(isLarge ? 200 : 60)
       .map((seed) => simulate(run, { seed }))
       .filter(({ failure }) => failure !== undefined);
@@ -162,7 +166,7 @@ describe("a mistake", () => {
         tape,
         (shorter) => simulate(run, { tape: shorter }).failure?.kind === "observed",
       );
-      const { outcome, steps } = watched(run, { tape: shrunk });
+      const { outcome, steps } = recordRun(run, { tape: shrunk });
       expect(outcome.failure?.what).toMatch(/^number \d+ was told to c\d, and is lost$/);
       expect(steps.filter(({ action }) => action === "crash")).toHaveLength(1);
       if (isLarge)
@@ -177,7 +181,7 @@ describe("a mistake", () => {
     }
   });
 
-  const one = (script: Script): Simulation<Scripted> => ({
+  const singleNode = (script: Script): Simulation<Scripted> => ({
     core: scripted,
     nodes: { a: script },
     workload: {
@@ -190,27 +194,27 @@ describe("a mistake", () => {
     faults: { loss: 0, duplication: 0, delay: 0 },
   });
 
-  test("of the core ends the run, and says where", () => {
-    const { failure } = simulate(one({ "do it": [append(2, "x")] }), { tape: [] });
+  test("an invalid effect ends the run and names the node", () => {
+    const { failure } = simulate(singleNode({ "do it": [append(2, "x")] }), { tape: [] });
     expect(failure).toMatchObject({ kind: "contract", event: 0 });
     expect(failure?.what).toBe(
       "scripted, node a: the effect `append` numbers its records from 2, but the next record of the log is 1.",
     );
     expect(
-      simulate(one({ "do it": [reply("it", 0), { ...reply("it", 0), seq: 9 } as never] }), {
+      simulate(singleNode({ "do it": [reply("it", 0), { ...reply("it", 0), seq: 9 } as never] }), {
         tape: [],
       }).failure?.what,
     ).toContain("but no client made that request");
   });
 
-  test("that throws is a failure, too; one of the observer is not", () => {
+  test("an exception in the core is a failure, and one in the observer is rethrown", () => {
     const broken = {
       ...scripted,
       step: () => {
         throw new Error("oh");
       },
     };
-    const { failure } = simulate({ ...one({}), core: broken }, { tape: [] });
+    const { failure } = simulate({ ...singleNode({}), core: broken }, { tape: [] });
     expect(failure).toMatchObject({
       kind: "threw",
       what: expect.stringMatching(/^node a, step on \{.*"do".*\}: oh$/),
@@ -220,11 +224,11 @@ describe("a mistake", () => {
         throw new Error("mine");
       },
     });
-    expect(() => simulate({ ...one({}), observe }, { tape: [] })).toThrow("mine");
+    expect(() => simulate({ ...singleNode({}), observe }, { tape: [] })).toThrow("mine");
   });
 
-  test("that never ends is one of too many steps", () => {
-    const forever = one({ "do it": [send("a", "x", 0)], "note x": [send("a", "x", 0)] });
+  test("an endless run fails at the event limit", () => {
+    const forever = singleNode({ "do it": [send("a", "x", 0)], "note x": [send("a", "x", 0)] });
     expect(simulate({ ...forever, events: 500 }, { tape: [] }).failure).toMatchObject({
       kind: "endless",
       event: 501,
@@ -232,7 +236,7 @@ describe("a mistake", () => {
   });
 });
 
-test("choices are drawn, as steps of their own", () => {
+test("each choice is a separate step, and every option is drawn", () => {
   const drawn = new Set<number>();
   for (const seed of seeds(60)) {
     const run: Simulation<Scripted> = {
@@ -260,8 +264,8 @@ test("choices are drawn, as steps of their own", () => {
   expect([...drawn].sort()).toEqual(seeds(6));
 });
 
-test("a workload that asks a stranger is told so", () => {
-  const { workload, ...rest } = counting();
+test("simulate rejects a workload that names an unknown node", () => {
+  const { workload, ...rest } = tallySimulation();
   const run = {
     ...rest,
     workload: { ...workload, next: () => ({ to: "q", command: { type: "count" } as const }) },

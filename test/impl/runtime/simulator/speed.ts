@@ -1,4 +1,5 @@
-// Simulated events a second on one core, bare and observed: node --import tsx test/impl/runtime/simulator/speed.ts
+// Measures simulated events per second on one core, with and without an observer. Run it with `node
+// --import tsx test/impl/runtime/simulator/speed.ts`.
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
 import { type Relay, relays, ring } from "./relay.ts";
@@ -22,7 +23,7 @@ const simulation = (core: keyof typeof relays, isObserved: boolean): Simulation<
 });
 
 const measure = (run: Simulation<Relay>, seeds: number): number => {
-  // Of the processor, so that what else the machine does counts little.
+  // CPU time is less sensitive to other load than wall time.
   const start = process.cpuUsage();
   let events = 0;
   for (let seed = 0; seed < seeds; seed++) {

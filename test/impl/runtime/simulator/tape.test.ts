@@ -2,7 +2,7 @@ import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Chooser, createRandom, Tape } from "../../../../impl/runtime/simulator/tape.ts";
 
-const draws = (draw: Chooser) => [
+const drawEachKind = (draw: Chooser) => [
   draw.choose(10),
   draw.pick([1, 2, 3]),
   draw.chance(0.5),
@@ -10,53 +10,55 @@ const draws = (draw: Chooser) => [
   draw.choose(1),
   draw.between(3, 3),
 ];
-const many = (tape: Tape) => Array.from({ length: 50 }, () => draws(tape));
+const drawMany = (tape: Tape) => Array.from({ length: 50 }, () => drawEachKind(tape));
 
-test("a seed says it all, and so does the tape that it leaves", () => {
+test("a seed determines all draws, and the recorded tape replays them", () => {
   const tape = new Tape({ seed: 42 });
-  const drawn = many(tape);
-  expect(many(new Tape({ seed: 42 }))).toEqual(drawn);
-  expect(many(new Tape({ seed: 43 }))).not.toEqual(drawn);
+  const drawn = drawMany(tape);
+  expect(drawMany(new Tape({ seed: 42 }))).toEqual(drawn);
+  expect(drawMany(new Tape({ seed: 43 }))).not.toEqual(drawn);
   const replayed = new Tape({ tape: tape.entries });
-  expect(many(replayed)).toEqual(drawn);
+  expect(drawMany(replayed)).toEqual(drawn);
   expect(replayed.entries).toEqual(tape.entries);
 });
 
-test("a decision among one leaves nothing on the tape, any other one entry", () => {
+test("a draw records one entry, unless it has only one option", () => {
   const tape = new Tape({ seed: 1 });
-  draws(tape);
+  drawEachKind(tape);
   expect(tape.entries).toHaveLength(4);
 });
 
-test("beyond its end a tape has zeros: the first, the plainest, no, the least", () => {
-  expect(draws(new Tape({ tape: [] }))).toEqual([0, 0, false, 5, 0, 3]);
+test("an exhausted tape draws the first option", () => {
+  expect(drawEachKind(new Tape({ tape: [] }))).toEqual([0, 0, false, 5, 0, 3]);
 });
 
-test("any list of whole numbers is a tape", async () => {
+test("any list of natural numbers replays with draws in range", async () => {
   await fc.assert(
     fc.property(fc.array(fc.nat()), (entries) => {
       const tape = new Tape({ tape: entries });
-      for (const [ten, three, , five] of many(tape)) {
+      for (const [ten, three, , five] of drawMany(tape)) {
         expect([
           Number(ten) < 10,
           Number(three) < 3,
           Number(five) >= 5 && Number(five) <= 9,
         ]).toEqual([true, true, true]);
       }
-      expect(many(new Tape({ tape: tape.entries }))).toEqual(many(new Tape({ tape: entries })));
+      expect(drawMany(new Tape({ tape: tape.entries }))).toEqual(
+        drawMany(new Tape({ tape: entries })),
+      );
     }),
   );
 });
 
-test("a replay takes what was decided, whatever its likelihood", () => {
+test("a replay follows the tape even for an option of probability 0", () => {
   expect(new Tape({ tape: [1] }).chance(0)).toBe(true);
   expect(new Tape({ tape: [1] }).pick([1, 0])).toBe(1);
 });
 
-describe("chances are what they say", () => {
-  const share = (of: (draw: Chooser) => boolean) => {
+describe("draws have their stated probabilities", () => {
+  const frequencyOf = (predicate: (draw: Chooser) => boolean) => {
     const tape = new Tape({ seed: 7 });
-    return Array.from({ length: 20_000 }, () => of(tape)).filter(Boolean).length / 20_000;
+    return Array.from({ length: 20_000 }, () => predicate(tape)).filter(Boolean).length / 20_000;
   };
 
   test.each<[string, number, (draw: Chooser) => boolean]>([
@@ -67,18 +69,18 @@ describe("chances are what they say", () => {
     ["pick([1, 0, 1]) is 1", 0, (draw) => draw.pick([1, 0, 1]) === 1],
     ["choose(5) is 4", 0.2, (draw) => draw.choose(5) === 4],
     ["between(1, 4) is 4", 0.25, (draw) => draw.between(1, 4) === 4],
-  ])("%s", (_, probability, of) => {
-    expect(share(of)).toBeCloseTo(probability, 1.7);
+  ])("%s", (_, probability, predicate) => {
+    expect(frequencyOf(predicate)).toBeCloseTo(probability, 1.7);
   });
 
-  test("a choice among none is refused", () => {
+  test("choose(0) throws", () => {
     expect(() => new Tape({ seed: 1 }).choose(0)).toThrow(
       "Cannot choose among 0 possibilities; at least one is needed.",
     );
   });
 });
 
-test("random numbers have 32 bits, all of which vary, and seeds next to one another nothing in common", () => {
+test("createRandom gives 32 evenly distributed bits, and different numbers for nearby seeds", () => {
   const numbers = (seed: number) => Array.from({ length: 1_000 }, createRandom(seed));
   for (const seed of [0, 1, 2, 2 ** 32, 2 ** 40 + 1]) {
     const drawn = numbers(seed);

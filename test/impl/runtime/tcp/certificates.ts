@@ -1,11 +1,11 @@
-// Certificates for one test, made by openssl: of an authority, and of whoever it vouches for.
+// Uses openssl to create a certificate authority for one test, and certificates that it signs.
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { TlsOptions } from "../../../../impl/runtime/tcp/tls.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-const NEW = [
+const NEW_CERTIFICATE_ARGS = [
   "req",
   "-x509",
   "-newkey",
@@ -30,13 +30,13 @@ export interface Authority {
   issue(name: string, options?: IssueOptions): TlsOptions;
 }
 
-export const authority = (): Authority => {
+export const createAuthority = (): Authority => {
   const folder = temporaryFolder();
   const file = (name: string) => join(folder, name);
   const openssl = (...args: string[]) =>
     execFileSync("openssl", args, { stdio: ["ignore", "ignore", "pipe"] });
   const ca = file("ca.pem");
-  openssl(...NEW, "-subj", "/CN=authority", "-keyout", file("ca.key"), "-out", ca);
+  openssl(...NEW_CERTIFICATE_ARGS, "-subj", "/CN=authority", "-keyout", file("ca.key"), "-out", ca);
   return {
     issue: (name, { units = [], by: issuer = "ca", extension } = {}) => {
       const [cert, key] = [file(`${name}.pem`), file(`${name}.key`)];
@@ -50,7 +50,7 @@ export const authority = (): Authority => {
         "subjectAltName=IP:127.0.0.1,DNS:localhost",
       ];
       const subject = [`/CN=${name}`, ...units].join("/OU=");
-      openssl(...NEW, "-subj", subject, "-keyout", key, "-out", cert, ...by);
+      openssl(...NEW_CERTIFICATE_ARGS, "-subj", subject, "-keyout", key, "-out", cert, ...by);
       if (issuer !== "ca") appendFileSync(cert, readFileSync(file(`${issuer}.pem`)));
       return { cert, key, ca };
     },

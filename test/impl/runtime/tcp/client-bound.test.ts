@@ -1,54 +1,60 @@
-// Requests that belong to different nodes, under way at the same time.
+// A bound request may be retried only at the node that first received it. Here one client has
+// requests bound to different nodes.
 import { expect, test } from "vitest";
 import type { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import { until } from "../../../support/until.ts";
-import { client, type Parroting, parrot, say } from "./parrots.ts";
+import { connectClient, type EchoNode, echoCommand, startEchoNode } from "./echo-nodes.ts";
 
-const textsOf = ({ asked }: Parroting) => asked.map(({ text }) => text);
+const textsOf = ({ requests }: EchoNode) => requests.map(({ text }) => text);
 
-/** Request 1 belongs to ann, who does not answer and goes; request 2 to bob, who has been asked and does not answer. */
-const divided = async () => {
-  const [ann, bob] = [await parrot("ann"), await parrot("bob")];
-  const asking = client([ann.transport.address, bob.transport.address], { isBound: () => true });
+/**
+ * Binds request 1 to ann, which stops without replying, and request 2 to bob, which has not replied
+ * yet.
+ */
+const bindRequestsToTwoNodes = async () => {
+  const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
+  const asking = connectClient([ann.transport.address, bob.transport.address], {
+    isBound: () => true,
+  });
   [ann.mute, bob.mute] = [true, true];
   const one = asking
-    .request(say("one"), { timeoutMs: 200 })
+    .request(echoCommand("one"), { timeoutMs: 200 })
     .catch(({ outcome }: RequestFailed) => outcome);
-  await until("ann is asked", () => ann.asked.length === 1);
+  await until("ann is asked", () => ann.requests.length === 1);
   await ann.transport.close();
   expect(await one).toBe("unknown");
-  const two = asking.request(say("two"));
-  await until("bob is asked", () => bob.asked.length === 1);
+  const two = asking.request(echoCommand("two"));
+  await until("bob is asked", () => bob.requests.length === 1);
   const answerTwo = () => bob.transport.reply(asking.session, 2, { type: "Said", text: "two" });
   return { ann, bob, asking, two, answerTwo };
 };
 
-test("each is asked of its own: of the next node when the one that is connected has answered", async () => {
-  const { ann, bob, asking, two, answerTwo } = await divided();
-  const again = await parrot("ann", { listen: ann.transport.address });
-  const one = asking.request(say("one"), { seq: 1 });
+test("the client reconnects to a request's node once the current node has replied", async () => {
+  const { ann, bob, asking: client, two, answerTwo } = await bindRequestsToTwoNodes();
+  const restarted = await startEchoNode("ann", { listen: ann.transport.address });
+  const one = client.request(echoCommand("one"), { seq: 1 });
   answerTwo();
   expect((await Promise.all([one, two])).map(({ text }) => text)).toEqual(["one", "two"]);
-  expect([textsOf(again), textsOf(bob)]).toEqual([["one"], ["two"]]);
+  expect([textsOf(restarted), textsOf(bob)]).toEqual([["one"], ["two"]]);
 });
 
-test("what is new waits for its turn, so that a node that is always asked more is left all the same", async () => {
-  const { ann, bob, asking, answerTwo } = await divided();
-  const again = await parrot("ann", { listen: ann.transport.address });
-  const one = asking.request(say("one"), { seq: 1 });
-  const three = asking.request(say("three"));
+test("new requests wait for the reconnection, so they cannot starve a bound request", async () => {
+  const { ann, bob, asking: client, answerTwo } = await bindRequestsToTwoNodes();
+  const restarted = await startEchoNode("ann", { listen: ann.transport.address });
+  const one = client.request(echoCommand("one"), { seq: 1 });
+  const three = client.request(echoCommand("three"));
   answerTwo();
   await Promise.all([one, three]);
-  expect([textsOf(again), textsOf(bob)]).toEqual([["one", "three"], ["two"]]);
+  expect([textsOf(restarted), textsOf(bob)]).toEqual([["one", "three"], ["two"]]);
 });
 
-test("what is new is asked of who is connected once nothing is under way that belongs elsewhere", async () => {
-  const { bob, asking, two, answerTwo } = await divided();
+test("new requests go to the current node once no request is bound to another", async () => {
+  const { bob, asking: client, two, answerTwo } = await bindRequestsToTwoNodes();
   bob.mute = false;
-  const one = asking
-    .request(say("one"), { seq: 1, timeoutMs: 100 })
+  const one = client
+    .request(echoCommand("one"), { seq: 1, timeoutMs: 100 })
     .catch(({ outcome }: RequestFailed) => outcome);
-  const three = asking.request(say("three"));
+  const three = client.request(echoCommand("three"));
   expect([await one, (await three).text]).toEqual(["unknown", "three"]);
   answerTwo();
   expect((await two).text).toBe("two");

@@ -1,23 +1,23 @@
 import { describe, expect, test } from "vitest";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
-import { client, nowhere, parrot, say } from "./parrots.ts";
+import { closedAddress, connectClient, echoCommand, startEchoNode } from "./echo-nodes.ts";
 
-const failure = (request: Promise<unknown>): Promise<unknown> =>
+const expectFailure = (request: Promise<unknown>): Promise<unknown> =>
   request.catch((error: unknown) => {
     expect(error).toBeInstanceOf(RequestFailed);
     return error;
   });
 
-describe("a request that no node can make anything of", () => {
-  const nonsense = { type: "Shout" } as unknown as ReturnType<typeof say>;
+describe("an invalid command", () => {
+  const invalidCommand = { type: "Shout" } as unknown as ReturnType<typeof echoCommand>;
 
-  test("is refused at once, and those beside it are answered", async () => {
-    const ann = await parrot("ann");
-    const asking = client([ann.transport.address]);
+  test("is refused at once, without affecting other requests", async () => {
+    const ann = await startEchoNode("ann");
+    const asking = connectClient([ann.transport.address]);
     const [before, refused, after] = [
-      asking.request(say("a")),
-      failure(asking.request(nonsense)),
-      asking.request(say("b")),
+      asking.request(echoCommand("a")),
+      expectFailure(asking.request(invalidCommand)),
+      asking.request(echoCommand("b")),
     ];
     expect(await refused).toMatchObject({
       outcome: "not-sent",
@@ -26,15 +26,20 @@ describe("a request that no node can make anything of", () => {
       ),
     });
     expect([await before, await after]).toEqual(["a", "b"].map((text) => ({ type: "Said", text })));
-    expect(await asking.request(say("c"))).toEqual({ type: "Said", text: "c" });
+    expect(await asking.request(echoCommand("c"))).toEqual({ type: "Said", text: "c" });
   });
 
-  test("is refused here if it is no object, and leaves nothing behind", async () => {
-    const asking = client([nowhere], { isBound: ({ type }) => type === "Say", timeoutMs: 1 });
-    await expect(asking.request(null as unknown as ReturnType<typeof say>)).rejects.toThrow(
+  test("is rejected by the client if it is not an object, and leaves no timer running", async () => {
+    const asking = connectClient([closedAddress], {
+      isBound: ({ type }) => type === "Say",
+      timeoutMs: 1,
+    });
+    await expect(asking.request(null as unknown as ReturnType<typeof echoCommand>)).rejects.toThrow(
       "a command must be an object",
     );
-    // A timer that had been left behind would end the process by now.
-    expect(await failure(asking.request(say("a")))).toMatchObject({ outcome: "not-sent" });
+    // A leaked timer would have crashed the process by now.
+    expect(await expectFailure(asking.request(echoCommand("a")))).toMatchObject({
+      outcome: "not-sent",
+    });
   });
 });

@@ -4,11 +4,17 @@ import { createFrameDecoder, encodeFrame, type Frame } from "../../../../impl/ru
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { RequestFailed } from "../../../../impl/runtime/tcp/request-failed.ts";
 import { until } from "../../../support/until.ts";
-import { client, loopback, nowhere, parrot, say } from "./parrots.ts";
-import { relay } from "./relay.ts";
-import { helloFrame } from "./stranger.ts";
+import {
+  closedAddress,
+  connectClient,
+  echoCommand,
+  loopback,
+  startEchoNode,
+} from "./echo-nodes.ts";
+import { startProxy } from "./faulty-proxy.ts";
+import { helloFrame } from "./raw-connection.ts";
 
-const failure = async (request: Promise<unknown>): Promise<RequestFailed> => {
+const expectFailure = async (request: Promise<unknown>): Promise<RequestFailed> => {
   const error = await request.then(
     () => undefined,
     (reason: unknown) => reason,
@@ -17,8 +23,11 @@ const failure = async (request: Promise<unknown>): Promise<RequestFailed> => {
   return error as RequestFailed;
 };
 
-/** It answers the first connection's request by cutting it, and says all that it has to say at once on the second one. */
-const puppetNode = async () => {
+/**
+ * A server that drops the first connection on a request, and sends the second its hello and the
+ * reply in one packet.
+ */
+const startFakeNode = async () => {
   const hello = helloFrame({ node: "ann" });
   const reply = encodeFrame("reply", encodePayload([1, { type: "Said", text: "hello again" }]));
   const connections: Frame[][] = [];
@@ -42,95 +51,98 @@ const puppetNode = async () => {
   return { address: loopback((server.address() as { port: number }).port), connections };
 };
 
-test("requests are answered, many at once, each with its own result", async () => {
-  const ann = await parrot("ann");
-  const asking = client([ann.transport.address]);
+test("concurrent requests each get their own result", async () => {
+  const ann = await startEchoNode("ann");
+  const asking = connectClient([ann.transport.address]);
   const texts = Array.from({ length: 500 }, (_, i) => `number ${i}`);
-  const answers = await Promise.all(texts.map((text) => asking.request(say(text))));
+  const answers = await Promise.all(texts.map((text) => asking.request(echoCommand(text))));
   expect(answers.map(({ text }) => text)).toEqual(texts);
-  expect(ann.asked.map(({ seq }) => seq)).toEqual(texts.map((_, i) => i + 1));
-  expect(new Set(ann.asked.map(({ session }) => session))).toEqual(new Set([asking.session]));
+  expect(ann.requests.map(({ seq }) => seq)).toEqual(texts.map((_, i) => i + 1));
+  expect(new Set(ann.requests.map(({ session }) => session))).toEqual(new Set([asking.session]));
 });
 
 describe("when a connection is lost", () => {
-  test("what is unanswered is asked again with the same session and number", async () => {
-    const ann = await parrot("ann");
-    const between = await relay(ann.transport.address);
-    const asking = client([between.address]);
+  test("an unanswered request is retried with the same session and sequence number", async () => {
+    const ann = await startEchoNode("ann");
+    const proxy = await startProxy(ann.transport.address);
+    const asking = connectClient([proxy.address]);
     ann.mute = true;
-    const answer = asking.request(say("hello"));
-    await until("it is asked", () => ann.asked.length === 1);
+    const answer = asking.request(echoCommand("hello"));
+    await until("the request arrives", () => ann.requests.length === 1);
     ann.mute = false;
-    between.cut();
+    proxy.cut();
     expect(await answer).toEqual({ type: "Said", text: "hello" });
-    expect(ann.asked).toEqual(
+    expect(ann.requests).toEqual(
       [1, 1].map((seq) => ({ session: asking.session, seq, text: "hello" })),
     );
   });
 
-  test("what is to be asked once is not asked again: its outcome is unknown", async () => {
-    const ann = await parrot("ann");
-    const between = await relay(ann.transport.address);
-    const asking = client([between.address]);
+  test("a request with `once` is not retried, and its outcome is unknown", async () => {
+    const ann = await startEchoNode("ann");
+    const proxy = await startProxy(ann.transport.address);
+    const asking = connectClient([proxy.address]);
     ann.mute = true;
-    const answer = asking.request(say("hello"), { once: true });
-    await until("it is asked", () => ann.asked.length === 1);
+    const answer = asking.request(echoCommand("hello"), { once: true });
+    await until("the request arrives", () => ann.requests.length === 1);
     ann.mute = false;
-    between.cut();
-    expect(await failure(answer)).toMatchObject({
+    proxy.cut();
+    expect(await expectFailure(answer)).toMatchObject({
       outcome: "unknown",
       message: expect.stringContaining("the connection was lost before the answer"),
     });
-    expect(await asking.request(say("hello again"), { once: true })).toEqual({
+    expect(await asking.request(echoCommand("hello again"), { once: true })).toEqual({
       type: "Said",
       text: "hello again",
     });
-    expect(ann.asked.map(({ text }) => text)).toEqual(["hello", "hello again"]);
+    expect(ann.requests.map(({ text }) => text)).toEqual(["hello", "hello again"]);
   });
 
-  describe("what is bound to the node that was asked", () => {
+  describe("a request that is bound to its node", () => {
     const bound = { isBound: () => true };
 
-    test("is asked of that node again, however long it is away, though another one is there", async () => {
-      const [ann, bob] = [await parrot("ann"), await parrot("bob")];
-      const asking = client([ann.transport.address, bob.transport.address], bound);
+    test("waits for that node to return, even though another is available", async () => {
+      const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
+      const asking = connectClient([ann.transport.address, bob.transport.address], bound);
       ann.mute = true;
-      const answer = asking.request(say("hello"));
-      await until("it is asked", () => ann.asked.length === 1);
+      const answer = asking.request(echoCommand("hello"));
+      await until("the request arrives", () => ann.requests.length === 1);
       await ann.transport.close();
       await new Promise((resolve) => setTimeout(resolve, 200));
-      const again = await parrot("ann", { listen: ann.transport.address });
+      const restarted = await startEchoNode("ann", { listen: ann.transport.address });
       expect(await answer).toEqual({ type: "Said", text: "hello" });
-      expect([again.asked.map(({ seq }) => seq), bob.asked]).toEqual([[1], []]);
+      expect([restarted.requests.map(({ seq }) => seq), bob.requests]).toEqual([[1], []]);
     });
 
-    test("has an unknown outcome if that node stays away; then other nodes are asked for what is new", async () => {
-      const [ann, bob] = [await parrot("ann"), await parrot("bob")];
-      const asking = client([ann.transport.address, bob.transport.address], bound);
+    test("has an unknown outcome if the node stays down, while new requests go to other nodes", async () => {
+      const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
+      const asking = connectClient([ann.transport.address, bob.transport.address], bound);
       ann.mute = true;
-      const answer = failure(asking.request(say("hello"), { timeoutMs: 300 }));
-      await until("it is asked", () => ann.asked.length === 1);
+      const answer = expectFailure(asking.request(echoCommand("hello"), { timeoutMs: 300 }));
+      await until("the request arrives", () => ann.requests.length === 1);
       await ann.transport.close();
       const { seq, outcome } = await answer;
       expect(outcome).toBe("unknown");
-      expect(await asking.request(say("new"))).toEqual({ type: "Said", text: "new" });
-      // Asked for again by its number, it still belongs to ann.
-      const again = await parrot("ann", { listen: ann.transport.address });
-      expect(await asking.request(say("hello"), { seq })).toEqual({ type: "Said", text: "hello" });
-      expect([again.asked.map(({ text }) => text), bob.asked.map(({ text }) => text)]).toEqual([
-        ["hello"],
-        ["new"],
-      ]);
+      expect(await asking.request(echoCommand("new"))).toEqual({ type: "Said", text: "new" });
+      // A retry with the same sequence number is still bound to ann.
+      const restarted = await startEchoNode("ann", { listen: ann.transport.address });
+      expect(await asking.request(echoCommand("hello"), { seq })).toEqual({
+        type: "Said",
+        text: "hello",
+      });
+      expect([
+        restarted.requests.map(({ text }) => text),
+        bob.requests.map(({ text }) => text),
+      ]).toEqual([["hello"], ["new"]]);
     });
 
     test("has an unknown outcome if that node has lost its disk", async () => {
-      const ann = await parrot("ann");
-      const asking = client([ann.transport.address], bound);
+      const ann = await startEchoNode("ann");
+      const asking = connectClient([ann.transport.address], bound);
       ann.mute = true;
-      const answer = failure(asking.request(say("hello")));
-      await until("it is asked", () => ann.asked.length === 1);
+      const answer = expectFailure(asking.request(echoCommand("hello")));
+      await until("the request arrives", () => ann.requests.length === 1);
       await ann.transport.close();
-      await parrot("ann", { listen: ann.transport.address, incarnation: "another disk" });
+      await startEchoNode("ann", { listen: ann.transport.address, incarnation: "another disk" });
       expect(await answer).toMatchObject({
         outcome: "unknown",
         message:
@@ -139,87 +151,95 @@ describe("when a connection is lost", () => {
     });
   });
 
-  test("an answer that comes in one packet with the hello is taken", async () => {
-    const { address, connections } = await puppetNode();
-    const asking = client([address]);
-    const answer = asking.request(say("hello"));
-    await until("it is asked", () => connections[0]?.some(({ type }) => type === "request"));
+  test("a reply in the same packet as the hello is accepted", async () => {
+    const { address, connections } = await startFakeNode();
+    const asking = connectClient([address]);
+    const answer = asking.request(echoCommand("hello"));
+    await until("the request arrives", () =>
+      connections[0]?.some(({ type }) => type === "request"),
+    );
     expect(await answer).toEqual({ type: "Said", text: "hello again" });
     expect(connections).toHaveLength(2);
   });
 
   test("the next address is tried", async () => {
-    const [ann, bob] = [await parrot("ann"), await parrot("bob")];
-    const asking = client([nowhere, ann.transport.address, bob.transport.address]);
-    await asking.request(say("one"));
+    const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
+    const asking = connectClient([closedAddress, ann.transport.address, bob.transport.address]);
+    await asking.request(echoCommand("one"));
     await ann.transport.close();
-    await asking.request(say("two"));
-    expect([ann.asked.length, bob.asked.length]).toEqual([1, 1]);
+    await asking.request(echoCommand("two"));
+    expect([ann.requests.length, bob.requests.length]).toEqual([1, 1]);
   });
 
-  test("a node that answers no more is left for one that does", async () => {
-    const [ann, bob] = [await parrot("ann"), await parrot("bob")];
-    const between = await relay(ann.transport.address);
-    const asking = client([between.address, bob.transport.address]);
-    await asking.request(say("one"));
-    between.freeze();
-    expect(await asking.request(say("two"))).toEqual({ type: "Said", text: "two" });
-    expect(bob.asked.map(({ seq }) => seq)).toEqual([2]);
+  test("the client switches from a silent node to one that responds", async () => {
+    const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
+    const proxy = await startProxy(ann.transport.address);
+    const asking = connectClient([proxy.address, bob.transport.address]);
+    await asking.request(echoCommand("one"));
+    proxy.freeze();
+    expect(await asking.request(echoCommand("two"))).toEqual({ type: "Said", text: "two" });
+    expect(bob.requests.map(({ seq }) => seq)).toEqual([2]);
   });
 });
 
-describe("a request that has no answer in time", () => {
-  test("has an unknown outcome if it was sent, and can be asked again as the same", async () => {
-    const ann = await parrot("ann");
+describe("request timeouts", () => {
+  test("a sent request has an unknown outcome, and can be retried under its sequence number", async () => {
+    const ann = await startEchoNode("ann");
     ann.mute = true;
-    const asking = client([ann.transport.address]);
-    const answer = asking.request(say("hello"), { timeoutMs: 300 });
-    const error = await failure(answer);
+    const asking = connectClient([ann.transport.address]);
+    const answer = asking.request(echoCommand("hello"), { timeoutMs: 300 });
+    const error = await expectFailure(answer);
     expect(error).toMatchObject({
       outcome: "unknown",
       seq: 1,
       message: "no answer within 300 ms: whether it was done is unknown",
     });
     ann.mute = false;
-    expect(await asking.request(say("hello"), { seq: error.seq })).toEqual({
+    expect(await asking.request(echoCommand("hello"), { seq: error.seq })).toEqual({
       type: "Said",
       text: "hello",
     });
-    expect(ann.asked.map(({ seq }) => seq)).toEqual([1, 1]);
-    await asking.request(say("next"));
-    expect(ann.asked.at(-1)?.seq).toBe(2);
+    expect(ann.requests.map(({ seq }) => seq)).toEqual([1, 1]);
+    await asking.request(echoCommand("next"));
+    expect(ann.requests.at(-1)?.seq).toBe(2);
   });
 
-  test("that was asked before may have been done then, though it reaches nobody now", async () => {
-    const ann = await parrot("ann");
+  test("the outcome stays unknown if the retry reaches no node", async () => {
+    const ann = await startEchoNode("ann");
     ann.mute = true;
-    const asking = client([ann.transport.address]);
-    const { seq } = await failure(asking.request(say("hello"), { timeoutMs: 100 }));
+    const asking = connectClient([ann.transport.address]);
+    const { seq } = await expectFailure(asking.request(echoCommand("hello"), { timeoutMs: 100 }));
     await ann.transport.close();
-    expect(await failure(asking.request(say("hello"), { seq, timeoutMs: 100 }))).toMatchObject({
+    expect(
+      await expectFailure(asking.request(echoCommand("hello"), { seq, timeoutMs: 100 })),
+    ).toMatchObject({
       outcome: "unknown",
       seq,
     });
     await asking.close();
-    expect(await failure(asking.request(say("hello"), { seq }))).toMatchObject({
+    expect(await expectFailure(asking.request(echoCommand("hello"), { seq }))).toMatchObject({
       outcome: "unknown",
       seq,
     });
   });
 
   test.each([2 ** 31, Number.POSITIVE_INFINITY])(
-    "is waited for, however long %d ms are",
+    "a timeout of %d ms does not overflow",
     async (timeoutMs) => {
-      const ann = await parrot("ann");
-      expect(await client([ann.transport.address]).request(say("hello"), { timeoutMs })).toEqual({
+      const ann = await startEchoNode("ann");
+      expect(
+        await connectClient([ann.transport.address]).request(echoCommand("hello"), { timeoutMs }),
+      ).toEqual({
         type: "Said",
         text: "hello",
       });
     },
   );
 
-  test("was not done if it reached nobody", async () => {
-    const error = await failure(client([nowhere]).request(say("hello"), { timeoutMs: 100 }));
+  test("a request that reached no node is reported as not sent", async () => {
+    const error = await expectFailure(
+      connectClient([closedAddress]).request(echoCommand("hello"), { timeoutMs: 100 }),
+    );
     expect(error).toMatchObject({
       outcome: "not-sent",
       message:
@@ -228,87 +248,91 @@ describe("a request that has no answer in time", () => {
   });
 });
 
-describe("a client that no node wants", () => {
-  test("is told so without waiting", async () => {
-    const [ann, bob] = [await parrot("ann"), await parrot("bob")];
-    const asking = client([ann.transport.address, bob.transport.address], { cluster: "zoo" });
-    const error = await failure(asking.request(say("hello"), { timeoutMs: 60_000 }));
+describe("a client that nodes refuse", () => {
+  test("fails at once if all of them refuse it", async () => {
+    const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
+    const asking = connectClient([ann.transport.address, bob.transport.address], {
+      cluster: "zoo",
+    });
+    const error = await expectFailure(asking.request(echoCommand("hello"), { timeoutMs: 60_000 }));
     expect(error.outcome).toBe("not-sent");
     expect(error.message).toMatch(
       /^every node refused this client \(127.0.0.1:\d+: refused: cluster "zoo" does not match cluster "aviary"; check the address and the cluster name\)/,
     );
   });
 
-  test("forgets a refusal once the node that refused it lets it in", async () => {
-    const strict = await parrot("ann", { cluster: "zoo" });
-    const bob = await parrot("bob");
+  test("forgets a refusal once that node accepts it", async () => {
+    const strict = await startEchoNode("ann", { cluster: "zoo" });
+    const bob = await startEchoNode("bob");
     const [first, second] = [strict.transport.address, bob.transport.address];
     await bob.transport.close();
-    const asking = client([first, second]);
+    const asking = connectClient([first, second]);
     await until("ann refuses it", () => strict.events.some(({ kind }) => kind === "closed"));
     await strict.transport.close();
-    const ann = await parrot("ann", { listen: first });
-    await asking.request(say("one"));
-    const other = await parrot("bob", { listen: second, cluster: "zoo" });
+    const ann = await startEchoNode("ann", { listen: first });
+    await asking.request(echoCommand("one"));
+    const other = await startEchoNode("bob", { listen: second, cluster: "zoo" });
     await ann.transport.close();
-    const answer = asking.request(say("two"));
+    const answer = asking.request(echoCommand("two"));
     await until("bob refuses it", () => other.events.some(({ kind }) => kind === "closed"));
-    await parrot("ann", { listen: first });
+    await startEchoNode("ann", { listen: first });
     expect(await answer).toEqual({ type: "Said", text: "two" });
   });
 
-  test("waits if only some refuse it", async () => {
-    const [ann, bob] = [await parrot("ann", { cluster: "zoo" }), await parrot("bob")];
-    const asking = client([ann.transport.address, bob.transport.address]);
-    expect(await asking.request(say("hello"))).toEqual({ type: "Said", text: "hello" });
+  test("uses another node if only some refuse it", async () => {
+    const [ann, bob] = [await startEchoNode("ann", { cluster: "zoo" }), await startEchoNode("bob")];
+    const asking = connectClient([ann.transport.address, bob.transport.address]);
+    expect(await asking.request(echoCommand("hello"))).toEqual({ type: "Said", text: "hello" });
   });
 });
 
-test("a result that the client does not understand is no result", async () => {
-  const ann = await parrot("ann");
-  const asking = client([ann.transport.address], {
+test("an invalid result fails the request with an unknown outcome", async () => {
+  const ann = await startEchoNode("ann");
+  const asking = connectClient([ann.transport.address], {
     isResult: (value): value is never => value === undefined,
   });
-  expect(await failure(asking.request(say("hello")))).toMatchObject({
+  expect(await expectFailure(asking.request(echoCommand("hello")))).toMatchObject({
     outcome: "unknown",
     message: "the answer is not a valid result of parrot: whether it was done is unknown",
   });
 });
 
-describe("mistakes of the caller", () => {
+describe("the client rejects", () => {
   test.each([
     ["too long", "x".repeat(2 ** 20), "the limit is 1048576"],
     ["not Unicode", "\ud800", "not valid Unicode"],
-  ])("a command that is %s", async (_, text, why) => {
-    const ann = await parrot("ann");
-    await expect(client([ann.transport.address]).request(say(text))).rejects.toThrow(why);
+  ])("a command that is %s", async (_, text, reason) => {
+    const ann = await startEchoNode("ann");
+    await expect(connectClient([ann.transport.address]).request(echoCommand(text))).rejects.toThrow(
+      reason,
+    );
   });
 
-  test("a number that is under way already", async () => {
-    const asking = client([nowhere]);
-    const first = failure(asking.request(say("hello")));
-    await expect(asking.request(say("hello"), { seq: 1 })).rejects.toThrow(
+  test("a sequence number that is already pending", async () => {
+    const asking = connectClient([closedAddress]);
+    const first = expectFailure(asking.request(echoCommand("hello")));
+    await expect(asking.request(echoCommand("hello"), { seq: 1 })).rejects.toThrow(
       "request 1 of this session is already pending",
     );
     await asking.close();
     expect((await first).message).toMatch(/^the client was closed/);
   });
 
-  test("nobody to ask", () => {
-    expect(() => client([])).toThrow("a client needs the address of at least one node");
+  test("an empty list of addresses", () => {
+    expect(() => connectClient([])).toThrow("a client needs the address of at least one node");
   });
 });
 
-test("a client that is closed leaves, and asks nothing more", async () => {
-  const ann = await parrot("ann");
+test("closing a client disconnects it, and fails pending and later requests", async () => {
+  const ann = await startEchoNode("ann");
   ann.mute = true;
-  const asking = client([ann.transport.address]);
-  const answer = failure(asking.request(say("hello")));
-  await until("it is asked", () => ann.asked.length === 1);
+  const asking = connectClient([ann.transport.address]);
+  const answer = expectFailure(asking.request(echoCommand("hello")));
+  await until("the request arrives", () => ann.requests.length === 1);
   await asking.close();
   expect(await answer).toMatchObject({ outcome: "unknown" });
   await until("ann notices", () =>
     ann.events.some((event) => event.kind === "closed" && event.from === asking.session),
   );
-  await expect(asking.request(say("late"))).rejects.toThrow("the client was closed");
+  await expect(asking.request(echoCommand("late"))).rejects.toThrow("the client was closed");
 });

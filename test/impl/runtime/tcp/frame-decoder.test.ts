@@ -7,19 +7,19 @@ import {
   Malformed,
 } from "../../../../impl/runtime/tcp/frame.ts";
 
-const MOST = 4096;
+const MAX_PAYLOAD_BYTES = 4096;
 
-/** All frames that these chunks make, with their payloads copied out. */
-const decoded = (chunks: readonly Uint8Array[], most = MOST) => {
-  const decoder = createFrameDecoder(most);
+/** Decodes all frames in the chunks, and copies their payloads. */
+const decodeChunks = (chunks: readonly Uint8Array[], max = MAX_PAYLOAD_BYTES) => {
+  const decoder = createFrameDecoder(max);
   const frames = chunks.flatMap((chunk) => {
     decoder.push(chunk);
-    return [...rest(decoder)];
+    return [...drainFrames(decoder)];
   });
   return { frames, partial: decoder.partial };
 };
 
-function* rest(decoder: ReturnType<typeof createFrameDecoder>) {
+function* drainFrames(decoder: ReturnType<typeof createFrameDecoder>) {
   for (let frame = decoder.next(); frame; frame = decoder.next())
     yield { type: frame.type, payload: [...frame.payload] };
 }
@@ -27,28 +27,28 @@ function* rest(decoder: ReturnType<typeof createFrameDecoder>) {
 const type = fc.constantFrom<FrameType>("hello", "refusal", "message", "request", "reply", "beat");
 const frame = fc.record({ type, payload: fc.uint8Array({ maxLength: 300 }) });
 
-/** The bytes cut at these places, which may coincide: then a chunk is empty. */
-const cutAt = (bytes: Buffer, places: readonly number[]): Buffer[] => {
+/** Splits the bytes at these offsets. Equal offsets give an empty chunk. */
+const cutAt = (bytes: Buffer, offsets: readonly number[]): Buffer[] => {
   const sorted = [
     0,
-    ...places.map((place) => place % (bytes.length + 1)).sort((a, b) => a - b),
+    ...offsets.map((offset) => offset % (bytes.length + 1)).sort((a, b) => a - b),
     bytes.length,
   ];
-  return sorted.slice(1).map((place, index) => bytes.subarray(sorted[index], place));
+  return sorted.slice(1).map((offset, index) => bytes.subarray(sorted[index], offset));
 };
 
 const streamOf = (frames: readonly { type: FrameType; payload: Uint8Array }[]): Buffer =>
   Buffer.concat(frames.map((each) => encodeFrame(each.type, each.payload)));
 
-test("frames come out as they went in, however the stream is cut", () => {
+test("frames round-trip however the stream is split into chunks", () => {
   fc.assert(
     fc.property(
       fc.array(frame, { maxLength: 8 }),
       fc.array(fc.nat(3000), { maxLength: 12 }),
-      (frames, places) => {
-        const wanted = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
-        expect(decoded(cutAt(streamOf(frames), places))).toEqual({
-          frames: wanted,
+      (frames, offsets) => {
+        const expected = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
+        expect(decodeChunks(cutAt(streamOf(frames), offsets))).toEqual({
+          frames: expected,
           partial: false,
         });
       },
@@ -57,38 +57,38 @@ test("frames come out as they went in, however the stream is cut", () => {
   );
 });
 
-test("two frames, cut at every place and at every two places, and byte by byte", () => {
+test("two frames decode when split at any two offsets, or into single bytes", () => {
   const frames = [
     { type: "message" as const, payload: Buffer.from("first") },
     { type: "reply" as const, payload: Buffer.from("second one") },
   ];
   const stream = streamOf(frames);
-  const wanted = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
+  const expected = frames.map(({ type, payload }) => ({ type, payload: [...payload] }));
   for (let i = 0; i <= stream.length; i++)
     for (let j = i; j <= stream.length; j++)
-      expect(decoded(cutAt(stream, [i, j])).frames).toEqual(wanted);
-  expect(decoded([...stream].map((byte) => Uint8Array.of(byte))).frames).toEqual(wanted);
+      expect(decodeChunks(cutAt(stream, [i, j])).frames).toEqual(expected);
+  expect(decodeChunks([...stream].map((byte) => Uint8Array.of(byte))).frames).toEqual(expected);
 });
 
-test("a stream that ends early gives the frames that are whole, and says that one is not", () => {
+test("a truncated stream yields its complete frames and reports a partial one", () => {
   const stream = streamOf([
     { type: "message", payload: Buffer.from("first") },
     { type: "message", payload: Buffer.from("second") },
   ]);
   const first = encodeFrame("message", Buffer.from("first")).length;
   for (let length = 0; length < stream.length; length++) {
-    const { frames, partial } = decoded([stream.subarray(0, length)]);
+    const { frames, partial } = decodeChunks([stream.subarray(0, length)]);
     expect(frames).toHaveLength(length < first ? 0 : 1);
     expect(partial).toBe(length !== 0 && length !== first);
   }
 });
 
-test("any one bit that is wrong is noticed, or the frame stays unfinished", () => {
+test("a flipped bit is detected, or leaves the frame incomplete", () => {
   const good = encodeFrame("message", Buffer.from("promised"));
   for (let bit = 0; bit < good.length * 8; bit++) {
     const bad = Buffer.from(good);
     bad[bit >> 3] ^= 1 << (bit & 7);
-    const frames = () => decoded([bad]).frames;
+    const frames = () => decodeChunks([bad]).frames;
     try {
       expect(frames()).toEqual([]);
       expect(bit).toBeLessThan(32);
@@ -98,7 +98,7 @@ test("any one bit that is wrong is noticed, or the frame stays unfinished", () =
   }
 });
 
-describe("what can never become a frame is refused at once", () => {
+describe("frame validation", () => {
   const header = (length: number, ...more: number[]) => {
     const bytes = Buffer.alloc(4);
     bytes.writeUInt32BE(length);
@@ -113,7 +113,7 @@ describe("what can never become a frame is refused at once", () => {
     ],
     [
       "a length above the limit, from four bytes",
-      header(MOST + 3),
+      header(MAX_PAYLOAD_BYTES + 3),
       "payload of 4097 bytes; here the most is 4096",
     ],
     ["the longest length there is", header(0xffffffff), "here the most is 4096"],
@@ -128,17 +128,17 @@ describe("what can never become a frame is refused at once", () => {
       Buffer.concat([unknown.subarray(0, 9), Buffer.of(3)]),
       "checksum",
     ],
-  ])("%s", (_, bytes, why) => {
-    expect(() => decoded([bytes])).toThrow(Malformed);
-    expect(() => decoded([bytes])).toThrow(why);
+  ])("rejects %s", (_, bytes, reason) => {
+    expect(() => decodeChunks([bytes])).toThrow(Malformed);
+    expect(() => decodeChunks([bytes])).toThrow(reason);
   });
 
-  test("the longest payload that is allowed is let through", () => {
-    const long = encodeFrame("message", new Uint8Array(MOST));
-    expect(decoded([long]).frames).toHaveLength(1);
+  test("accepts a payload of exactly the limit", () => {
+    const long = encodeFrame("message", new Uint8Array(MAX_PAYLOAD_BYTES));
+    expect(decodeChunks([long]).frames).toHaveLength(1);
   });
 
-  test("a limit that is raised holds from then on", () => {
+  test("applies a raised limit to the following frames", () => {
     const decoder = createFrameDecoder(4);
     const long = encodeFrame("message", new Uint8Array(5));
     decoder.push(Buffer.concat([encodeFrame("hello", new Uint8Array(4)), long]));
@@ -148,7 +148,7 @@ describe("what can never become a frame is refused at once", () => {
   });
 });
 
-test("a long frame that comes byte by byte costs time in proportion to its length", () => {
+test("decoding a long frame byte by byte takes linear time", () => {
   const length = 1 << 20;
   const stream = encodeFrame("message", new Uint8Array(length));
   const decoder = createFrameDecoder(length);

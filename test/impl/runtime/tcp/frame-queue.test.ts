@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFrameQueue } from "../../../../impl/runtime/tcp/peer-link.ts";
 
-test("the queue is its last frames that fit, in order, and counts those that gave way", () => {
+test("the frame queue keeps the newest frames that fit, and counts those it drops", () => {
   const step = fc.oneof(fc.constant("shift" as const), fc.nat(12));
   fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), (steps) => {
@@ -25,7 +25,7 @@ test("the queue is its last frames that fit, in order, and counts those that gav
   );
 });
 
-test("a frame longer than the whole queue is dropped itself", () => {
+test("a frame larger than the queue's byte limit is dropped", () => {
   const queue = createFrameQueue(5, 20);
   expect(queue.push(Buffer.alloc(3))).toBe(0);
   expect(queue.push(Buffer.alloc(21))).toBe(2);

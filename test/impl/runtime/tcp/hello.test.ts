@@ -3,12 +3,12 @@ import { encodeFrame } from "../../../../impl/runtime/tcp/frame.ts";
 import type { ClientHello, NodeHello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { until } from "../../../support/until.ts";
-import { loopback, parrot } from "./parrots.ts";
-import { clientHello, helloFrame, stranger } from "./stranger.ts";
+import { loopback, startEchoNode } from "./echo-nodes.ts";
+import { clientHello, connectRaw, helloFrame } from "./raw-connection.ts";
 
 const incarnation = "another disk";
 
-describe("a hello that is refused is told why, and the connection closed", () => {
+describe("a node gives a reason and closes the connection when it refuses a hello", () => {
   test.each<[string, Partial<NodeHello | ClientHello>, string, string]>([
     [
       "another cluster",
@@ -29,7 +29,7 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       "version 2 of parrot does not match version 1; run the same version on all nodes and clients",
     ],
     [
-      "a node of no member's name",
+      "a node that is not a member",
       { node: "eve" },
       "unknown-node",
       'node "eve" is not a member of the cluster',
@@ -46,28 +46,36 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       "self",
       'node "ann" connected to itself',
     ],
-    ["another one of its name", { node: "ann", incarnation }, "self", 'two nodes are named "ann"'],
+    [
+      "another node with the same name",
+      { node: "ann", incarnation },
+      "self",
+      'two nodes are named "ann"',
+    ],
     [
       "a client of another cluster",
       { role: "client", session: "s", cluster: "zoo" },
       "cluster",
       'cluster "zoo" does not match',
     ],
-  ])("%s", async (_, hello, code, why) => {
-    const ann = await parrot("ann", { met: new Map([["bob", "disk of bob"]]) });
-    const other = stranger(ann.transport.address);
-    other.send(helloFrame(hello));
-    expect(await other.refusal()).toMatchObject({ code, why: expect.stringContaining(why) });
-    expect(other.received).toHaveLength(1);
+  ])("%s", async (_, hello, code, reason) => {
+    const ann = await startEchoNode("ann", { met: new Map([["bob", "disk of bob"]]) });
+    const connection = connectRaw(ann.transport.address);
+    connection.send(helloFrame(hello));
+    expect(await connection.refusal()).toMatchObject({
+      code,
+      why: expect.stringContaining(reason),
+    });
+    expect(connection.received).toHaveLength(1);
     await until("ann says so", () =>
-      ann.events.some((event) => event.kind === "closed" && event.why.includes(why)),
+      ann.events.some((event) => event.kind === "closed" && event.why.includes(reason)),
     );
   });
 
   test("no hello at all", async () => {
-    const ann = await parrot("ann", { limits: { helloBeats: 5 } });
-    const other = stranger(ann.transport.address);
-    expect(await other.refusal()).toEqual({ code: "late", why: "no hello within 125 ms" });
+    const ann = await startEchoNode("ann", { limits: { helloBeats: 5 } });
+    const connection = connectRaw(ann.transport.address);
+    expect(await connection.refusal()).toEqual({ code: "late", why: "no hello within 125 ms" });
   });
 
   test.each([
@@ -76,30 +84,37 @@ describe("a hello that is refused is told why, and the connection closed", () =>
       encodeFrame("message", encodePayload({ type: "Heard", text: "psst" })),
       "a message before the hello",
     ],
-    ["no map", encodeFrame("hello", encodePayload([1])), "the first frame is not a Quorate hello"],
+    [
+      "a payload that is not a map",
+      encodeFrame("hello", encodePayload([1])),
+      "the first frame is not a Quorate hello",
+    ],
     [
       "another magic",
       encodeFrame("hello", encodePayload({ magic: "kafka" })),
       "the first frame is not a Quorate hello",
     ],
     ["an empty name", helloFrame({ node: "" }), "the first frame is not a Quorate hello"],
-    ["one of 5,000 bytes", helloFrame({ cluster: "x".repeat(5000) }), "here the most is 4096"],
+    ["a hello of 5,000 bytes", helloFrame({ cluster: "x".repeat(5000) }), "here the most is 4096"],
     [
-      "two at once",
+      "two hellos at once",
       Buffer.concat([helloFrame(), helloFrame()]),
       "a hello before the hello was answered",
     ],
-  ])("%s", async (_, bytes, why) => {
-    const ann = await parrot("ann");
-    const other = stranger(ann.transport.address);
-    other.send(bytes);
-    expect(await other.refusal()).toEqual({ code: "malformed", why: expect.stringContaining(why) });
+  ])("%s", async (_, bytes, reason) => {
+    const ann = await startEchoNode("ann");
+    const connection = connectRaw(ann.transport.address);
+    connection.send(bytes);
+    expect(await connection.refusal()).toEqual({
+      code: "malformed",
+      why: expect.stringContaining(reason),
+    });
   });
 });
 
-describe("who dials checks who answers", () => {
-  test("a node that reaches itself says so", async () => {
-    const ann = await parrot("ann");
+describe("the dialing node verifies its peer", () => {
+  test("a node that dials itself reports it", async () => {
+    const ann = await startEchoNode("ann");
     ann.transport.moved("bob", ann.transport.address);
     await until("a refusal", () =>
       ann.events.some((event) => event.kind === "unreachable" && event.refusal?.code === "self"),
@@ -107,9 +122,12 @@ describe("who dials checks who answers", () => {
     expect(ann.transport.connected()).toEqual([]);
   });
 
-  test("a node at another one's address is not taken for it", async () => {
+  test("a different node at a peer's address is refused", async () => {
     const peers = { ann: loopback(9), bob: loopback(9), col: loopback(9) };
-    const [ann, col] = [await parrot("ann", { peers }), await parrot("col", { peers })];
+    const [ann, col] = [
+      await startEchoNode("ann", { peers }),
+      await startEchoNode("col", { peers }),
+    ];
     ann.transport.moved("bob", col.transport.address);
     await until("a refusal", () =>
       ann.events.some(
@@ -123,8 +141,8 @@ describe("who dials checks who answers", () => {
     );
   });
 
-  test("both ends of two clusters hear of it, and neither sends a message", async () => {
-    const [ann, bob] = [await parrot("ann"), await parrot("bob", { cluster: "zoo" })];
+  test("a node of another cluster is refused and receives no messages", async () => {
+    const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob", { cluster: "zoo" })];
     ann.transport.moved("bob", bob.transport.address);
     ann.transport.send("bob", { type: "Heard", text: "psst" });
     await until("a refusal", () =>
@@ -138,77 +156,80 @@ describe("who dials checks who answers", () => {
         },
       },
     );
-    expect(bob.heard).toEqual([]);
+    expect(bob.messages).toEqual([]);
   });
 });
 
-describe("a node is met once", () => {
-  test("it is answered when that is written down, and what comes again is compared with it", async () => {
-    const written: (() => void)[] = [];
+describe("recording a peer's incarnation", () => {
+  test("the first hello is answered once it is recorded, and later ones must match it", async () => {
+    const finishWrites: (() => void)[] = [];
     const met: string[] = [];
     const meets = (node: string, disk: string) => {
       met.push(`${node} ${disk}`);
-      return new Promise<void>((resolve) => written.push(resolve));
+      return new Promise<void>((resolve) => finishWrites.push(resolve));
     };
-    const ann = await parrot("ann", { meets, limits: { helloBeats: 1000 } });
-    const [first, second] = [stranger(ann.transport.address), stranger(ann.transport.address)];
+    const ann = await startEchoNode("ann", { meets, limits: { helloBeats: 1000 } });
+    const [first, second] = [connectRaw(ann.transport.address), connectRaw(ann.transport.address)];
     first.send(helloFrame());
     await until("the meeting", () => met.length > 0);
     second.send(helloFrame({ incarnation }));
     expect((await second.refusal())?.code).toBe("incarnation");
-    const third = stranger(ann.transport.address);
+    const third = connectRaw(ann.transport.address);
     third.send(helloFrame());
     await until("it is connected", () => third.socket.readyState === "open");
-    const fourth = stranger(ann.transport.address);
+    const fourth = connectRaw(ann.transport.address);
     fourth.send(helloFrame({ cluster: "zoo" }));
     expect((await fourth.refusal())?.code).toBe("cluster");
     expect([first.received, third.received]).toEqual([[], []]);
-    written[0]();
-    await first.welcome();
-    await third.welcome();
+    finishWrites[0]();
+    await first.waitForHello();
+    await third.waitForHello();
     expect(met).toEqual(["bob disk of bob"]);
   });
 
-  test("who leaves before it is answered is not taken for connected", async () => {
-    const written: (() => void)[] = [];
-    const meets = () => new Promise<void>((resolve) => void written.push(resolve));
-    const ann = await parrot("ann", { meets });
-    const other = stranger(ann.transport.address);
-    other.send(helloFrame());
-    await until("the meeting", () => written.length > 0);
-    other.socket.destroy();
+  test("a peer that disconnects before the answer is not reported as accepted", async () => {
+    const finishWrites: (() => void)[] = [];
+    const meets = () => new Promise<void>((resolve) => void finishWrites.push(resolve));
+    const ann = await startEchoNode("ann", { meets });
+    const connection = connectRaw(ann.transport.address);
+    connection.send(helloFrame());
+    await until("the meeting", () => finishWrites.length > 0);
+    connection.socket.destroy();
     await until("ann notices", () => ann.events.some(({ kind }) => kind === "closed"));
-    written[0]();
-    const next = stranger(ann.transport.address);
+    finishWrites[0]();
+    const next = connectRaw(ann.transport.address);
     next.send(helloFrame());
-    await next.welcome();
+    await next.waitForHello();
     expect(ann.events.filter(({ kind }) => kind === "accepted")).toHaveLength(1);
   });
 
-  test("if it cannot be written down, the node is refused", async () => {
+  test("a peer is refused if its incarnation cannot be recorded", async () => {
     let isFull = true;
-    const ann = await parrot("ann", {
+    const ann = await startEchoNode("ann", {
       meets: async () => {
         if (isFull) throw new Error("the disk is full");
       },
     });
-    const other = stranger(ann.transport.address);
-    other.send(helloFrame());
-    expect(await other.refusal()).toEqual({ code: "incarnation", why: "the disk is full" });
+    const connection = connectRaw(ann.transport.address);
+    connection.send(helloFrame());
+    expect(await connection.refusal()).toEqual({ code: "incarnation", why: "the disk is full" });
     isFull = false;
-    const another = stranger(ann.transport.address);
+    const another = connectRaw(ann.transport.address);
     another.send(helloFrame({ incarnation }));
-    await another.welcome();
+    await another.waitForHello();
   });
 
   test("a newer connection of a node or a session replaces the older one", async () => {
-    const ann = await parrot("ann");
+    const ann = await startEchoNode("ann");
     for (const hello of [helloFrame(), clientHello("s")]) {
-      const [first, second] = [stranger(ann.transport.address), stranger(ann.transport.address)];
+      const [first, second] = [
+        connectRaw(ann.transport.address),
+        connectRaw(ann.transport.address),
+      ];
       first.send(hello);
-      await first.welcome();
+      await first.waitForHello();
       second.send(hello);
-      await second.welcome();
+      await second.waitForHello();
       await until("the older one is closed", () => first.closed);
       expect(second.closed).toBe(false);
     }

@@ -10,13 +10,19 @@ import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { observer } from "../../storage/observer.ts";
-import { client, common, heard, parrot, say } from "./parrots.ts";
-import { relay } from "./relay.ts";
+import {
+  connectClient,
+  echoCommand,
+  echoIdentity,
+  startEchoNode,
+  textMessage,
+} from "./echo-nodes.ts";
+import { startProxy } from "./faulty-proxy.ts";
 
 /** The text of a message is its number. */
 type Run = (readonly [action: "send" | "deliver", text: string])[];
 
-const follow = (link: Links["link"], run: Run): void => {
+const expectConforms = (link: Links["link"], run: Run): void => {
   const target = instance(links, { link, messages: 3 });
   const ids = target.spec.state.history.fields.deliveries.keys.values;
   // TCP does not duplicate, so only a link that sends again can deliver twice.
@@ -33,67 +39,67 @@ const follow = (link: Links["link"], run: Run): void => {
   );
 };
 
-const delivered = (run: Run, text: string) =>
+const waitForDelivery = (run: Run, text: string) =>
   until(`message ${text} is delivered`, () =>
     run.some((step) => step[0] === "deliver" && step[1] === text),
   );
 
 /** Three requests that are not answered. The connection is cut after the first has arrived, and before the second can. */
-const ask = async (run: Run, address: Address): Promise<void> => {
-  const between = await relay(address);
-  const asking = client([between.address]);
+const sendRequests = async (run: Run, address: Address): Promise<void> => {
+  const proxy = await startProxy(address);
+  const asking = connectClient([proxy.address]);
   for (const text of "012") {
     run.push(["send", text]);
-    asking.request(say(text)).catch(() => undefined);
-    if (text === "1") between.cut();
-    await delivered(run, text);
+    asking.request(echoCommand(text)).catch(() => undefined);
+    if (text === "1") proxy.cut();
+    await waitForDelivery(run, text);
   }
 };
 
-test("messages between nodes have a fair-loss link", async () => {
+test("messages between nodes behave like a fair-loss link", async () => {
   const run: Run = [];
   // A busy machine must not end a connection.
   const options = { peers: {}, limits: { silentBeats: 4_000 } };
-  const ann = await parrot("ann", options);
-  const bob = await parrot("bob", {
+  const ann = await startEchoNode("ann", options);
+  const bob = await startEchoNode("bob", {
     ...options,
     message: (_, { text }) => void run.push(["deliver", text]),
   });
-  const between = await relay(bob.transport.address);
+  const proxy = await startProxy(bob.transport.address);
   bob.transport.joined("ann", ann.transport.address);
-  ann.transport.joined("bob", between.address);
+  ann.transport.joined("bob", proxy.address);
   const send = (text: string) => {
     run.push(["send", text]);
-    ann.transport.send("bob", heard(text));
+    ann.transport.send("bob", textMessage(text));
   };
   send("0");
-  await delivered(run, "0");
+  await waitForDelivery(run, "0");
   send("1");
-  between.freeze();
-  between.cut();
+  proxy.freeze();
+  proxy.cut();
   await until("the cut is noticed", () => ann.transport.connected().length === 0);
-  between.thaw();
+  proxy.thaw();
   send("2");
-  await delivered(run, "2");
-  follow("fair-loss", run);
+  await waitForDelivery(run, "2");
+  expectConforms("fair-loss", run);
 });
 
-test("requests have a stubborn link to the transport, which is neither of the others", async () => {
+test("requests to the transport behave like a stubborn link, and not like a fair-loss or perfect one", async () => {
   const run: Run = [];
-  const bob = await parrot("bob", {
+  const bob = await startEchoNode("bob", {
     peers: {},
     request: (_session, _seq, { text }) => void run.push(["deliver", text]),
   });
-  await ask(run, bob.transport.address);
-  follow("stubborn", run);
-  expect(() => follow("fair-loss", run)).toThrow(/deliver/);
-  expect(() => follow("perfect", run)).toThrow(/deliver/);
+  await sendRequests(run, bob.transport.address);
+  expectConforms("stubborn", run);
+  expect(() => expectConforms("fair-loss", run)).toThrow(/deliver/);
+  expect(() => expectConforms("perfect", run)).toThrow(/deliver/);
 });
 
-test("requests have a perfect link to a protocol of the kit", async () => {
+test("requests to a kit protocol behave like a perfect link", async () => {
   const run: Run = [];
   const text = z.string();
-  const words = schema({
+  const echoSchema = schema({
     config: {},
     messages: {},
     records: {},
@@ -102,17 +108,21 @@ test("requests have a perfect link to a protocol of the kit", async () => {
     results: { Said: { text } },
   });
   const listener = protocol(
-    { name: common.protocol, version: common.version, schema: words },
+    { name: echoIdentity.protocol, version: echoIdentity.version, schema: echoSchema },
     {
-      ...{ initial: () => ({}), apply: {}, checkpoint: () => [], receive: {}, expire: {} },
+      initial: () => ({}),
+      apply: {},
+      checkpoint: () => [],
+      receive: {},
+      expire: {},
       serve: { Say: (_, { text }) => void run.push(["deliver", text]) },
     },
   );
   const { node, close } = await start(listener, {
     data: temporaryFolder(),
-    cluster: common.cluster,
+    cluster: echoIdentity.cluster,
   });
   onTestFinished(() => close());
-  await ask(run, node.address);
-  follow("perfect", run);
+  await sendRequests(run, node.address);
+  expectConforms("perfect", run);
 });

@@ -7,10 +7,10 @@ import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.
 
 const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
 
-test("plain JSON comes back as it was, but for a key that would reach prototypes", () => {
+test("JSON values round-trip, except that a __proto__ key is rejected", () => {
   fc.assert(
     fc.property(fc.jsonValue({ maxDepth: 6 }), (value) => {
-      // MessagePack has no minus zero, as little as JSON text does.
+      // Like JSON text, the encoding does not preserve negative zero.
       const text = JSON.stringify(value);
       if (text.includes('"__proto__":'))
         expect(() => encodePayload(JSON.parse(text))).toThrow("__proto__");
@@ -22,7 +22,7 @@ test("plain JSON comes back as it was, but for a key that would reach prototypes
   expect(decodePayload(encodePayload("\ufffd"))).toBe("\ufffd");
 });
 
-test("long lists, maps, texts and numbers come back, and a field that is undefined is left out", () => {
+test("large lists, maps, strings and numbers round-trip, and undefined fields are omitted", () => {
   const values = [
     "x".repeat(31),
     "x".repeat(32),
@@ -39,7 +39,7 @@ test("long lists, maps, texts and numbers come back, and a field that is undefin
   expect(decodePayload(encodePayload({ a: 1, b: undefined }))).toEqual({ a: 1 });
 });
 
-test("a byte order mark at the start of a text stays, however long the text is", () => {
+test("a leading byte order mark is preserved in short and long strings", () => {
   const long = `\ufeff${"é".repeat(200)}`;
   for (const value of ["\ufeffa", long, [long, 1], { a: { [long]: long, b: null } }]) {
     expect(decodePayload(encodePayload(value))).toEqual(value);
@@ -47,18 +47,18 @@ test("a byte order mark at the start of a text stays, however long the text is",
   }
 });
 
-test("any prefix of a value, and any value with more behind it, is malformed", () => {
+test("a truncated value or trailing bytes are malformed", () => {
   fc.assert(
-    fc.property(fc.jsonValue({ maxDepth: 4 }), fc.nat(), (value, place) => {
+    fc.property(fc.jsonValue({ maxDepth: 4 }), fc.nat(), (value, offset) => {
       const bytes = encode(value);
-      expect(() => decodePayload(bytes.subarray(0, place % bytes.length))).toThrow(Malformed);
+      expect(() => decodePayload(bytes.subarray(0, offset % bytes.length))).toThrow(Malformed);
       expect(() => decodePayload(Buffer.concat([bytes, Buffer.of(0xc0)]))).toThrow(Malformed);
     }),
     { numRuns: 1000 },
   );
 });
 
-test("bytes at random are a value or malformed, and nothing else happens", () => {
+test("random bytes either decode or throw Malformed", () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
       try {
@@ -71,10 +71,10 @@ test("bytes at random are a value or malformed, and nothing else happens", () =>
   );
 });
 
-describe("what is refused before anything is made of it", () => {
+describe("payload validation", () => {
   const deep = (depth: number) => Buffer.concat([Buffer.alloc(depth, 0x91), Buffer.of(1)]);
   test.each([
-    ["nothing", Buffer.of(), "ends before its value"],
+    ["an empty payload", Buffer.of(), "ends before its value"],
     [
       "a list of four billion in five bytes",
       Buffer.from("ddffffffff", "hex"),
@@ -90,7 +90,7 @@ describe("what is refused before anything is made of it", () => {
     ["a million lists in one another", deep(1_000_000), "nests deeper than 48"],
     ["half a surrogate pair", encode("\ud800"), "not Unicode"],
     ["half a surrogate pair in a long text", Buffer.from("d906616263eda080", "hex"), "not Unicode"],
-    ["no number", encode(Number.NaN), "not finite"],
+    ["NaN", encode(Number.NaN), "not finite"],
     ["minus infinity", encode(Number.NEGATIVE_INFINITY), "not finite"],
     ["infinity in four bytes", Buffer.from("ca7f800000", "hex"), "not finite"],
     ["bytes", encode(new Uint8Array(3)), "JSON cannot say"],
@@ -104,13 +104,13 @@ describe("what is refused before anything is made of it", () => {
       "a key that is no text",
     ],
     ["a key that would reach prototypes", encode(JSON.parse('{"__proto__": 1}')), "__proto__"],
-  ])("%s", (_, bytes, why) => {
+  ])("decodePayload rejects %s", (_, bytes, reason) => {
     expect(() => decodePayload(bytes)).toThrow(Malformed);
-    expect(() => decodePayload(bytes)).toThrow(why);
+    expect(() => decodePayload(bytes)).toThrow(reason);
   });
 
   test.each([MAX_DEPTH.request, MAX_DEPTH.message])(
-    "%d lists in one another pass on both sides, one more on neither",
+    "a nesting depth of %d is accepted, and one more is rejected by both sides",
     (depth) => {
       expect(decodePayload(encodePayload(nested(depth), depth), depth)).toEqual(nested(depth));
       expect(() => encodePayload(nested(depth + 1), depth)).toThrow();
@@ -125,7 +125,7 @@ describe("what is refused before anything is made of it", () => {
     Number.POSITIVE_INFINITY,
     new Date(0),
     Buffer.of(1),
-  ])("nobody sends %s", (value) => {
+  ])("encodePayload rejects %s", (value) => {
     expect(() => encodePayload({ value })).toThrow(Malformed);
   });
 });

@@ -1,14 +1,14 @@
-// What a certificate allows, by its issuer and by its role.
+// Checks the permissions that a certificate gets from its issuer and its role.
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { requestStatus } from "../../../../impl/runtime/tcp/request-status.ts";
 import { loadTlsCredentials, type TlsOptions } from "../../../../impl/runtime/tcp/tls.ts";
 import { until } from "../../../support/until.ts";
-import { authority } from "./certificates.ts";
-import { client, parrot } from "./parrots.ts";
+import { createAuthority } from "./certificates.ts";
+import { connectClient, startEchoNode } from "./echo-nodes.ts";
 
 const listen = (tls: TlsOptions, options = {}) =>
-  parrot("ann", { security: loadTlsCredentials(tls), peers: {}, ...options });
+  startEchoNode("ann", { security: loadTlsCredentials(tls), peers: {}, ...options });
 
 const tryStatus = async (node: Awaited<ReturnType<typeof listen>>, tls: TlsOptions) =>
   requestStatus(node.transport.address, 10_000, loadTlsCredentials(tls)).then(
@@ -17,7 +17,7 @@ const tryStatus = async (node: Awaited<ReturnType<typeof listen>>, tls: TlsOptio
   );
 
 test("a leaf cannot issue certificates even if it says CA:TRUE, but an intermediate can", async () => {
-  const ours = authority();
+  const ours = createAuthority();
   const ann = ours.issue("ann");
   const node = await listen(ann);
   const me = ours.issue("me", { extension: "basicConstraints=CA:TRUE" });
@@ -42,11 +42,11 @@ test("a leaf cannot issue certificates even if it says CA:TRUE, but an intermedi
 });
 
 test.each(["quorate-client", "quorate-admin"])("%s cannot act as a peer", async (unit) => {
-  const ours = authority();
+  const ours = createAuthority();
   const bobTls = ours.issue("bob", { units: [unit] });
   const annTls = ours.issue("ann", { units: ["quorate-node"] });
   const ann = await listen(annTls);
-  const bob = await parrot("bob", {
+  const bob = await startEchoNode("bob", {
     security: loadTlsCredentials(bobTls),
     peers: { ann: ann.transport.address },
   });
@@ -65,13 +65,16 @@ test.each(["quorate-client", "quorate-admin"])("%s cannot act as a peer", async 
 });
 
 test("a client cannot send an admin's commands, and keeps its connection", async () => {
-  const ours = authority();
+  const ours = createAuthority();
   const { transport } = await listen(ours.issue("ann"), {
     isAdminCommand: ({ text }: { text: string }) => text === "stop",
   });
   const say = (units: string[], ...texts: string[]) => {
     const security = loadTlsCredentials(ours.issue("me", { units }));
-    const caller = client([transport.address], { security, isResult: (_): _ is never => true });
+    const caller = connectClient([transport.address], {
+      security,
+      isResult: (_): _ is never => true,
+    });
     return Promise.all(texts.map((text) => caller.request({ type: "Say", text })));
   };
   expect(await say(["sales", "Quorate-Client"], "stop", "hello")).toMatchObject([
@@ -82,8 +85,8 @@ test("a client cannot send an admin's commands, and keeps its connection", async
     expect(await say(units, "stop")).toMatchObject([{ type: "Said" }]);
 });
 
-test("a misspelt or double role is refused, and a missing one on request", async () => {
-  const ours = authority();
+test("a misspelt or double role is refused, and so is a missing one with requireRoles", async () => {
+  const ours = createAuthority();
   const ann = ours.issue("ann", { units: ["quorate-node"] });
   const [lenient, strict] = [await listen(ann), await listen({ ...ann, requireRoles: true })];
   for (const units of [["quorate-clinet"], ["quorate-client", "quorate-node"]])

@@ -7,9 +7,9 @@ import { formatIssues } from "../../../../impl/kit/schema.ts";
 import { toAddresses } from "../../../../impl/runtime/tcp/address.ts";
 import { loadTlsCredentials } from "../../../../impl/runtime/tcp/tls.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-import { authority } from "./certificates.ts";
+import { createAuthority } from "./certificates.ts";
 
-/** With its stack, cause and fields. */
+/** Returns the thrown error as text, with its stack, cause and fields. */
 const errorOf = (action: () => unknown): string => {
   try {
     action();
@@ -31,7 +31,7 @@ const stderrOf = async (...args: string[]): Promise<string> => {
 };
 
 test("no TLS error contains a key, wherever and however it was given", () => {
-  const ours = authority();
+  const ours = createAuthority();
   const good = loadTlsCredentials(ours.issue("one"));
   const key = readFileSync(ours.issue("other").key, "utf8");
   const lines = key.trim().split("\n").slice(1, -1);
@@ -58,7 +58,7 @@ test.each([
   "redis://me:hunter2@127.0.0.1:1",
   "me:hunter2@127.0.0.1:1",
   "redis://me:hunter2,x@127.0.0.1:1",
-])("the password of %s is not repeated", async (url) => {
+])("error messages do not reveal the password of %s", async (url) => {
   const node = ["run", "raft", "--id", "a", "--data", temporaryFolder()];
   const errors = [
     errorOf(() => toAddresses(url)),
@@ -75,8 +75,8 @@ test.each([
   for (const error of errors) expect(error).not.toMatch(/hunter2|^$/);
 });
 
-test("the command line does not repeat a key", async () => {
-  const ours = authority();
+test("command line errors do not reveal a private key", async () => {
+  const ours = createAuthority();
   const { cert, ca } = ours.issue("one");
   const key = readFileSync(ours.issue("other").key, "utf8");
   const status = ["status", "--at", "127.0.0.1:1", "--tls-cert", cert, "--tls-ca", ca];

@@ -12,13 +12,13 @@ import {
   type TlsOptions,
 } from "../../../../impl/runtime/tcp/tls.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-import { authority } from "./certificates.ts";
+import { createAuthority } from "./certificates.ts";
 
-test("peers, clients and operators prove who they are, and others get nothing", {
+test("with TLS, only peers, clients and operators with a trusted certificate are served", {
   timeout: 60_000,
 }, async () => {
-  const ours = authority();
-  const home = temporaryFolder();
+  const ours = createAuthority();
+  const folder = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -26,21 +26,21 @@ test("peers, clients and operators prove who they are, and others get nothing", 
   };
   const lines: string[] = [];
   const log = (line: string) => void lines.push(line);
-  const starting = (id: "a" | "b" | "c", tls?: TlsOptions) =>
+  const startNode = (id: "a" | "b" | "c", tls?: TlsOptions) =>
     start(casPaxos, {
       config: { retry: [20_000, 25_000] },
       id,
       peers,
-      data: `${home}/${id}`,
+      data: `${folder}/${id}`,
       log,
       timeoutMs: 30_000,
       ...(tls && { tls }),
     });
   // Node c has no certificate, so that the other two are the majority.
   const nodes = await Promise.all([
-    starting("a", ours.issue("a")),
-    starting("b", ours.issue("b")),
-    starting("c"),
+    startNode("a", ours.issue("a")),
+    startNode("b", ours.issue("b")),
+    startNode("c"),
   ]);
   onTestFinished(async () => void (await Promise.all(nodes.map((node) => node.close()))));
   const tls = ours.issue("client");
@@ -50,36 +50,36 @@ test("peers, clients and operators prove who they are, and others get nothing", 
     value: "blue",
   });
   await client.close();
-  const { peers: seen } = await requestStatus(peers.a, 10_000, loadTlsCredentials(tls));
-  expect([seen.b.connected, seen.c.connected]).toEqual([true, false]);
+  const { peers: peerStatus } = await requestStatus(peers.a, 10_000, loadTlsCredentials(tls));
+  expect([peerStatus.b.connected, peerStatus.c.connected]).toEqual([true, false]);
 
-  const of = async (stranger?: TlsOptions): Promise<string> => {
-    const asking = connect(casPaxos, {
+  const tryGet = async (credentials?: TlsOptions): Promise<string> => {
+    const caller = connect(casPaxos, {
       at: [peers.a],
       timeoutMs: 1_000,
-      ...(stranger && { tls: stranger }),
+      ...(credentials && { tls: credentials }),
     });
-    const failure = await asking
+    const failure = await caller
       .get({ key: "colour" })
       .then(JSON.stringify, (error: Error) => error.message);
-    await asking.close();
+    await caller.close();
     return failure;
   };
-  const another = authority().issue("stranger");
-  expect(await of()).toMatch(/no answer within 1000 ms.*was not sent/);
-  expect(await of(another)).toContain("self-signed certificate in certificate chain");
-  expect(await of({ ...another, ca: tls.ca })).toContain(
+  const another = createAuthority().issue("stranger");
+  expect(await tryGet()).toMatch(/no answer within 1000 ms.*was not sent/);
+  expect(await tryGet(another)).toContain("self-signed certificate in certificate chain");
+  expect(await tryGet({ ...another, ca: tls.ca })).toContain(
     "the client's certificate is not trusted: ",
   );
   expect(lines.some((line) => line.includes("the other side does not use TLS"))).toBe(true);
 });
 
-test("whoever has no certificate gets none by taking up a session again", async () => {
-  const ours = authority();
+test("resuming a TLS session does not bypass the certificate check", async () => {
+  const ours = createAuthority();
   const node = await start(casPaxos, { data: `${temporaryFolder()}/a`, tls: ours.issue("a") });
   onTestFinished(node.close);
   const { ca } = loadTlsCredentials(ours.issue("client"));
-  const said = (
+  const connectWithoutCertificate = (
     session?: Buffer,
   ): Promise<{ readonly text: string; readonly ticket: Buffer | undefined }> =>
     new Promise((resolve, reject) => {
@@ -88,26 +88,26 @@ test("whoever has no certificate gets none by taking up a session again", async 
       socket.on("data", (bytes) => {
         text += bytes.toString();
       });
-      socket.on("session", (given) => {
-        ticket = given;
+      socket.on("session", (received) => {
+        ticket = received;
       });
       socket.on("error", reject);
       socket.on("close", () => resolve({ text, ticket }));
     });
-  const { text, ticket } = await said();
+  const { text, ticket } = await connectWithoutCertificate();
   expect(text).toContain("not trusted: it has none");
   expect(ticket).toBeDefined();
-  expect((await said(ticket)).text).toMatch(/not trusted|cannot be resumed/);
+  expect((await connectWithoutCertificate(ticket)).text).toMatch(/not trusted|cannot be resumed/);
 });
 
-test("a node that others can reach says that it uses no TLS", () => {
+test("the warning for an exposed address without TLS explains the risk", () => {
   expect(formatNodeEvent({ kind: "unprotected", address: "0.0.0.0:7001" })).toBe(
     "WARNING: 0.0.0.0:7001 can be reached from other machines and does not use TLS, so anyone who can connect can read and change all data",
   );
 });
 
-test("files that cannot be used are named", () => {
-  const ours = authority();
+test("loadTlsCredentials names a file that it cannot use", () => {
+  const ours = createAuthority();
   const [one, other] = [ours.issue("one"), ours.issue("other")];
   expect(() => loadTlsCredentials({ ...one, cert: "/nowhere.pem" })).toThrow(
     "tls.cert: cannot read /nowhere.pem: ENOENT",
@@ -129,4 +129,4 @@ test.each([
   ["::", false],
   ["10.0.0.1", false],
   ["localhost.example", false],
-])("%s is this machine alone: %s", (host, is) => expect(isLoopback(host)).toBe(is));
+])("isLoopback(%s) is %s", (host, expected) => expect(isLoopback(host)).toBe(expected));

@@ -11,22 +11,28 @@ export const drawn = (seed: number): Choose => {
   };
 };
 
-/** Every sequence of choices that a run can make, up to this many runs: returns whether these were all. */
-export const everyChoice = async (
-  most: number,
+/**
+ * Runs the function with every possible sequence of choices, up to `maxRuns`. Returns whether it
+ * covered them all.
+ */
+export const forEachChoiceSequence = async (
+  maxRuns: number,
   run: (choose: Choose) => Promise<void>,
 ): Promise<boolean> => {
-  const made: { chosen: number; of: number }[] = [];
-  for (let runs = 0; runs < most; runs++) {
+  const choices: { chosen: number; of: number }[] = [];
+  for (let runs = 0; runs < maxRuns; runs++) {
     let at = 0;
     await run((of) => {
-      if (at === made.length) made.push({ chosen: 0, of });
-      return made[at++].chosen;
+      if (at === choices.length) choices.push({ chosen: 0, of });
+      return choices[at++].chosen;
     });
-    while (made.length > 0 && made[made.length - 1].chosen + 1 === made[made.length - 1].of)
-      made.pop();
-    if (made.length === 0) return true;
-    made[made.length - 1].chosen++;
+    while (
+      choices.length > 0 &&
+      choices[choices.length - 1].chosen + 1 === choices[choices.length - 1].of
+    )
+      choices.pop();
+    if (choices.length === 0) return true;
+    choices[choices.length - 1].chosen++;
   }
   return false;
 };

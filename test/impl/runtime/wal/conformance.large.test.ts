@@ -1,5 +1,6 @@
-// The log on a disk that loses power at every call, followed in specs/storage/log-truncation.ts. The library keeps records and has
-// no cells: the test makes the spec's records, and what comes back after a crash must be the spec's log.
+// Checks the log against specs/storage/log-truncation.ts, with a power failure at every disk call.
+// The log knows nothing of the spec's cells, so the test builds the spec's records and compares the
+// recovered ones with the spec's log.
 import { expect, test } from "vitest";
 import { watch } from "../../../../checker/conform/watch.ts";
 import {
@@ -28,17 +29,17 @@ const mapping = {
   maxHidden: 3,
 } as unknown as Mapping<AnySpec, readonly object[], Step>;
 
-/** Power fails at this call after the log was made, or at the end. It fails again after the recovery. */
-const run = async (at: number, seed: number, spoil?: (disk: FakeDisk) => void) => {
+/** Cuts the power at disk call `at`, or at the end, and again after the recovery. */
+const run = async (at: number, seed: number, seedBug?: (disk: FakeDisk) => void) => {
   const fresh = new FakeDisk();
   await (await openOn(fresh, { initialise: true })).log.close();
   let disk = fresh.restarted((call) => (call === at ? "die" : undefined));
-  spoil?.(disk);
-  const watched = watch(target, mapping);
+  seedBug?.(disk);
+  const watcher = watch(target, mapping);
   let records: object[] = [];
-  let { verdict } = watched.start(records);
+  let { verdict } = watcher.start(records);
   const step = (action: Step["action"]) => {
-    if (verdict === "conforms") ({ verdict } = watched.step({ action, args: {} }, records));
+    if (verdict === "conforms") ({ verdict } = watcher.step({ action, args: {} }, records));
   };
   const work = async () => {
     const { log } = await openOn(disk);
@@ -65,7 +66,7 @@ const run = async (at: number, seed: number, spoil?: (disk: FakeDisk) => void) =
     records = (await openOn(disk)).durable.records.map(({ text }) => JSON.parse(text));
     step("crash");
   }
-  return { verdict, isLast, kept: records.length, report: watched.report(0) };
+  return { verdict, isLast, kept: records.length, report: watcher.report(0) };
 };
 
 test("after a power failure at any call, the log is one that the spec allows", async () => {
@@ -83,10 +84,10 @@ test("after a power failure at any call, the log is one that the spec allows", a
   expectCoverage("write-ahead-log", target, reports);
 });
 
-test("not if a commit is acknowledged without a sync", async () => {
-  const spoil = ({ files }: FakeDisk) => {
+test("a log that acknowledges a commit without a sync diverges from the spec", async () => {
+  const seedBug = ({ files }: FakeDisk) => {
     const { open } = files;
-    const hasty: typeof open = async (...args) => {
+    const openWithoutSync: typeof open = async (...args) => {
       const file = await open(...args);
       let isCommit = false;
       return {
@@ -98,7 +99,7 @@ test("not if a commit is acknowledged without a sync", async () => {
         sync: async () => (isCommit ? undefined : file.sync()),
       };
     };
-    Object.assign(files, { open: hasty });
+    Object.assign(files, { open: openWithoutSync });
   };
-  expect((await run(Number.POSITIVE_INFINITY, 0, spoil)).verdict).toBe("diverges");
+  expect((await run(Number.POSITIVE_INFINITY, 0, seedBug)).verdict).toBe("diverges");
 });

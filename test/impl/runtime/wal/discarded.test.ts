@@ -1,4 +1,4 @@
-// What a log may have forgotten, and what it must still have.
+// discarded.json lets recovery distinguish discarded segments from lost ones.
 import { expect, test } from "vitest";
 import type { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import { FakeDisk } from "./fake-disk.ts";
@@ -20,7 +20,7 @@ const discardedUpTo = async (upTo: number): Promise<FakeDisk> => {
   return disk;
 };
 
-const opened = (disk: FakeDisk): Promise<number[] | string> =>
+const tryOpen = (disk: FakeDisk): Promise<number[] | string> =>
   openOn(disk).then(
     ({ durable }) => durable.records.map(({ number }) => number),
     ({ code, message }: LogError) => `${code}: ${message}`,
@@ -35,15 +35,15 @@ for (const [upTo, deleted, found] of [
   [2, [3], "Records 3 to 3 are missing"],
   [2, [3, 4], "Records 3 to 4 are missing"],
 ] as const)
-  test(`discarded up to ${upTo}, and by hand ${deleted.join(", ") || "nothing"}: ${found}`, async () => {
+  test(`opening after discard(${upTo}) and deleting segments [${deleted}] gives: ${found}`, async () => {
     const disk = await discardedUpTo(upTo);
     for (const number of deleted) disk.edit(segment(number), () => undefined);
-    expect(await opened(disk)).toEqual(
+    expect(await tryOpen(disk)).toEqual(
       typeof found === "string" ? expect.stringMatching(`^corrupt: ${found}: a segment`) : found,
     );
   });
 
-test("nothing is deleted before it is on disk that it may go", async () => {
+test("no segment is deleted before discarded.json is durable", async () => {
   const disk = await discardedUpTo(5);
   const calls = disk.calls.map(({ kind, path }) => `${kind} ${path}`);
   const first = calls.findIndex((call) => call.startsWith("remove"));
@@ -55,7 +55,7 @@ test("nothing is deleted before it is on disk that it may go", async () => {
   ]);
 });
 
-test("one bit of any byte of the file is flipped, or it is gone: refused, unless it says the same", async () => {
+test("a damaged or missing discarded.json is rejected, unless its meaning is unchanged", async () => {
   const size = (await (await discardedUpTo(2)).files.read(FILE))!.length;
   for (let offset = 0; offset < size; offset++) {
     const disk = await discardedUpTo(2);
@@ -63,11 +63,11 @@ test("one bit of any byte of the file is flipped, or it is gone: refused, unless
       bytes[offset] ^= 0x10;
       return bytes;
     });
-    const found = await opened(disk);
+    const found = await tryOpen(disk);
     if (typeof found === "string") expect(found).toMatch(`corrupt: ${FILE} is damaged`);
     else expect(found).toEqual([3, 4, 5]);
   }
   const disk = await discardedUpTo(2);
   disk.edit(FILE, () => undefined);
-  expect(await opened(disk)).toMatch("corrupt: Records 1 to 2 are missing");
+  expect(await tryOpen(disk)).toMatch("corrupt: Records 1 to 2 are missing");
 });

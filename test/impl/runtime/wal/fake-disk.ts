@@ -1,8 +1,9 @@
-// A disk that keeps of what was not synced whatever it likes, sector by sector and name by name.
+// An in-memory disk. A power failure keeps an arbitrary subset of the unsynced sectors and
+// directory changes.
 import type { Files, OpenFile } from "../../../../impl/runtime/wal/files.ts";
 
-/** One of `of` possibilities, from 0. */
-export type Choose = (of: number) => number;
+/** Picks an integer from 0 to `count - 1`. */
+export type Choose = (count: number) => number;
 
 export type CallKind =
   | "create"
@@ -13,17 +14,17 @@ export type CallKind =
   | "remove"
   | "syncFolder";
 
-/** What becomes of a call that changes something: an error, or the end of the process while it runs. */
+/** The fault of a disk call: an error, or the death of the process during the call. */
 export type Fault = { readonly error: string } | "die" | undefined;
 
 export type Faults = (call: number, kind: CallKind, path: string) => Fault;
 
 interface Inode {
-  /** What the file system shows. */
+  /** The contents that reads return. */
   bytes: Buffer;
-  /** What a power failure leaves for certain. */
+  /** The contents that are certain to survive a power failure. */
   onDisk: Buffer;
-  /** Sectors and size that are yet to be written. */
+  /** The sectors that have not been synced. */
   readonly dirty: Set<number>;
   isSizeDirty: boolean;
 }
@@ -62,22 +63,24 @@ export class FakeDisk {
     });
   }
 
-  /** The disk after a power failure: of what was pending, `choose` says what got there. */
+  /** Returns the disk after a power failure. `choose` decides which pending changes survive. */
   powerFailed(choose: Choose, fault?: Faults): FakeDisk {
     const names = new Map(this.#namesOnDisk);
     for (const apply of this.#pending) if (choose(2) === 1) apply(names);
-    const left: Names = new Map([...names].map(([path, inode]) => [path, survivor(inode, choose)]));
-    return new FakeDisk(fault, choose, left);
+    const surviving: Names = new Map(
+      [...names].map(([path, inode]) => [path, afterPowerFailure(inode, choose)]),
+    );
+    return new FakeDisk(fault, choose, surviving);
   }
 
-  /** The disk after the process alone ended: what is pending still is. */
+  /** Returns the disk after a process crash. Pending changes stay pending. */
   restarted(fault?: Faults): FakeDisk {
     const next = new FakeDisk(fault, this.#choose, this.#names, this.#namesOnDisk);
     next.#pending.push(...this.#pending);
     return next;
   }
 
-  /** The bytes of a file as it is shown, to be damaged by hand: they count as on disk. */
+  /** Replaces a file's contents durably, or deletes the file, to simulate damage. */
   edit(path: string, change: (bytes: Buffer) => Buffer | undefined): void {
     const changed = change(Buffer.from(this.#names.get(path)?.bytes ?? []));
     for (const names of [this.#names, this.#namesOnDisk])
@@ -95,7 +98,10 @@ export class FakeDisk {
     return [...this.#names.keys()].sort();
   }
 
-  /** Runs a call that changes something, unless it ends the process: then it is pending, and never returns. */
+  /**
+   * Runs a call that changes the disk. If it kills the process, the change stays pending and the
+   * call never returns.
+   */
   async #call(
     kind: CallKind,
     path: string,
@@ -195,14 +201,15 @@ export class FakeDisk {
           "sync",
           path,
           () => {
-            inode.onDisk = survivor(inode, (of) => of - 1).onDisk;
+            inode.onDisk = afterPowerFailure(inode, (count) => count - 1).onDisk;
             inode.dirty.clear();
             inode.isSizeDirty = false;
           },
           true,
-          // As Linux does it: some of the pages were written, the others count as if they were, and are still shown.
+          // As on Linux, a failed sync writes only some pages, but marks all as clean and keeps
+          // them readable.
           () => {
-            inode.onDisk = survivor(inode, this.#choose).onDisk;
+            inode.onDisk = afterPowerFailure(inode, this.#choose).onDisk;
             inode.dirty.clear();
             inode.isSizeDirty = false;
           },
@@ -213,22 +220,22 @@ export class FakeDisk {
 }
 
 /**
- * The file after a power failure: any of its dirty sectors were written, and what a file grew by may be zeros or rubbish. If the last
- * possibility is always chosen, everything was written.
+ * Any subset of the dirty sectors survives, and space that the file grew by may hold zeros or
+ * garbage. Always choosing the last option keeps everything.
  */
-const survivor = ({ bytes, onDisk, dirty, isSizeDirty }: Inode, choose: Choose): Inode => {
+const afterPowerFailure = ({ bytes, onDisk, dirty, isSizeDirty }: Inode, choose: Choose): Inode => {
   const sizes = isSizeDirty
     ? [onDisk.length, (onDisk.length + bytes.length) >> 1, bytes.length]
     : [onDisk.length];
-  const left = Buffer.alloc(
+  const surviving = Buffer.alloc(
     sizes[choose(sizes.length)],
     dirty.size > 0 && choose(2) === 1 ? 0x5a : 0,
   );
-  onDisk.copy(left);
+  onDisk.copy(surviving);
   for (const sector of dirty) {
     const at = sector * SECTOR;
-    if (at < left.length && choose(2) === 1)
-      left.set(bytes.subarray(at, Math.min(at + SECTOR, left.length)), at);
+    if (at < surviving.length && choose(2) === 1)
+      surviving.set(bytes.subarray(at, Math.min(at + SECTOR, surviving.length)), at);
   }
-  return { bytes: left, onDisk: Buffer.from(left), dirty: new Set(), isSizeDirty: false };
+  return { bytes: surviving, onDisk: Buffer.from(surviving), dirty: new Set(), isSizeDirty: false };
 };

@@ -37,7 +37,8 @@ import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-// Snapshots take the form for states that exceed a string, whatever their size.
+// Force every snapshot into the fragmented format, which is meant for states too large for one
+// string.
 vi.mock("../../../../impl/kit/long-json.ts", async (original) => {
   const real = await original<typeof import("../../../../impl/kit/long-json.ts")>();
   return { ...real, stringifyLong: (value: unknown) => real.stringifyInFragments(value, 100) };
@@ -76,12 +77,12 @@ describe("fragments", () => {
     expect(JSON.stringify(parseLong(stringifyInFragments(JSON.parse(text), 10)))).toBe(text);
   });
 
-  test("do not hide from the log what is not plain data", () => {
+  test("still let the log reject values that are not plain data", () => {
     const record = { type: "State", bytes: new Uint8Array(100) };
     expect(() => splitRecord(record, 20).map(encodeRecord)).toThrow("is a Uint8Array");
   });
 
-  test("count only as a complete run", () => {
+  test("of an incomplete record are ignored", () => {
     const record = { type: "State", items: Array(20).fill("item") };
     const run = splitRecord(record, 30);
     const other = { type: "Other" };

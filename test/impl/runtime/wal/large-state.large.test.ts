@@ -54,7 +54,7 @@ test.for(protocols)(
 );
 
 test("Raft sends a new member a snapshot that exceeds a string", async () => {
-  const home = temporaryFolder();
+  const folder = temporaryFolder();
   const [a, b] = [await findFreeAddress(), await findFreeAddress()];
   const common = {
     timeoutMs: 600_000,
@@ -64,7 +64,7 @@ test("Raft sends a new member a snapshot that exceeds a string", async () => {
     ...common,
     id: "a",
     peers: { a },
-    data: join(home, "a"),
+    data: join(folder, "a"),
   });
   onTestFinished(first.close);
   await first.grow({ megabytes: 560 });
@@ -74,7 +74,7 @@ test("Raft sends a new member a snapshot that exceeds a string", async () => {
     id: "b",
     peers: { a, b },
     join: true,
-    data: join(home, "b"),
+    data: join(folder, "b"),
   });
   onTestFinished(second.close);
   await first.node.request(

@@ -1,4 +1,5 @@
-// Two at once in one process, with the steps of the slow one in between: what processes do to one another only now and then.
+// Tests the directory lock within one process, where rare races can be forced. A lock is a numbered
+// link to its holder's socket.
 import { existsSync } from "node:fs";
 import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -6,15 +7,15 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 
-/** What happens to others before the next link is made. */
-const slow = vi.hoisted(() => ({ meanwhile: async (): Promise<void> => {} }));
+/** Lets a test run other lock attempts just before the next link is created. */
+const hooks = vi.hoisted(() => ({ beforeSymlink: async (): Promise<void> => {} }));
 
 vi.mock("node:fs/promises", async (original) => {
   const real = await original<typeof import("node:fs/promises")>();
   const symlink: typeof real.symlink = async (...link) => {
-    const { meanwhile } = slow;
-    slow.meanwhile = async () => {};
-    await meanwhile();
+    const { beforeSymlink } = hooks;
+    hooks.beforeSymlink = async () => {};
+    await beforeSymlink();
     return real.symlink(...link);
   };
   return { ...real, symlink };
@@ -33,7 +34,7 @@ const locked = expect.objectContaining({
   message: expect.stringContaining(`Process ${process.pid} has the log`),
 });
 
-test("held, it is refused, the holder itself included; released, it can be taken again", async () => {
+test("a held lock is refused even to its holder, and can be taken after its release", async () => {
   for (let round = 0; round < 3; round++) {
     const lock = await lockDirectory(directory);
     await expect(lockDirectory(directory)).rejects.toEqual(locked);
@@ -42,7 +43,7 @@ test("held, it is refused, the holder itself included; released, it can be taken
   }
 });
 
-test("of many at once, one gets it, whoever had it before", async () => {
+test("exactly one of many concurrent attempts gets the lock", async () => {
   for (let round = 0; round < 20; round++) {
     const outcomes = await Promise.allSettled(
       Array.from({ length: 8 }, () => lockDirectory(directory)),
@@ -57,7 +58,7 @@ test("of many at once, one gets it, whoever had it before", async () => {
   }
 });
 
-test("numbers grow, and what the dead left is removed", async () => {
+test("lock numbers increase, and stale files are removed", async () => {
   for (let round = 0; round < 5; round++) await (await lockDirectory(directory)).release();
   expect(await readdir(join(directory, "lock"))).toEqual(["5"]);
   const lock = await lockDirectory(directory);
@@ -67,7 +68,7 @@ test("numbers grow, and what the dead left is removed", async () => {
   await lock.release();
 });
 
-test("a number that was passed does not give the lock", async () => {
+test("a stale link with a lower number does not free the lock", async () => {
   const lock = await lockDirectory(directory);
   const folder = join(directory, "lock");
   const socket = await readlink(join(folder, "1"));
@@ -78,10 +79,10 @@ test("a number that was passed does not give the lock", async () => {
   await lock.release();
 });
 
-test("one that is so slow that the link it makes was made and removed meanwhile withdraws", async () => {
+test("a slow attempt withdraws if its number was used and removed in the meantime", async () => {
   await (await lockDirectory(directory)).release();
   let holder: Awaited<ReturnType<typeof lockDirectory>> | undefined;
-  slow.meanwhile = async () => {
+  hooks.beforeSymlink = async () => {
     await (await lockDirectory(directory)).release();
     holder = await lockDirectory(directory);
     expect(existsSync(join(directory, "lock", "2"))).toBe(false);
@@ -93,13 +94,13 @@ test("one that is so slow that the link it makes was made and removed meanwhile 
   await holder?.release();
 });
 
-test("a process number that is used again means nothing: the holder is dead if nobody listens", async () => {
+test("a lock is stale if nothing listens on its socket, even if its process id is in use", async () => {
   await mkdir(join(directory, "lock"));
   await symlink(`${process.pid}-000000000000`, join(directory, "lock", "4"));
   await (await lockDirectory(directory)).release();
 });
 
-test("what cannot be told is not taken for dead", async () => {
+test("an unreadable link is an error, and is not treated as stale", async () => {
   await mkdir(join(directory, "lock"));
   await writeFile(join(directory, "lock", "4"), "");
   await expect(lockDirectory(directory)).rejects.toMatchObject({ code: "EINVAL" });

@@ -6,7 +6,7 @@ import { type Line, type Lines, openOn } from "./workload.ts";
 
 const line = (number: number, text = ""): Line => ({ type: "line", number, text });
 
-const fresh = async (segmentBytes = 400, disk = new FakeDisk()) => {
+const createLog = async (segmentBytes = 400, disk = new FakeDisk()) => {
   const { log } = await openOn(disk, { initialise: true, segmentBytes });
   disk.calls.length = 0;
   return { disk, log };
@@ -20,7 +20,7 @@ const segmentsOf = (disk: FakeDisk): number[] =>
     .flatMap((path) => /segment-0*(\d+)\.wal$/.exec(path)?.[1] ?? [])
     .map(Number);
 
-const refusal = async (action: () => unknown): Promise<unknown> => {
+const catchError = async (action: () => unknown): Promise<unknown> => {
   try {
     await action();
   } catch (error) {
@@ -30,8 +30,8 @@ const refusal = async (action: () => unknown): Promise<unknown> => {
 };
 
 describe("appending and syncing", () => {
-  test("records are numbered from 1, and come back", async () => {
-    const { disk, log } = await fresh();
+  test("records are numbered from 1 and survive reopening", async () => {
+    const { disk, log } = await createLog();
     expect([log.lsn, log.durableLsn]).toEqual([0, 0]);
     expect(log.append([line(1), line(2)])).toBe(2);
     expect(log.append([])).toBe(2);
@@ -43,8 +43,8 @@ describe("appending and syncing", () => {
     expect((await openOn(disk)).durable).toEqual({ lsn: 3, records: [line(1), line(2), line(3)] });
   });
 
-  test("what is appended in one turn is one write and one fdatasync, however often it is synced", async () => {
-    const { disk, log } = await fresh(1 << 20);
+  test("appends in one event loop turn share one write and one fdatasync", async () => {
+    const { disk, log } = await createLog(1 << 20);
     const synced: Promise<number>[] = [];
     for (let number = 1; number <= 1000; number++) {
       log.append([line(number)]);
@@ -54,8 +54,8 @@ describe("appending and syncing", () => {
     expect(kinds(disk)).toEqual(["write", "sync"]);
   });
 
-  test("what is appended while a batch is synced shares the next one", async () => {
-    const { disk, log } = await fresh(1 << 20);
+  test("appends during a sync share the next sync", async () => {
+    const { disk, log } = await createLog(1 << 20);
     log.append([line(1)]);
     const first = log.sync();
     while (kinds(disk).length === 0) await Promise.resolve();
@@ -67,8 +67,8 @@ describe("appending and syncing", () => {
     expect(kinds(disk)).toEqual(["write", "sync", "write", "sync"]);
   });
 
-  test("nothing is written before it is to be synced, and nothing to sync is no write", async () => {
-    const { disk, log } = await fresh();
+  test("the log writes only when it has records to sync", async () => {
+    const { disk, log } = await createLog();
     expect(await log.sync()).toBe(0);
     log.append([line(1)]);
     await new Promise((resolve) => setTimeout(resolve, 5));
@@ -78,7 +78,7 @@ describe("appending and syncing", () => {
   });
 
   test("a batch that is larger than a segment goes into several, each on disk before the next", async () => {
-    const { disk, log } = await fresh(300);
+    const { disk, log } = await createLog(300);
     log.append([1, 2, 3, 4].map((number) => line(number, "x".repeat(number === 2 ? 500 : 100))));
     expect(await log.sync()).toBe(4);
     const batch = ["write", "sync"];
@@ -90,8 +90,8 @@ describe("appending and syncing", () => {
     expect(segmentsOf(disk)).toEqual([1, 2, 3]);
   });
 
-  test("a record is as it was when it was appended", async () => {
-    const { disk, log } = await fresh();
+  test("mutating a record after append does not change the log", async () => {
+    const { disk, log } = await createLog();
     const changing = { ...line(1, "before") };
     log.append([changing]);
     Object.assign(changing, { text: "after" });
@@ -101,8 +101,8 @@ describe("appending and syncing", () => {
 });
 
 describe("discarding", () => {
-  const filled = async () => {
-    const { disk, log } = await fresh(200);
+  const createFiveSegments = async () => {
+    const { disk, log } = await createLog(200);
     for (let number = 1; number <= 5; number++) {
       log.append([line(number, "x".repeat(150))]);
       await log.sync();
@@ -118,8 +118,8 @@ describe("discarding", () => {
     [3, [4, 5]],
     [5, [5]],
   ] as const)
-    test(`up to ${upTo}: what is left starts with ${left[0]}`, async () => {
-      const { disk, log } = await filled();
+    test(`discard(${upTo}) keeps the segments from ${left[0]} on`, async () => {
+      const { disk, log } = await createFiveSegments();
       await log.discard(upTo);
       expect(segmentsOf(disk)).toEqual(left);
       await log.close();
@@ -127,8 +127,8 @@ describe("discarding", () => {
       expect(durable).toMatchObject({ lsn: 5, records: left.map((number) => ({ number })) });
     });
 
-  test("once it is on disk that they may go, oldest first, each gone from the disk before the next", async () => {
-    const { disk, log } = await filled();
+  test("records the discard durably, then deletes and syncs one segment at a time", async () => {
+    const { disk, log } = await createFiveSegments();
     await log.discard(3);
     expect(kinds(disk).slice(0, 5)).toEqual(["create", "write", "sync", "rename", "syncFolder"]);
     expect(kinds(disk).slice(5)).toEqual([
@@ -142,7 +142,7 @@ describe("discarding", () => {
   });
 
   test("a write does not wait until all segments are deleted", async () => {
-    const { disk, log } = await filled();
+    const { disk, log } = await createFiveSegments();
     const discarded = log.discard(4);
     log.append([line(6)]);
     await log.sync();
@@ -152,7 +152,7 @@ describe("discarding", () => {
   });
 
   test("waits until the log is durable up to `after`", async () => {
-    const { disk, log } = await filled();
+    const { disk, log } = await createFiveSegments();
     log.append([line(6)]);
     let done = false;
     const discarded = log.discard(4, 6).then(() => (done = true));
@@ -163,35 +163,35 @@ describe("discarding", () => {
     expect(segmentsOf(disk)).toEqual([5, 6]);
   });
 
-  test("what was never appended cannot be discarded, nor waited for", async () => {
-    const { log } = await filled();
+  test("rejects positions that were never appended", async () => {
+    const { log } = await createFiveSegments();
     for (const action of [
       () => log.discard(6),
       () => log.discard(1, 6),
       () => log.discard(Number.NaN),
     ])
-      expect(await refusal(action)).toMatchObject({ code: "misuse" });
+      expect(await catchError(action)).toMatchObject({ code: "misuse" });
     expect(log.failure).toBeUndefined();
   });
 });
 
-describe("an error of the disk", () => {
+describe("disk errors", () => {
   for (const [error, code] of [
     ["EIO", "input-output"],
     ["ENOSPC", "disk-full"],
     ["EDQUOT", "disk-full"],
   ] as const)
-    test(`${error}: whoever waits is told, and everything after is refused with the same`, async () => {
+    test(`${error} rejects all pending and later calls with the same error`, async () => {
       let failing = false;
-      const { disk, log } = await fresh(
+      const { disk, log } = await createLog(
         400,
         new FakeDisk((_, kind) => (failing && kind === "sync" ? { error } : undefined)),
       );
       failing = true;
       log.append([line(1)]);
       const waiting = [log.sync(), log.discard(1), log.rememberPeer("a", "x")];
-      const told = await Promise.allSettled(waiting);
-      expect(told.map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
+      const outcomes = await Promise.allSettled(waiting);
+      expect(outcomes.map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
       expect(log.failure).toMatchObject({ name: "LogError", code, cause: { code: error } });
       failing = false;
       const before = disk.calls.length;
@@ -203,28 +203,28 @@ describe("an error of the disk", () => {
         () => log.forgetPeer("b"),
       ];
       for (const action of [...actions, () => log.close(), () => log.close()])
-        expect(await refusal(action)).toBe(log.failure);
+        expect(await catchError(action)).toBe(log.failure);
       expect(disk.calls.length).toBe(before);
     });
 
-  test("its message says what happened and that the process must stop", async () => {
+  test("the message gives the cause and says to stop the process", async () => {
     const full = new FakeDisk((_, kind, path) =>
       kind === "write" && path.endsWith(".wal") ? { error: "ENOSPC" } : undefined,
     );
-    const { log } = await fresh(400, full);
+    const { log } = await createLog(400, full);
     log.append([line(1)]);
-    expect(String(await refusal(() => log.sync()))).toBe(
+    expect(String(await catchError(() => log.sync()))).toBe(
       "LogError: The log in data has failed: the disk is full (ENOSPC: made up, write 'data/segment-0000000000000001.wal'). Free some " +
         "space. Stop the process, fix the cause, and start it again. Synced records are safe, but unsynced ones may be lost. " +
         "Retrying without a restart could report a record as durable that never reached the disk.",
     );
   });
 
-  test("a discard that nobody waits for does not end the process", async () => {
-    let unheard: unknown;
-    const hear = (error: unknown) => (unheard = error);
-    process.on("unhandledRejection", hear);
-    const { log } = await fresh(
+  test("a failed discard that is not awaited causes no unhandled rejection", async () => {
+    let unhandled: unknown;
+    const onUnhandled = (error: unknown) => (unhandled = error);
+    process.on("unhandledRejection", onUnhandled);
+    const { log } = await createLog(
       400,
       new FakeDisk((_, kind, path) =>
         kind === "write" && path.endsWith(".wal") ? { error: "EIO" } : undefined,
@@ -232,15 +232,15 @@ describe("an error of the disk", () => {
     );
     log.append([line(1)]);
     void log.discard(1);
-    await refusal(() => log.sync());
+    await catchError(() => log.sync());
     await new Promise((resolve) => setTimeout(resolve, 10));
-    process.off("unhandledRejection", hear);
-    expect([log.failure?.code, unheard]).toEqual(["input-output", undefined]);
+    process.off("unhandledRejection", onUnhandled);
+    expect([log.failure?.code, unhandled]).toEqual(["input-output", undefined]);
   });
 });
 
 describe("closing", () => {
-  test("makes everything durable, lets go of the lock once, and ends all use", async () => {
+  test("syncs all records, releases the lock once, and rejects later calls", async () => {
     const disk = new FakeDisk();
     let released = 0;
     const { log } = await openLog<Lines>(
@@ -258,10 +258,10 @@ describe("closing", () => {
       () => log.discard(1),
       () => log.rememberPeer("a", "x"),
     ])
-      expect(await refusal(action)).toMatchObject({ code: "closed" });
+      expect(await catchError(action)).toMatchObject({ code: "closed" });
   });
 
-  test("a log that cannot be opened lets go of the lock", async () => {
+  test("a failed open releases the lock", async () => {
     let released = 0;
     const disk = new FakeDisk((_, kind) => (kind === "rename" ? { error: "EIO" } : undefined));
     const opening = openLog<Lines>(
@@ -269,7 +269,7 @@ describe("closing", () => {
       { cluster: "bank", node: "b", protocol: "lines", version: 1, initialise: true },
       { files: disk.files, lock: async () => ({ release: async () => void released++ }) },
     );
-    expect(await refusal(() => opening)).toMatchObject({
+    expect(await catchError(() => opening)).toMatchObject({
       code: "input-output",
       message: expect.stringContaining("cannot be opened"),
     });
@@ -278,37 +278,37 @@ describe("closing", () => {
 });
 
 describe("records", () => {
-  test("one that is refused is not appended, nor are those with it", async () => {
-    const { log } = await fresh();
+  test("an invalid record rejects its whole batch", async () => {
+    const { log } = await createLog();
     const bad = { type: "line", number: 2, text: new Map() } as unknown as Line;
-    expect(await refusal(() => log.append([line(1), bad]))).toBeInstanceOf(LogError);
+    expect(await catchError(() => log.append([line(1), bad]))).toBeInstanceOf(LogError);
     expect([log.lsn, log.append([line(1)]), await log.sync()]).toEqual([0, 1, 1]);
   });
 });
 
 describe("peers", () => {
-  test("one that comes back as it was is welcome; as another it is refused, until it is forgotten", async () => {
-    const { disk, log } = await fresh();
+  test("rememberPeer rejects a changed incarnation until forgetPeer is called", async () => {
+    const { disk, log } = await createLog();
     await log.rememberPeer("a", "first");
     disk.calls.length = 0;
     await log.rememberPeer("a", "first");
     expect(disk.calls).toEqual([]);
-    const error = await refusal(() => log.rememberPeer("a", "second"));
+    const error = await catchError(() => log.rememberPeer("a", "second"));
     expect(error).toMatchObject({
       code: "peer-replaced",
       message: expect.stringMatching(/had incarnation first and now has second/),
     });
     expect([log.failure, [...log.peers]]).toEqual([undefined, [["a", "first"]]]);
     await log.close();
-    const { log: again } = await openOn(disk);
-    expect([...again.peers]).toEqual([["a", "first"]]);
-    await again.forgetPeer("a");
-    await again.rememberPeer("a", "second");
-    expect([...again.peers]).toEqual([["a", "second"]]);
+    const { log: reopened } = await openOn(disk);
+    expect([...reopened.peers]).toEqual([["a", "first"]]);
+    await reopened.forgetPeer("a");
+    await reopened.rememberPeer("a", "second");
+    expect([...reopened.peers]).toEqual([["a", "second"]]);
   });
 
-  test("two that ask at once do not overwrite one another", async () => {
-    const { disk, log } = await fresh();
+  test("concurrent rememberPeer calls are all stored", async () => {
+    const { disk, log } = await createLog();
     await Promise.all([
       log.rememberPeer("a", "1"),
       log.rememberPeer("c", "2"),
@@ -324,8 +324,8 @@ describe("peers", () => {
     );
   });
 
-  test("an operator may write them by hand, without a checksum", async () => {
-    const { disk, log } = await fresh();
+  test("peers.json can be written by hand, without a checksum", async () => {
+    const { disk, log } = await createLog();
     await log.close();
     disk.edit("data/peers.json", () => Buffer.from('{"format": 1, "peers": [["a", "first"]]}'));
     expect([...(await openOn(disk)).log.peers]).toEqual([["a", "first"]]);

@@ -20,7 +20,7 @@ test.each([
   ["win32", "Windows"],
   ["aix", "aix"],
 ] as const)(
-  "on %s, what needs durable files fails before it writes any",
+  "on %s, operations that need durable files fail before writing anything",
   async (platform, name) => {
     const folder = temporaryFolder();
     pretendPlatform(platform);

@@ -1,4 +1,4 @@
-// A process that uses a log on the real disk, for tests that kill it: says on its standard output what it was told.
+// A child process that uses a log on the real disk and prints its progress, for tests that kill it.
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -7,7 +7,7 @@ import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
 import { built } from "../../../build.setup.ts";
 import type { Lines } from "./workload.ts";
 
-export const REAL = {
+export const LOG_OPTIONS = {
   cluster: "bank",
   node: "b",
   protocol: "lines",
@@ -15,44 +15,44 @@ export const REAL = {
   segmentBytes: 20_000,
 };
 
-/** Tests import its source, and start what that is compiled to. */
+/** Tests import this source file, but spawn its compiled form. */
 const program = built("test/impl/runtime/wal/process.ts");
 
-export interface Started {
+export interface LogProcess {
   readonly child: ChildProcess;
   readonly pid: number;
-  /** What it said so far. */
-  readonly said: string[];
-  /** Waits until it has said so many lines, or has ended. */
+  /** The lines printed so far. */
+  readonly output: string[];
+  /** Waits until the process has printed this many lines, or has exited. */
   until(lines: number): Promise<void>;
   ended: Promise<NodeJS.Signals | number | null>;
 }
 
-/** `hold`: opens the log and waits. `append`: appends without end, and says how far the log is durable. */
-export const start = (role: "hold" | "append", directory: string): Started => {
+/** `hold` opens the log and waits. `append` appends forever and prints each durable position. */
+export const startLogProcess = (role: "hold" | "append", directory: string): LogProcess => {
   const child = spawn(process.execPath, [program, role, directory], {
     stdio: ["ignore", "pipe", "inherit"],
   });
-  const said: string[] = [];
-  let heard = () => {};
+  const output: string[] = [];
+  let notify = () => {};
   createInterface({ input: child.stdout! }).on("line", (line) => {
-    said.push(line);
-    heard();
+    output.push(line);
+    notify();
   });
   const ended = new Promise<NodeJS.Signals | number | null>((resolve) => {
     child.on("close", (code, signal) => {
       resolve(signal ?? code);
-      heard();
+      notify();
     });
   });
   const until = async (lines: number): Promise<void> => {
-    while (said.length < lines && child.exitCode === null && child.signalCode === null)
-      await new Promise<void>((resolve) => (heard = resolve));
+    while (output.length < lines && child.exitCode === null && child.signalCode === null)
+      await new Promise<void>((resolve) => (notify = resolve));
   };
-  return { child, pid: child.pid!, said, until, ended };
+  return { child, pid: child.pid!, output, until, ended };
 };
 
-/** Which record has this number: its length depends on it, so that frames end anywhere. */
+/** The record with this number. Lengths vary, so that frames end at many offsets. */
 export const lineOf = (number: number): Lines["record"] => ({
   type: "line",
   number,
@@ -60,14 +60,14 @@ export const lineOf = (number: number): Lines["record"] => ({
 });
 
 const append = async (directory: string): Promise<never> => {
-  const { log, durable } = await openLog<Lines>(directory, REAL);
-  say(`held ${durable.lsn}`);
+  const { log, durable } = await openLog<Lines>(directory, LOG_OPTIONS);
+  print(`held ${durable.lsn}`);
   for (;;) {
     for (let batch = 0; batch < 5; batch++) {
       for (let record = 0; record <= batch; record++) log.append([lineOf(log.lsn + 1)]);
-      void log.sync().then((lsn) => say(String(lsn)));
+      void log.sync().then((lsn) => print(String(lsn)));
     }
-    // Once in a while most of it is discarded.
+    // Occasionally discard most of the log.
     if (log.lsn % 400 < 15) void log.discard(log.lsn - 100);
     await log.sync();
   }
@@ -75,15 +75,15 @@ const append = async (directory: string): Promise<never> => {
 
 const hold = async (directory: string): Promise<void> => {
   try {
-    await openLog<Lines>(directory, REAL);
-    say("held");
+    await openLog<Lines>(directory, LOG_OPTIONS);
+    print("held");
     setInterval(() => {}, 1000);
   } catch (error) {
-    say(error instanceof LogError ? `${error.code}: ${error.message}` : String(error));
+    print(error instanceof LogError ? `${error.code}: ${error.message}` : String(error));
   }
 };
 
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const [, , role, directory] = process.argv;

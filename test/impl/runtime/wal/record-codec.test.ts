@@ -4,9 +4,9 @@ import { decodeRecords, encodeRecord } from "../../../../impl/runtime/wal/frame.
 
 const nested = (depth: number): unknown => (depth === 0 ? 1 : [nested(depth - 1)]);
 
-describe("what comes back as it was", () => {
+describe("records round-trip", () => {
   const values: Record<string, unknown> = {
-    "nothing, truth, text, numbers": [
+    "null, booleans, strings and numbers": [
       null,
       true,
       false,
@@ -43,7 +43,7 @@ describe("what comes back as it was", () => {
     expect(decodeRecords(encodeRecord({ a: undefined, b: 1 }))).toEqual([{ b: 1 }]));
 });
 
-describe("what would come back as something else is refused, and where it is is said", () => {
+describe("encodeRecord rejects a value that would not round-trip, and names its path", () => {
   const values: [unknown, RegExp][] = [
     [{ locks: new Map() }, /^the record\.locks is a Map\. A record must be plain JSON/],
     [[new Set()], /^the record\[0\] is a Set/],

@@ -1,4 +1,4 @@
-// What opening a log makes of a directory that is not as the log left it.
+// Tests how openLog recovers or rejects a damaged directory.
 import { describe, expect, test } from "vitest";
 import { checksum } from "../../../../impl/runtime/crc32c.ts";
 import { encodeLogFrame, FRAME_HEADER_BYTES } from "../../../../impl/runtime/wal/frame.ts";
@@ -6,10 +6,10 @@ import type { LogError } from "../../../../impl/runtime/wal/log-error.ts";
 import type { LogOptions } from "../../../../impl/runtime/wal/open-log.ts";
 import { expectGolden } from "../../../golden.ts";
 import { FakeDisk } from "./fake-disk.ts";
-import { History, type Operation, openedBy, openOn, run } from "./workload.ts";
+import { History, type Operation, openAndVerify, openOn, runOperations } from "./workload.ts";
 
-const append = (...sizes: number[]): Operation => ({ does: "append", sizes });
-const sync: Operation = { does: "sync" };
+const append = (...sizes: number[]): Operation => ({ kind: "append", sizes });
+const sync: Operation = { kind: "sync" };
 
 const FIRST = "data/segment-0000000000000001.wal";
 const MIDDLE = "data/segment-0000000000000004.wal";
@@ -31,24 +31,26 @@ const template = (async () => {
     sync,
     append(7),
   ];
-  expect(await run(new History(), disk, [{ does: "meet", peer: "a" }, ...batches])).toBe("done");
+  expect(await runOperations(new History(), disk, [{ kind: "meet", peer: "a" }, ...batches])).toBe(
+    "done",
+  );
   expect(disk.paths()).toEqual(["data/identity.json", "data/peers.json", FIRST, MIDDLE, LAST]);
   return disk;
 })();
 
-/** A disk of its own, since all of the template is synced. */
-const sample = async (): Promise<FakeDisk> => (await template).powerFailed(() => 0);
+/** The template is fully synced, so a power failure gives an exact copy. */
+const copyTemplate = async (): Promise<FakeDisk> => (await template).powerFailed(() => 0);
 
 const sizeOf = async (disk: FakeDisk, path: string): Promise<number> =>
   (await disk.files.read(path))!.length;
 
-const flipped = (offset: number) => (bytes: Buffer) => {
+const flipBit = (offset: number) => (bytes: Buffer) => {
   bytes[offset] ^= 0x10;
   return bytes;
 };
 
 /** Where the frames of a segment start, and where the last one ends. */
-const framesOf = async (disk: FakeDisk, path = LAST): Promise<number[]> => {
+const frameOffsets = async (disk: FakeDisk, path = LAST): Promise<number[]> => {
   const bytes = Buffer.from((await disk.files.read(path))!);
   const starts = [32 + bytes.readUInt32BE(12) + 4];
   for (let at = starts[0]; at < bytes.length; starts.push(at)) at += 28 + bytes.readUInt32BE(at);
@@ -58,19 +60,19 @@ const framesOf = async (disk: FakeDisk, path = LAST): Promise<number[]> => {
 const numbersIn = async (disk: FakeDisk): Promise<number[]> =>
   (await openOn(disk)).durable.records.map(({ number }) => number);
 
-const refusalOf = (disk: FakeDisk, options: Partial<LogOptions> = {}): Promise<LogError> =>
+const catchOpenError = (disk: FakeDisk, options: Partial<LogOptions> = {}): Promise<LogError> =>
   openOn(disk, options).then(
     () => expect.fail("it was opened"),
     (error: LogError) => error,
   );
 
-test("one bit of any byte is flipped: refused, unless it is in the last frame of all", async () => {
-  const [, , lastFrame] = await framesOf(await sample());
+test("a flipped bit is reported as corruption, except in the last frame, which counts as torn", async () => {
+  const [, , lastFrame] = await frameOffsets(await copyTemplate());
   const found = { refused: 0, torn: 0 };
   for (const path of [FIRST, MIDDLE, LAST])
-    for (let offset = 0; offset < (await sizeOf(await sample(), path)); offset++) {
-      const disk = await sample();
-      disk.edit(path, flipped(offset));
+    for (let offset = 0; offset < (await sizeOf(await copyTemplate(), path)); offset++) {
+      const disk = await copyTemplate();
+      disk.edit(path, flipBit(offset));
       const mayBeTorn = path === LAST && offset >= lastFrame;
       found[mayBeTorn ? "torn" : "refused"]++;
       if (mayBeTorn)
@@ -78,19 +80,19 @@ test("one bit of any byte is flipped: refused, unless it is in the last frame of
           durable: { lsn: 7 },
           torn: { file: LAST, offset: lastFrame },
         });
-      else expect((await refusalOf(disk)).code, `byte ${offset} of ${path}`).toBe("corrupt");
+      else expect((await catchOpenError(disk)).code, `byte ${offset} of ${path}`).toBe("corrupt");
     }
   expect(found.torn).toBeGreaterThan(40);
   expect(found.refused).toBeGreaterThan(1000);
 });
 
 for (const path of ["data/identity.json", "data/peers.json"])
-  test(`one bit of any byte of ${path} is flipped: refused, unless it says the same`, async () => {
-    const size = await sizeOf(await sample(), path);
+  test(`a flipped bit in ${path} is rejected, unless the meaning is unchanged`, async () => {
+    const size = await sizeOf(await copyTemplate(), path);
     let refused = 0;
     for (let offset = 0; offset < size; offset++) {
-      const disk = await sample();
-      disk.edit(path, flipped(offset));
+      const disk = await copyTemplate();
+      disk.edit(path, flipBit(offset));
       const outcome = await openOn(disk).catch((error: LogError) => error.code);
       if (typeof outcome === "string")
         refused += Number(["corrupt", "other-identity"].includes(outcome));
@@ -99,10 +101,10 @@ for (const path of ["data/identity.json", "data/peers.json"])
     expect(refused).toBeGreaterThan(0.8 * size);
   });
 
-test("the last segment is cut at any byte: its whole frames are there, and what is left of another is cut off", async () => {
-  const starts = await framesOf(await sample());
+test("a last segment truncated at any byte keeps its complete frames", async () => {
+  const starts = await frameOffsets(await copyTemplate());
   for (let size = starts[0]; size < starts[3]; size++) {
-    const disk = await sample();
+    const disk = await copyTemplate();
     disk.edit(LAST, (bytes) => bytes.subarray(0, size));
     const whole = starts.filter((start) => start <= size).length - 1;
     const { durable, torn } = await openOn(disk);
@@ -112,7 +114,7 @@ test("the last segment is cut at any byte: its whole frames are there, and what 
   }
 });
 
-describe("a tail that a crash can leave is cut off", () => {
+describe("recovery truncates a torn tail of", () => {
   const tails: Record<string, (end: Buffer) => Buffer> = {
     zeros: () => Buffer.alloc(5000),
     rubbish: () =>
@@ -123,8 +125,8 @@ describe("a tail that a crash can leave is cut off", () => {
   };
   for (const [name, tail] of Object.entries(tails))
     test(name, async () => {
-      const disk = await sample();
-      const [, , lastFrame, end] = await framesOf(disk);
+      const disk = await copyTemplate();
+      const [, , lastFrame, end] = await frameOffsets(disk);
       disk.edit(LAST, (bytes) => Buffer.concat([bytes, tail(bytes.subarray(lastFrame))]));
       expect(await openOn(disk)).toMatchObject({
         durable: { lsn: 8 },
@@ -135,28 +137,28 @@ describe("a tail that a crash can leave is cut off", () => {
     });
 });
 
-/** A header of a frame, as a client would forge it that does not know the salt, in text that is written as it is. */
-const forged = (): string => {
+/** A frame header as ASCII text, forged without knowing the log's salt. */
+const forgeFrameHeader = (): string => {
   const headers = Array.from({ length: 10_000 }, (_, payload) =>
     encodeLogFrame([Buffer.from(`x${payload}`)], 9, 0, 0).bytes.subarray(0, FRAME_HEADER_BYTES),
   );
   return headers.find((header) => header.every((byte) => byte < 0x80))!.toString("latin1");
 };
 
-test("what a client wrote cannot pass for a later frame", async () => {
+test("a record's contents cannot be mistaken for a later frame", async () => {
   const options = { initialise: true, segmentBytes: 1 << 20 };
   const disk = new FakeDisk();
   const { log } = await openOn(disk, options);
   log.append([{ type: "line", number: 1, text: "kept" }]);
   await log.sync();
-  log.append([{ type: "line", number: 2, text: forged().repeat(3) }]);
+  log.append([{ type: "line", number: 2, text: forgeFrameHeader().repeat(3) }]);
   await log.close();
   disk.edit(FIRST, (bytes) => bytes.subarray(0, -1));
   expect(await openOn(disk)).toMatchObject({ durable: { lsn: 1 }, torn: { file: FIRST } });
 });
 
-test("files that were being written when a process was killed are removed; dot files and lost+found are let be", async () => {
-  const disk = await sample();
+test("recovery removes unfinished files, and ignores dot files and lost+found", async () => {
+  const disk = await copyTemplate();
   const left = [
     "identity.json.unfinished",
     "peers.json.unfinished",
@@ -176,11 +178,11 @@ test("files that were being written when a process was killed are removed; dot f
   ]);
 });
 
-test("initialising that was interrupted starts over, but not over records", async () => {
-  const disk = await sample();
+test("an interrupted initialisation can be repeated, unless the log has records", async () => {
+  const disk = await copyTemplate();
   disk.edit("data/identity.json", () => undefined);
-  expect((await refusalOf(disk)).code).toBe("not-initialised");
-  expect((await refusalOf(disk, { initialise: true })).code).toBe("corrupt");
+  expect((await catchOpenError(disk)).code).toBe("not-initialised");
+  expect((await catchOpenError(disk, { initialise: true })).code).toBe("corrupt");
   const fresh = new FakeDisk();
   await (await openOn(fresh, { initialise: true })).log.close();
   fresh.edit("data/identity.json", () => undefined);
@@ -189,24 +191,24 @@ test("initialising that was interrupted starts over, but not over records", asyn
   });
 });
 
-test("an incarnation is drawn when a directory is initialised, and stays", async () => {
+test("initialisation gives a directory a random incarnation that persists", async () => {
   const [one, other] = [new FakeDisk(), new FakeDisk()];
   const [history, otherHistory] = [new History(), new History()];
-  await (await openedBy(history, one)).log.close();
-  await (await openedBy(otherHistory, other)).log.close();
+  await (await openAndVerify(history, one)).log.close();
+  await (await openAndVerify(otherHistory, other)).log.close();
   expect(history.incarnation).toMatch(/^[0-9a-f]{32}$/);
   expect(otherHistory.incarnation).not.toBe(history.incarnation);
   expect((await openOn(one)).log.identity.incarnation).toBe(history.incarnation);
 });
 
-/** With the checksum that its header has now. */
-const signed = (segment: Buffer): Buffer => {
+/** Recomputes the checksum of an edited segment header. */
+const fixHeaderChecksum = (segment: Buffer): Buffer => {
   const end = 32 + segment.readUInt32BE(12);
   segment.writeUInt32BE(checksum(segment.subarray(0, end)), end);
   return segment;
 };
 
-// Each is a directory that must not be opened; the transcript holds what the operator is told.
+// Each case must make openLog fail. The golden file has the error messages.
 type Damage = (
   disk: FakeDisk,
   frames: readonly number[],
@@ -264,7 +266,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
   "an earlier segment that lost its last frame": [
     "corrupt",
     async (disk) => {
-      const [, second] = await framesOf(disk, FIRST);
+      const [, second] = await frameOffsets(disk, FIRST);
       disk.edit(FIRST, (bytes) => bytes.subarray(0, second));
     },
   ],
@@ -272,7 +274,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     "corrupt",
     (disk) => disk.edit(MIDDLE, (bytes) => Buffer.concat([bytes, Buffer.alloc(9)])),
   ],
-  "a bad header of the last segment": ["corrupt", (disk) => disk.edit(LAST, flipped(20))],
+  "a bad header of the last segment": ["corrupt", (disk) => disk.edit(LAST, flipBit(20))],
   "an empty last segment": ["corrupt", (disk) => disk.edit(LAST, () => Buffer.alloc(0))],
   "a last segment that is no segment": [
     "corrupt",
@@ -283,7 +285,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     (disk) =>
       disk.edit(LAST, (bytes) => {
         bytes.writeUInt32BE(2, 8);
-        return signed(bytes);
+        return fixHeaderChecksum(bytes);
       }),
   ],
   "a segment under another's name": [
@@ -295,15 +297,15 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
   ],
   "bad records before a later frame": [
     "corrupt",
-    (disk, [, second]) => disk.edit(LAST, flipped(second + 30)),
+    (disk, [, second]) => disk.edit(LAST, flipBit(second + 30)),
   ],
   "a bad header before a later frame": [
     "corrupt",
-    (disk, [first]) => disk.edit(LAST, flipped(first + 2)),
+    (disk, [first]) => disk.edit(LAST, flipBit(first + 2)),
   ],
   "bad records before a later frame whose records are torn": [
     "corrupt",
-    (disk, [, second]) => disk.edit(LAST, (bytes) => flipped(second + 30)(bytes.subarray(0, -1))),
+    (disk, [, second]) => disk.edit(LAST, (bytes) => flipBit(second + 30)(bytes.subarray(0, -1))),
   ],
   "a page of zeros before a later frame": [
     "corrupt",
@@ -336,7 +338,7 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
     (disk) =>
       disk.edit(MIDDLE, (bytes) => {
         bytes.writeUInt32BE(0x12345678, 28);
-        return signed(bytes);
+        return fixHeaderChecksum(bytes);
       }),
   ],
   "no bytes for a segment": ["misuse", () => ({ segmentBytes: 0 })],
@@ -344,13 +346,13 @@ const refusals: Record<string, [code: LogError["code"], Damage]> = {
   "half a version": ["misuse", () => ({ version: 1.5 })],
 };
 
-test("what is refused, and what the operator is told", async () => {
+test("openLog rejects each kind of damage with its code and message, and changes nothing", async () => {
   const lines: string[] = [];
   for (const [name, [code, damage]] of Object.entries(refusals)) {
-    const disk = await sample();
-    const options = await damage(disk, await framesOf(disk));
+    const disk = await copyTemplate();
+    const options = await damage(disk, await frameOffsets(disk));
     const before = disk.paths();
-    const error = await refusalOf(disk, options ?? {});
+    const error = await catchOpenError(disk, options ?? {});
     expect({ name, code: error.code }).toEqual({ name, code });
     expect(disk.paths(), "nothing was changed").toEqual(before);
     expect(disk.calls.filter(({ kind }) => kind !== "syncFolder")).toEqual([]);

@@ -5,22 +5,23 @@ import type { Isolation } from "../../../../impl/services/database/directory.ts"
 import { virtualCluster } from "./virtual-cluster.ts";
 
 type Step = (tx: Transaction) => Promise<unknown>;
-const number = async (tx: Transaction, key: string): Promise<number> => Number(await tx.get(key));
+const getNumber = async (tx: Transaction, key: string): Promise<number> =>
+  Number(await tx.get(key));
 
 /**
- * Transactions that take their steps in turn the first time they run: the first of all, then the second of all. Each is told what it had
- * to be tried again for.
+ * Interleaves the transactions' steps round-robin on their first attempt. Returns the final rows
+ * and the reasons for retries.
  */
-const together = async (
+const runInterleaved = async (
   isolation: Isolation,
-  first: Readonly<Record<string, string>>,
+  initialRows: Readonly<Record<string, string>>,
   transactions: readonly Step[][],
 ) => {
   const cluster = virtualCluster({ seed: 1, isolation });
   const db = cluster.client();
   const work = async () => {
     await db.transaction(async (tx) => {
-      for (const [key, value] of Object.entries(first)) await tx.put(key, value);
+      for (const [key, value] of Object.entries(initialRows)) await tx.put(key, value);
     });
     const reasons: string[] = [];
     await Promise.all(
@@ -28,12 +29,12 @@ const together = async (
         const client = cluster.client();
         let isFirst = true;
         const run = async (tx: Transaction): Promise<void> => {
-          const apart = isFirst ? 100 : 0;
+          const delayMs = isFirst ? 100 : 0;
           isFirst = false;
-          await cluster.time.sleep((i * apart) / transactions.length);
+          await cluster.time.sleep((i * delayMs) / transactions.length);
           for (const step of steps) {
             await step(tx);
-            await cluster.time.sleep(apart);
+            await cluster.time.sleep(delayMs);
           }
         };
         return client.transaction(run, { onRetry: (reason) => void reasons.push(reason) });
@@ -45,27 +46,27 @@ const together = async (
   return cluster.until(work());
 };
 
-/** Each may take 100 if both accounts together have it. */
+/** Withdraws 100 if the two accounts together hold that much. */
 const withdraw = (from: string): Step[] => {
   let total = 0;
   return [
     async (tx) => {
-      total = (await number(tx, "ann")) + (await number(tx, "tom"));
+      total = (await getNumber(tx, "ann")) + (await getNumber(tx, "tom"));
     },
     async (tx) => {
-      if (total >= 100) await tx.put(from, String((await number(tx, from)) - 100));
+      if (total >= 100) await tx.put(from, String((await getNumber(tx, from)) - 100));
     },
   ];
 };
 
-test("write skew: snapshots show it, locks do not", async () => {
+test("write skew occurs under snapshot isolation, but not under serializable isolation", async () => {
   const accounts = { ann: "50", tom: "50" };
   const both = [withdraw("ann"), withdraw("tom")];
-  expect(await together("snapshot", accounts, both)).toEqual({
+  expect(await runInterleaved("snapshot", accounts, both)).toEqual({
     rows: { ann: "-50", tom: "-50" },
     reasons: [],
   });
-  const { rows, reasons } = await together("serializable", accounts, both);
+  const { rows, reasons } = await runInterleaved("serializable", accounts, both);
   expect(reasons).toEqual(["deadlock"]);
   expect(Object.values(rows).sort()).toEqual(["-50", "50"]);
 });
@@ -75,24 +76,24 @@ test.each(["snapshot", "serializable"] as const)("%s: no update is lost", async 
     let value = 0;
     return [
       async (tx) => {
-        value = await number(tx, "count");
+        value = await getNumber(tx, "count");
       },
       (tx) => tx.put("count", String(value + 1)),
     ];
   };
-  const { rows, reasons } = await together(isolation, { count: "0" }, [add(), add()]);
+  const { rows, reasons } = await runInterleaved(isolation, { count: "0" }, [add(), add()]);
   expect(rows).toEqual({ count: "2" });
   expect(reasons).toEqual([isolation === "snapshot" ? "conflict" : "deadlock"]);
 });
 
 test.each(["snapshot", "serializable"] as const)(
-  "%s: a second look finds no phantom",
+  "%s: a repeated range read sees no phantom",
   async (isolation) => {
     const found: string[][] = [];
-    const look: Step = async (tx) =>
+    const listTasks: Step = async (tx) =>
       void found.push((await tx.list({ prefix: "task-" })).map(({ key }) => key));
-    const { rows } = await together(isolation, { "task-1": "" }, [
-      [look, look],
+    const { rows } = await runInterleaved(isolation, { "task-1": "" }, [
+      [listTasks, listTasks],
       [(tx) => tx.put("task-2", "")],
     ]);
     expect(found).toEqual([["task-1"], ["task-1"]]);
@@ -100,7 +101,7 @@ test.each(["snapshot", "serializable"] as const)(
   },
 );
 
-test("phantoms: who may add a task only while there are none", async () => {
+test("write skew through a phantom occurs only under snapshot isolation", async () => {
   const add = (task: string): Step[] => {
     let isFree = false;
     return [
@@ -113,30 +114,33 @@ test("phantoms: who may add a task only while there are none", async () => {
     ];
   };
   const both = () => [add("task-1"), add("task-2")];
-  expect(Object.keys((await together("snapshot", {}, both())).rows)).toEqual(["task-1", "task-2"]);
-  expect(Object.keys((await together("serializable", {}, both())).rows)).toHaveLength(1);
+  expect(Object.keys((await runInterleaved("snapshot", {}, both())).rows)).toEqual([
+    "task-1",
+    "task-2",
+  ]);
+  expect(Object.keys((await runInterleaved("serializable", {}, both())).rows)).toHaveLength(1);
 });
 
 /** Fekete, O'Neil and O'Neil, 2004: a withdrawal pays a fee, unless it is covered by a deposit that the report has seen before. */
-test("read-only anomaly: snapshots show it, locks do not", async () => {
+test("the read-only anomaly occurs only under snapshot isolation", async () => {
   const run = async (isolation: Isolation): Promise<Record<string, string>> => {
     let report = "";
     let total = 0;
-    const { rows } = await together(isolation, { checking: "0", savings: "0" }, [
+    const { rows } = await runInterleaved(isolation, { checking: "0", savings: "0" }, [
       [
         async (tx) => {
-          total = (await number(tx, "checking")) + (await number(tx, "savings"));
+          total = (await getNumber(tx, "checking")) + (await getNumber(tx, "savings"));
         },
         async () => undefined,
         async () => undefined,
         (tx) => tx.put("checking", String(-10 - (total < 10 ? 1 : 0))),
       ],
-      [async (tx) => tx.put("savings", String((await number(tx, "savings")) + 20))],
+      [async (tx) => tx.put("savings", String((await getNumber(tx, "savings")) + 20))],
       [
         async () => undefined,
         async () => undefined,
         async (tx) => {
-          report = `${await number(tx, "checking")} ${await number(tx, "savings")}`;
+          report = `${await getNumber(tx, "checking")} ${await getNumber(tx, "savings")}`;
         },
       ],
     ]);

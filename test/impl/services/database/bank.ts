@@ -1,36 +1,36 @@
-// Clients that move money between accounts in all shards, and look at all of them now and then.
+// Clients that transfer money between accounts in all shards, and occasionally audit the total.
 import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import type { Cluster } from "./cluster.ts";
 
 const ACCOUNTS = ["ann", "bob", "kim", "lee", "tom", "zoe"];
-const EACH = 100;
+const INITIAL_BALANCE = 100;
 
-export interface Bank {
+export interface BankWorkload {
   readonly clients: number;
   readonly transfers: number;
 }
 
-/** All totals that anybody saw, and the least that an account ever had. */
-export const bank = async (
+/** Returns the distinct totals and the lowest balance that the audits saw. */
+export const runBank = async (
   cluster: Cluster,
-  { clients, transfers }: Bank,
-): Promise<{ totals: number[]; least: number }> => {
+  { clients, transfers }: BankWorkload,
+): Promise<{ totals: number[]; minBalance: number }> => {
   const { draw } = cluster;
   const totals = new Set<number>();
-  let least = EACH;
+  let minBalance = INITIAL_BALANCE;
 
-  const total = async (): Promise<void> => {
+  const audit = async (): Promise<void> => {
     const rows = await cluster.client().transaction((tx) => tx.list());
     const amounts = rows.map(({ value }) => Number(value));
     totals.add(amounts.reduce((sum, amount) => sum + amount, 0));
-    least = Math.min(least, ...amounts);
+    minBalance = Math.min(minBalance, ...amounts);
   };
   const client = async (): Promise<void> => {
     const db = cluster.client();
     for (let i = 0; i < transfers; i++) {
       const from = draw.choose(ACCOUNTS.length);
       const to = (from + 1 + draw.choose(ACCOUNTS.length - 1)) % ACCOUNTS.length;
-      const amount = 1 + draw.choose(EACH);
+      const amount = 1 + draw.choose(INITIAL_BALANCE);
       const transfer = db.transaction(async (tx) => {
         const [payer, payee] = [
           Number(await tx.get(ACCOUNTS[from])),
@@ -40,9 +40,9 @@ export const bank = async (
         await tx.put(ACCOUNTS[from], String(payer - amount));
         await tx.put(ACCOUNTS[to], String(payee + amount));
       });
-      // Whatever came of it, nothing may be split.
-      const looks = i % 3 === 0 ? [transfer, total()] : [transfer];
-      for (const { reason } of (await Promise.allSettled(looks)).filter(
+      // A transaction may fail under faults. The audits check that it is still atomic.
+      const pending = i % 3 === 0 ? [transfer, audit()] : [transfer];
+      for (const { reason } of (await Promise.allSettled(pending)).filter(
         (one) => one.status === "rejected",
       ))
         if (!(reason instanceof TransactionFailed)) throw reason;
@@ -51,12 +51,12 @@ export const bank = async (
 
   const work = async (): Promise<void> => {
     await cluster.client().transaction(async (tx) => {
-      for (const account of ACCOUNTS) await tx.put(account, String(EACH));
+      for (const account of ACCOUNTS) await tx.put(account, String(INITIAL_BALANCE));
     });
     await Promise.all(Array.from({ length: clients }, client));
     await cluster.heal();
-    await total();
+    await audit();
   };
   await cluster.until(work());
-  return { totals: [...totals], least };
+  return { totals: [...totals], minBalance };
 };

@@ -3,17 +3,17 @@ import type { Database } from "../../../../impl/services/database/client/open.ts
 import type { Timing } from "../../../../impl/services/database/client/timing.ts";
 
 export interface Client extends Database {
-  /** It does nothing any more, as after `kill -9`. */
+  /** Stops the client without cleanup, like `kill -9`. */
   die(): void;
 }
 
-/** Nodes of a database, in memory or as processes, and what goes wrong with them. */
+/** A database cluster with fault injection, in memory or as processes. */
 export interface Cluster {
   readonly draw: Chooser;
   readonly time: Timing;
   client(): Client;
-  /** Lets time pass until it is done. */
+  /** Runs the cluster until the promise settles. */
   until<T>(done: Promise<T>): Promise<T>;
-  /** No more faults from here on. */
+  /** Stops injecting faults. */
   heal(): Promise<void>;
 }

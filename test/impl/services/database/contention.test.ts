@@ -1,4 +1,4 @@
-// Transactions that want the same keys.
+// Tests transactions that contend for the same keys.
 import { describe, expect, test } from "vitest";
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
 import { isLarge } from "../../../large.ts";

@@ -6,7 +6,7 @@ import { lockManager, type Wait } from "../../../../impl/transactions/lock-manag
 const NAMES = [..."abcdef"];
 const name = fc.constantFrom(...NAMES);
 
-test("each victim is the youngest of a cycle, and no cycle is left", () => {
+test("chooseVictims picks the youngest transaction of each cycle, and leaves no cycle", () => {
   fc.assert(
     fc.property(fc.array(fc.record({ from: name, to: name }), { maxLength: 14 }), (all) => {
       const edges = all.filter(({ from, to }) => from !== to);

@@ -1,6 +1,9 @@
 import type { Cluster } from "./cluster.ts";
 
-/** Splits, moves and merges ranges at these keys until it is over. `isOver` is told how many moves were done. */
+/**
+ * Splits, moves and merges ranges at these keys until `isOver`, which receives the number of moves,
+ * returns true.
+ */
 export const moveRanges = async (
   cluster: Cluster,
   keys: readonly string[],
@@ -17,7 +20,7 @@ export const moveRanges = async (
     moves++;
   };
   while (!isOver(moves)) {
-    // Not every merge makes sense, and nodes may be down.
+    // A random merge may be invalid, and nodes may be down.
     await move(keys[draw.choose(keys.length)]).catch(() => undefined);
     await time.sleep(draw.choose(500));
   }

@@ -1,4 +1,4 @@
-// Nodes of the database as an operator starts them. From time to time one is killed with kill -9, or a link between two is cut.
+// Runs database nodes as processes, and randomly kills one or cuts the links between them.
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
@@ -22,15 +22,15 @@ export interface ProcessCluster extends Cluster {
   readonly faults: { kills: number; cuts: number };
 }
 
-export const processCluster = async (
+export const startProcessCluster = async (
   isolation: Isolation,
   seed: number,
 ): Promise<ProcessCluster> => {
-  const home = folder();
+  const root = folder();
   const draw = new Tape({ seed });
   const addresses = {} as Record<Name, Address>;
   for (const node of NODES) addresses[node] = await findFreeAddress();
-  /** From whom to whom. */
+  /** The proxy for each direction, as `links[from][to]`. */
   const links = {} as Record<Name, Partial<Record<Name, Cuttable>>>;
   for (const from of NODES) {
     links[from] = {};
@@ -43,19 +43,27 @@ export const processCluster = async (
   }
 
   const nodes = {} as Record<Name, Process>;
-  const start = async (node: Name, ...more: string[]): Promise<void> => {
+  const start = async (node: Name, ...extraArgs: string[]): Promise<void> => {
     const peers = NODES.map(
       (peer) => `${peer}=${formatAddress(links[node][peer]?.at ?? addresses[peer])}`,
     ).join();
-    const place = ["--id", node, "--peers", peers, "--data", join(home, node), ...more];
-    nodes[node] = quorate("run", "database", "--isolation", isolation, "--keep", "200", ...place);
+    const nodeArgs = ["--id", node, "--peers", peers, "--data", join(root, node), ...extraArgs];
+    nodes[node] = quorate(
+      "run",
+      "database",
+      "--isolation",
+      isolation,
+      "--keep",
+      "200",
+      ...nodeArgs,
+    );
     await ready(nodes[node]);
   };
   await Promise.all(NODES.map((node) => start(node, "--initialise")));
 
   const faults = { kills: 0, cuts: 0 };
   let isOver = false;
-  const strike = async (): Promise<void> => {
+  const injectFault = async (): Promise<void> => {
     const node = NODES[draw.choose(NODES.length)];
     if (draw.chance(0.5)) {
       faults.kills++;
@@ -70,10 +78,10 @@ export const processCluster = async (
     await realTime.sleep(500 + draw.choose(2_500));
     for (const link of cut) link?.mend();
   };
-  const struck = (async () => {
+  const faultLoop = (async () => {
     while (!isOver) {
       await realTime.sleep(draw.choose(1_500));
-      await strike();
+      await injectFault();
     }
   })();
 
@@ -84,13 +92,13 @@ export const processCluster = async (
     client: () => {
       const { close, ...calls } = connect(database, { at: Object.values(addresses) });
       onTestFinished(close);
-      const ask = createGroupClient(({ type, ...fields }) => calls[type](fields as never));
-      return { ...openDatabase(ask, { close }), die: () => void close() };
+      const groupClient = createGroupClient(({ type, ...fields }) => calls[type](fields as never));
+      return { ...openDatabase(groupClient, { close }), die: () => void close() };
     },
     until: (done) => done,
     heal: () => {
       isOver = true;
-      return struck;
+      return faultLoop;
     },
   };
 };

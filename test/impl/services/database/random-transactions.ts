@@ -1,5 +1,5 @@
-// Random transactions against the database, and the history that they leave. Each write appends the name of its transaction to the
-// value, so that a value tells who wrote it, and the last one in which order all versions came.
+// Runs random transactions and records their history. Each write appends its transaction's name to
+// the value, so a read identifies its writer, and the final value gives the version order.
 
 import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
@@ -14,8 +14,8 @@ export const KEYS = ["a", "b", "m", "n", "y", "z"];
 
 type History = TransactionHistory<string, string>;
 type Read = VersionRead<string, string>;
-/** `open`: nobody knows whether it has committed. */
-interface Tried {
+/** One run of a transaction's function. The outcome "open" means unknown. */
+interface Attempt {
   readonly id: string;
   readonly reads: Read[];
   readonly written: Set<string>;
@@ -32,39 +32,40 @@ export interface Workload {
 
 export interface Outcome {
   readonly history: History;
-  /** Writes that are in no version, though their transactions have committed. */
+  /** Committed writes that are missing from the final values. */
   readonly lost: readonly string[];
   readonly retries: Readonly<Record<string, number>>;
 }
 
 const writersOf = (value: string | null): string[] => (value === null ? [] : value.split(" "));
 
-export const randomTransactions = async (
+export const runRandomTransactions = async (
   cluster: Cluster,
   { clients, transactions, moves = false }: Workload,
 ): Promise<Outcome> => {
   const { draw, time } = cluster;
-  const tried: Tried[] = [];
+  const attempts: Attempt[] = [];
   const retries: Record<string, number> = {};
 
-  const body = async (tx: Transaction, one: Tried): Promise<void> => {
-    const { written } = one;
-    const found = (key: string, value: string | null, scanned: boolean): void => {
+  const body = async (tx: Transaction, attempt: Attempt): Promise<void> => {
+    const { written } = attempt;
+    const recordRead = (key: string, value: string | null, scanned: boolean): void => {
       if (!written.has(key))
-        one.reads.push({ key, from: writersOf(value).at(-1) ?? null, scanned });
+        attempt.reads.push({ key, from: writersOf(value).at(-1) ?? null, scanned });
     };
     for (let step = 0; step < 1 + draw.choose(4); step++) {
       const key = KEYS[draw.choose(KEYS.length)];
       const kind = draw.choose(5);
       if (kind === 0) {
         const rows = new Map((await tx.list({ from: key })).map((row) => [row.key, row.value]));
-        for (const other of KEYS) if (other >= key) found(other, rows.get(other) ?? null, true);
+        for (const other of KEYS)
+          if (other >= key) recordRead(other, rows.get(other) ?? null, true);
         continue;
       }
       const value = await tx.get(key, { forUpdate: kind === 4 || draw.chance(0.1) });
-      found(key, value, false);
+      recordRead(key, value, false);
       if (kind > 2 && !written.has(key)) {
-        await tx.put(key, [...writersOf(value), one.id].join(" "));
+        await tx.put(key, [...writersOf(value), attempt.id].join(" "));
         written.add(key);
       }
       if (draw.chance(0.3)) await time.sleep(draw.choose(30));
@@ -72,15 +73,15 @@ export const randomTransactions = async (
   };
 
   const runOne = async (db: Client, name: string): Promise<void> => {
-    let last: Tried | undefined;
+    let last: Attempt | undefined;
     let tries = 0;
     const run = async (tx: Transaction): Promise<void> => {
       if (last) last.outcome = "aborted";
       const after = new Set(
-        tried.filter(({ outcome }) => outcome === "committed").map(({ id }) => id),
+        attempts.filter(({ outcome }) => outcome === "committed").map(({ id }) => id),
       );
       last = { id: `${name}.${++tries}`, reads: [], written: new Set(), after, outcome: "open" };
-      tried.push(last);
+      attempts.push(last);
       await body(tx, last);
     };
     const onRetry = (reason: string): void => {
@@ -99,8 +100,8 @@ export const randomTransactions = async (
   const client = async (number: number): Promise<void> => {
     let db = cluster.client();
     for (let i = 0; i < transactions; i++) {
-      const one = runOne(db, `t${number}-${i}`);
-      if (!draw.chance(0.05)) await one;
+      const attempt = runOne(db, `t${number}-${i}`);
+      if (!draw.chance(0.05)) await attempt;
       else {
         await time.sleep(draw.choose(100));
         db.die();
@@ -116,7 +117,7 @@ export const randomTransactions = async (
       const change = [() => db.split(key), () => db.move(key, draw.choose(3)), () => db.merge(key)][
         draw.choose(3)
       ];
-      // Not all of them make sense, and nodes may be down.
+      // A random change may be invalid, and nodes may be down.
       await change().catch(() => undefined);
       await time.sleep(draw.choose(200));
     }
@@ -132,26 +133,28 @@ export const randomTransactions = async (
     return new Map(rows.map(({ key, value }) => [key, writersOf(value)]));
   };
   const versions = await cluster.until(work());
-  const lost = tried.flatMap(({ id, written, outcome }) =>
+  const lost = attempts.flatMap(({ id, written, outcome }) =>
     outcome === "committed"
       ? [...written].filter((key) => !versions.get(key)?.includes(id)).map((key) => `${id}: ${key}`)
       : [],
   );
-  return { history: historyOf(tried, versions), lost, retries };
+  return { history: buildHistory(attempts, versions), lost, retries };
 };
 
-const historyOf = (
-  tried: readonly Tried[],
+const buildHistory = (
+  attempts: readonly Attempt[],
   versions: ReadonlyMap<string, readonly string[]>,
 ): History => {
   const written = new Set([...versions.values()].flat());
-  const readers = new Set(tried.flatMap(({ reads }) => reads.map(({ from }) => from)));
-  // Whose writes are seen has committed. Of the others nobody knows, and they concern nobody.
-  const isCommitted = ({ id, outcome }: Tried) =>
+  const readers = new Set(attempts.flatMap(({ reads }) => reads.map(({ from }) => from)));
+  // An attempt with an unknown outcome has committed if its writes are visible. Otherwise it
+  // affects nothing.
+  const isCommitted = ({ id, outcome }: Attempt) =>
     outcome === "committed" || (outcome === "open" && written.has(id));
-  const committed: Committed<string, string>[] = tried.filter(isCommitted);
-  const aborted = tried.filter(
-    (one) => !isCommitted(one) && (one.outcome === "aborted" || readers.has(one.id)),
+  const committed: Committed<string, string>[] = attempts.filter(isCommitted);
+  const aborted = attempts.filter(
+    (attempt) =>
+      !isCommitted(attempt) && (attempt.outcome === "aborted" || readers.has(attempt.id)),
   );
   return {
     committed,

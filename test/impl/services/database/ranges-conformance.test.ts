@@ -1,4 +1,5 @@
-// Moving ranges, step by step: whatever clients do at which time, the directory and the shards follow the spec.
+// Checks that the directory and the shards conform to the range spec in every interleaving of range
+// moves.
 import { expect, test } from "vitest";
 import { conforms } from "../../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../../checker/model/semantics/transition-system.ts";
@@ -15,7 +16,10 @@ import { oneKey, twoKeys } from "../../../../specs/partitioning/range-partitioni
 import { isLarge } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
 
-/** A client that moves a range, and how far it is. Each move has two, so that one is late. */
+/**
+ * A client that moves a range, and its next step. Each move has two, so that one can send stale
+ * commands.
+ */
 interface Mover {
   readonly range: ShardRange;
   readonly span: Span;
@@ -31,7 +35,7 @@ const nameOf = (key: number): string => (key === 0 ? "" : String(key));
 const STEPS = ["close", "copy", "take", "settled", "drop"] as const;
 const transaction = "0000000000000000.t@0";
 
-const first = (): State => {
+const initialState = (): State => {
   const all = directory.initial();
   directory.apply.found(all, { type: "found", isolation: "serializable", shards: 1 });
   directory.apply.settled(all, { type: "settled", key: "", epoch: 1 });
@@ -40,11 +44,11 @@ const first = (): State => {
   return { directory: { ...all, shards: 2 }, shards, movers: [] };
 };
 
-const systemOf = (
+const createRangeSystem = (
   { apply }: typeof shard,
   keys: number,
 ): TransitionSystem<State, RangeStep["args"], RangeStep["action"]> => {
-  const goOn = (
+  const advanceMove = (
     { directory: all, shards }: State,
     { range, span }: Mover,
     step: (typeof STEPS)[number],
@@ -63,7 +67,7 @@ const systemOf = (
     else apply.drop(shards[source], { type: "drop", ...span, epoch });
   };
   return {
-    initial: () => [first()],
+    initial: () => [initialState()],
     key: (state) => JSON.stringify(state),
     *successors(before) {
       const copy = (): State => structuredClone(before);
@@ -106,7 +110,7 @@ const systemOf = (
         const step = STEPS[mover.next];
         if (step === undefined) continue;
         const state = copy();
-        goOn(state, mover, step);
+        advanceMove(state, mover, step);
         state.movers[i].next++;
         yield {
           action: step,
@@ -120,17 +124,17 @@ const systemOf = (
 
 type Sized = readonly [keys: number, instance: typeof oneKey];
 
-const followed = (of: typeof shard, [keys, instance]: Sized) =>
-  conforms(instance, systemOf(of, keys) as never, rangesMapping(instance) as never);
+const checkConformance = (machine: typeof shard, [keys, instance]: Sized) =>
+  conforms(instance, createRangeSystem(machine, keys) as never, rangesMapping(instance) as never);
 
 const small: Sized = [1, oneKey];
 const sizes: readonly Sized[] = isLarge ? [small, [2, twoKeys]] : [small];
 
 test.each(sizes)(
-  "every interleaving follows the spec, keys: %i",
+  "every interleaving conforms to the spec, with %i keys",
   { timeout: 600_000 },
   async (...size) => {
-    const result = await followed(shard, size);
+    const result = await checkConformance(shard, size);
     expect(result.divergence).toBeUndefined();
     expect(result.verdict).toBe("conforms");
     if (!isLarge) expectCoverage("database-ranges", oneKey, [result]);
@@ -138,7 +142,7 @@ test.each(sizes)(
 );
 
 const { apply } = shard;
-const mistakes: Readonly<Record<string, Partial<typeof apply>>> = {
+const mutations: Readonly<Record<string, Partial<typeof apply>>> = {
   "a late message makes a shard the owner again": {
     take: (state, command) => apply.take(state, { ...command, epoch: command.epoch + 2 }),
   },
@@ -151,8 +155,11 @@ const mistakes: Readonly<Record<string, Partial<typeof apply>>> = {
   },
 };
 
-test.each(Object.entries(mistakes))("not if %s", async (_, mistake) => {
-  expect((await followed({ ...shard, apply: { ...apply, ...mistake } }, small)).verdict).toBe(
-    "diverges",
-  );
-});
+test.each(Object.entries(mutations))(
+  "the shards diverge from the spec if %s",
+  async (_, mutation) => {
+    expect(
+      (await checkConformance({ ...shard, apply: { ...apply, ...mutation } }, small)).verdict,
+    ).toBe("diverges");
+  },
+);

@@ -6,16 +6,19 @@ import {
 } from "../../../../specs/histories/dependencies.ts";
 
 /**
- * Whether each transaction has seen all that was committed when it began, and of any two that wrote the same key one has seen the other:
- * every cycle has two anti-dependencies (rw) in a row. Joined to the edge before them, the others are edges of a graph without cycles
- * (Cerone and Gotsman, PODC 2016). `specs/histories/isolation.ts` says the same for a few transactions, by looking at each cycle.
+ * A history satisfies snapshot isolation if every cycle has two consecutive anti-dependencies (rw).
+ * Equivalently, the graph is acyclic once each rw edge is joined to the dependency before it
+ * (Cerone and Gotsman, PODC 2016). `specs/histories/isolation.ts` enumerates the cycles instead,
+ * which suits only small histories.
  */
-export const isOfSnapshots = (history: TransactionHistory<string, string>): boolean => {
+export const satisfiesSnapshotIsolation = (
+  history: TransactionHistory<string, string>,
+): boolean => {
   const all = dependenciesOf(history);
-  const seen = [...all.filter(({ kind }) => kind !== "rw"), ...timeBetween(history)];
-  const missed = all.filter(({ kind }) => kind === "rw");
-  const joined = seen.flatMap(({ from, to }) =>
-    missed.flatMap((next) => (next.from === to ? [{ from, to: next.to }] : [])),
+  const dependencies = [...all.filter(({ kind }) => kind !== "rw"), ...timeBetween(history)];
+  const antiDependencies = all.filter(({ kind }) => kind === "rw");
+  const joined = dependencies.flatMap(({ from, to }) =>
+    antiDependencies.flatMap((next) => (next.from === to ? [{ from, to: next.to }] : [])),
   );
-  return isAcyclic([...seen, ...joined]);
+  return isAcyclic([...dependencies, ...joined]);
 };

@@ -10,17 +10,17 @@ import {
 } from "../../../../impl/entries/database.ts";
 
 const folder = (): string => {
-  const made = mkdtempSync(join(tmpdir(), "quorate-database-"));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
+  const created = mkdtempSync(join(tmpdir(), "quorate-database-"));
+  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
+  return created;
 };
-const quick: Pick<DatabaseOptions, "election"> = { election: [5, 10] };
+const fastElection: Pick<DatabaseOptions, "election"> = { election: [5, 10] };
 
 test.each(["serializable", "snapshot"] as const)(
-  "%s: a transaction over several shards, by the node and by a client",
+  "%s: transactions across shards work from a node and a client, and survive a restart",
   async (isolation) => {
     const data = join(folder(), "data");
-    const before = await startDatabase({ data, isolation, ...quick });
+    const before = await startDatabase({ data, isolation, ...fastElection });
     const client = connectDatabase({ at: before.at });
     await before.transaction(async (tx) => {
       await tx.put("alice", "100");
@@ -46,14 +46,14 @@ test.each(["serializable", "snapshot"] as const)(
     await client.close();
     await before.close();
 
-    const after = await startDatabase({ data, isolation, ...quick });
+    const after = await startDatabase({ data, isolation, ...fastElection });
     expect(await after.transaction((tx) => tx.list())).toEqual([alice, zoe]);
     await after.close();
 
     const other = await startDatabase({
       data,
       isolation: isolation === "snapshot" ? "serializable" : "snapshot",
-      ...quick,
+      ...fastElection,
     });
     await expect(other.ranges()).rejects.toThrow(
       `isolation: the database was created with ${isolation}, but`,
@@ -68,7 +68,7 @@ test.each(["serializable", "snapshot"] as const)(
 test.each(["serializable", "snapshot"] as const)(
   "%s: a transaction can write more than fits into a request",
   async (isolation) => {
-    const db = await startDatabase({ data: join(folder(), "data"), isolation, ...quick });
+    const db = await startDatabase({ data: join(folder(), "data"), isolation, ...fastElection });
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
     await db.transaction(async (tx) => {
       for (const key of keys) await tx.put(key, key.padEnd(65_536));
@@ -81,8 +81,8 @@ test.each(["serializable", "snapshot"] as const)(
   },
 );
 
-test("what the function throws aborts the transaction", async () => {
-  const db = await startDatabase({ data: join(folder(), "data"), ...quick });
+test("an exception in the callback aborts the transaction", async () => {
+  const db = await startDatabase({ data: join(folder(), "data"), ...fastElection });
   const changed = db.transaction(async (tx) => {
     await tx.put("colour", "blue");
     throw new Error("no");
@@ -96,7 +96,7 @@ test("what the function throws aborts the transaction", async () => {
 });
 
 test("ranges are split, moved with their rows, and merged", async () => {
-  const db = await startDatabase({ data: join(folder(), "data"), shards: 2, ...quick });
+  const db = await startDatabase({ data: join(folder(), "data"), shards: 2, ...fastElection });
   await db.transaction(async (tx) => {
     for (const key of ["a", "b", "c", "x"]) await tx.put(key, key);
   });
@@ -128,21 +128,21 @@ test("ranges are split, moved with their rows, and merged", async () => {
 });
 
 test("a node joins, another one leaves, and nothing is lost", async () => {
-  const home = folder();
+  const root = folder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
     c: await findFreeAddress(),
   };
-  const at = (id: string) => ({ id, data: join(home, id), shards: 2, keep: 5 });
+  const optionsFor = (id: string) => ({ id, data: join(root, id), shards: 2, keep: 5 });
   const [a, b] = await Promise.all([
-    startDatabase({ ...at("a"), peers: { a: peers.a, b: peers.b } }),
-    startDatabase({ ...at("b"), peers: { a: peers.a, b: peers.b } }),
+    startDatabase({ ...optionsFor("a"), peers: { a: peers.a, b: peers.b } }),
+    startDatabase({ ...optionsFor("b"), peers: { a: peers.a, b: peers.b } }),
   ]);
   await a.transaction((tx) => tx.put("colour", "blue"));
   // The first entries of the log are gone, so that the new node has to be sent the state.
   for (let i = 0; i < 20; i++) await a.transaction((tx) => tx.put("count", String(i)));
-  const c = await startDatabase({ ...at("c"), peers, join: true });
+  const c = await startDatabase({ ...optionsFor("c"), peers, join: true });
   await a.addMember("c", c.at);
   await a.removeMember("a");
   await a.close();

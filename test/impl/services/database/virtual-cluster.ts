@@ -24,7 +24,7 @@ import { database } from "../../../../impl/services/database/database.ts";
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
 import type { Client, Cluster } from "./cluster.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: the database's words are those of its groups.
+// biome-ignore lint/suspicious/noExplicitAny: the database's schema is built from those of its groups.
 type P = RuntimeTypes<any, any>;
 
 export interface VirtualOptions {
@@ -51,9 +51,9 @@ export interface VirtualCluster extends Cluster {
 
 const NODES = ["a", "b", "c"];
 /** Virtual milliseconds after which a client asks another node, and after which it gives up. */
-const [AGAIN, TIMEOUT] = [2_000, 10_000];
+const [RETRY_MS, TIMEOUT_MS] = [2_000, 10_000];
 /** A run that takes longer counts as stuck. With a crash every second, some take over 200 seconds. */
-const LONGEST = 1_000_000;
+const MAX_RUN_MS = 1_000_000;
 
 export const virtualCluster = ({
   seed,
@@ -74,17 +74,17 @@ export const virtualCluster = ({
   const world = new World<P>(driver, tape, rates, createStatistics(), 50_000_000, undefined);
   const { agenda } = world;
   const machines = Object.fromEntries(NODES.map((node) => [node, new SimulatedNode(world, node)]));
-  const post = new SimulatedNetwork(world, machines);
+  const network = new SimulatedNetwork(world, machines);
   const booted = Object.values(machines).map((machine) => machine.boot());
   world.begin();
-  for (const goOn of booted) goOn();
-  const nemesis = faults && new Nemesis(world, post, Object.values(machines));
+  for (const finishBoot of booted) finishBoot();
+  const nemesis = faults && new Nemesis(world, network, Object.values(machines));
 
-  /** A client's promise was settled: what follows from it comes before anything else. */
-  let isTouched = true;
+  /** True after a client's promise settles. Its callbacks must run before time advances. */
+  let hasPendingCallbacks = true;
   const after = (milliseconds: number, run: () => void): void =>
     agenda.after(milliseconds, () => {
-      isTouched = true;
+      hasPendingCallbacks = true;
       run();
     });
   const time: Timing = {
@@ -111,7 +111,7 @@ export const virtualCluster = ({
     const name = `${session} ${seq}`;
     const resolve = waiting.get(name);
     waiting.delete(name);
-    isTouched = true;
+    hasPendingCallbacks = true;
     resolve?.(world.ledger.replies.at(-1)?.result);
   };
 
@@ -128,21 +128,21 @@ export const virtualCluster = ({
         const name = `${session} ${seq}`;
         const asked = { session, seq, command: structuredClone(command) as never };
         waiting.set(name, (result) => !isDead && resolve(structuredClone(result)));
-        const ask = (): void => {
+        const send = (): void => {
           if (isDead || !waiting.has(name)) return;
           const machine = machines[NODES[at]];
-          const isThere = machine.isUp && machine.pause === 0;
-          if (!isThere) at = (at + 1) % NODES.length;
-          agenda.after(isThere ? AGAIN : 20, () => {
-            if (isThere && waiting.has(name)) at = (at + 1) % NODES.length;
-            ask();
+          const isAvailable = machine.isUp && machine.pause === 0;
+          if (!isAvailable) at = (at + 1) % NODES.length;
+          agenda.after(isAvailable ? RETRY_MS : 20, () => {
+            if (isAvailable && waiting.has(name)) at = (at + 1) % NODES.length;
+            send();
           });
-          if (!isThere) return;
+          if (!isAvailable) return;
           world.ledger.asked(asked);
           machine.take({ kind: "request", ...asked });
         };
-        ask();
-        after(TIMEOUT, () => {
+        send();
+        after(TIMEOUT_MS, () => {
           if (waiting.delete(name) && !isDead)
             reject(new RequestFailed(seq, "unknown", "no answer"));
         });
@@ -151,9 +151,9 @@ export const virtualCluster = ({
       ...time,
       every: (milliseconds, run) => time.every(milliseconds, () => !isDead && !isStalled && run()),
     };
-    const asking: GroupClient = createGroupClient(request);
+    const groupClient: GroupClient = createGroupClient(request);
     return {
-      ...openDatabase(asking, { close: async () => undefined, time: own }),
+      ...openDatabase(groupClient, { close: async () => undefined, time: own }),
       die: () => {
         isDead = true;
       },
@@ -172,14 +172,14 @@ export const virtualCluster = ({
     };
     done.then(end, end);
     while (!isOver) {
-      if (isTouched) await new Promise(setImmediate);
-      isTouched = false;
-      if (!isOver && !agenda.advance(LONGEST)) {
+      if (hasPendingCallbacks) await new Promise(setImmediate);
+      hasPendingCallbacks = false;
+      if (!isOver && !agenda.advance(MAX_RUN_MS)) {
         const asked = world.ledger.requests
           .slice(-10)
           .map(({ session, command }) => `${session}: ${JSON.stringify(command)}`);
         throw new Error(
-          `no end after ${LONGEST} virtual milliseconds; asked and not answered:\n${asked.join("\n")}`,
+          `no end after ${MAX_RUN_MS} virtual milliseconds; asked and not answered:\n${asked.join("\n")}`,
         );
       }
     }

@@ -13,7 +13,7 @@ const shiftClock = (ms: number) => {
 };
 
 test.for(testedLogs)(
-  "%s lets keys expire again once a clock that was ahead is right",
+  "%s expires keys again after a clock that was ahead is corrected",
   async (log) => {
     const { run, logOf } = await createCluster(log, ["a"]);
     let node = await run("a", keyValue);
@@ -51,13 +51,16 @@ test.for([
   [{ b: 0, c: DAY_MS }, 0, true, undefined],
   [{ b: -DAY_MS, c: -DAY_MS }, -DAY_MS, false, /86400 s ahead of those of the majority/],
   [{ b: DAY_MS }, 0, false, /86400 s behind another node's, and no majority/],
-] as const)("with the peers' clocks off by %j", ([skews, used, isConfirmed, warning]) => {
-  const warnings: string[] = [];
-  const clocks = new PeerClocks((text) => warnings.push(text));
-  for (const [peer, skew] of Object.entries(skews))
-    clocks.record(peer, Date.now() + skew, performance.now());
-  for (const _ of [1, 2]) clocks.update(Object.keys(skews));
-  expect(Math.abs(clocks.now() - Date.now() - used)).toBeLessThan(1_000);
-  expect(clocks.isConfirmed).toBe(isConfirmed);
-  expect(warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
-});
+] as const)(
+  "PeerClocks follows the majority, and warns if needed, for the skews %j",
+  ([skews, used, isConfirmed, warning]) => {
+    const warnings: string[] = [];
+    const clocks = new PeerClocks((text) => warnings.push(text));
+    for (const [peer, skew] of Object.entries(skews))
+      clocks.record(peer, Date.now() + skew, performance.now());
+    for (const _ of [1, 2]) clocks.update(Object.keys(skews));
+    expect(Math.abs(clocks.now() - Date.now() - used)).toBeLessThan(1_000);
+    expect(clocks.isConfirmed).toBe(isConfirmed);
+    expect(warnings).toEqual(warning ? [expect.stringMatching(warning)] : []);
+  },
+);

@@ -8,15 +8,15 @@ import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
 
-const carried = { raft: raft(keyValue), "multi-paxos": multiPaxos(keyValue) } as const;
+const protocols = { raft: raft(keyValue), "multi-paxos": multiPaxos(keyValue) } as const;
 
 test.for(["raft", "multi-paxos"] as const)(
-  "a log of %s from before keys could expire is read, and goes on",
+  "a %s log from before key expiry existed opens and accepts writes",
   async (name) => {
     const data = mkdtempSync(join(tmpdir(), "quorate-log-"));
     onTestFinished(() => rmSync(data, { recursive: true, force: true }));
     cpSync(join(import.meta.dirname, "key-value-logs", name), data, { recursive: true });
-    const node = await start(carried[name] as typeof carried.raft, {
+    const node = await start(protocols[name] as typeof protocols.raft, {
       data,
       config: { election: [5, 10] },
     });

@@ -6,18 +6,18 @@ import type { Store } from "../../../../impl/services/key-value/store.ts";
 const { put, get, delete: remove, cas, list, run, read } = keyValue.apply;
 const ask = { calls: [["GET", "a"]], whole: false };
 const all = { type: "list", prefix: "", after: "", most: 100 } as const;
-const putting = (store: Store, key: string, more: object = {}) =>
-  put(store, { type: "put", key, value: "v", ...more });
+const putKey = (store: Store, key: string, options: object = {}) =>
+  put(store, { type: "put", key, value: "v", ...options });
 
-test("a key that has expired is gone by the time in the log, which never goes back", () => {
+test("keys expire by the log's time, which never goes backwards", () => {
   const store = keyValue.initial();
-  expect(putting(store, "a", { ttl: 50, now: 1_000 })).toEqual({
+  expect(putKey(store, "a", { ttl: 50, now: 1_000 })).toEqual({
     type: "value",
     value: "v",
     version: 1,
     expires: 1_050,
   });
-  putting(store, "b", { now: 1_049 });
+  putKey(store, "b", { now: 1_049 });
   expect(get(store, { type: "get", key: "a", now: 0 })).toMatchObject({ value: "v" });
   expect(get(store, { type: "get", key: "a", now: 1_050 })).toEqual({
     type: "value",
@@ -37,7 +37,7 @@ test("a key that has expired is gone by the time in the log, which never goes ba
     replies: [null],
   });
   // A clock that is behind does not give a key more time.
-  expect(putting(store, "c", { ttl: 1, now: 7 })).toMatchObject({ expires: 1_051 });
+  expect(putKey(store, "c", { ttl: 1, now: 7 })).toMatchObject({ expires: 1_051 });
 });
 
 test("a time beyond 2^53 ms that an earlier release logged and rejected is rejected again", () => {
@@ -62,16 +62,16 @@ test("a time beyond 2^53 ms that an earlier release logged and rejected is rejec
   });
 });
 
-test("keys are listed by page, in order, while they change", () => {
+test("list pages through keys in order while they change", () => {
   const store = keyValue.initial();
-  for (const key of ["b2", "a", "b1", "c", "b3"]) putting(store, key);
+  for (const key of ["b2", "a", "b1", "c", "b3"]) putKey(store, key);
   expect(list(store, { ...all, prefix: "b", most: 2 })).toEqual({
     type: "keys",
     keys: ["b1", "b2"],
   });
   remove(store, { type: "delete", key: "b3" });
-  putting(store, "b4");
-  putting(store, "b22");
+  putKey(store, "b4");
+  putKey(store, "b22");
   expect(list(store, { ...all, prefix: "b", after: "b2" })).toEqual({
     type: "keys",
     keys: ["b22", "b4"],
@@ -80,7 +80,7 @@ test("keys are listed by page, in order, while they change", () => {
   expect(list(store, { ...all, after: "b22" })).toEqual({ type: "keys", keys: ["b4", "c"] });
 });
 
-test("a snapshot from before there was a time is read", () => {
+test("a snapshot from before key expiry existed is readable", () => {
   const store: Store = {
     held: { a: { value: "1", version: 3 }, constructor: { value: "2", version: 4 } },
     version: 4,
@@ -108,7 +108,7 @@ test("a snapshot from before there was a time is read", () => {
   expect(list(store, all)).toEqual({ type: "keys", keys: ["constructor"] });
 });
 
-test("watches of missing keys are forgotten in the end, and their transactions then fail", () => {
+test("watches of missing keys are eventually evicted, which fails their transactions", () => {
   const store = keyValue.initial();
   const ask = (watching: string[], watched: [string, number][] = []) =>
     run(store, { type: "run", whole: true, calls: [["WATCH", "constructor"]], watching, watched });
@@ -120,7 +120,7 @@ test("watches of missing keys are forgotten in the end, and their transactions t
 
 test("a transaction whose watched key has changed does nothing", () => {
   const store = keyValue.initial();
-  putting(store, "a");
+  putKey(store, "a");
   const calls = ["SET b 1", "INCR b", "INCR a"].map((line) => line.split(" "));
   const exec = (watched: [string, number][]) =>
     run(store, { type: "run", whole: true, calls, watched });
@@ -136,7 +136,7 @@ test("a transaction whose watched key has changed does nothing", () => {
   });
 });
 
-test("what a read asks for cannot change the store", () => {
+test("a read rejects commands that write", () => {
   const store = keyValue.initial();
   expect(read(store, { type: "read", whole: false, calls: [["SET", "a", "1"]] })).toEqual({
     type: "replies",
@@ -147,7 +147,7 @@ test("what a read asks for cannot change the store", () => {
 
 test("calls whose replies would be too long are left for another request, except in a transaction", () => {
   const store = keyValue.initial();
-  putting(store, "a", { value: "x".repeat(500_000) });
+  putKey(store, "a", { value: "x".repeat(500_000) });
   const calls = Array.from({ length: 12 }, () => ["GET", "a"]);
   const replies = (whole: boolean) => {
     const answer = read(store, { type: "read", calls, whole });
@@ -160,7 +160,7 @@ test("calls whose replies would be too long are left for another request, except
   ]);
 });
 
-test("any bytes have a text of their own", () => {
+test("arbitrary bytes round-trip through text, and __proto__ is a valid key", () => {
   for (const bytes of [
     "",
     "é",
@@ -173,13 +173,13 @@ test("any bytes have a text of their own", () => {
     expect(textToBytes(bytesToText(bytes))).toEqual(bytes);
   expect(bytesToText(Buffer.from("é"))).toBe("é");
   const store = keyValue.initial();
-  putting(store, "__proto__");
+  putKey(store, "__proto__");
   expect(get(store, { type: "get", key: "__proto__" })).toMatchObject({ value: "v" });
   expect(Object.keys(JSON.parse(JSON.stringify(store.held)))).toHaveLength(1);
 });
 
-test("answers that real servers of Redis give", () => {
-  const told = (...lines: string[]) => {
+test("edge cases of Redis commands get the expected replies", () => {
+  const lastReply = (...lines: string[]) => {
     const calls = lines.map((line) => line.split(" "));
     const answer = run(keyValue.initial(), {
       type: "run",
@@ -190,20 +190,22 @@ test("answers that real servers of Redis give", () => {
     });
     return answer.type === "replies" ? answer.replies.at(-1) : answer;
   };
-  expect(told("SET a 1 EX 5 GET EX 7", "PTTL a")).toBe(7_000);
-  expect(told("SET a 1 EX 5 PX 7")).toEqual({ error: "ERR syntax error" });
-  expect(told("SET a 1 PX 9100", "EXPIRETIME a")).toBe(11);
-  expect(told(`DECRBY a ${-(2n ** 63n)}`)).toEqual({ error: "ERR decrement would overflow" });
-  expect(told(`SET a ${2n ** 63n - 2n}`, "INCR a")).toEqual({ integer: String(2n ** 63n - 1n) });
-  expect(told("SET a 007", "INCR a")).toEqual({
+  expect(lastReply("SET a 1 EX 5 GET EX 7", "PTTL a")).toBe(7_000);
+  expect(lastReply("SET a 1 EX 5 PX 7")).toEqual({ error: "ERR syntax error" });
+  expect(lastReply("SET a 1 PX 9100", "EXPIRETIME a")).toBe(11);
+  expect(lastReply(`DECRBY a ${-(2n ** 63n)}`)).toEqual({ error: "ERR decrement would overflow" });
+  expect(lastReply(`SET a ${2n ** 63n - 2n}`, "INCR a")).toEqual({
+    integer: String(2n ** 63n - 1n),
+  });
+  expect(lastReply("SET a 007", "INCR a")).toEqual({
     error: "ERR value is not an integer or out of range",
   });
-  expect(told("SET lock mine", "DELIFEQ lock other")).toBe(0);
-  expect(told("SET lock mine", "DELEX lock IFEQ mine")).toBe(1);
-  expect(told("SET lock mine", "SET lock next IFEQ other")).toBeNull();
-  expect(told("SET lock mine", "SET lock next IFEQ mine PX 5 GET")).toBe("mine");
-  expect(told(`SET a ${"é".repeat(262_145)}`)).toEqual({
+  expect(lastReply("SET lock mine", "DELIFEQ lock other")).toBe(0);
+  expect(lastReply("SET lock mine", "DELEX lock IFEQ mine")).toBe(1);
+  expect(lastReply("SET lock mine", "SET lock next IFEQ other")).toBeNull();
+  expect(lastReply("SET lock mine", "SET lock next IFEQ mine PX 5 GET")).toBe("mine");
+  expect(lastReply(`SET a ${"é".repeat(262_145)}`)).toEqual({
     error: "ERR string exceeds maximum allowed size (524288 bytes)",
   });
-  expect(told("MSET ab 1 b 2 b] 3", "KEYS [a-b")).toEqual(["b"]);
+  expect(lastReply("MSET ab 1 b 2 b] 3", "KEYS [a-b")).toEqual(["b"]);
 });

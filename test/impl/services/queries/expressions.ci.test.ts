@@ -76,21 +76,21 @@ test.each([
   "select (a, b), count(*) from t group by 1",
   'select "user", "order" from t as "table" where "order" > 2',
   `select ${"t".repeat(62)}.a, b from t as ${"t".repeat(62)}`,
-])("%s", expectSameAnswer);
+])("matches a single database: %s", expectSameAnswer);
 
-test("generated queries have the answer of one database", () =>
+test("generated queries match a single database", () =>
   fc.assert(fc.asyncProperty(anyQuery, expectSameAnswer), {
     numRuns: isLarge ? 300 : 5,
     endOnFailure: true,
   }));
 
-test("an error that depends on the rows is the user's", () =>
+test("a runtime error in a query is reported as a QueryError", () =>
   expect(tables.query("select 1 / n from t")).rejects.toMatchObject({
     name: "QueryError",
     message: "the query failed: division by zero",
   }));
 
-/** `textOf` throws unless its text parses back to the same tree. */
+/** `formatSql` throws unless its text parses back to the same tree. */
 const expectPrintable = async (sql: string): Promise<void> => {
   const select = await parseQuery(sql);
   expect(await parseQuery(formatSql({ SelectStmt: select }))).toMatchObject({ op: select.op });

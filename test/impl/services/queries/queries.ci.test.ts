@@ -7,7 +7,7 @@ import { STRATEGIES } from "../../../../impl/services/queries/strategies.ts";
 import type { TablesFile } from "../../../../impl/services/queries/table.ts";
 import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-import { compare } from "./same-rows.ts";
+import { compareWithSingleDatabase } from "./same-rows.ts";
 
 let database: PGlite;
 beforeAll(async () => {
@@ -15,13 +15,13 @@ beforeAll(async () => {
 }, 120_000);
 afterAll(() => database.close());
 
-test("the answer is that of the whole tables at one site, however they are divided, with every strategy", async () => {
-  const ran = await compare(database, isLarge ? 25 : 3, isLarge ? 8 : 5);
+test("every strategy and fragmentation returns the same rows as a single database", async () => {
+  const ran = await compareWithSingleDatabase(database, isLarge ? 25 : 3, isLarge ? 8 : 5);
   expect([...ran.keys()].sort()).toEqual([...STRATEGIES].sort());
 }, 600_000);
 
-/** The same database, where the last row of everything that is sent gets lost. */
-const losing = (): PGlite =>
+/** Wraps the database so that each transfer between sites loses its last row. */
+const createLossyDatabase = (): PGlite =>
   new Proxy(database, {
     get: (target, name) => {
       if (name !== "transaction") {
@@ -43,13 +43,13 @@ const losing = (): PGlite =>
     },
   });
 
-test("a lost row is noticed", async () => {
-  await expect(compare(losing(), 20, 5)).rejects.toMatchObject({
+test("the comparison detects a lost row", async () => {
+  await expect(compareWithSingleDatabase(createLossyDatabase(), 20, 5)).rejects.toMatchObject({
     cause: { name: "AssertionError" },
   });
 }, 600_000);
 
-const opened = async (
+const withTables = async (
   tables: TablesFile["tables"],
   run: (open: Awaited<ReturnType<typeof openTables>>) => Promise<void>,
 ) => {
@@ -81,8 +81,8 @@ const orders = {
   },
 };
 
-test("customers of 20 MB and orders of 5,000 MB: 250 MB and the ids travel, or 20 MB if the answer is wanted with the orders", () =>
-  opened({ customers, orders }, async (open) => {
+test("a join of 20 MB with 5,000 MB plans a semi-join, or ships the small table to the large one", () =>
+  withTables({ customers, orders }, async (open) => {
     const sql = "select * from customers c join orders o on o.customer = c.id";
     const at = (site: string) => open.plan(sql, { at: site });
     const { strategy, moves, strategies } = await at("office");
@@ -116,7 +116,7 @@ test.each([
     [{ site: "a", where: "nme = 'Ann'" }],
     `fragment people:1, where nme = 'Ann': column "nme" does not exist`,
   ],
-])("a fragmentation that is not correct is refused: %j", async (fragments, message) => {
+])("openTables rejects the invalid fragmentation %j", async (fragments, message) => {
   const rows = [1, 2, 3].map((id) => ({ id, name: "Ann", city: "London" }));
   const people = {
     columns: { id: "integer", name: "text", city: "text" },
@@ -133,12 +133,12 @@ test.each([
   ["delete from people", "expected one SELECT statement"],
   ["select * into copied from people", "SELECT INTO is not supported: queries are read-only"],
 ])("%s is refused", (sql, message) =>
-  opened({ people: { columns: { id: "integer" }, key: "id", site: "a" } }, (open) =>
+  withTables({ people: { columns: { id: "integer" }, key: "id", site: "a" } }, (open) =>
     expect(open.query(sql)).rejects.toThrow(message),
   ),
 );
 
-test("rows come from files, too", async () => {
+test("tables load rows from CSV and JSON files", async () => {
   const folder = temporaryFolder();
   writeFileSync(join(folder, "people.csv"), '\uFEFFname,"id"\r\n"Ann, the first",1\r\nBob,2\r\n');
   writeFileSync(join(folder, "pets.json"), '[{ "id": 7, "owner": 2, "born": "2024-02-29" }]');
@@ -212,7 +212,7 @@ test.each<[string, string, string | Buffer, object?]>([
   ]);
 });
 
-test("a date that has only one reading needs no order", async () => {
+test("an unambiguous date needs no dateOrder", async () => {
   const rows = await loadOrders("a.csv", "id,day\n1,13.03.2024\n2,03/14/2024\n3,5-5-2024");
   expect(rows.map((row) => row[3])).toEqual(["2024-03-13", "2024-03-14", "2024-05-05"]);
 });
@@ -235,8 +235,8 @@ test.each<[string, string | Buffer, string | RegExp]>([
   expect(loadOrders(file, content)).rejects.toThrow(message),
 );
 
-test("only what the query needs is sent, and sites count their own rows", () =>
-  opened(
+test("sites filter and aggregate their rows before sending them", () =>
+  withTables(
     {
       people: {
         columns: { id: "integer", name: "text", city: "text" },

@@ -1,11 +1,22 @@
-// The answer of a query over fragments, against that of the whole tables in one database.
+// Compares queries over fragments with the same queries over whole tables in one database.
 import type { PGlite } from "@electric-sql/pglite";
 import fc from "fast-check";
 import { expect } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
-import { columns, customers, divided, ofCustomers, ofOrders, orders, queries } from "./shop.ts";
+import {
+  anyFragmentation,
+  columns,
+  customerFragmentations,
+  customers,
+  orderFragmentations,
+  orders,
+  queries,
+} from "./shop.ts";
 
-const atOneSite = async (database: PGlite, rows: Readonly<Record<string, readonly object[]>>) => {
+const querySingleDatabase = async (
+  database: PGlite,
+  rows: Readonly<Record<string, readonly object[]>>,
+) => {
   await database.exec(
     "drop schema if exists one_site cascade; create schema one_site; set search_path to one_site",
   );
@@ -29,13 +40,13 @@ const ordered = (sql: string, rows: readonly (readonly unknown[])[]): readonly s
   return /order by [^)]*$/.test(sql) ? texts : texts.sort();
 };
 
-const PEOPLE = ["London", "Tokyo", "New York"].map((city, i) => ({
+const CUSTOMERS = ["London", "Tokyo", "New York"].map((city, i) => ({
   id: i + 1,
   name: "Ann" as const,
   city,
   credit: i,
 }));
-const PLACED = [1, 2, 2, 3].map((customer, i) => ({
+const ORDERS = [1, 2, 2, 3].map((customer, i) => ({
   id: i + 1,
   customer,
   amount: 10 + i,
@@ -44,7 +55,7 @@ const PLACED = [1, 2, 2, 3].map((customer, i) => ({
 const JOINS = queries.filter((sql) => sql.includes(" join ")).slice(0, 2);
 
 /** Returns how often each strategy ran. */
-export const compare = async (
+export const compareWithSingleDatabase = async (
   database: PGlite,
   numRuns: number,
   perRun: number,
@@ -54,16 +65,16 @@ export const compare = async (
     fc.asyncProperty(
       customers,
       orders,
-      divided,
+      anyFragmentation,
       fc.constantFrom("a", "b", "c"),
       fc.shuffledSubarray([...queries], { minLength: perRun, maxLength: perRun }),
-      async (people, all, [first, second], wanted, asked) => {
+      async (people, all, [first, second], preferredSite, chosenQueries) => {
         // Without its customer, an order cannot be stored with it.
         const placed =
           second === "derived"
             ? all.filter(({ customer }) => people.some(({ id }) => id === customer))
             : all;
-        const expected = await atOneSite(database, { customers: people, orders: placed });
+        const expected = await querySingleDatabase(database, { customers: people, orders: placed });
         const tables = await openTables(
           {
             tables: {
@@ -71,21 +82,28 @@ export const compare = async (
                 columns: columns.customers,
                 key: "id",
                 rows: people,
-                ...ofCustomers[first],
+                ...customerFragmentations[first],
               },
-              orders: { columns: columns.orders, key: "id", rows: placed, ...ofOrders[second] },
+              orders: {
+                columns: columns.orders,
+                key: "id",
+                rows: placed,
+                ...orderFragmentations[second],
+              },
             },
           },
           { database },
         );
         try {
-          const at = tables.sites.includes(wanted) ? wanted : tables.sites[0];
-          for (const sql of asked) {
+          const at = tables.sites.includes(preferredSite) ? preferredSite : tables.sites[0];
+          for (const sql of chosenQueries) {
             const { strategies } = await tables.plan(sql, { at });
             for (const { strategy } of strategies) {
               const answer = await tables.query(sql, { at, strategy });
-              const what = `${sql}\n${strategy}, customers: ${first}, orders: ${second}, at ${at}`;
-              expect(ordered(sql, answer.rows), what).toEqual(ordered(sql, expected.get(sql)!));
+              const description = `${sql}\n${strategy}, customers: ${first}, orders: ${second}, at ${at}`;
+              expect(ordered(sql, answer.rows), description).toEqual(
+                ordered(sql, expected.get(sql)!),
+              );
               ran.set(strategy, (ran.get(strategy) ?? 0) + 1);
             }
           }
@@ -99,8 +117,8 @@ export const compare = async (
       endOnFailure: true,
       // Between them these two run every strategy, which a few random cases need not.
       examples: [
-        [PEOPLE, PLACED, ["horizontal", "horizontal"], "a", JOINS],
-        [PEOPLE, PLACED, ["horizontal", "derived"], "b", JOINS],
+        [CUSTOMERS, ORDERS, ["horizontal", "horizontal"], "a", JOINS],
+        [CUSTOMERS, ORDERS, ["horizontal", "derived"], "b", JOINS],
       ],
     },
   );

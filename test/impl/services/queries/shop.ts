@@ -1,4 +1,4 @@
-// Customers and their orders, divided in every way, and queries over them.
+// Sample tables of customers and orders, their fragmentations, and queries over them.
 import fc from "fast-check";
 import type { TablesFile } from "../../../../impl/services/queries/table.ts";
 
@@ -34,7 +34,7 @@ export const orders = fc
 type Fragments = Pick<TablesFile["tables"][string], "site" | "fragments">;
 
 /** Each is a correct fragmentation of any customers. */
-export const ofCustomers: Readonly<Record<string, Fragments>> = {
+export const customerFragmentations: Readonly<Record<string, Fragments>> = {
   "one site": { site: "a" },
   horizontal: {
     fragments: [
@@ -65,7 +65,7 @@ export const ofCustomers: Readonly<Record<string, Fragments>> = {
   },
 };
 
-export const ofOrders: Readonly<Record<string, Fragments>> = {
+export const orderFragmentations: Readonly<Record<string, Fragments>> = {
   "one site": { site: "c" },
   horizontal: {
     fragments: [
@@ -83,8 +83,11 @@ export const ofOrders: Readonly<Record<string, Fragments>> = {
 };
 
 /** Orders can be stored with their customers if these are not divided by columns. */
-export const divided = fc
-  .tuple(fc.constantFrom(...Object.keys(ofCustomers)), fc.constantFrom(...Object.keys(ofOrders)))
+export const anyFragmentation = fc
+  .tuple(
+    fc.constantFrom(...Object.keys(customerFragmentations)),
+    fc.constantFrom(...Object.keys(orderFragmentations)),
+  )
   .filter(([first, second]) => second !== "derived" || !["vertical", "hybrid"].includes(first));
 
 export const columns = {

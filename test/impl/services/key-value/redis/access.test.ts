@@ -1,4 +1,4 @@
-// Who may use the Redis port: no browsers, and only clients with the password or a certificate.
+// Tests access control on the Redis port: HTTP requests, passwords and certificates.
 import { connect, type Socket } from "node:net";
 import { connect as connectTls } from "node:tls";
 import { Redis } from "ioredis";
@@ -14,11 +14,11 @@ import {
   startRedis,
 } from "../../../../../impl/services/key-value/redis/start-redis.ts";
 import { temporaryFolder } from "../../../../support/temporary-folder.ts";
-import { authority } from "../../../runtime/tcp/certificates.ts";
-import { served } from "./served.ts";
+import { createAuthority } from "../../../runtime/tcp/certificates.ts";
+import { startTestServer } from "./test-server.ts";
 
 const serve = async (options?: RedisOptions) => {
-  const server = await served(options);
+  const server = await startTestServer(options);
   onTestFinished(server.close);
   return server.address;
 };
@@ -72,7 +72,7 @@ test("nothing runs before the password, or after RESET", async () => {
 });
 
 test("client libraries log in over TLS", async () => {
-  const tls = loadTlsCredentials(authority().issue("a"));
+  const tls = loadTlsCredentials(createAuthority().issue("a"));
   const password = "secret";
   const address = await serve({ tls, clientCertificates: false, password });
   const first = new Redis({ ...address, password, tls: { ca: tls.ca } });
@@ -85,7 +85,7 @@ test("client libraries log in over TLS", async () => {
 });
 
 test("with TLS, clients need a certificate of the authority, also when they offer a session", async () => {
-  const ours = authority();
+  const ours = createAuthority();
   const address = await serve({ tls: ours.issue("a") });
   const me = loadTlsCredentials(ours.issue("me", { units: ["quorate-client"] }));
   const friend = loadTlsCredentials(ours.issue("friend", { by: "me" }));
@@ -105,7 +105,7 @@ test("with TLS, clients need a certificate of the authority, also when they offe
 });
 
 test("an open port in front of a node with TLS gets a warning", async () => {
-  const tls = authority().issue("a");
+  const tls = createAuthority().issue("a");
   const node = await start(raft(keyValue), { data: `${temporaryFolder()}/a`, tls });
   onTestFinished(node.close);
   const collectWarnings = async (options: RedisOptions) => {
@@ -121,13 +121,13 @@ test("an open port in front of a node with TLS gets a warning", async () => {
 });
 
 test("a port that other machines can reach gets a warning without a password or without TLS", () => {
-  const describe = (host: string, isAuthenticated: boolean, isEncrypted: boolean) =>
+  const warningFor = (host: string, isAuthenticated: boolean, isEncrypted: boolean) =>
     describeExposure(
       { host, port: 6379 },
       { isAuthenticated, isEncrypted, isClusterProtected: false },
     );
-  expect(describe("0.0.0.0", false, true)).toContain("neither a password nor a certificate");
-  expect(describe("0.0.0.0", true, false)).toContain("plain text");
-  expect(describe("0.0.0.0", true, true)).toBeUndefined();
-  expect(describe("127.0.0.1", false, false)).toBeUndefined();
+  expect(warningFor("0.0.0.0", false, true)).toContain("neither a password nor a certificate");
+  expect(warningFor("0.0.0.0", true, false)).toContain("plain text");
+  expect(warningFor("0.0.0.0", true, true)).toBeUndefined();
+  expect(warningFor("127.0.0.1", false, false)).toBeUndefined();
 });

@@ -1,4 +1,4 @@
-// Commands of Redis, right and wrong, about a few keys.
+// Generates valid and invalid Redis commands on a few keys.
 import fc from "fast-check";
 
 const key = fc.constantFrom("a", "b", "c", "", "\xff\x00", "__proto__");
@@ -18,7 +18,7 @@ const value = fc.oneof(
   integer,
   fc.constantFrom("text", "\xc3\xa9", "\xff\r\n", " 1", "x".repeat(100)),
 );
-/** Far away, long ago, or no time at all. */
+/** Durations that are very long, not positive, or invalid. */
 const seconds = fc.constantFrom(
   "100000000",
   "1000000",
@@ -28,7 +28,7 @@ const seconds = fc.constantFrom(
   "9223372036854775807",
   "-9223372036854775808",
 );
-const later = fc.constantFrom(
+const timestamp = fc.constantFrom(
   "4000000000",
   "4000000001",
   "1",
@@ -38,8 +38,8 @@ const later = fc.constantFrom(
   "9223372036854776",
 );
 /** Includes neighbours that are the same as JavaScript numbers. */
-const laterMs = fc.oneof(
-  later.map((time) => `${time}000`),
+const timestampMs = fc.oneof(
+  timestamp.map((time) => `${time}000`),
   fc.constantFrom(
     "9007199254740991",
     "9007199254740992",
@@ -50,13 +50,16 @@ const laterMs = fc.oneof(
 );
 const timing = fc.oneof(
   fc.tuple(fc.constantFrom("EX", "px"), seconds),
-  fc.tuple(fc.constant("EXAT"), later),
-  fc.tuple(fc.constant("PXAT"), laterMs),
+  fc.tuple(fc.constant("EXAT"), timestamp),
+  fc.tuple(fc.constant("PXAT"), timestampMs),
   fc.constantFrom(["KEEPTTL"], ["EX"], ["PERSIST"]),
 );
 const setOption = fc.oneof(fc.constantFrom(["NX"], ["XX"], ["GET"], ["get"], ["wrong"]), timing);
-/** Servers differ in what they say first: that the time is wrong, or that there is no such key. */
-const lasting = fc.constantFrom(
+/**
+ * These times are all valid, because servers differ on whether they check the time or the key
+ * first.
+ */
+const getexOption = fc.constantFrom(
   [],
   ["PERSIST"],
   ["EX", "1000000"],
@@ -87,10 +90,10 @@ const call = (
   name: string,
   ...args: fc.Arbitrary<string | readonly string[]>[]
 ): fc.Arbitrary<string[]> => fc.tuple(...args).map((parts) => [name, ...parts.flat()]);
-const some = <T>(of: fc.Arbitrary<T>, most = 3): fc.Arbitrary<T[]> =>
-  fc.array(of, { maxLength: most });
-const flat = (of: fc.Arbitrary<readonly string[]>, most = 3) =>
-  some(of, most).map((parts) => parts.flat());
+const some = <T>(item: fc.Arbitrary<T>, max = 3): fc.Arbitrary<T[]> =>
+  fc.array(item, { maxLength: max });
+const flat = (item: fc.Arbitrary<readonly string[]>, max = 3) =>
+  some(item, max).map((parts) => parts.flat());
 
 const command: fc.Arbitrary<readonly string[]> = fc.oneof(
   ...[
@@ -111,11 +114,11 @@ const command: fc.Arbitrary<readonly string[]> = fc.oneof(
   call("SETRANGE", key, fc.constantFrom("0", "3", "-1", "x"), value),
   ...["SETNX", "GETSET", "APPEND", "INCRBY", "DECRBY"].map((name) => call(name, key, value)),
   { weight: 6, arbitrary: call("SET", key, value, flat(setOption)) },
-  { weight: 2, arbitrary: call("GETEX", key, lasting) },
+  { weight: 2, arbitrary: call("GETEX", key, getexOption) },
   ...["SETEX", "PSETEX"].map((name) => call(name, key, seconds, value)),
   ...["EXPIRE", "PEXPIRE"].map((name) => call(name, key, seconds, expireOption)),
-  call("EXPIREAT", key, later, expireOption),
-  call("PEXPIREAT", key, laterMs, expireOption),
+  call("EXPIREAT", key, timestamp, expireOption),
+  call("PEXPIREAT", key, timestampMs, expireOption),
   ...["DEL", "UNLINK", "EXISTS", "TOUCH", "MGET", "WATCH"].map((name) => call(name, some(key))),
   ...["MSET", "MSETNX"].map((name) => call(name, flat(fc.tuple(key, value)))),
   call("KEYS", pattern),
@@ -157,8 +160,8 @@ const command: fc.Arbitrary<readonly string[]> = fc.oneof(
   ),
 );
 
-/** Without what servers answer in different ways: WATCH and MULTI in a transaction, and keys in an order of their own there. */
-const legal = (commands: readonly (readonly string[])[]): (readonly string[])[] => {
+/** Drops WATCH, MULTI and KEYS inside a transaction, where real servers differ from each other. */
+const dropServerSpecific = (commands: readonly (readonly string[])[]): (readonly string[])[] => {
   let isOpen = false;
   return commands.filter(([name, ...args]) => {
     if (isOpen && ["MULTI", "WATCH", "KEYS"].includes(name)) return false;
@@ -170,7 +173,7 @@ const legal = (commands: readonly (readonly string[])[]): (readonly string[])[] 
 
 export const anyCommands: fc.Arbitrary<(readonly string[])[]> = fc
   .array(command, { minLength: 1, maxLength: 30 })
-  .map(legal);
+  .map(dropServerSpecific);
 
 /** The arguments of an inline command, with white space, quotes, escapes and UTF-8 letters in any order. One character is one byte. */
 export const anyInlineArguments: fc.Arbitrary<string> = fc

@@ -1,12 +1,12 @@
-// The clients that people use, against a node in this process.
+// Runs popular Redis client libraries against a node in this process.
 import { Redis } from "ioredis";
 import { createClient } from "redis";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
-import { type Served, served } from "./served.ts";
+import { startTestServer, type TestServer } from "./test-server.ts";
 
-let server: Served;
+let server: TestServer;
 beforeAll(async () => {
-  server = await served();
+  server = await startTestServer();
 });
 afterAll(() => server.close());
 
@@ -16,7 +16,7 @@ const ioredis = (options: object = {}): Redis => {
   return client;
 };
 
-test.for([2, 3] as const)("the client `redis`, by version %i of the protocol", async (RESP) => {
+test.for([2, 3] as const)("the `redis` package works with RESP%i", async (RESP) => {
   const { host, port } = server.address;
   const client = createClient({ RESP, socket: { host, port }, name: "tester" });
   await client.connect();
@@ -52,7 +52,7 @@ test.for([2, 3] as const)("the client `redis`, by version %i of the protocol", a
   );
 });
 
-test("the client `ioredis`, with pipelines, bytes and transactions", async () => {
+test("the `ioredis` package works with pipelines, binary values and transactions", async () => {
   const client = ioredis();
   const bytes = Buffer.from([0, 0xff, 0x0d, 0x0a, 0xc3]);
   await client.set(bytes, bytes);
@@ -89,7 +89,7 @@ test("the client `ioredis`, with pipelines, bytes and transactions", async () =>
   ]);
 });
 
-test("a transaction of one client and the changes of another", async () => {
+test("another client's write to a watched key aborts a transaction, but its read does not", async () => {
   const [one, other] = [ioredis(), ioredis()];
   await one.set("balance", "10");
   await one.watch("balance", "log");
@@ -100,7 +100,7 @@ test("a transaction of one client and the changes of another", async () => {
   expect(await one.multi().decr("balance").exec()).toEqual([[null, 9]]);
 });
 
-test("a watched key that comes and goes has changed", async () => {
+test("a watched key that is created and deleted counts as changed", async () => {
   const [one, other] = [ioredis(), ioredis()];
   await Promise.all([one.watch("passing"), other.watch("passing")]);
   expect(await other.multi().set("passing", "1").del("passing").exec()).toHaveLength(2);
@@ -113,7 +113,7 @@ test("a watched key that comes and goes has changed", async () => {
   expect(await one.multi().exec()).toBeNull();
 });
 
-test("a counter that many clients change at once", async () => {
+test("concurrent increments from ten clients are all applied", async () => {
   const clients = Array.from({ length: 10 }, () => ioredis());
   await Promise.all(
     clients.map((client) => Promise.all(Array.from({ length: 50 }, () => client.incr("hits")))),

@@ -1,4 +1,4 @@
-// Three processes that serve clients of Redis, killed with kill -9 in turn, and so the leader among them.
+// Three processes serve Redis clients. Each is killed in turn, including the leader.
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
 import { until } from "../../../../support/until.ts";
@@ -8,14 +8,14 @@ import { operated } from "../../../processes/quorate-run.ts";
 const NAMES = ["a", "b", "c"] as const;
 
 test.for(["raft", "multi-paxos"])(
-  "a counter of %s loses no count while each node is killed in turn",
+  "%s loses no increment while each node is killed in turn",
   async (protocol) => {
     const { nodes, start } = await operated(NAMES, protocol, "--redis", "0");
     const portOf = (name: (typeof NAMES)[number]) =>
       Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
     let [counted, unknown, isOver] = [0, 0, false];
 
-    /** Counts by one node for as long as it answers, and then by the next one. */
+    /** Increments through one node until it fails, and then through the next. */
     const count = async (first: number): Promise<void> => {
       for (let at = first; !isOver; at++) {
         const client = new Redis(portOf(NAMES[at % 3]), {
@@ -32,7 +32,7 @@ test.for(["raft", "multi-paxos"])(
             counted++;
           }
         } catch {
-          // Whether the last one was counted is not known.
+          // The outcome of the last increment is unknown.
         }
         client.disconnect();
       }

@@ -30,7 +30,7 @@ export interface RealServer {
   close(): Promise<void>;
 }
 
-/** On loopback, with nothing kept on disk. */
+/** Starts the server on loopback, without persistence. */
 export const startRealServer = async (program: string): Promise<RealServer> => {
   const address = await findFreeAddress();
   const folder = mkdtempSync(join(tmpdir(), "quorate-real-redis-"));
@@ -57,48 +57,50 @@ export const startRealServer = async (program: string): Promise<RealServer> => {
   };
 };
 
-/** Sends commands all at once, and gives the bytes of each answer. */
+/** Sends the commands as a pipeline, and returns the raw replies. */
 export const answers = (
   address: Address,
   commands: readonly (readonly string[])[],
 ): Promise<string[]> =>
   new Promise((resolve, reject) => {
     const socket = connect(address);
-    let said = "";
+    let received = "";
     socket.on("error", reject);
     socket.setTimeout(30_000, () =>
-      socket.destroy(new Error(`no answer to ${JSON.stringify(commands[repliesIn(said).length])}`)),
+      socket.destroy(
+        new Error(`no answer to ${JSON.stringify(commands[splitReplies(received).length])}`),
+      ),
     );
     socket.on("data", (chunk) => {
-      said += chunk.toString("latin1");
-      if (repliesIn(said).length === commands.length) socket.end();
+      received += chunk.toString("latin1");
+      if (splitReplies(received).length === commands.length) socket.end();
     });
-    socket.on("close", () => resolve(repliesIn(said)));
-    socket.write(commands.map(bytes).join(""), "latin1");
+    socket.on("close", () => resolve(splitReplies(received)));
+    socket.write(commands.map(encodeCommand).join(""), "latin1");
   });
 
-const bytes = (words: readonly string[]): string =>
+const encodeCommand = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
 
-/** All answers that are complete. */
-const repliesIn = (said: string): string[] => {
+/** Returns the complete replies received so far. */
+const splitReplies = (received: string): string[] => {
   const replies: string[] = [];
   for (let at = 0; ; ) {
-    const end = endOf(said, at);
+    const end = findReplyEnd(received, at);
     if (end === undefined) return replies;
-    replies.push(said.slice(at, end));
+    replies.push(received.slice(at, end));
     at = end;
   }
 };
 
-const endOf = (said: string, at: number): number | undefined => {
-  const line = said.indexOf("\r\n", at);
+const findReplyEnd = (received: string, at: number): number | undefined => {
+  const line = received.indexOf("\r\n", at);
   if (line === -1) return undefined;
-  const [kind, count] = [said[at], Number(said.slice(at + 1, line))];
+  const [kind, count] = [received[at], Number(received.slice(at + 1, line))];
   if ("$=".includes(kind) && count >= 0)
-    return line + count + 4 <= said.length ? line + count + 4 : undefined;
+    return line + count + 4 <= received.length ? line + count + 4 : undefined;
   let end: number | undefined = line + 2;
   const parts = kind === "%" ? 2 * count : "*~".includes(kind) ? count : 0;
-  for (let part = 0; part < parts && end !== undefined; part++) end = endOf(said, end);
+  for (let part = 0; part < parts && end !== undefined; part++) end = findReplyEnd(received, end);
   return end;
 };

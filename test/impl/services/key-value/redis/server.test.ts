@@ -1,4 +1,4 @@
-// What the server makes of bytes, and what it refuses.
+// Tests the Redis port's parsing, limits and error replies.
 import { once } from "node:events";
 import { connect } from "node:net";
 import { Redis } from "ioredis";
@@ -7,39 +7,39 @@ import { bytesToText } from "../../../../../impl/services/key-value/binary-text.
 import { CommandReader } from "../../../../../impl/services/key-value/redis/command-reader.ts";
 import { until } from "../../../../support/until.ts";
 import { answers } from "./real-server.ts";
-import { type Served, served } from "./served.ts";
+import { startTestServer, type TestServer } from "./test-server.ts";
 
-let server: Served;
+let server: TestServer;
 beforeAll(async () => {
-  server = await served({ limits: { clients: 3, commandBytes: 1_000 } });
+  server = await startTestServer({ limits: { clients: 3, commandBytes: 1_000 } });
 });
 afterAll(() => server.close());
 
-/** Sends bytes, and gives all that comes back until the answer ends so, or the server ends the connection. */
-const told = async (bytes: string, end?: string): Promise<string> => {
+/** Sends bytes, and returns the response once it ends with `end` or the server disconnects. */
+const exchange = async (bytes: string, end?: string): Promise<string> => {
   const socket = connect(server.address);
   onTestFinished(() => void socket.destroy());
-  let said = "";
+  let received = "";
   let isOver = false;
   socket.on("data", (chunk) => {
-    said += chunk.toString("latin1");
+    received += chunk.toString("latin1");
   });
   socket.on("close", () => {
     isOver = true;
   });
   socket.write(bytes, "latin1");
-  await until("an answer", () => isOver || (end !== undefined && said.endsWith(end)));
+  await until("an answer", () => isOver || (end !== undefined && received.endsWith(end)));
   if (!isOver) {
     socket.end();
     await once(socket, "close");
   }
-  return said;
+  return received;
 };
 
 const bulk = (...words: string[]) =>
   `*${words.length}\r\n${words.map((word) => `$${word.length}\r\n${word}\r\n`).join("")}`;
 
-test("commands are found however their bytes arrive", () => {
+test("CommandReader parses the same commands for any chunk size", () => {
   const sent = Buffer.from(
     `${bulk("SET", "a", "\xff\r\n")}\r\n*0\r\nget  "a \\x41\\n" 'it\\'s'\n${bulk("SET", "a", "x".repeat(99))}${bulk("GET", "")}`,
     "latin1",
@@ -62,37 +62,40 @@ test("commands are found however their bytes arrive", () => {
   }
 });
 
-test("a client that has said all that it has to say is answered", async () => {
+test("a client that half-closes its connection still gets its replies", async () => {
   const socket = connect({ ...server.address, allowHalfOpen: true });
   socket.end("set n 1\r\nincr n\r\n");
-  const said: Buffer[] = [];
-  for await (const chunk of socket) said.push(chunk as Buffer);
-  expect(Buffer.concat(said).toString()).toBe("+OK\r\n:2\r\n");
+  const received: Buffer[] = [];
+  for await (const chunk of socket) received.push(chunk as Buffer);
+  expect(Buffer.concat(received).toString()).toBe("+OK\r\n:2\r\n");
 });
 
-test("a person types commands", async () => {
-  expect(await told('PING\r\nset greeting "hello you"\r\nget greeting\r\nQUIT\r\n')).toBe(
+test("inline commands are accepted", async () => {
+  expect(await exchange('PING\r\nset greeting "hello you"\r\nget greeting\r\nQUIT\r\n')).toBe(
     "+PONG\r\n+OK\r\n$9\r\nhello you\r\n+OK\r\n",
   );
 });
 
-test("what is no command ends the connection, after the answers to all before it", async () => {
+test("a protocol error closes the connection after the earlier replies", async () => {
   const error = "-ERR Protocol error:";
-  expect(await told(`${bulk("PING")}*x\r\n`)).toBe(
+  expect(await exchange(`${bulk("PING")}*x\r\n`)).toBe(
     `+PONG\r\n${error} invalid multibulk length\r\n`,
   );
-  expect(await told("*1\r\n:1\r\n")).toBe(`${error} expected '$', got ':'\r\n`);
-  expect(await told("*1\r\n$-1\r\n")).toBe(`${error} invalid bulk length\r\n`);
-  expect(await told('GET "a\r\n')).toBe(`${error} unbalanced quotes in request\r\n`);
-  expect(await told("x".repeat(70_000))).toBe(`${error} too big inline request\r\n`);
+  expect(await exchange("*1\r\n:1\r\n")).toBe(`${error} expected '$', got ':'\r\n`);
+  expect(await exchange("*1\r\n$-1\r\n")).toBe(`${error} invalid bulk length\r\n`);
+  expect(await exchange('GET "a\r\n')).toBe(`${error} unbalanced quotes in request\r\n`);
+  expect(await exchange("x".repeat(70_000))).toBe(`${error} too big inline request\r\n`);
 });
 
-test("what is too long is refused, and the connection goes on", async () => {
-  const said = await told(`${bulk("SET", "a", "x".repeat(2_000))}${bulk("PING")}`, "+PONG\r\n");
-  expect(said).toBe("-ERR the command has 2014 bytes; the limit is 1000\r\n+PONG\r\n");
+test("an oversized command or transaction is refused, and the connection stays open", async () => {
+  const received = await exchange(
+    `${bulk("SET", "a", "x".repeat(2_000))}${bulk("PING")}`,
+    "+PONG\r\n",
+  );
+  expect(received).toBe("-ERR the command has 2014 bytes; the limit is 1000\r\n+PONG\r\n");
   const half = bulk("SET", "a", "x".repeat(600));
   expect(
-    await told(`${bulk("MULTI")}${half}${half}${bulk("EXEC")}${bulk("PING")}`, "+PONG\r\n"),
+    await exchange(`${bulk("MULTI")}${half}${half}${bulk("EXEC")}${bulk("PING")}`, "+PONG\r\n"),
   ).toBe(
     "+OK\r\n+QUEUED\r\n-ERR the transaction has more than 1000 bytes\r\n" +
       "-EXECABORT Transaction discarded because of previous errors.\r\n+PONG\r\n",
@@ -109,16 +112,16 @@ test.each([
   ["MULTI", bulk("MULTI")],
   ["WATCH", bulk("WATCH", "old")],
 ])("%s aborts the transaction that it is in", async (_, command) => {
-  const said = await told(
+  const received = await exchange(
     `SET old 1\r\nMULTI\r\nDEL old\r\n${command}EXEC\r\nEXISTS old\r\nQUIT\r\n`,
   );
-  expect(said.replace(/-ERR .*\r\n/, "(error)")).toBe(
+  expect(received.replace(/-ERR .*\r\n/, "(error)")).toBe(
     `+OK\r\n+OK\r\n+QUEUED\r\n(error)${ABORTED}:1\r\n+OK\r\n`,
   );
 });
 
 test("a value that is too long aborts its transaction, although the command is short enough", async () => {
-  const other = await served();
+  const other = await startTestServer();
   onTestFinished(other.close);
   const commands = [
     ["SET", "old", "1"],
@@ -155,50 +158,52 @@ test("expiry times have 64 bits", async () => {
     ["QUIT", "+OK"],
   ];
   const lines = (side: number) => exchanges.map((exchange) => `${exchange[side]}\r\n`).join("");
-  expect(await told(lines(0))).toBe(lines(1));
+  expect(await exchange(lines(0))).toBe(lines(1));
 });
 
-test("one client too many is told so", async () => {
+test("a client beyond the limit gets an error", async () => {
   const sockets = [1, 2, 3].map(() => connect(server.address));
   onTestFinished(() => sockets.forEach((socket) => socket.destroy()));
   for (const socket of sockets) {
     socket.write("PING\r\n");
     await once(socket, "data");
   }
-  expect(await told("")).toBe("-ERR max number of clients reached\r\n");
+  expect(await exchange("")).toBe("-ERR max number of clients reached\r\n");
 });
 
-test("without the node, clients get errors", async () => {
-  const other = await served();
+test("clients get errors after the node has stopped", async () => {
+  const other = await startTestServer();
   onTestFinished(other.close);
   await other.stop();
   const socket = connect(other.address);
   onTestFinished(() => void socket.destroy());
   socket.write(`${bulk("GET", "a")}${bulk("PING")}`);
-  let said = "";
+  let received = "";
   socket.on("data", (chunk) => {
-    said += chunk;
+    received += chunk;
   });
-  await until("both answers", () => said.endsWith("+PONG\r\n"));
-  expect(said).toBe("-ERR the node has stopped: it was not sent, so it was not done\r\n+PONG\r\n");
+  await until("both answers", () => received.endsWith("+PONG\r\n"));
+  expect(received).toBe(
+    "-ERR the node has stopped: it was not sent, so it was not done\r\n+PONG\r\n",
+  );
 });
 
-test("what a client has still to be told when it leaves is not asked of the store any more", async () => {
-  const other = await served();
+test("the queued commands of a disconnected client are not run", async () => {
+  const other = await startTestServer();
   onTestFinished(other.close);
   const client = new Redis({ ...other.address });
   onTestFinished(() => client.disconnect());
   await client.set("big", "x".repeat(500_000));
-  const deaf = connect(other.address);
-  deaf.pause();
-  deaf.write(
-    `${bulk("CLIENT", "SETNAME", "deaf")}${bulk("GET", "big").repeat(80)}${bulk("INCR", "n")}`,
+  const stalled = connect(other.address);
+  stalled.pause();
+  stalled.write(
+    `${bulk("CLIENT", "SETNAME", "stalled")}${bulk("GET", "big").repeat(80)}${bulk("INCR", "n")}`,
   );
-  const isThere = async () => String(await client.client("LIST")).includes("name=deaf");
-  while (!(await isThere()));
-  deaf.destroy();
-  while (await isThere());
-  // Each of these reads goes along with one of the deaf client's, if there are any left.
+  const isConnected = async () => String(await client.client("LIST")).includes("name=stalled");
+  while (!(await isConnected()));
+  stalled.destroy();
+  while (await isConnected());
+  // Each read would let one of the stalled client's commands run, if any were still queued.
   for (let i = 0; i < 100; i++) await client.get("n");
   expect(await client.get("n")).toBeNull();
 });

@@ -1,10 +1,13 @@
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
 import { strictSerializable } from "../../../../specs/histories/isolation.ts";
 import type { Outcome } from "./random-transactions.ts";
-import { isOfSnapshots } from "./snapshot-histories.ts";
+import { satisfiesSnapshotIsolation } from "./snapshot-histories.ts";
 
-/** What breaks the promise of the isolation, if anything does. */
-export const wrongWith = ({ history, lost }: Outcome, isolation: Isolation): string | undefined => {
+/** Describes how the history violates the isolation level, or returns undefined. */
+export const findViolation = (
+  { history, lost }: Outcome,
+  isolation: Isolation,
+): string | undefined => {
   if (lost.length > 0) return `lost: ${lost}`;
   for (const [key, writers] of history.versions) {
     if (new Set(writers).size < writers.length)
@@ -14,5 +17,5 @@ export const wrongWith = ({ history, lost }: Outcome, isolation: Isolation): str
   }
   if (isolation === "serializable")
     return strictSerializable(history) ? undefined : "not strictly serializable";
-  return isOfSnapshots(history) ? undefined : "no snapshot isolation";
+  return satisfiesSnapshotIsolation(history) ? undefined : "no snapshot isolation";
 };

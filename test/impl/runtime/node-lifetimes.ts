@@ -1,5 +1,5 @@
-// What a node is told and does from one boot to the next crash, as the simulator has it, and as the server's engine has it when it
-// is told the same in the same order.
+// A lifetime is a node's steps from a boot to the next crash. These helpers record lifetimes in the
+// simulator and replay them in the server's engine.
 import type { Cluster } from "../../../impl/runtime/cluster.ts";
 import type { Durable, Effect, Input, NodeId, Protocol } from "../../../impl/runtime/core.ts";
 import { createDirectDriver } from "../../../impl/runtime/driver.ts";
@@ -10,33 +10,33 @@ import type { ObservedStep, Simulation } from "../../../impl/runtime/simulator/s
 import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
 import { decodeRecords, encodeRecord } from "../../../impl/runtime/wal/frame.ts";
 
-export interface Moment<P extends Protocol> {
-  /** Undefined of the boot. */
+export interface RecordedStep<P extends Protocol> {
+  /** Undefined for the boot step. */
   readonly input: Input<P> | undefined;
   readonly effects: readonly Effect<P>[];
-  /** What left the node, whether the step wanted it or an earlier one that waited for the disk. */
+  /** The messages sent in this step, including earlier ones that had waited for the disk. */
   readonly sent: readonly (readonly [to: NodeId, message: P["message"]])[];
   readonly replied: readonly (readonly [session: string, seq: number, result: P["result"]])[];
   readonly state: string;
 }
 
-export interface Life<P extends Protocol> {
+export interface Lifetime<P extends Protocol> {
   readonly node: NodeId;
   readonly disk: Durable<P>;
-  readonly moments: Moment<P>[];
+  readonly steps: RecordedStep<P>[];
 }
 
-/** All lives of a simulated run. */
-export const livesOf = <P extends Protocol>(
+/** Runs a simulation and returns the lifetimes of all its nodes. */
+export const recordLifetimes = <P extends Protocol>(
   simulation: Simulation<P>,
   seed: number,
-): readonly Life<P>[] => {
-  const lives: Life<P>[] = [];
-  const current = new Map<NodeId, Life<P>>();
-  const born = (node: NodeId, disk: Durable<P>) => {
-    const life: Life<P> = { node, disk, moments: [] };
-    lives.push(life);
-    current.set(node, life);
+): readonly Lifetime<P>[] => {
+  const lifetimes: Lifetime<P>[] = [];
+  const current = new Map<NodeId, Lifetime<P>>();
+  const startLifetime = (node: NodeId, disk: Durable<P>) => {
+    const lifetime: Lifetime<P> = { node, disk, steps: [] };
+    lifetimes.push(lifetime);
+    current.set(node, lifetime);
   };
   const observe = () => ({
     begin: ({ nodes, network }: Cluster<P>) => {
@@ -48,8 +48,8 @@ export const livesOf = <P extends Protocol>(
         const sent = network.flatMap(({ from, to, message }) =>
           from === node ? [[to, message] as const] : [],
         );
-        born(node, { lsn: 0, records: [] });
-        current.get(node)?.moments.push({
+        startLifetime(node, { lsn: 0, records: [] });
+        current.get(node)?.steps.push({
           input: undefined,
           effects,
           sent,
@@ -60,41 +60,41 @@ export const livesOf = <P extends Protocol>(
       return undefined;
     },
     step: (step: ObservedStep<P>) => {
-      const told = toldIn(step);
-      if (!told) return undefined;
-      const { node, input } = told;
+      const delivery = findInput(step);
+      if (!delivery) return undefined;
+      const { node, input } = delivery;
       const { core, disk } = step.after.nodes[node];
-      if (input === undefined) born(node, { lsn: disk.lsn, records: disk.records });
+      if (input === undefined) startLifetime(node, { lsn: disk.lsn, records: disk.records });
       const before = new Set(step.before.network);
       const sent = step.after.network
         .filter((one) => !before.has(one))
         .map(({ to, message }) => [to, message] as const);
-      const replied = repliesThatLeft(node, step);
+      const replied = listSentReplies(node, step);
       current
         .get(node)
-        ?.moments.push({ input, effects: step.effects, sent, replied, state: canonicalText(core) });
+        ?.steps.push({ input, effects: step.effects, sent, replied, state: canonicalText(core) });
       return undefined;
     },
   });
   const { failure } = simulate({ ...simulation, observe }, { seed });
   if (failure) throw new Error(`seed ${seed}: ${failure.what}`);
-  return lives;
+  return lifetimes;
 };
 
-/** Those that are held no more, or were not: the simulator's ledger does not tell of an answer that was given before. */
-const repliesThatLeft = <P extends Protocol>(
+/** Derives the replies from the effects, because the simulator's ledger omits repeated ones. */
+const listSentReplies = <P extends Protocol>(
   node: NodeId,
   { before, after, effects }: ObservedStep<P>,
 ) => {
   const held = new Set<unknown>(after.nodes[node].held);
-  const wanted = [...before.nodes[node].held, ...effects];
-  return wanted.flatMap((one) =>
+  const candidates = [...before.nodes[node].held, ...effects];
+  return candidates.flatMap((one) =>
     one.kind === "reply" && !held.has(one) ? [[one.session, one.seq, one.result] as const] : [],
   );
 };
 
-/** Which node was told what; a node that boots is told nothing. */
-const toldIn = <P extends Protocol>({
+/** Returns the step's node and its input. A restart has no input. */
+const findInput = <P extends Protocol>({
   action,
   args,
 }: ObservedStep<P>): { node: NodeId; input: Input<P> | undefined } | undefined => {
@@ -125,22 +125,22 @@ export interface Wire<P extends Protocol> {
 }
 
 /**
- * The life once more, in the engine of the server. What comes over the wire and from the disk is what it becomes there.
- * @param runsOut lets a timer of the engine run out
+ * Replays a lifetime in the server's engine. Messages and records pass through their real
+ * encodings.
  */
-export const livedOnEngine = async <P extends Protocol>(
+export const replayOnEngine = async <P extends Protocol>(
   { core, nodes }: Pick<Simulation<P>, "core" | "nodes">,
   { isMessage, isCommand }: Wire<P>,
-  { node, disk, moments }: Life<P>,
-  runsOut: (timer: string) => void,
-): Promise<readonly Moment<P>[]> => {
-  const lived: Growing<P>[] = [];
+  { node, disk, steps }: Lifetime<P>,
+  fireTimer: (timer: string) => void,
+): Promise<readonly RecordedStep<P>[]> => {
+  const replayed: MutableStep<P>[] = [];
   let synced: ((lsn: number) => void) | undefined;
   let failure: unknown;
   const records = disk.records.flatMap(
     (record) => decodeRecords(encodeRecord(record)) as P["record"][],
   );
-  const here = startEngine<P>(
+  const engine = startEngine<P>(
     createDirectDriver(core, nodes),
     node,
     { lsn: disk.lsn, records },
@@ -150,35 +150,37 @@ export const livedOnEngine = async <P extends Protocol>(
         sync: () => new Promise((resolve) => (synced = resolve)),
         discard: () => Promise.resolve(),
       },
-      send: (to, message) => void lived.at(-1)?.sent.push([to, message]),
-      reply: (session, seq, result) => void lived.at(-1)?.replied.push([session, seq, result]),
+      send: (to, message) => void replayed.at(-1)?.sent.push([to, message]),
+      reply: (session, seq, result) => void replayed.at(-1)?.replied.push([session, seq, result]),
       rejected: () => undefined,
       stepped: (input, effects, state) =>
-        void lived.push({ input, effects, sent: [], replied: [], state: canonicalText(state) }),
+        void replayed.push({ input, effects, sent: [], replied: [], state: canonicalText(state) }),
       failed: (error) => void (failure = error),
     },
   );
-  for (const { input } of moments.slice(1)) {
-    if (input?.kind === "message") here.take({ ...input, message: over(input.message, isMessage) });
+  for (const { input } of steps.slice(1)) {
+    if (input?.kind === "message")
+      engine.take({ ...input, message: roundTrip(input.message, isMessage) });
     else if (input?.kind === "request")
-      here.take({ ...input, command: over(input.command, isCommand) });
-    else if (input?.kind === "timer") runsOut(input.timer);
+      engine.take({ ...input, command: roundTrip(input.command, isCommand) });
+    else if (input?.kind === "timer") fireTimer(input.timer);
     else if (input?.kind === "durable") synced?.(input.lsn);
-    // A sync that has ended is told when the promise of it is heard.
+    // The engine learns of the sync only after its promise resolves.
     if (input?.kind === "durable") await new Promise(setImmediate);
     if (failure !== undefined) throw failure;
   }
-  here.halt();
-  return lived;
+  engine.halt();
+  return replayed;
 };
 
-type Growing<P extends Protocol> = Pick<Moment<P>, "input" | "effects" | "state"> & {
-  readonly sent: Moment<P>["sent"][number][];
-  readonly replied: Moment<P>["replied"][number][];
+type MutableStep<P extends Protocol> = Pick<RecordedStep<P>, "input" | "effects" | "state"> & {
+  readonly sent: RecordedStep<P>["sent"][number][];
+  readonly replied: RecordedStep<P>["replied"][number][];
 };
 
-const over = <T>(value: unknown, isIt: (value: unknown) => value is T): T => {
-  const come = decodePayload(encodePayload(value));
-  if (!isIt(come)) throw new Error(`it is not understood when it arrives: ${canonicalText(value)}`);
-  return come;
+const roundTrip = <T>(value: unknown, isValid: (value: unknown) => value is T): T => {
+  const decoded = decodePayload(encodePayload(value));
+  if (!isValid(decoded))
+    throw new Error(`it is not understood when it arrives: ${canonicalText(value)}`);
+  return decoded;
 };

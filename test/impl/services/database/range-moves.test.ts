@@ -1,8 +1,8 @@
-// Ranges on their way, and transactions that meet them.
+// Tests transactions that access a range while it moves between shards.
 import { expect, test } from "vitest";
 import { virtualCluster } from "./virtual-cluster.ts";
 
-test("who holds locks does not wait for a range whose move waits for others", async () => {
+test("a transaction that holds locks retries instead of waiting for a blocked range move", async () => {
   const cluster = virtualCluster({ seed: 1, isolation: "serializable" });
   const [one, other, mover] = [cluster.client(), cluster.client(), cluster.client()];
   const { sleep } = cluster.time;
@@ -22,11 +22,11 @@ test("who holds locks does not wait for a range whose move waits for others", as
       { onRetry: (reason) => void reasons.push(reason) },
     );
     await sleep(1_000);
-    // It waits for the first transaction, and nobody goes on with the move before that has ended.
+    // The move waits for the first transaction, and cannot be resumed until that one ends.
     mover.move("", 1).catch(() => undefined);
     await sleep(500);
     mover.die();
-    // So the client knows that the range has been on its way for long.
+    // This read lets the client learn that the range has been moving for a long time.
     const third = other.transaction((tx) => tx.get("c"));
     await Promise.all([first, second, third]);
     return [await one.ranges(), await one.transaction((tx) => tx.list())];

@@ -1,4 +1,4 @@
-// What a shard keeps for older snapshots, and for how long.
+// Tests how long a shard retains old versions for snapshot reads.
 import { expect, test } from "vitest";
 import type { KeyValue } from "../../../../impl/services/database/schema.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
@@ -20,7 +20,7 @@ const createShard = () => {
   return { state, commit, read };
 };
 
-test("deleted and overwritten values go after 10,000 commits to other keys", () => {
+test("deleted and overwritten values are dropped after 10,000 later commits", () => {
   const { state, commit, read } = createShard();
   const old = [
     { key: "job", value: "old" },
@@ -38,7 +38,7 @@ test("deleted and overwritten values go after 10,000 commits to other keys", () 
   expect(state.rows).toEqual([{ key: "user", versions: [{ at: 2, value: "new" }] }]);
 });
 
-test("history is limited by length, but only by commands that say so", () => {
+test("the size of the history is limited only by commands that set maxHistory", () => {
   const [limited, unlimited] = [createShard(), createShard()];
   for (let at = 1; at <= 20; at++) {
     const writes = [{ key: "k", value: String(at).padEnd(1_000) }];

@@ -11,12 +11,12 @@ import {
   startRedis,
 } from "../../../../../impl/services/key-value/redis/start-redis.ts";
 
-export interface Served extends RedisServer {
-  /** Stops the node alone. */
+export interface TestServer extends RedisServer {
+  /** Stops the node but leaves the Redis port open. */
   stop(): Promise<void>;
 }
 
-export const served = async (options?: RedisOptions): Promise<Served> => {
+export const startTestServer = async (options?: RedisOptions): Promise<TestServer> => {
   const data = mkdtempSync(join(tmpdir(), "quorate-redis-"));
   const node = await start(raft(keyValue), {
     data: join(data, "a"),

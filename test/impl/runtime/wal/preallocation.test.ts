@@ -1,11 +1,11 @@
-// Zeros that are written ahead of the frames. `crash.large.test.ts` stops such a log at every call.
+// The log can preallocate its segments with zeros. The crash tests also cover such a log.
 import { expect, test } from "vitest";
 import { FakeDisk } from "./fake-disk.ts";
 import { DIRECTORY, History, openOn } from "./workload.ts";
 
-const AHEAD = { segmentBytes: 2_000, aheadBytes: 500 };
+const PREALLOCATING = { segmentBytes: 2_000, aheadBytes: 500 };
 
-const written = async (count: number, options = AHEAD) => {
+const writeRecords = async (count: number, options = PREALLOCATING) => {
   const [disk, history] = [new FakeDisk(), new History()];
   const { log } = await openOn(disk, { ...options, initialise: true });
   const length = async () =>
@@ -19,18 +19,21 @@ const written = async (count: number, options = AHEAD) => {
   return { disk, log, records: history.appended, lengths, length };
 };
 
-test("most frames leave the length of the file as it is, and closing cuts the zeros off", async () => {
-  const [ahead, plain] = [await written(12), await written(12, { ...AHEAD, aheadBytes: 0 })];
+test("with preallocation most writes do not grow the file, and close() trims the zeros", async () => {
+  const [ahead, plain] = [
+    await writeRecords(12),
+    await writeRecords(12, { ...PREALLOCATING, aheadBytes: 0 }),
+  ];
   expect([ahead.lengths.size, plain.lengths.size]).toEqual([2, 12]);
   expect(await ahead.length()).toBeGreaterThan(await plain.length());
   await ahead.log.close();
   expect((await openOn(ahead.disk.restarted())).torn).toBeUndefined();
 });
 
-test.for([AHEAD, {}])(
+test.for([PREALLOCATING, {}])(
   "after a kill all segments open with %o; only unexpected zeros are reported",
   async (options) => {
-    const { disk, log, records } = await written(3);
+    const { disk, log, records } = await writeRecords(3);
     const more = [1_900, 1].map((size) => new History().line(size));
     for (const record of more) {
       log.append([record]);
@@ -38,6 +41,6 @@ test.for([AHEAD, {}])(
     }
     const { durable, torn } = await openOn(disk.restarted(), options);
     expect(durable.records).toEqual([...records, ...more]);
-    expect(torn === undefined).toBe(options === AHEAD);
+    expect(torn === undefined).toBe(options === PREALLOCATING);
   },
 );

@@ -4,18 +4,21 @@ import type { SystemOptions, SystemTransition } from "../../../impl/runtime/syst
 import type { SystemState } from "../../../impl/runtime/system/state.ts";
 import { createSystem } from "../../../impl/runtime/system/system.ts";
 
-/** A system explored whole by the checker, which knows nothing of systems. */
-export const explored = <P extends Protocol>(
+/** Explores every reachable state of a system. */
+export const exploreAll = <P extends Protocol>(
   options: SystemOptions<P>,
   wrongState?: (state: SystemState<P>) => string | undefined,
 ): Exploration<SystemState<P>, unknown> =>
   explore<SystemState<P>, unknown>(createSystem(options), wrongState ? { wrongState } : {});
 
-/** The steps from a state, as text: `crash {"node":"a","lsn":0}`. */
-export const stepsOf = (steps: Iterable<SystemTransition<Protocol>>): string[] =>
+/** Formats each step like `crash {"node":"a","lsn":0}`. */
+export const formatSteps = (steps: Iterable<SystemTransition<Protocol>>): string[] =>
   [...steps].map(({ action, args }) => `${action} ${JSON.stringify(args)}`);
 
-/** Takes steps by name, each the only one of that name, or the one whose arguments say so. */
+/**
+ * Returns the state after these steps. Each action name, with optional arguments, must match
+ * exactly one enabled step.
+ */
 export const walk = <P extends Protocol>(
   options: SystemOptions<P>,
   ...expected: readonly (string | readonly [string, object])[]
@@ -23,8 +26,8 @@ export const walk = <P extends Protocol>(
   const { initial, successors } = createSystem(options);
   const [first] = initial();
   return expected.reduce(
-    (state, want) => {
-      const [action, args] = typeof want === "string" ? [want, {}] : want;
+    (state, selector) => {
+      const [action, args] = typeof selector === "string" ? [selector, {}] : selector;
       const steps = [...successors(state)].filter(
         (step) =>
           step.action === action &&
@@ -36,7 +39,7 @@ export const walk = <P extends Protocol>(
       );
       if (steps.length !== 1)
         throw new Error(
-          `${steps.length} steps ${JSON.stringify(want)} in ${stepsOf(successors(state)).join(", ")}`,
+          `${steps.length} steps ${JSON.stringify(selector)} in ${formatSteps(successors(state)).join(", ")}`,
         );
       return steps[0].state;
     },

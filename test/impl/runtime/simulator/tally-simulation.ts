@@ -5,12 +5,12 @@ import type {
   SimulationResult,
 } from "../../../../impl/runtime/simulator/simulation.ts";
 import type { TapeSource } from "../../../../impl/runtime/simulator/tape.ts";
-import { lostNumber, type Mistake, pair, type Tally, tally } from "../tally.ts";
+import { findLostNumber, type SeededBug, type Tally, tally, tallyNodes } from "../tally.ts";
 
-/** The sample protocol, asked by three clients and held to what it promises. */
-export const counting = (mistake?: Mistake): Simulation<Tally> => ({
+/** Three clients use the tally protocol, and an observer checks that no number is lost. */
+export const tallySimulation = (bug?: SeededBug): Simulation<Tally> => ({
   core: tally,
-  nodes: pair(mistake),
+  nodes: tallyNodes(bug),
   workload: {
     clients: 3,
     requests: 10,
@@ -18,11 +18,11 @@ export const counting = (mistake?: Mistake): Simulation<Tally> => ({
     patience: 300,
     impatient: "asks again",
   },
-  observe: () => ({ step: ({ after }) => lostNumber(after) }),
+  observe: () => ({ step: ({ after }) => findLostNumber(after) }),
 });
 
-/** A run, and every step of it. */
-export const watched = (
+/** Runs a simulation and collects its steps. */
+export const recordRun = (
   simulation: Simulation<Tally>,
   source: TapeSource,
 ): { outcome: SimulationResult; steps: ObservedStep<Tally>[] } => {
@@ -39,6 +39,6 @@ export const watched = (
   return { outcome: simulate({ ...simulation, observe }, source), steps };
 };
 
-/** What happened, when, as text. */
+/** Formats each step with its time. */
 export const transcript = (steps: readonly ObservedStep<Tally>[]): string[] =>
   steps.map(({ at, action, args }) => `${at} ${action} ${JSON.stringify(args)}`);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { virtualCluster } from "./virtual-cluster.ts";
 
-test("a transaction gives up waiting for a lock, and leaves nothing behind", async () => {
+test("a transaction that times out on a lock aborts and releases its other locks", async () => {
   const cluster = virtualCluster({ seed: 1, isolation: "serializable" });
   const { time } = cluster;
   const [holder, waiter] = [cluster.client(), cluster.client()];

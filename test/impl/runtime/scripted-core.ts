@@ -1,9 +1,9 @@
-// A core that does what its configuration says, for tests that are about the host and not about a protocol.
+// A core that returns the effects listed in its configuration, for testing hosts.
 import type { Core, Effect, Input } from "../../../impl/runtime/core.ts";
 
 export interface Scripted {
   readonly config: Script;
-  /** What it has seen: the records at its boot, then its inputs. */
+  /** `seen` lists the records found at boot, followed by the inputs. */
   readonly state: { readonly script: Script; readonly seen: readonly string[] };
   readonly message: { readonly type: "note"; readonly text: string };
   readonly record: { readonly type: "line"; readonly text: string };
@@ -14,7 +14,7 @@ export interface Scripted {
 
 export type Script = Readonly<Record<string, readonly Effect<Scripted>[]>>;
 
-/** The name under which a script answers an input: `boot`, `do x`, `note x`, `first`, `durable 1`, `choice 0`. */
+/** The input's key in a script: `do x`, `note x`, `first`, `durable 1` or `choice 0`. */
 const nameOf = (input: Input<Scripted>): string => {
   switch (input.kind) {
     case "request":
@@ -61,7 +61,7 @@ export const reply = (what: string, after: number): Effect<Scripted> => ({
   result: { type: "done", what },
   after,
 });
-export const ask = (what: string) => ({
+export const scriptRequest = (what: string) => ({
   session: "s",
   seq: 1,
   command: { type: "do", what } as const,

@@ -1,4 +1,4 @@
-// A bare socket that says to a node whatever a test wants said.
+// A raw socket through which a test sends arbitrary bytes to its node.
 import { connect, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
@@ -12,21 +12,21 @@ import { encodeHello, type Hello } from "../../../../impl/runtime/tcp/hello.ts";
 import { encodePayload } from "../../../../impl/runtime/tcp/payload.ts";
 import { decodeRefusal, type Refusal } from "../../../../impl/runtime/tcp/refusal.ts";
 import { until } from "../../../support/until.ts";
-import { common } from "./parrots.ts";
+import { echoIdentity } from "./echo-nodes.ts";
 
-export interface Stranger {
+export interface RawConnection {
   readonly socket: Socket;
   readonly received: Frame[];
   readonly closed: boolean;
   send(bytes: Uint8Array): void;
   sendFrame(type: FrameType, value: unknown): void;
-  /** Waits until the other side has closed, and gives its refusal. */
+  /** Waits until the node closes the connection, and returns its refusal. */
   refusal(): Promise<Refusal | undefined>;
-  /** Waits until the other side has said its hello. */
-  welcome(): Promise<void>;
+  /** Waits for the node's hello. */
+  waitForHello(): Promise<void>;
 }
 
-export const stranger = (to: Address): Stranger => {
+export const connectRaw = (to: Address): RawConnection => {
   const socket = connect(to);
   const decoder = createFrameDecoder(1 << 20);
   const received: Frame[] = [];
@@ -54,7 +54,7 @@ export const stranger = (to: Address): Stranger => {
       const frame = received.find(({ type }) => type === "refusal");
       return frame && decodeRefusal(frame.payload);
     },
-    welcome: () => until("a hello", () => received.some(({ type }) => type === "hello")),
+    waitForHello: () => until("a hello", () => received.some(({ type }) => type === "hello")),
   };
 };
 
@@ -62,7 +62,7 @@ export const helloFrame = (hello: Partial<Hello> = {}): Buffer =>
   encodeFrame(
     "hello",
     encodeHello({
-      ...common,
+      ...echoIdentity,
       role: "node",
       node: "bob",
       incarnation: "disk of bob",

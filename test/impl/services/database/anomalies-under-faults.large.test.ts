@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import type { Transaction } from "../../../../impl/services/database/client/transaction.ts";
-import { bank } from "./bank.ts";
+import { runBank } from "./bank.ts";
 import { moveRanges } from "./moving-ranges.ts";
-import { type ProcessCluster, processCluster } from "./process-cluster.ts";
+import { type ProcessCluster, startProcessCluster } from "./process-cluster.ts";
 
 const ISOLATIONS = ["serializable", "snapshot"] as const;
 
@@ -31,19 +31,22 @@ const underFaults = async (
   }
 };
 
-test.each(ISOLATIONS)("%s: no money is lost or made", async (isolation) => {
-  const cluster = await processCluster(isolation, 2);
+test.each(ISOLATIONS)("%s: bank transfers preserve the total", async (isolation) => {
+  const cluster = await startProcessCluster(isolation, 2);
   await underFaults(cluster, async () => {
-    const { totals, least } = await bank(
+    const { totals, minBalance } = await runBank(
       { ...cluster, heal: async () => {} },
       { clients: 3, transfers: 6 },
     );
     expect(totals).toEqual([600]);
-    expect(least).toBeGreaterThanOrEqual(0);
+    expect(minBalance).toBeGreaterThanOrEqual(0);
   });
 });
 
-/** Two transactions look, and each writes its key if it has found nothing. One after the other, only the first would. */
+/**
+ * Two transactions each write their key if `isFree` holds. In a serial order, only the first would
+ * write.
+ */
 interface Anomaly {
   readonly keys: readonly [string, string];
   readonly isFree: (tx: Transaction) => Promise<boolean>;
@@ -67,19 +70,20 @@ const anomalies = (n: number): Record<string, Anomaly> => ({
 test.each(ISOLATIONS)(
   "%s: only snapshots show write skew, and no update is lost",
   async (isolation) => {
-    const cluster = await processCluster(isolation, 3);
+    const cluster = await startProcessCluster(isolation, 3);
     const clients = [cluster.client(), cluster.client()];
     const bothWrite = async ({ keys, isFree }: Anomaly): Promise<boolean> => {
-      const looked: (() => void)[] = [];
-      const bothLooked = Promise.all(
-        keys.map(() => new Promise<void>((resolve) => looked.push(resolve))),
+      const signalRead: (() => void)[] = [];
+      const bothHaveRead = Promise.all(
+        keys.map(() => new Promise<void>((resolve) => signalRead.push(resolve))),
       );
       const wrote = clients.map(async (db, i) => {
         const run = async (tx: Transaction): Promise<boolean> => {
           const writes = await isFree(tx);
-          looked[i]();
-          // Not for ever: the other may wait for a move, which waits for this one's locks.
-          await Promise.race([bothLooked, cluster.time.sleep(2_000)]);
+          signalRead[i]();
+          // The wait needs a timeout: the other transaction may wait for a move that waits for this
+          // one's locks.
+          await Promise.race([bothHaveRead, cluster.time.sleep(2_000)]);
           if (writes) await tx.put(keys[i], "taken");
           return writes;
         };
@@ -89,12 +93,12 @@ test.each(ISOLATIONS)(
       });
       return (await Promise.all(wrote)).every(Boolean);
     };
-    const shown = new Set<string>();
+    const observed = new Set<string>();
     await underFaults(cluster, async (round) => {
       for (const [name, anomaly] of Object.entries(anomalies(round)))
-        if (await bothWrite(anomaly)) shown.add(name);
+        if (await bothWrite(anomaly)) observed.add(name);
     });
-    expect([...shown].sort()).toEqual(
+    expect([...observed].sort()).toEqual(
       isolation === "snapshot" ? ["write skew", "write skew by a phantom"] : [],
     );
   },

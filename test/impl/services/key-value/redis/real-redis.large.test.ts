@@ -1,19 +1,19 @@
-// Any sequence of commands is answered as by a real server of Redis or Valkey, byte for byte.
+// Compares the Redis port's replies with those of a real Redis or Valkey server, byte for byte.
 import { connect } from "node:net";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Address } from "../../../../../impl/runtime/tcp/address.ts";
 import { anyCommands, anyInlineArguments } from "./any-command.ts";
 import { answers, type RealServer, realServer, startRealServer } from "./real-server.ts";
-import { type Served, served } from "./served.ts";
+import { startTestServer, type TestServer } from "./test-server.ts";
 
 const MISSING =
   "there is no redis-server or valkey-server; put one on the PATH, or its path into QUORATE_REDIS_SERVER";
 
-let ours: Served;
+let ours: TestServer;
 let theirs: RealServer | undefined;
 beforeAll(async () => {
-  ours = await served();
+  ours = await startTestServer();
   if (realServer === undefined)
     process.stderr.write(`Answers are not compared with a real server: ${MISSING}\n`);
   else theirs = await startRealServer(realServer);
@@ -23,16 +23,19 @@ afterAll(async () => {
   await ours.close();
 });
 
-/** Keys in any order, and without what depends on the moment or on the server's version. */
-const comparable = (words: readonly string[], answer: string): string => {
-  const same = answer
-    .replace(/:(\d+)\r/g, (all, digits) => (isMomentary(Number(digits)) ? ":some time\r" : all))
+/** Sorts keys, and removes the parts that depend on the clock or on the server's version. */
+const normalizeReply = (command: readonly string[], answer: string): string => {
+  const normalized = answer
+    .replace(/:(\d+)\r/g, (all, digits) => (dependsOnClock(Number(digits)) ? ":some time\r" : all))
     .replace(/, with args beginning with: (?=\r)/, "");
-  return words[0] === "KEYS" ? same.split("\r\n").sort().join("\r\n") : same;
+  return command[0] === "KEYS" ? normalized.split("\r\n").sort().join("\r\n") : normalized;
 };
 
-/** How long a key has left, or when it expires. What is chosen here is 4,000,000,000 seconds after 1970, or long ago. */
-const isMomentary = (time: number): boolean =>
+/**
+ * Whether a number is a TTL or a relative expiry. The generated absolute times are near 0 or
+ * 4,000,000,000 seconds.
+ */
+const dependsOnClock = (time: number): boolean =>
   time > 900_000 && time < 3_900_000_000_000 && !(time > 3_900_000_000 && time < 4_100_000_000);
 
 /** Whether the answer to a command may hold the time that a key has left. */
@@ -52,24 +55,24 @@ const alignTimesLeft = (answer: string, other: string, hasTimesLeft: boolean): s
 };
 
 test.for(["2", "3"])(
-  "a random sequence of commands, by version %s of the protocol",
+  "random commands get the same replies as from real Redis, with RESP%s",
   async (version, { skip }) => {
     if (theirs === undefined) return skip(MISSING);
     const { address } = theirs;
     await fc.assert(
       fc.asyncProperty(anyCommands, async (commands) => {
         const all = [["HELLO", version], ["FLUSHALL"], ...commands];
-        const [told, expected] = await Promise.all([
+        const [actual, expected] = await Promise.all([
           answers(ours.address, all),
           answers(address, all),
         ]);
-        const shown = (replies: readonly string[]) =>
-          all.map((words, at) => [words, comparable(words, replies[at])]).slice(1);
+        const withCommands = (replies: readonly string[]) =>
+          all.map((command, at) => [command, normalizeReply(command, replies[at])]).slice(1);
         expect(
-          shown(
-            told.map((answer, at) => alignTimesLeft(answer, expected[at], isTimeLeft(all, at))),
+          withCommands(
+            actual.map((answer, at) => alignTimesLeft(answer, expected[at], isTimeLeft(all, at))),
           ),
-        ).toEqual(shown(expected));
+        ).toEqual(withCommands(expected));
       }),
       { numRuns: 500 },
     );
@@ -94,7 +97,7 @@ const exchange = async (address: Address, lines: readonly string[]): Promise<str
   return received;
 };
 
-test("inline commands are split into the same words", async ({ skip }) => {
+test("inline commands are split into the same arguments as by real Redis", async ({ skip }) => {
   if (theirs === undefined) return skip(MISSING);
   const { address } = theirs;
   // We follow the quoting rules of Redis. Valkey 9 has its own: it accepts `'a'b` and `"\"`. Lines with quotes are not compared with it.

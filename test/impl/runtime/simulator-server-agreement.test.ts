@@ -1,5 +1,5 @@
-// One tape, two hosts: what a core is told in the simulator it is told again in the engine that the TCP server runs. It must want
-// the same, and the same must leave the node, step by step.
+// Replays a core's inputs from the simulator in the engine of the TCP server. Each step must have
+// the same effects, messages and replies.
 import { describe, expect, test, vi } from "vitest";
 import { commitRules } from "../../../impl/commit/two-phase-commit/rules.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
@@ -10,67 +10,74 @@ import type { Simulation } from "../../../impl/runtime/simulator/simulation.ts";
 import * as bank from "../commit/two-phase-commit/simulated.ts";
 import { rulesWith } from "../replication/quorum-store/bugs.ts";
 import * as store from "../replication/quorum-store/simulated.ts";
-import { type Life, livedOnEngine, livesOf, type Wire } from "./lives.ts";
+import { type Lifetime, recordLifetimes, replayOnEngine, type Wire } from "./node-lifetimes.ts";
 
-const { timers, runsOut } = await vi.hoisted(async () => (await import("./clocks.ts")).clocks());
+const { timers, fireTimer } = await vi.hoisted(async () =>
+  (await import("./manual-timers.ts")).createManualTimers(),
+);
 vi.mock("../../../impl/runtime/server/timers.ts", () => ({ createTimers: timers }));
 
 const seeds = (count: number) => Array.from({ length: count }, (_, seed) => seed);
 
-/** Each life in both hosts; gives how often each kind of thing was told. */
-const compared = async <P extends Protocol>(
-  lives: readonly Life<P>[],
+/** Compares each lifetime in both hosts, and counts the inputs by kind. */
+const expectSameSteps = async <P extends Protocol>(
+  lifetimes: readonly Lifetime<P>[],
   host: Pick<Simulation<P>, "core" | "nodes">,
   wire: Wire<P>,
   reported: Map<string, number>,
 ): Promise<void> => {
-  for (const life of lives) {
-    const moments = await livedOnEngine(host, wire, life, runsOut);
-    expect(moments).toEqual(life.moments);
-    for (const { input } of moments)
+  for (const lifetime of lifetimes) {
+    const steps = await replayOnEngine(host, wire, lifetime, fireTimer);
+    expect(steps).toEqual(lifetime.steps);
+    for (const { input } of steps)
       reported.set(input?.kind ?? "boot", (reported.get(input?.kind ?? "boot") ?? 0) + 1);
   }
 };
 
-describe("the same inputs, the same effects, in the same order", () => {
-  test("quorum store", async () => {
+describe("the server engine and the simulator produce the same effects in the same order", () => {
+  test("for the quorum store", async () => {
     const reported = new Map<string, number>();
     for (const seed of seeds(24)) {
       const simulation = () => store.simulationOf(store.shapeOf(seed), quorumRules);
-      await compared(livesOf(simulation(), seed), simulation(), storeWire, reported);
+      await expectSameSteps(recordLifetimes(simulation(), seed), simulation(), storeWire, reported);
     }
     expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
     for (const count of reported.values()) expect(count).toBeGreaterThan(50);
   });
 
-  test("two-phase commit", async () => {
+  test("for two-phase commit", async () => {
     const reported = new Map<string, number>();
     for (const seed of seeds(24)) {
       const simulation = () => bank.simulationOf(bank.shapeOf(seed), commitRules);
-      await compared(livesOf(simulation(), seed), simulation(), commitWire, reported);
+      await expectSameSteps(
+        recordLifetimes(simulation(), seed),
+        simulation(),
+        commitWire,
+        reported,
+      );
     }
     expect([...reported.keys()].sort()).toEqual(["boot", "durable", "message", "request", "timer"]);
     for (const count of reported.values()) expect(count).toBeGreaterThan(50);
   });
 });
 
-test("another core would be noticed, and so would an input that is left out", async () => {
+test("the comparison detects a different core and a missing input", async () => {
   const simulation = (rules = quorumRules) => store.simulationOf(store.shapeOf(0), rules);
-  const [life] = livesOf(simulation(), 0);
-  const moments = await livedOnEngine(
+  const [lifetime] = recordLifetimes(simulation(), 0);
+  const steps = await replayOnEngine(
     simulation(rulesWith("acknowledgesEarly")),
     storeWire,
-    life,
-    runsOut,
+    lifetime,
+    fireTimer,
   );
-  expect(moments).not.toEqual(life.moments);
-  const without = {
-    ...life,
-    moments: life.moments.filter(({ input }, i) => i === 0 || input?.kind !== "message"),
+  expect(steps).not.toEqual(lifetime.steps);
+  const withoutMessages = {
+    ...lifetime,
+    steps: lifetime.steps.filter(({ input }, i) => i === 0 || input?.kind !== "message"),
   };
   await expect(
-    livedOnEngine(simulation(), storeWire, without, runsOut).then((lived) =>
-      expect(lived).toEqual(life.moments),
+    replayOnEngine(simulation(), storeWire, withoutMessages, fireTimer).then((replayed) =>
+      expect(replayed).toEqual(lifetime.steps),
     ),
   ).rejects.toThrow();
 });

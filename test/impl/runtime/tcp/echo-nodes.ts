@@ -1,4 +1,4 @@
-// Nodes that repeat to their peers and clients what they are told, for tests of the transport alone.
+// Nodes that record messages and echo requests, for testing the transport without a core.
 import { isMatching, P } from "ts-pattern";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
@@ -10,7 +10,7 @@ import {
 } from "../../../../impl/runtime/tcp/transport.ts";
 import type { TransportEvent } from "../../../../impl/runtime/tcp/transport-event.ts";
 
-export interface Parrot {
+export interface EchoProtocol {
   readonly config: Record<string, never>;
   readonly state: Record<string, never>;
   readonly message: { readonly type: "Heard"; readonly text: string };
@@ -20,22 +20,22 @@ export interface Parrot {
   readonly timer: never;
 }
 
-export interface Parroting {
-  readonly transport: Transport<Parrot>;
-  readonly heard: { from: string; text: string }[];
-  readonly asked: { session: string; seq: number; text: string }[];
+export interface EchoNode {
+  readonly transport: Transport<EchoProtocol>;
+  readonly messages: { from: string; text: string }[];
+  readonly requests: { session: string; seq: number; text: string }[];
   readonly events: TransportEvent[];
-  /** Whether it answers clients. */
+  /** While this is true, the node does not reply to clients. */
   mute: boolean;
 }
 
 export const loopback = (port = 0): Address => ({ host: "127.0.0.1", port });
 
-/** Nobody listens there; the discard port needs a privilege that no test has. */
-export const nowhere = loopback(9);
+/** Nothing listens here, because binding the discard port needs privileges. */
+export const closedAddress = loopback(9);
 
-/** Beats that are quick enough for a test to wait for some of them. */
-export const quick = {
+/** Short heartbeats and timeouts, so that tests can wait for them. */
+export const fastLimits = {
   beatMs: 25,
   helloBeats: 40,
   silentBeats: 20,
@@ -43,65 +43,65 @@ export const quick = {
   lingerMs: 100,
 } as const;
 
-export const common = { cluster: "aviary", protocol: "parrot", version: 1 } as const;
+export const echoIdentity = { cluster: "aviary", protocol: "parrot", version: 1 } as const;
 
 const isMessage = isMatching({ type: "Heard", text: P.string } as const);
 const isCommand = isMatching({ type: "Say", text: P.string } as const);
 const isResult = isMatching({ type: "Said", text: P.string } as const);
 
-export const parrot = async (
+export const startEchoNode = async (
   self: string,
-  options: Partial<TransportOptions<Parrot>> = {},
-): Promise<Parroting> => {
-  const node = { heard: [], asked: [], events: [], mute: false } as unknown as {
-    -readonly [K in keyof Parroting]: Parroting[K];
+  options: Partial<TransportOptions<EchoProtocol>> = {},
+): Promise<EchoNode> => {
+  const node = { messages: [], requests: [], events: [], mute: false } as unknown as {
+    -readonly [K in keyof EchoNode]: EchoNode[K];
   };
-  node.transport = await openTransport<Parrot>({
-    ...common,
+  node.transport = await openTransport<EchoProtocol>({
+    ...echoIdentity,
     self,
     incarnation: `disk of ${self}`,
     listen: loopback(),
-    peers: { ann: nowhere, bob: nowhere },
+    peers: { ann: closedAddress, bob: closedAddress },
     isMessage,
     isCommand,
-    message: (from, { text }) => void node.heard.push({ from, text }),
+    message: (from, { text }) => void node.messages.push({ from, text }),
     request: (session, seq, { text }) => {
-      node.asked.push({ session, seq, text });
+      node.requests.push({ session, seq, text });
       if (!node.mute) node.transport.reply(session, seq, { type: "Said", text });
     },
     event: (event) => void node.events.push(event),
     ...options,
-    limits: { ...quick, ...options.limits },
+    limits: { ...fastLimits, ...options.limits },
   });
   onTestFinished(() => node.transport.close());
   return node;
 };
 
-/** Two that know where the other is. */
-export const pair = async (
-  options: Partial<TransportOptions<Parrot>> = {},
-): Promise<{ ann: Parroting; bob: Parroting }> => {
-  const [ann, bob] = [await parrot("ann", options), await parrot("bob", options)];
+/** Starts two nodes that know each other's address. */
+export const startEchoPair = async (
+  options: Partial<TransportOptions<EchoProtocol>> = {},
+): Promise<{ ann: EchoNode; bob: EchoNode }> => {
+  const [ann, bob] = [await startEchoNode("ann", options), await startEchoNode("bob", options)];
   ann.transport.moved("bob", bob.transport.address);
   bob.transport.moved("ann", ann.transport.address);
   return { ann, bob };
 };
 
-export const client = (
+export const connectClient = (
   addresses: readonly Address[],
-  options: Partial<ClientOptions<Parrot>> = {},
-): Client<Parrot> => {
-  const connected = connect<Parrot>({
-    ...common,
+  options: Partial<ClientOptions<EchoProtocol>> = {},
+): Client<EchoProtocol> => {
+  const connected = connect<EchoProtocol>({
+    ...echoIdentity,
     addresses,
     isResult,
     timeoutMs: 20_000,
     ...options,
-    limits: { ...quick, ...options.limits },
+    limits: { ...fastLimits, ...options.limits },
   });
   onTestFinished(() => connected.close());
   return connected;
 };
 
-export const say = (text: string) => ({ type: "Say", text }) as const;
-export const heard = (text: string) => ({ type: "Heard", text }) as const;
+export const echoCommand = (text: string) => ({ type: "Say", text }) as const;
+export const textMessage = (text: string) => ({ type: "Heard", text }) as const;

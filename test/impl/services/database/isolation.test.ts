@@ -1,5 +1,5 @@
-// Random transactions against the real database, in memory and with faults: what was read and written keeps the promise of the
-// isolation that was chosen.
+// Runs random transactions against the database in memory, with faults, and checks the history
+// against the isolation level.
 import { expect, test } from "vitest";
 import type { Faults } from "../../../../impl/runtime/simulator/faults.ts";
 import { createDatabaseProtocol } from "../../../../impl/services/database/database.ts";
@@ -7,13 +7,18 @@ import { directory, type Isolation } from "../../../../impl/services/database/di
 import { shard } from "../../../../impl/services/database/shard.ts";
 import { serializable } from "../../../../specs/histories/isolation.ts";
 import { isLarge } from "../../../large.ts";
-import { bank } from "./bank.ts";
-import { type Outcome, randomTransactions } from "./random-transactions.ts";
+import { runBank } from "./bank.ts";
+import { findViolation } from "./find-violation.ts";
+import { type Outcome, runRandomTransactions } from "./random-transactions.ts";
 import { type VirtualOptions, virtualCluster } from "./virtual-cluster.ts";
-import { wrongWith } from "./wrong-with.ts";
 
 const faults: Partial<Faults> = {
-  ...{ loss: 0.1, delay: 0.1, latency: 20, crashes: 1, pauses: 0.5, partitions: 0.5 },
+  loss: 0.1,
+  delay: 0.1,
+  latency: 20,
+  crashes: 1,
+  pauses: 0.5,
+  partitions: 0.5,
   skew: 1,
 };
 
@@ -22,41 +27,45 @@ interface Options extends Omit<VirtualOptions, "seed"> {
 }
 
 const run = ({ moves = false, ...options }: Options, seed: number): Promise<Outcome> =>
-  randomTransactions(virtualCluster({ seed, ...options }), { clients: 4, transactions: 8, moves });
+  runRandomTransactions(virtualCluster({ seed, ...options }), {
+    clients: 4,
+    transactions: 8,
+    moves,
+  });
 
 const seeds = Array.from({ length: isLarge ? 100 : 1 }, (_, seed) => seed);
 
 test.each(["serializable", "snapshot"] as const)(
-  "%s, with faults and moving ranges",
+  "%s isolation holds under faults and range moves",
   { timeout: 3_600_000 },
   async (isolation) => {
     for (const seed of seeds) {
       const outcome = await run({ isolation, faults, moves: true }, seed);
-      expect({ seed, wrong: wrongWith(outcome, isolation) }).toEqual({ seed });
+      expect({ seed, violation: findViolation(outcome, isolation) }).toEqual({ seed });
     }
   },
 );
 
 test.each(["serializable", "snapshot"] as const)(
-  "%s: no money is lost or made",
+  "%s: bank transfers preserve the total",
   { timeout: 3_600_000 },
   async (isolation) => {
     for (const seed of seeds) {
-      const { totals, least } = await bank(virtualCluster({ seed, isolation, faults }), {
+      const { totals, minBalance } = await runBank(virtualCluster({ seed, isolation, faults }), {
         clients: 4,
         transfers: 6,
       });
       expect({ seed, totals }).toEqual({ seed, totals: [600] });
-      expect(least).toBeGreaterThanOrEqual(0);
+      expect(minBalance).toBeGreaterThanOrEqual(0);
     }
   },
 );
 
 interface Mutant {
   readonly isolation: Isolation;
-  readonly mistake: Partial<typeof shard.apply>;
+  readonly mutation: Partial<typeof shard.apply>;
   readonly moves?: true;
-  /** Takes long to be found. */
+  /** Finding this bug is slow, so only the long suite tries. */
   readonly large?: true;
 }
 
@@ -64,46 +73,50 @@ const { apply } = shard;
 const mutants: Readonly<Record<string, Mutant>> = {
   "reads lock nothing": {
     isolation: "serializable",
-    mistake: {
+    mutation: {
       // The lock goes into the tables of a copy.
       lock: (state, command) => apply.lock({ ...state }, command),
     },
   },
   "a snapshot is read while a part of it is being committed": {
-    ...{ isolation: "snapshot", large: true },
-    mistake: { read: (state, command) => apply.read({ ...state, locks: [] }, command) },
+    isolation: "snapshot",
+    large: true,
+    mutation: { read: (state, command) => apply.read({ ...state, locks: [] }, command) },
   },
   "the last committer wins": {
     isolation: "snapshot",
-    mistake: {
+    mutation: {
       prepare: (state, command) =>
         apply.prepare(state, { ...command, snapshot: Number.MAX_SAFE_INTEGER }),
     },
   },
   "a range leaves while somebody has locks there": {
-    ...{ isolation: "serializable", moves: true, large: true },
-    mistake: { close: (state, command) => apply.close({ ...state, locks: [] }, command) },
+    isolation: "serializable",
+    moves: true,
+    large: true,
+    mutation: { close: (state, command) => apply.close({ ...state, locks: [] }, command) },
   },
 };
 
 const chosen = Object.entries(mutants).filter(([, { large }]) => isLarge || !large);
 
 test.each(chosen)(
-  "finds the mistake: %s",
+  "detects the seeded bug: %s",
   { timeout: 600_000 },
-  async (_, { isolation, mistake, moves = false }) => {
+  async (_, { isolation, mutation, moves = false }) => {
     const protocol = createDatabaseProtocol({
       directory,
-      shard: { ...shard, apply: { ...apply, ...mistake } } as typeof shard,
+      shard: { ...shard, apply: { ...apply, ...mutation } } as typeof shard,
     });
     let isFound = false;
     for (let seed = 0; seed < 50 && !isFound; seed++)
-      isFound = wrongWith(await run({ isolation, moves, protocol }, seed), isolation) !== undefined;
+      isFound =
+        findViolation(await run({ isolation, moves, protocol }, seed), isolation) !== undefined;
     expect(isFound).toBe(true);
   },
 );
 
-test("snapshots show write skew to transactions that meet often enough", async () => {
+test("random transactions under snapshot isolation eventually show write skew", async () => {
   let isShown = false;
   for (let seed = 0; seed < 20 && !isShown; seed++)
     isShown = !serializable((await run({ isolation: "snapshot" }, seed)).history);

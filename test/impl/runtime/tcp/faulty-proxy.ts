@@ -1,23 +1,23 @@
-// A network between two nodes that can be told to stop carrying, without either of them being told.
+// A TCP proxy that can silently drop traffic or close its connections.
 import { connect, createServer, type Socket } from "node:net";
 import { onTestFinished } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
-import { loopback } from "./parrots.ts";
+import { loopback } from "./echo-nodes.ts";
 
-export interface Relay {
+export interface FaultyProxy {
   readonly address: Address;
-  /** Nothing passes any more on what is connected, and its ends do not learn of it. */
+  /** Drops all traffic without closing the connections. */
   freeze(): void;
-  /** New connections pass again. */
+  /** Forwards traffic again on new connections. */
   thaw(): void;
-  /** Cuts what is connected, and both ends learn of it. */
+  /** Closes all connections, so that both ends notice. */
   cut(): void;
 }
 
-export const relay = async (to: Address): Promise<Relay> => {
+export const startProxy = async (to: Address): Promise<FaultyProxy> => {
   let frozen = false;
   const sockets = new Set<Socket>();
-  const carry = (from: Socket, into: Socket): void => {
+  const forward = (from: Socket, into: Socket): void => {
     const lost = { is: false };
     sockets.add(from);
     from.on("data", (chunk) => {
@@ -30,10 +30,10 @@ export const relay = async (to: Address): Promise<Relay> => {
       if (!lost.is && !frozen) into.destroy();
     });
   };
-  const server = createServer((near) => {
-    const far = connect(to);
-    carry(near, far);
-    carry(far, near);
+  const server = createServer((inbound) => {
+    const outbound = connect(to);
+    forward(inbound, outbound);
+    forward(outbound, inbound);
   });
   await new Promise<void>((resolve) => server.listen({ ...loopback() }, resolve));
   const cut = () => {
