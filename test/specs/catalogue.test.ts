@@ -9,20 +9,20 @@ const filesIn = (folder: string, ending: string) =>
     (file) => file.endsWith(ending),
   );
 
-/** A protocol with parts worth reading alone has a folder of its own. */
-const placeOf = (file: string) => `${file.split(sep)[0]}/${basename(file).split(".")[0]}`;
+/** Returns `family/protocol`, also for a protocol that has its own subfolder. */
+const toCatalogueKey = (file: string) => `${file.split(sep)[0]}/${basename(file).split(".")[0]}`;
 const listed = catalogue.map(({ protocol, family }) => `${family}/${protocol}`).sort();
 
 test("every file of instances is in the catalogue, in the folder of its family", () => {
-  expect(filesIn("../../specs", ".instances.ts").map(placeOf).sort()).toEqual(listed);
+  expect(filesIn("../../specs", ".instances.ts").map(toCatalogueKey).sort()).toEqual(listed);
 });
 
 test("every protocol has a test of its own, in the folder of its family", () => {
-  expect(filesIn(".", ".test.ts").map(placeOf)).toEqual(expect.arrayContaining(listed));
+  expect(filesIn(".", ".test.ts").map(toCatalogueKey)).toEqual(expect.arrayContaining(listed));
 });
 
 test.each(catalogue)(
-  "$protocol has a larger instance, which a check of everything leaves out",
+  "$protocol has a larger instance that is not checked by default",
   async ({ load }) => {
     expect(
       protocolOf(await load()).instances.some(({ options }) => options.default === false),
@@ -30,10 +30,10 @@ test.each(catalogue)(
   },
 );
 
-/** Properties that need no mutant or no instance that keeps them, each with the reason. */
+/** Properties that need no mutant or verified instance, each with the reason. */
 const exceptions: Readonly<Record<string, string>> = {};
 
-describe("every property of the catalogue can hold, and can fail", async () => {
+describe("every property of the catalogue", async () => {
   const protocols = await Promise.all(
     catalogue.map(async ({ protocol, load }) => ({ protocol, ...protocolOf(await load()) })),
   );
@@ -50,8 +50,8 @@ describe("every property of the catalogue can hold, and can fail", async () => {
       })
       .filter((name) => !(name in exceptions));
 
-  test("an instance keeps it, and reaches what is to be witnessed", () => {
-    const isKept = ({ instances }: (typeof protocols)[number], property: string) =>
+  test("is verified by an instance that reaches a witness", () => {
+    const isVerified = ({ instances }: (typeof protocols)[number], property: string) =>
       instances.some(
         ({ spec, options: { expect, outOfReach = [] } }) =>
           spec.properties.includes(property) &&
@@ -59,10 +59,10 @@ describe("every property of the catalogue can hold, and can fail", async () => {
           !outOfReach.includes(property) &&
           (expect?.verdict ?? "verified") === "verified",
       );
-    expect(propertiesWithout(isKept)).toEqual([]);
+    expect(propertiesWithout(isVerified)).toEqual([]);
   });
 
-  test("a mutant breaks it", () => {
+  test("is violated by a mutant", () => {
     const isBroken = ({ mutants }: (typeof protocols)[number], property: string) =>
       mutants.some(({ breaks }) => breaks === property);
     expect(propertiesWithout(isBroken)).toEqual([]);

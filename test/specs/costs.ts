@@ -1,5 +1,6 @@
-// What runs of a spec cost where nothing fails. Each action has a price, which a ghost adds up; actions without one do not happen.
-// The checker finds the end of a run, and then verifies that every run that comes to an end costs the same.
+// Measures the cost of a spec's failure-free runs. A ghost variable sums the price of each action,
+// and actions without a price are disabled. The checker finds one complete run, and then verifies
+// that all complete runs cost the same.
 import { check } from "../../checker/check/check.ts";
 import {
   type AnySpec,
@@ -13,18 +14,18 @@ import {
 import type { ActionsOf } from "../../specs/language/instance.ts";
 
 export interface Costs {
-  /** Between sites: what a site tells itself costs nothing. */
+  /** Messages between different sites. */
   readonly messages: number;
   /** Records that must be on disk before a message leaves. */
   readonly forced: number;
-  /** How often somebody asks all others, and waits for their answers. */
+  /** The number of times that a site contacts all others and waits for their replies. */
   readonly roundTrips: number;
 }
 
-/** What a step costs; false for one that does not happen, such as one that only repeats another. */
+/** A step's cost, or false to disable the step, for example because it is a retransmission. */
 type Price = Partial<Costs> | false;
 
-interface Tariff<D extends AnySpec> {
+interface CostModel<D extends AnySpec> {
   readonly isOver: (state: Read<D["state"]>) => boolean;
   readonly prices: {
     readonly [K in keyof ActionsOf<D>]?: (
@@ -34,8 +35,8 @@ interface Tariff<D extends AnySpec> {
   };
 }
 
-const NOTHING: Costs = { messages: 0, forced: 0, roundTrips: 0 };
-const FIELDS = Object.keys(NOTHING) as (keyof Costs)[];
+const ZERO_COSTS: Costs = { messages: 0, forced: 0, roundTrips: 0 };
+const FIELDS = Object.keys(ZERO_COSTS) as (keyof Costs)[];
 const COUNT = range(0, 99);
 
 type Counted = { costs: { -readonly [K in keyof Costs]: number } };
@@ -45,32 +46,32 @@ interface LooseAction {
   readonly effect: Step<unknown>;
 }
 
-const priced = ({ guard, effect, ...action }: LooseAction, price: Step<Price>) => ({
+const withCost = ({ guard, effect, ...action }: LooseAction, price: Step<Price>) => ({
   ...action,
   guard: {
     ...(typeof guard === "function" ? { guard } : guard),
     happens: (s: Counted, args: object) => price(s, args) !== false,
   },
   effect: (s: Counted, args: object) => {
-    const cost = price(s, args) || NOTHING;
+    const cost = price(s, args) || ZERO_COSTS;
     for (const field of FIELDS) s.costs[field] += cost[field] ?? 0;
     effect(s, args);
   },
 });
 
 export const costsOf = async <D extends AnySpec>(
-  of: D,
-  { isOver, prices }: Tariff<D>,
+  base: D,
+  { isOver, prices }: CostModel<D>,
 ): Promise<Costs> => {
   const actions = Object.entries<Step<Price>>(prices as never).map(([name, price]) => [
     name,
-    priced(of.actions[name], price),
+    withCost(base.actions[name], price),
   ]);
-  const counting = (costs: Costs) =>
+  const countingSpec = (costs: Costs) =>
     spec({
-      name: `${of.name}-costs`,
-      state: { ...of.state, costs: ghost({ messages: COUNT, forced: COUNT, roundTrips: COUNT }) },
-      init: { ...of.init, costs: { ...NOTHING } },
+      name: `${base.name}-costs`,
+      state: { ...base.state, costs: ghost({ messages: COUNT, forced: COUNT, roundTrips: COUNT }) },
+      init: { ...base.init, costs: { ...ZERO_COSTS } },
       actions: Object.fromEntries(actions),
       invariants: {
         neverOver: (s) => !isOver(s),
@@ -80,16 +81,18 @@ export const costsOf = async <D extends AnySpec>(
       },
     });
   const run = async (property: "neverOver" | "costsTheSame", costs: Costs) =>
-    check(instance(counting, costs, { deadlockAllowed: "nothing but the protocol happens" }), {
+    check(instance(countingSpec, costs, { deadlockAllowed: "nothing but the protocol happens" }), {
       properties: [property],
     });
 
-  const one = await run("neverOver", NOTHING);
-  if (one.verdict !== "violated")
-    throw new Error(`${of.name}: no run comes to an end: ${one.message ?? one.verdict}`);
-  const { costs } = one.violations[0].steps.at(-1)!.state as unknown as { costs: Costs };
-  const all = await run("costsTheSame", costs);
-  if (all.verdict !== "verified")
-    throw new Error(`${of.name}: not every run costs ${JSON.stringify(costs)}`);
+  const firstRun = await run("neverOver", ZERO_COSTS);
+  if (firstRun.verdict !== "violated")
+    throw new Error(
+      `${base.name}: no run comes to an end: ${firstRun.message ?? firstRun.verdict}`,
+    );
+  const { costs } = firstRun.violations[0].steps.at(-1)!.state as unknown as { costs: Costs };
+  const allRuns = await run("costsTheSame", costs);
+  if (allRuns.verdict !== "verified")
+    throw new Error(`${base.name}: not every run costs ${JSON.stringify(costs)}`);
   return costs;
 };

@@ -1,4 +1,4 @@
-// The history as a spec keeps it, of a register that is used one operation at a time: it says in which order they were, and no more.
+// Tests `historyOf`, which records a client history inside a spec, on an atomic register.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { linearizable } from "../../specs/histories/consistency.ts";
@@ -60,7 +60,7 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
             s.value = op;
             observed.respond(s.history.observed, op, { type: "Written" });
           } else observed.respond(s.history.observed, op, { type: "Value", value: s.value });
-          // @ts-expect-error: results have names, and this is none of them.
+          // @ts-expect-error: the result type is misspelt.
           const misspelt: Parameters<typeof observed.respond>[2] = { type: "Vaule", value: null };
           void misspelt;
         },
@@ -97,13 +97,13 @@ const atomic = (constants: { clients: readonly (readonly ("read" | "write")[])[]
 const three = instance(atomic, { clients: [["write"], ["write"], ["read", "read"]] });
 
 test.each(["compiled", "reference"] as const)(
-  "what is done one at a time is linearizable, says the %s engine",
+  "the %s engine verifies that an atomic register is linearizable",
   async (engine) => {
     expect(await check(three, { engine })).toMatchObject({ verdict: "verified", states: 498 });
   },
 );
 
-test("a write that is lost is noticed by the read after it", async () => {
+test("a lost write violates linearizability at the next read", async () => {
   const writes = three.spec.state.operation.keys.values.slice(0, 2);
   const forgetful = mutant(three, "a write is lost", {
     actions: {

@@ -1,4 +1,4 @@
-// The four promises on histories written by hand, and on random ones against a judge that tries everything.
+// Tests four consistency checks on example histories, and against brute force on random ones.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
@@ -14,7 +14,7 @@ type Call = { readonly type: "Write"; readonly value: number } | { readonly type
 type Result = { readonly type: "Written" } | { readonly type: "Value"; readonly value: number };
 type Op = Operation<number, string, Call, Result>;
 
-/** An operation with the moments of its invocation and its response; pending without one. */
+/** An operation with its start and end times. It is pending if it has no result. */
 interface Timed {
   readonly client: string;
   readonly call: Call;
@@ -42,14 +42,17 @@ const byValue = {
     one.type === "Write" && other.type === "Write" && one.value < other.value,
 };
 
-const judge = (operations: readonly Op[]) => ({
+const checkAll = (operations: readonly Op[]) => ({
   linearizable: linearizable(operations, object),
   sequential: sequentiallyConsistent(operations, object),
   ownWrites: readYourWrites(operations, object, byValue),
   monotonic: monotonicReads(operations, object, byValue),
 });
 
-/** `A: w1 ----` is a client, an operation and the time it takes; `r2` reads 2; a `>` at the end is a response that never came. */
+/**
+ * Parses timelines: in `A|w1--- r2-`, client A writes 1 and then reads 2. Dashes are time, and `>`
+ * marks a pending operation.
+ */
 const parse = (lines: readonly string[]): Timed[] =>
   lines.flatMap((line) => {
     const [client, row] = line.split("|");
@@ -68,45 +71,49 @@ const parse = (lines: readonly string[]): Timed[] =>
     );
   });
 
-const yes = { linearizable: true, sequential: true, ownWrites: true, monotonic: true };
+const ALL_HOLD = { linearizable: true, sequential: true, ownWrites: true, monotonic: true };
 
-test.each<[string, string[], Partial<typeof yes>]>([
+test.each<[string, string[], Partial<typeof ALL_HOLD>]>([
   ["nothing happens", [], {}],
-  ["what was written is read", ["A|w1-     ", "B|    r1- "], {}],
-  ["what there was at first is read", ["A|     w1-", "B|r0-      "], {}],
-  ["a read beside a write may see it", ["A|w1------", "B|   r1-   "], {}],
-  ["or may not", ["A|w1------", "B|   r0-   "], {}],
+  ["a read returns the last write", ["A|w1-     ", "B|    r1- "], {}],
+  ["a read returns the initial value", ["A|     w1-", "B|r0-      "], {}],
+  ["a read sees a concurrent write", ["A|w1------", "B|   r1-   "], {}],
+  ["a read misses a concurrent write", ["A|w1------", "B|   r0-   "], {}],
   [
-    "new, then old, to two readers",
+    "one client reads the new value, then another the old",
     ["A|w1-----------", "B|  r1-", "C|      r0-"],
     { linearizable: false },
   ],
   [
-    "new, then old, to one reader",
+    "a client reads the new value, then the old",
     ["A|w1-----------", "B|  r1-  r0-"],
     { linearizable: false, sequential: false, monotonic: false },
   ],
-  ["new, and old at the same time", ["A|w1-----------", "B|  r1----", "C|    r0-"], {}],
+  [
+    "concurrent reads return the new and the old value",
+    ["A|w1-----------", "B|  r1----", "C|    r0-"],
+    {},
+  ],
   [
     "an acknowledged write is not seen by another",
     ["A|w1- ", "B|     r0-"],
     { linearizable: false },
   ],
   [
-    "nor by its own client",
+    "a client misses its own write",
     ["A|w1-  r0-"],
     { linearizable: false, sequential: false, ownWrites: false },
   ],
-  ["a write that never came back may be seen", ["A|w1> ", "B|      r1-"], {}],
-  ["or not", ["A|w1> ", "B|      r0-"], {}],
+  ["a read sees a pending write", ["A|w1> ", "B|      r1-"], {}],
+  ["a read misses a pending write", ["A|w1> ", "B|      r0-"], {}],
   [
-    "but not both, in the wrong order",
+    "a pending write is seen and then missed",
     ["A|w1> ", "B|      r1-  r0-"],
     { linearizable: false, sequential: false, monotonic: false },
   ],
-  ["it may be seen late", ["A|w1> ", "B|      r0-  r1-"], {}],
+  ["a pending write is missed and then seen", ["A|w1> ", "B|      r0-  r1-"], {}],
   [
-    "what was never written is read",
+    "a read returns a value that was never written",
     ["A|w1- ", "B|   r2-"],
     { linearizable: false, sequential: false, ownWrites: false, monotonic: false },
   ],
@@ -115,19 +122,19 @@ test.each<[string, string[], Partial<typeof yes>]>([
     ["A|w1-", "B|w2-", "C|    r1- r2-", "D|    r2- r1-"],
     { linearizable: false, sequential: false, monotonic: false },
   ],
-  ["a pending read says nothing", ["A|w1-", "B|     r0>"], {}],
+  ["a stale read is still pending", ["A|w1-", "B|     r0>"], {}],
   ["the greater value is overwritten by the lesser", ["A|w2- w1- r1-"], { ownWrites: false }],
-])("%s", (_, lines, judged) => {
-  expect(judge(history(parse(lines)))).toEqual({ ...yes, ...judged });
+])("classifies a history in which %s", (_, lines, violated) => {
+  expect(checkAll(history(parse(lines)))).toEqual({ ...ALL_HOLD, ...violated });
 });
 
-/** Every order of every selection, one by one. */
-function* orders<T>(of: readonly T[]): Iterable<readonly T[]> {
+/** Yields every permutation of every subset. */
+function* orders<T>(items: readonly T[]): Iterable<readonly T[]> {
   yield [];
-  for (const first of of)
-    for (const rest of orders(of.filter((each) => each !== first))) yield [first, ...rest];
+  for (const first of items)
+    for (const rest of orders(items.filter((each) => each !== first))) yield [first, ...rest];
 }
-const explained = (
+const hasLegalOrder = (
   operations: readonly Op[],
   precedes: (one: Op, other: Op) => boolean,
 ): boolean => {
@@ -152,7 +159,7 @@ const explained = (
   return false;
 };
 
-/** Up to five operations of three clients, none of which begins one before its last has come back. */
+/** Up to five operations by three clients. Each client has at most one in progress. */
 const histories = fc
   .array(
     fc.record({
@@ -177,19 +184,20 @@ const histories = fc
     });
   });
 
-describe("of random histories", () => {
+describe("on random histories", () => {
   const isBefore = (one: Op, other: Op) => other.after.has(one.id);
-  const isOfSame = (one: Op, other: Op) => one.client === other.client && isBefore(one, other);
+  const isBeforeInSession = (one: Op, other: Op) =>
+    one.client === other.client && isBefore(one, other);
 
-  test("the search finds what trying every order finds", () => {
+  test("the checks agree with trying every order", () => {
     const found = { linearizable: 0, sequential: 0, neither: 0 };
     fc.assert(
       fc.property(histories, (timed) => {
         const operations = history(timed);
-        const { linearizable, sequential } = judge(operations);
+        const { linearizable, sequential } = checkAll(operations);
         expect([linearizable, sequential]).toEqual([
-          explained(operations, isBefore),
-          explained(operations, isOfSame),
+          hasLegalOrder(operations, isBefore),
+          hasLegalOrder(operations, isBeforeInSession),
         ]);
         if (operations.length > 2)
           found[linearizable ? "linearizable" : sequential ? "sequential" : "neither"] += 1;
@@ -199,10 +207,10 @@ describe("of random histories", () => {
     for (const count of Object.values(found)) expect(count).toBeGreaterThan(20);
   });
 
-  test("what is linearizable is sequentially consistent", () => {
+  test("linearizability implies sequential consistency", () => {
     fc.assert(
       fc.property(histories, (timed) => {
-        const { linearizable, sequential } = judge(history(timed));
+        const { linearizable, sequential } = checkAll(history(timed));
         expect(sequential || !linearizable).toBe(true);
       }),
       { numRuns: 2_000, seed: 4 },

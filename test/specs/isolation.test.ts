@@ -11,9 +11,9 @@ import {
 } from "../../specs/histories/isolation.ts";
 import { withExplanationListener } from "../../specs/language/explain.ts";
 
-type Found = VersionRead<string, string>;
+type Read = VersionRead<string, string>;
 interface Example {
-  /** What each transaction read: `x0` is the initial version of x, `x1` that of t1. */
+  /** The reads of each transaction: `x0` is the initial version of x, and `x1` the version by t1. */
   readonly reads: Readonly<Record<string, string>>;
   /** The writers of each key, oldest first. */
   readonly versions: Readonly<Record<string, string>>;
@@ -25,7 +25,7 @@ interface Example {
 const words = (text = "") => text.split(" ").filter((word) => word !== "");
 
 /** `x1` is read by key, `x1?` found by a scan. */
-const found = (text: string): Found => {
+const parseRead = (text: string): Read => {
   const [, key, from, scanned] = /^([a-z])(\d)(\??)$/.exec(text)!;
   return { key, from: from === "0" ? null : `t${from}`, scanned: scanned !== "" };
 };
@@ -38,7 +38,7 @@ const historyOf = ({
 }: Example): TransactionHistory<string, string> => ({
   committed: Object.entries(reads).map(([id, read]) => ({
     id,
-    reads: words(read).map(found),
+    reads: words(read).map(parseRead),
     after: new Set(words(after[id])),
   })),
   aborted: new Set(words(aborted)),
@@ -83,18 +83,18 @@ const ALLOWED: Record<Anomaly, readonly IsolationLevel[]> = {
   staleRead: ALL_BUT_STRICT,
 };
 
-/** The levels whose promise the history keeps. */
+/** The isolation levels that the history satisfies. */
 const levelsOf = (history: TransactionHistory<string, string>) =>
   Object.entries(LEVELS).flatMap(([name, holds]) => (holds(history) ? [name] : []));
 
 describe.each(ANOMALIES)("%s", (anomaly) => {
   const history = historyOf(EXAMPLES[anomaly]);
 
-  test("is seen in its textbook history", () => {
+  test("is detected in its textbook history", () => {
     expect(isFreeOf(history, anomaly)).toBe(false);
   });
 
-  test("is allowed by the levels that the literature says, and no other", () => {
+  test("is allowed by exactly the levels that the literature lists", () => {
     expect(levelsOf(history)).toEqual(ALLOWED[anomaly]);
   });
 });
@@ -108,7 +108,7 @@ const reasonOf = (holds: () => boolean): string[] => {
   return reasons;
 };
 
-test("a broken promise is explained by its shortest cycle", () => {
+test("a violation is explained by its shortest cycle", () => {
   expect(reasonOf(() => serializable(historyOf(EXAMPLES.writeSkew)))).toEqual([
     "write skew: t1 -rw(y)-> t2 -rw(x)-> t1\n" +
       "  t1 read y, and t2 overwrote what it had read (rw)\n" +
@@ -119,7 +119,7 @@ test("a broken promise is explained by its shortest cycle", () => {
   ]);
 });
 
-test("what is serializable need not keep to real time", () => {
+test("a serializable history can violate real-time order", () => {
   const stale = historyOf({
     reads: { t1: "", t2: "x0" },
     versions: { x: "t1" },
@@ -131,7 +131,7 @@ test("what is serializable need not keep to real time", () => {
   );
 });
 
-test("transactions that ran one after the other keep every promise", () => {
+test("a serial history satisfies every level", () => {
   const serial = historyOf({
     reads: { t1: "x0 y0", t2: "x1 y0", t3: "x1? y2?" },
     versions: { x: "t1 t3", y: "t2" },

@@ -1,5 +1,5 @@
-// The page of known results. Everything that it names exists; that each instance and mutant comes out as recorded is tested with its
-// protocol.
+// Generates the manual's page of known results, and checks that everything it names exists. Each
+// protocol's own test checks the verdicts.
 import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { expect, test } from "vitest";
@@ -8,32 +8,32 @@ import { expectTable, markdownTable } from "../tables.ts";
 import { results } from "./known-results.ts";
 import { protocolOf } from "./protocol-of.ts";
 
-const TOP = join(import.meta.dirname, "../..");
-const PAGES = join(TOP, "docs/explanation/tables");
+const ROOT = join(import.meta.dirname, "../..");
+const PAGES = join(ROOT, "docs/explanation/tables");
 const rows: string[][] = [];
 
 for (const { protocol, load } of catalogue) {
   const { instances, mutants } = protocolOf(await load());
   /** The link or the command that shows a result. */
-  const shownBy = (where: string): string => {
-    if (existsSync(join(TOP, where)))
-      return `[${where.split("/").at(-1)}](${relative(PAGES, join(TOP, where))})`;
-    const instance = instances.find(({ name }) => name === where);
+  const formatEvidence = (evidence: string): string => {
+    if (existsSync(join(ROOT, evidence)))
+      return `[${evidence.split("/").at(-1)}](${relative(PAGES, join(ROOT, evidence))})`;
+    const instance = instances.find(({ name }) => name === evidence);
     if (instance !== undefined) return `\`quorate check ${instance.target}\``;
-    const mutant = mutants.find((each) => each.mutant === where);
+    const mutant = mutants.find((each) => each.mutant === evidence);
     if (mutant === undefined)
-      throw new Error(`${protocol}: no instance, mutant or file is called "${where}"`);
-    return `\`quorate check ${mutant.target} --mutant "${where}"\``;
+      throw new Error(`${protocol}: no instance, mutant or file is called "${evidence}"`);
+    return `\`quorate check ${mutant.target} --mutant "${evidence}"\``;
   };
-  for (const [what, where] of Object.entries(results[protocol] ?? {}))
-    rows.push([protocol, what, shownBy(where)]);
+  for (const [statement, evidence] of Object.entries(results[protocol] ?? {}))
+    rows.push([protocol, statement, formatEvidence(evidence)]);
 }
 
 test("every protocol with known results is in the catalogue", () => {
   expect(new Set(rows.map(([protocol]) => protocol))).toEqual(new Set(Object.keys(results)));
 });
 
-test("the page of known results", () => {
+test("the manual's page of known results is up to date", () => {
   expectTable(
     "known-results",
     `# Known results

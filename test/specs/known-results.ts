@@ -1,7 +1,7 @@
-// What papers, manuals and textbooks say of each protocol, and where Quorate shows it: an instance, a mutant, or a file with a test or
-// a table. The page docs/explanation/tables/known-results.md is made of this.
+// Published results about each protocol, with the instance, mutant or file that reproduces each.
+// docs/explanation/tables/known-results.md is generated from this.
 
-/** Statements about a protocol, each with what shows it. */
+/** Maps each protocol to its statements, and each statement to its evidence. */
 export type Results = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 const commit: Results = {

@@ -1,4 +1,4 @@
-// The catalogue checks these protocols through their variants. Each must also be whole by itself.
+// The catalogue checks these protocols through their variants. Each must also verify on its own.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import { plainPaxosCommit } from "../../specs/commit/paxos-commit.ts";
@@ -10,7 +10,7 @@ import { plainLeaderFollower } from "../../specs/replication/leader-follower.ts"
 import { plainWriteAheadLog } from "../../specs/storage/write-ahead-log.ts";
 import type { AnyInstance } from "./protocol-of.ts";
 
-/** The counts are those of the variant's instance with the same constants, where it adds no step. */
+/** If a variant adds no step for these constants, the expected counts are the variant's. */
 const plain: readonly AnyInstance[] = [
   instance(
     plainPaxosCommit,

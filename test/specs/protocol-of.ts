@@ -1,4 +1,4 @@
-// What a protocol's module of instances exports.
+// Sorts the exports of a protocol's `.instances.ts` module by kind.
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 
 export type AnyInstance = Instance<AnySpec>;
@@ -17,7 +17,7 @@ export const protocolOf = (exported: object) => {
     functions: all.filter((value) => typeof value === "function") as ((
       constants: unknown,
     ) => AnySpec)[],
-    /** Those that an explicit engine can check. */
+    /** The instances that an explicit-state engine can check. */
     instances: instances.filter((each) => !isMutant(each) && !isSymbolic(each)),
     symbolicInstances: instances.filter(isSymbolic),
     mutants: instances.filter(isMutant),

@@ -1,6 +1,6 @@
-// Models that others have published for rows of the catalogue, and that differ from the specs here. They are written again in
-// published/, and have the states and depth that TLC counts. These stand in the manifest.json of each folder of tlaplus/Examples.
-// `generated` is left out: TLC counts a step once for each true disjunct.
+// published/ restates models of tlaplus/Examples that differ from the catalogue's specs. Their
+// states and depth must match TLC's, as listed in each folder's manifest.json. `generated` is
+// mostly omitted, because TLC counts a step once for each true disjunct.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions } from "../../checker/result.ts";
@@ -14,10 +14,10 @@ import { threeNodes as counters } from "./published/counter.ts";
 import { twoKeys } from "./published/key-value-store.ts";
 import { threeReplicas } from "./published/multi-paxos.ts";
 
-/** With SYMMETRY, TLC counts states up to an exchange of names. */
+/** With SYMMETRY, TLC counts states up to a permutation of names. */
 const SYMMETRY = { symmetry: true };
-/** What MultiPaxos_MC_small.cfg checks is what clients see. */
-const SEEN_BY_CLIENTS = { ...SYMMETRY, properties: ["readsWhatWasWritten", "finished"] };
+/** MultiPaxos_MC_small.cfg checks only the behavior that clients observe. */
+const CLIENT_PROPERTIES = { ...SYMMETRY, properties: ["readsWhatWasWritten", "finished"] };
 
 type Row = [model: string, instance: AnyInstance, counts: object, options: CheckOptions];
 
@@ -37,12 +37,12 @@ const large: Row[] = [
     "MultiPaxos-SMR/MultiPaxos_MC_small.cfg",
     threeReplicas,
     { states: 343_796, depth: 28 },
-    SEEN_BY_CLIENTS,
+    CLIENT_PROPERTIES,
   ],
 ];
 
 test.each(isLarge ? [...models, ...large] : models)(
-  "%s",
+  "the model of %s has TLC's counts",
   async (_model, instance, counts, options) => {
     expect(await check(instance, options)).toMatchObject({ verdict: "verified", ...counts });
   },

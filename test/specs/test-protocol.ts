@@ -1,5 +1,5 @@
-// The tests that every protocol of the catalogue has to pass: its instances come out as recorded, by two engines, and each of
-// its mutants is killed as promised.
+// The tests that every protocol of the catalogue must pass: its instances have their recorded
+// results on two engines, and each mutant violates the property that it declares.
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
@@ -10,28 +10,34 @@ import type { Result } from "../../checker/result.ts";
 import { isLarge } from "../large.ts";
 import { type AnyInstance, type AnyMutant, protocolOf } from "./protocol-of.ts";
 
-/** Transitions of the largest instance that is checked. */
-const MOST = isLarge ? 50_000_000 : 40_000;
-/** Transitions of all instances together, those with the fewest first, and of the bases of all mutants: about a second for each. */
-const BUDGET = isLarge ? Number.POSITIVE_INFINITY : 12_000;
-const MOST_MUTANTS = isLarge ? Number.POSITIVE_INFINITY : 3;
-/** However small an instance is, its check begins with comparing the engines, which takes a fifth of a second. */
-const MOST_INSTANCES = isLarge ? Number.POSITIVE_INFINITY : 3;
-/** States up to which the reference engine is tried as well: it is the second, independent path to the counts. */
-const MOST_BY_REFERENCE = isLarge ? 50_000 : 300;
+/** Instances with more transitions are not checked. */
+const MAX_TRANSITIONS = isLarge ? 50_000_000 : 40_000;
+/**
+ * The total transitions for a protocol's instances, and again for its mutants. Each takes about a
+ * second.
+ */
+const TRANSITION_BUDGET = isLarge ? Number.POSITIVE_INFINITY : 12_000;
+const MAX_MUTANTS = isLarge ? Number.POSITIVE_INFINITY : 3;
+/** Even a tiny instance takes 0.2 s, because each check starts by comparing the engines. */
+const MAX_INSTANCES = isLarge ? Number.POSITIVE_INFINITY : 3;
+/** Instances up to this size are also counted by the reference engine. */
+const MAX_REFERENCE_STATES = isLarge ? 50_000 : 300;
 
 const costOf = ({ options }: AnyInstance): number => options.expect?.generated ?? 0;
 
-/** Those with the least work, as far as the budget reaches; the first of them in any case. */
-const affordable = <T>(all: readonly T[], instanceOf: (one: T) => AnyInstance): readonly T[] => {
+/** Selects the cheapest items that fit the budget, and always at least one. */
+const selectWithinBudget = <T>(
+  all: readonly T[],
+  instanceOf: (one: T) => AnyInstance,
+): readonly T[] => {
   const cost = (one: T) => costOf(instanceOf(one));
   let spent = 0;
   return all
-    .filter((one) => cost(one) <= MOST)
+    .filter((one) => cost(one) <= MAX_TRANSITIONS)
     .toSorted((one, other) => cost(one) - cost(other))
     .filter((one, index) => {
       spent += cost(one);
-      return index === 0 || spent <= BUDGET;
+      return index === 0 || spent <= TRANSITION_BUDGET;
     });
 };
 
@@ -39,25 +45,28 @@ const holds = ({ options }: AnyInstance): boolean =>
   (options.expect?.verdict ?? "verified") === "verified";
 
 /** The smallest instances are often those that end at a violation, so one that holds comes first. */
-const smallest = (instances: readonly AnyInstance[]): readonly AnyInstance[] => {
-  const holding = affordable(instances.filter(holds), (one) => one).slice(0, 1);
-  return [...new Set([...holding, ...affordable(instances, (one) => one)])].slice(
+const selectInstances = (instances: readonly AnyInstance[]): readonly AnyInstance[] => {
+  const holding = selectWithinBudget(instances.filter(holds), (one) => one).slice(0, 1);
+  return [...new Set([...holding, ...selectWithinBudget(instances, (one) => one)])].slice(
     0,
-    MOST_INSTANCES,
+    MAX_INSTANCES,
   );
 };
 
-/** All mutants, or of each property the one that is noticed with the least work. */
-const chosen = (mutants: readonly AnyMutant[]): readonly AnyMutant[] => {
+/** Selects all mutants in the long suite, and otherwise the cheapest for each property. */
+const selectMutants = (mutants: readonly AnyMutant[]): readonly AnyMutant[] => {
   const baseOf = ({ base }: AnyMutant) => base;
-  if (isLarge) return affordable(mutants, baseOf);
+  if (isLarge) return selectWithinBudget(mutants, baseOf);
   const sorted = mutants.toSorted((one, other) => costOf(one.base) - costOf(other.base));
   const cheapest = new Map(sorted.toReversed().map((mutant) => [mutant.breaks, mutant]));
-  return affordable([...cheapest.values()], baseOf).slice(0, MOST_MUTANTS);
+  return selectWithinBudget([...cheapest.values()], baseOf).slice(0, MAX_MUTANTS);
 };
 
-/** That the mistake is noticed, after as many actions as promised. `checkMutant` also looks for all else that it breaks. */
-const expectNoticed = async (mutant: AnyMutant): Promise<void> => {
+/**
+ * Expects the declared violation at the declared depth. This is cheaper than `checkMutant`, which
+ * checks the other properties too.
+ */
+const expectKilled = async (mutant: AnyMutant): Promise<void> => {
   expect(holds(mutant.base)).toBe(true);
   const { verdict, violations, message } = await check(mutant, { properties: [mutant.breaks] });
   expect(message).toBeUndefined();
@@ -65,7 +74,7 @@ const expectNoticed = async (mutant: AnyMutant): Promise<void> => {
   if (mutant.after !== undefined) expect(violations[0].steps.length - 1).toBe(mutant.after);
 };
 
-const asRecorded = async (
+const expectRecordedResult = async (
   instance: AnyInstance,
   engine: "compiled" | "reference",
 ): Promise<Result> => {
@@ -74,13 +83,13 @@ const asRecorded = async (
   return result;
 };
 
-/** Takes what the protocol's `.instances.ts` exports. */
+/** Declares the standard tests for a protocol, given the exports of its `.instances.ts`. */
 export const testProtocol = (exported: object): void => {
   const { functions, instances, mutants } = protocolOf(exported);
   const protocol = instances[0].spec.name;
 
   describe("the catalogue's rules", () => {
-    test("one spec function gives the spec of every instance again", () => {
+    test("one exported function builds the spec of every instance", () => {
       expect(functions).toHaveLength(1);
       for (const { constants, spec } of instances) {
         expect(functions[0](constants)).toMatchObject({
@@ -90,7 +99,7 @@ export const testProtocol = (exported: object): void => {
       }
     });
 
-    test("instances and mutants have names of their own, and know their module", () => {
+    test("instances and mutants have unique names and record their module", () => {
       expect(new Set(instances.map(({ target }) => target)).size).toBe(instances.length);
       expect(new Set(mutants.map(({ mutant }) => mutant)).size).toBe(mutants.length);
       for (const { target, address } of [...instances, ...mutants]) {
@@ -109,7 +118,7 @@ export const testProtocol = (exported: object): void => {
         expect([target, options.expect]).toMatchObject([target, counts]);
     });
 
-    test("something must be reachable, and every property has a mutant that breaks it", () => {
+    test("every spec has a witness, and every property has a mutant that breaks it", () => {
       for (const { spec } of instances) expect(Object.keys(spec.witnesses ?? {})).not.toEqual([]);
       const properties = new Set(instances.flatMap(({ spec }) => spec.properties));
       const broken = new Set(mutants.map(({ breaks }) => breaks));
@@ -117,7 +126,7 @@ export const testProtocol = (exported: object): void => {
       expect([...broken].sort()).toEqual([...properties].sort());
     });
 
-    test("a mutant says after how many actions it is noticed, unless by what is never reached", () => {
+    test("each mutant declares its trace length, unless it breaks a witness", () => {
       for (const { mutant, after, breaks, spec } of mutants) {
         expect([mutant, after !== undefined]).toEqual([
           mutant,
@@ -130,31 +139,34 @@ export const testProtocol = (exported: object): void => {
   const checked = new Map<AnyInstance, Promise<Result>>();
   /** Each instance is checked once, for itself and for all mutants made from it. */
   const resultOf = (instance: AnyInstance): Promise<Result> => {
-    const result = checked.get(instance) ?? asRecorded(instance, "compiled");
+    const result = checked.get(instance) ?? expectRecordedResult(instance, "compiled");
     checked.set(instance, result);
     return result;
   };
 
-  test.each(smallest(instances))("$target comes out as recorded", async (instance) => {
-    const { verdict, strength } = await resultOf(instance);
-    // What a run never saw means something only if it has seen everything, of an instance that is to show everything.
-    if (verdict === "verified" && instance.options.default !== false)
-      expect(strength).toMatchObject({
-        actionsNeverTaken: [],
-        mappingsNeverChanged: [],
-        premisesNeverHeld: [],
-      });
-  });
-
-  test.each(instances.filter(({ options }) => (options.expect?.states ?? 0) <= MOST_BY_REFERENCE))(
-    "$target comes out the same by the reference engine",
+  test.each(selectInstances(instances))(
+    "$target has its recorded verdict and counts",
     async (instance) => {
-      await asRecorded(instance, "reference");
+      const { verdict, strength } = await resultOf(instance);
+      // Coverage is meaningful only after a complete search, and is required only of default
+      // instances.
+      if (verdict === "verified" && instance.options.default !== false)
+        expect(strength).toMatchObject({
+          actionsNeverTaken: [],
+          mappingsNeverChanged: [],
+          premisesNeverHeld: [],
+        });
     },
   );
 
-  test.each(chosen(mutants))("$target is broken by: $mutant", async (mutant) => {
-    if (!isLarge) return expectNoticed(mutant);
+  test.each(
+    instances.filter(({ options }) => (options.expect?.states ?? 0) <= MAX_REFERENCE_STATES),
+  )("$target has the same result on the reference engine", async (instance) => {
+    await expectRecordedResult(instance, "reference");
+  });
+
+  test.each(selectMutants(mutants))("$target is broken by: $mutant", async (mutant) => {
+    if (!isLarge) return expectKilled(mutant);
     const base = await resultOf(mutant.base);
     expect(base.verdict).toBe("verified");
     const result = await checkMutant(mutant, { base });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { kill, started } from "../../impl/processes/processes.ts";
+import { kill, spawnProcess } from "../../impl/processes/processes.ts";
 import { buildGoProgram } from "../go-program.ts";
 import { KEYS, type Service, sum, type Timings, VALUE } from "./service.ts";
 
@@ -25,7 +25,7 @@ export const etcd = async (client: string, nodes: number, folder: string): Promi
     );
   const [peers, endpoints] = [await urls(), await urls()];
   const processes = peers.map((peer, i) =>
-    started("etcd", [
+    spawnProcess("etcd", [
       ...[
         "--name",
         `n${i}`,

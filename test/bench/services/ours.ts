@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
-import { kill, type Process, started } from "../../impl/processes/processes.ts";
+import { kill, type Process, spawnProcess } from "../../impl/processes/processes.ts";
 import { built } from "../built.ts";
 import { KEYS, type Load, type Service, sum, type Timings, VALUE } from "./service.ts";
 
@@ -46,7 +46,7 @@ export const nodeOf = async (
   ...flags: string[]
 ): Promise<Process> => {
   const peers = at.map((address, other) => `n${other}=${formatAddress(address)}`).join();
-  const node = started(process.execPath, [
+  const node = spawnProcess(process.execPath, [
     main,
     "run",
     name,
@@ -61,7 +61,7 @@ export const nodeOf = async (
   const end = () => node.child.kill("SIGKILL");
   process.once("exit", end);
   void node.ended.then(() => process.off("exit", end));
-  await node.says(({ stdout }) => stdout.includes("is ready") || undefined);
+  await node.waitFor(({ stdout }) => stdout.includes("is ready") || undefined);
   return node;
 };
 

@@ -9,11 +9,11 @@ import { expectGolden } from "../../golden.ts";
 import { kill } from "../../impl/processes/processes.ts";
 import {
   folder,
-  operated,
-  quorate,
-  quorateBy,
-  ready,
-  said,
+  runCommand,
+  spawnQuorate,
+  spawnQuorateVia,
+  startCliCluster,
+  waitUntilReady,
 } from "../../impl/processes/quorate-run.ts";
 import { storeClient } from "../../impl/processes/store-client.ts";
 
@@ -110,16 +110,16 @@ describe("help and usage errors of run and its clients", () => {
   ];
   for (const [name, args] of cases)
     test(name, async () => {
-      const [status, text] = await said(...args);
+      const [status, text] = await runCommand(...args);
       expectGolden(`cli/run-${name}`, `${text}\n--- exit ${status}\n`);
     });
   test("--machine selects the commands, with or without an equals sign", async () => {
     const locks = built("impl/transactions/lock-service.ts");
     for (const machine of [["--machine", locks], [`--machine=${locks}`]])
-      expect((await said("ask", "raft", ...machine, "--help"))[1]).toMatch(/^ {2}acquire /m);
+      expect((await runCommand("ask", "raft", ...machine, "--help"))[1]).toMatch(/^ {2}acquire /m);
   });
   test("run without a protocol lists the runnable protocols", async () => {
-    const [status, text] = await said("run");
+    const [status, text] = await runCommand("run");
     expect(status).toBe(2);
     expect(text).toMatch(
       /^Usage: quorate run .*\n\nrun one node of a protocol\n[\s\S]*^ {2}quorum-store [\s\S]*^ {2}raft /m,
@@ -128,7 +128,17 @@ describe("help and usage errors of run and its clients", () => {
 });
 
 const startSingleNode = (data: string, ...flags: string[]) =>
-  quorate("run", "quorum-store", "--id", "a", "--listen", "127.0.0.1:0", "--data", data, ...flags);
+  spawnQuorate(
+    "run",
+    "quorum-store",
+    "--id",
+    "a",
+    "--listen",
+    "127.0.0.1:0",
+    "--data",
+    data,
+    ...flags,
+  );
 
 /** The log's last line, without its time. */
 const lastLine = (stderr: string): string =>
@@ -138,17 +148,17 @@ describe("a node", () => {
   test("prints its address, stops on Ctrl-C, and recovers from its log", async () => {
     const data = join(folder(), "new/a");
     const first = startSingleNode(data, "--initialise");
-    const at = ["--at", formatAddress(await ready(first))];
+    const at = ["--at", formatAddress(await waitUntilReady(first))];
     expect(first.stdout()).toBe(`quorum-store a is ready at ${at[1]}\n`);
-    expect(await said("get", "k", ...at)).toEqual([1, 'quorate: "k" has no value']);
-    expect(await said("put", "k", "one", ...at)).toEqual([0, "written, as version 1 by a"]);
+    expect(await runCommand("get", "k", ...at)).toEqual([1, 'quorate: "k" has no value']);
+    expect(await runCommand("put", "k", "one", ...at)).toEqual([0, "written, as version 1 by a"]);
     first.child.kill("SIGINT");
     expect(await first.ended).toEqual({ status: 0, signal: null });
     expect(lastLine(first.stderr())).toBe("a stopped");
 
     const second = startSingleNode(data);
-    const restartedFlags = ["--at", formatAddress(await ready(second)), "--json"];
-    const [status, line] = await said("get", "k", ...restartedFlags);
+    const restartedFlags = ["--at", formatAddress(await waitUntilReady(second)), "--json"];
+    const [status, line] = await runCommand("get", "k", ...restartedFlags);
     expect([status, JSON.parse(line)]).toEqual([
       0,
       {
@@ -158,7 +168,7 @@ describe("a node", () => {
         version: { counter: 1, node: "a", start: 1, operation: 2 },
       },
     ]);
-    const [refused, why] = await said("put", "k".repeat(300), "one", ...restartedFlags);
+    const [refused, why] = await runCommand("put", "k".repeat(300), "one", ...restartedFlags);
     expect([refused, JSON.parse(why)]).toMatchObject([
       1,
       { type: "refused", why: expect.stringContaining("at most 256") },
@@ -180,7 +190,7 @@ describe("a node", () => {
       expect.stringMatching(/holds no log\. .*\(For a new node, pass --initialise\.\)/),
     ]);
     const node = startSingleNode(data, "--initialise");
-    const address = formatAddress(await ready(node));
+    const address = formatAddress(await waitUntilReady(node));
     expect(await getStartupError(data)).toEqual([
       2,
       expect.stringContaining(`Process ${node.child.pid} has the log`),
@@ -222,7 +232,7 @@ describe("a node", () => {
     const data = join(folder(), "a");
     // Limit the size of files, so that writing the log fails.
     const limited = `ulimit -f 4096 && exec "$0" "$@"`;
-    const node = quorateBy(
+    const node = spawnQuorateVia(
       ["bash", "-c", limited],
       "run",
       "quorum-store",
@@ -234,7 +244,7 @@ describe("a node", () => {
       data,
       "--initialise",
     );
-    const client = storeClient(await ready(node));
+    const client = storeClient(await waitUntilReady(node));
     const value = "x".repeat(60_000);
     const filling = (async () => {
       for (let i = 0; i < 100; i++)
@@ -247,7 +257,7 @@ describe("a node", () => {
 });
 
 test("the bank's client commands report commits, aborts, retries and timeouts", async () => {
-  const { nodes, addresses } = await operated(
+  const { nodes, addresses } = await startCliCluster(
     ["bank", "east", "west"],
     "two-phase-commit",
     "--coordinator",
@@ -255,16 +265,16 @@ test("the bank's client commands report commits, aborts, retries and timeouts", 
   );
   const at = (site: "bank" | "east" | "west") => ["--at", formatAddress(addresses[site])];
   const transfer = (...flags: string[]) =>
-    said("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...flags);
+    runCommand("transfer", ...at("bank"), "--from", "east/alice", "--to", "west/bob", ...flags);
   const balances = async () => [
-    (await said("account", "balance", "alice", ...at("east")))[1],
-    (await said("account", "balance", "bob", ...at("west")))[1],
+    (await runCommand("account", "balance", "alice", ...at("east")))[1],
+    (await runCommand("account", "balance", "bob", ...at("west")))[1],
   ];
-  expect(await said("account", "open", "alice", "--amount", "100", ...at("east"))).toEqual([
+  expect(await runCommand("account", "open", "alice", "--amount", "100", ...at("east"))).toEqual([
     0,
     "opened alice",
   ]);
-  expect(await said("account", "open", "bob", "--amount", "0", ...at("west"))).toEqual([
+  expect(await runCommand("account", "open", "bob", "--amount", "0", ...at("west"))).toEqual([
     0,
     "opened bob",
   ]);
@@ -286,15 +296,15 @@ test("the bank's client commands report commits, aborts, retries and timeouts", 
     1,
     expect.stringContaining("was another transfer"),
   ]);
-  expect(await said("account", "balance", "carol", ...at("west"))).toEqual([
+  expect(await runCommand("account", "balance", "carol", ...at("west"))).toEqual([
     1,
     expect.stringContaining("is not an account"),
   ]);
-  expect(await said("account", "balance", "bob", ...at("bank"))).toEqual([
+  expect(await runCommand("account", "balance", "bob", ...at("bank"))).toEqual([
     1,
     expect.stringContaining("east, west"),
   ]);
-  expect(await said("get", "bob", ...at("west"), "--timeout", "5")).toEqual([
+  expect(await runCommand("get", "bob", ...at("west"), "--timeout", "5")).toEqual([
     3,
     expect.stringContaining('protocol "quorum-store" does not match protocol "two-phase-commit"'),
   ]);

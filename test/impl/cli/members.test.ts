@@ -3,8 +3,8 @@ import { parseMembers } from "../../../impl/cli/parse-flags.ts";
 
 const at = (port: number, host = "127.0.0.1") => ({ host, port });
 
-describe("who belongs to a cluster", () => {
-  test("all that are named, in that order; a node listens at its own address", () => {
+describe("parseMembers", () => {
+  test("keeps the order of --peers, and listens at the node's own address", () => {
     expect(parseMembers({ id: "b", peers: "c=:7003, a=7001,b=10.0.0.2:7002" })).toEqual({
       self: "b",
       nodes: ["c", "a", "b"],
@@ -13,7 +13,7 @@ describe("who belongs to a cluster", () => {
     });
   });
 
-  test("or elsewhere, where it is reached by another address", () => {
+  test("lets --listen differ from the advertised address", () => {
     const { peers, listen } = parseMembers({
       id: "a",
       peers: "a=a.example:7001",
@@ -22,12 +22,12 @@ describe("who belongs to a cluster", () => {
     expect([peers, listen]).toEqual([{ a: at(7001, "a.example") }, at(0, "0.0.0.0")]);
   });
 
-  test("a node alone needs only to listen", () => {
+  test("accepts a single node with only --listen", () => {
     const { nodes, listen } = parseMembers({ id: "a", listen: ":0" });
     expect([nodes, listen]).toEqual([["a"], at(0)]);
   });
 
-  const wrong: [flags: Parameters<typeof parseMembers>[0], error: string][] = [
+  const invalidFlags: [flags: Parameters<typeof parseMembers>[0], error: string][] = [
     [{ peers: "a=7001" }, "--id is missing; expected --id a"],
     [{ id: "a" }, "--peers is missing; expected --peers a=127.0.0.1:7001,b=127.0.0.1:7002"],
     [{ id: "a b", peers: "a=7001" }, '--id: "a b" is not a node name'],
@@ -54,6 +54,7 @@ describe("who belongs to a cluster", () => {
     [{ id: "a", peers: "__proto__=7001" }, '--peers: "__proto__" is not a node name'],
     [{ id: "a", listen: "nowhere" }, '--listen: "nowhere" is not an address'],
   ];
-  for (const [flags, error] of wrong)
-    test(error, () => expect(() => parseMembers(flags)).toThrow(error));
+  test.each(invalidFlags)("rejects %j", (flags, error) =>
+    expect(() => parseMembers(flags)).toThrow(error),
+  );
 });

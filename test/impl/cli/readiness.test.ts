@@ -1,39 +1,42 @@
 import { expect, test } from "vitest";
 import { createReadinessTracker } from "../../../impl/cli/serve.ts";
 
-const told = (peers: readonly string[]) => {
+const createTracker = (peers: readonly string[]) => {
   const lines: string[] = [];
   return {
     lines,
     node: createReadinessTracker(peers, {
       ready: () => lines.push("ready"),
-      refused: (why) => lines.push(why),
+      refused: (reason) => lines.push(reason),
     }),
   };
 };
 const unreachable = (peer: string, code?: "incarnation" | "busy") =>
   ({
     kind: "unreachable",
-    ...{ peer, address: "127.0.0.1:9", why: "no", attempt: 1 },
+    peer,
+    address: "127.0.0.1:9",
+    why: "no",
+    attempt: 1,
     ...(code && { refusal: { code, why: "no" } }),
   }) as const;
 
-test("a node that every other one refuses is not ready until one takes it", () => {
-  const { lines, node } = told(["b", "c"]);
+test("a node that all peers refuse is not ready until one accepts it", () => {
+  const { lines, node } = createTracker(["b", "c"]);
   for (const peer of ["b", "b", "c", "c"]) node.event(unreachable(peer, "incarnation"));
   expect(lines).toEqual(["no"]);
   node.event({ kind: "connected", peer: "b", address: "127.0.0.1:9" });
   expect(lines).toEqual(["no", "ready"]);
 });
 
-test("a node is ready though others are away or busy, and if there is no other", () => {
+test("a node is ready if a peer is merely down or busy, or if it has no peers", () => {
   for (const code of [undefined, "busy"] as const) {
-    const { lines, node } = told(["b", "c"]);
+    const { lines, node } = createTracker(["b", "c"]);
     node.event(unreachable("b", "incarnation"));
     node.event(unreachable("c", code));
     expect(lines).toEqual(["ready"]);
   }
-  const { lines, node } = told([]);
+  const { lines, node } = createTracker([]);
   node.listening(0);
   expect(lines).toEqual(["ready"]);
 });

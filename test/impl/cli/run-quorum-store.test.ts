@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { runQuorumStore } from "../../../impl/cli/run-quorum-store.ts";
 
-const alone = { id: "a", peers: "a=127.0.0.1:7001", data: "nowhere" };
+const singleNode = { id: "a", peers: "a=127.0.0.1:7001", data: "nowhere" };
 
 test.each([
   [{ maxValue: 5_000_001 }, "--max-value: 5000001 is too long; at most 5000000 is allowed"],
@@ -11,6 +11,6 @@ test.each([
     { replace: true },
     "--replace: there is no other node to recover the data from; use --initialise to start empty",
   ],
-] as const)("%j is refused before anything is started", async (flags, message) => {
-  await expect(runQuorumStore([], { ...alone, ...flags })).rejects.toThrow(message);
+] as const)("runQuorumStore rejects %j before starting a node", async (flags, message) => {
+  await expect(runQuorumStore([], { ...singleNode, ...flags })).rejects.toThrow(message);
 });

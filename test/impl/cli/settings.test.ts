@@ -6,15 +6,15 @@ import { checkFixedSettings } from "../../../impl/cli/settings.ts";
 import { type FixedSettings, saveSettings } from "../../../impl/runtime/server/settings.ts";
 
 const folder = (): string => {
-  const made = mkdtempSync(join(tmpdir(), "quorate-settings-"));
-  onTestFinished(() => rmSync(made, { recursive: true }));
-  return made;
+  const created = mkdtempSync(join(tmpdir(), "quorate-settings-"));
+  onTestFinished(() => rmSync(created, { recursive: true }));
+  return created;
 };
 const presumed = (value: string): FixedSettings => ({
   "--presumed": { value, why: "It matters." },
 });
 
-test("what a node was first started with it must be started with again", () => {
+test("a node must restart with the fixed settings of its first start", () => {
   const data = folder();
   checkFixedSettings(data, presumed("abort"));
   saveSettings(data, presumed("abort"));
@@ -25,19 +25,19 @@ test("what a node was first started with it must be started with again", () => {
   expect(() => checkFixedSettings(data, presumed("commit"))).toThrow(error);
 });
 
-test("a folder that is not there, or holds nothing of that, asks for nothing", () => {
+test("a missing or empty folder accepts any settings", () => {
   checkFixedSettings(join(folder(), "none"), presumed("abort"));
   checkFixedSettings(folder(), presumed("commit"));
 });
 
-test("what is kept is out of the log's way, and refused when it is spoilt", () => {
+test("settings are stored in a dot file, which is rejected if damaged", () => {
   const data = folder();
   saveSettings(data, presumed("abort"));
   const [file, ...others] = readdirSync(data);
   expect([file.startsWith("."), others]).toEqual([true, []]);
-  for (const spoilt of ["", "[", "[]", '{"--presumed":1}']) {
-    writeFileSync(join(data, file), spoilt);
-    expect(() => checkFixedSettings(data, presumed("abort")), spoilt).toThrow(
+  for (const damaged of ["", "[", "[]", '{"--presumed":1}']) {
+    writeFileSync(join(data, file), damaged);
+    expect(() => checkFixedSettings(data, presumed("abort")), damaged).toThrow(
       `${join(data, file)} is damaged`,
     );
   }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { assertUtf8Arguments } from "../../../impl/cli/parse-flags.ts";
 
-test("binary data is refused, and a replacement character that was meant is not", () => {
+test("assertUtf8Arguments rejects invalid UTF-8, but accepts a literal replacement character", () => {
   const bytes = Buffer.from([0x61, 0xff]);
   expect(() => assertUtf8Arguments(["put", "k", bytes.toString()], () => bytes)).toThrow(
     "not UTF-8",

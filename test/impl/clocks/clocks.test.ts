@@ -10,7 +10,7 @@ import { expectCoverage } from "../../spec-coverage.ts";
 const NAMES = ["a", "b"];
 const EVENTS = 2;
 
-/** A clock as the nodes use it, and its stamps as the numbers of the spec. */
+/** Adapts a clock implementation. `numbers` converts a timestamp to the spec's form. */
 interface Clock<S> {
   readonly start: (node: string) => S;
   readonly next: (last: S, node: string, now: number, received?: S) => S;
@@ -32,7 +32,7 @@ interface State<S> {
 type Step = { readonly action: "send" | "receive" | "tick"; readonly args: { readonly n: number } };
 
 /** Two nodes that send each other messages, each with a few events. */
-const systemOf = <S>({ start, next }: Clock<S>, time: number) => ({
+const createClockSystem = <S>({ start, next }: Clock<S>, time: number) => ({
   initial: (): State<S>[] => [
     { nodes: NAMES.map((name) => ({ stamp: start(name), done: 0, physical: 0 })), messages: [] },
   ],
@@ -47,11 +47,11 @@ const systemOf = <S>({ start, next }: Clock<S>, time: number) => ({
           state: { nodes: nodes.with(n, { ...node, physical: physical + 1 }), messages },
         };
       if (done === EVENTS) continue;
-      const happened = (received?: S) => {
+      const stampEvent = (received?: S) => {
         const stamped = next(stamp, NAMES[n], physical, received);
         return { stamped, nodes: nodes.with(n, { stamp: stamped, done: done + 1, physical }) };
       };
-      const sent = happened();
+      const sent = stampEvent();
       const message = { from: n, event: n * EVENTS + done, stamp: sent.stamped };
       yield {
         action: "send",
@@ -63,7 +63,7 @@ const systemOf = <S>({ start, next }: Clock<S>, time: number) => ({
       };
       for (const { from, stamp } of messages)
         if (from !== n)
-          yield { action: "receive", args, state: { nodes: happened(stamp).nodes, messages } };
+          yield { action: "receive", args, state: { nodes: stampEvent(stamp).nodes, messages } };
     }
   },
   key: (state: State<S>) => JSON.stringify(state),
@@ -98,7 +98,7 @@ const verdictOf = async <S>(kind: "lamport" | "vector" | "hybrid", clock: Clock<
       tick: ({ n }) => ({ action: "tick", args: { n: ids[n] } }),
     },
   };
-  const result = await conforms(target, systemOf(clock, time), mapping);
+  const result = await conforms(target, createClockSystem(clock, time), mapping);
   if (result.verdict === "conforms") expectCoverage(`${kind}-clock`, target, [result]);
   return result.verdict;
 };
@@ -119,21 +119,24 @@ const hybrid: Clock<ReturnType<typeof hybridClock.start>> = {
   numbers: ({ time, count }) => [time, count],
 };
 
-describe("follows the spec, step by step", () => {
-  test("Lamport's clock", async () => expect(await verdictOf("lamport", lamport)).toBe("conforms"));
-  test("vector clocks", async () => expect(await verdictOf("vector", vector)).toBe("conforms"));
-  test("hybrid clocks", async () => expect(await verdictOf("hybrid", hybrid)).toBe("conforms"));
+describe("conformance to the spec of logical clocks", () => {
+  test("lamportClock conforms", async () =>
+    expect(await verdictOf("lamport", lamport)).toBe("conforms"));
+  test("vectorClock conforms", async () =>
+    expect(await verdictOf("vector", vector)).toBe("conforms"));
+  test("hybridClock conforms", async () =>
+    expect(await verdictOf("hybrid", hybrid)).toBe("conforms"));
 
-  test("not if a receiver ignores the stamp that it receives", async () => {
-    const deaf = {
+  test("a clock that ignores received timestamps diverges", async () => {
+    const ignoresReceived = {
       ...lamport,
       next: (last: Parameters<typeof lamport.next>[0]) => lamportClock.next(last),
     };
-    expect(await verdictOf("lamport", deaf)).toBe("diverges");
+    expect(await verdictOf("lamport", ignoresReceived)).toBe("diverges");
   });
 });
 
-test("stamps are compared", () => {
+test("each clock's compare orders its timestamps", () => {
   const [a, b] = [
     lamportClock.next(lamportClock.start("a")),
     lamportClock.next(lamportClock.start("b")),

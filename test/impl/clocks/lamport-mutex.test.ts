@@ -1,3 +1,6 @@
+// Checks Lamport's mutex for mutual exclusion and progress, and against its spec. Each mutant is a
+// seeded bug that the check named by `foundBy` must detect.
+
 import { lamportMutexMapping } from "../../../impl/clocks/lamport-mutex.mapping.ts";
 import { type LamportMutexState, lamportMutex } from "../../../impl/clocks/lamport-mutex.ts";
 import { lamportMutex as spec } from "../../../specs/clocks/lamport-mutex.ts";
@@ -6,11 +9,11 @@ import { recordedConformance } from "../kit/recorded-conformance.ts";
 
 const acquire = { type: "acquire", owner: "x" } as const;
 const release = { type: "release", owner: "x" } as const;
-const holders = (states: readonly LamportMutexState[]) =>
+const countHolders = (states: readonly LamportMutexState[]) =>
   states.filter(({ process }) => process.critical).length;
 const { receive, apply } = lamportMutex;
 
-const overtaken: typeof receive.Letters = (node, { letters }, from) =>
+const deliverOnlyLast: typeof receive.Letters = (node, { letters }, from) =>
   receive.Letters(
     node,
     { type: "Letters", after: node.state.process.peers[from].received, letters: letters.slice(-1) },
@@ -21,9 +24,9 @@ recordedConformance("lamport-mutex", {
   protocol: lamportMutex,
   config: { patience: [300, 300] },
   model: noObject,
-  wrong: (states) => (holders(states) > 1 ? "two nodes have the lock" : undefined),
+  wrong: (states) => (countHolders(states) > 1 ? "two nodes have the lock" : undefined),
   unsettled: (states) =>
-    holders(states) === 0 && states.some(({ process }) => process.line.length > 0)
+    countHolders(states) === 0 && states.some(({ process }) => process.line.length > 0)
       ? "clients wait for a free lock"
       : undefined,
   explored: {
@@ -101,7 +104,7 @@ recordedConformance("lamport-mutex", {
       foundBy: "followed",
     },
     "an acknowledgement overtakes a request": {
-      mistake: { receive: { Letters: overtaken } },
+      mistake: { receive: { Letters: deliverOnlyLast } },
       foundBy: "2 nodes ask",
     },
     "lost letters are not sent again": {

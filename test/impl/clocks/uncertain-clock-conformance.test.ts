@@ -1,4 +1,5 @@
-// Commit wait, led along every step of its spec: the timestamps are the same, and a wait is over exactly when the spec may commit.
+// Drives uncertainClock through every transition of the commit-wait spec. The timestamps must
+// match, and a wait must end exactly when the spec can commit.
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { buildStateGraph, planTours } from "../../../checker/conform/tours/tours.ts";
@@ -7,8 +8,8 @@ import { type Id, instance, type Read } from "../../../specs/language/index.ts";
 import { commitWait } from "../../../specs/transactions/commit-wait.ts";
 import { isLarge } from "../../large.ts";
 
-/** Milliseconds. A clock adds one to a timestamp that it has given before, which stays within the tick. */
-const TICK = 1_000;
+/** A clock adds 1 ms to avoid repeating a timestamp, which stays within one tick. */
+const TICK_MS = 1_000;
 const target = instance(commitWait, {
   transactions: 2,
   nodes: 2,
@@ -20,14 +21,18 @@ const graph = buildStateGraph(target, 10_000);
 const states = graph.states as unknown as Read<typeof target.spec.state>[];
 const every = () => true;
 
-const tour = async (clockOf: typeof uncertainClock): Promise<void> => {
+const replaySpec = async (createClock: typeof uncertainClock): Promise<void> => {
   for (const { initial, edges } of planTours(graph, every, every)) {
     let time = 0;
     const sleepers = new Map<() => void, number>();
     const sleep = (milliseconds: number) =>
       new Promise<void>((wake) => sleepers.set(wake, time + milliseconds));
     const clockAt = (n: Id<"node">) =>
-      clockOf({ uncertainty: TICK, now: () => time + states[initial].node[n].ahead * TICK, sleep });
+      createClock({
+        uncertainty: TICK_MS,
+        now: () => time + states[initial].node[n].ahead * TICK_MS,
+        sleep,
+      });
     const clocks = new Map(target.spec.state.node.keys.values.map((n) => [n, clockAt(n)]));
     const mayCommit = new Set<Id<"t">>();
 
@@ -36,10 +41,10 @@ const tour = async (clockOf: typeof uncertainClock): Promise<void> => {
       if (action === "begin") {
         const clock = clocks.get(n)!;
         const timestamp = clock.timestamp();
-        expect(Math.floor(timestamp / TICK), "the timestamp").toBe(states[to].txn[t].timestamp);
+        expect(Math.floor(timestamp / TICK_MS), "the timestamp").toBe(states[to].txn[t].timestamp);
         void clock.passed(timestamp).then(() => mayCommit.add(t));
       } else if (action === "commit") mayCommit.delete(t);
-      else time += TICK;
+      else time += TICK_MS;
       for (const [wake, due] of sleepers) if (due <= time && sleepers.delete(wake)) wake();
       await setImmediate();
       const enabled = graph.out[to]
@@ -50,18 +55,18 @@ const tour = async (clockOf: typeof uncertainClock): Promise<void> => {
   }
 };
 
-test("takes every step of the spec", () => tour(uncertainClock));
+test("uncertainClock matches every transition of the spec", () => replaySpec(uncertainClock));
 
-test("leaves the spec: the wait ends at the timestamp, not after it", async () => {
-  const hasty: typeof uncertainClock = (options) => {
+test("a wait that ends at the timestamp instead of after it is detected", async () => {
+  const endsEarly: typeof uncertainClock = (options) => {
     const clock = uncertainClock(options);
     return { ...clock, passed: (timestamp) => clock.passed(timestamp - 1) };
   };
-  await expect(tour(hasty)).rejects.toThrow("who may commit");
+  await expect(replaySpec(endsEarly)).rejects.toThrow("who may commit");
 });
 
-test("leaves the spec: the timestamp is what the clock shows", async () => {
+test("a timestamp that ignores the uncertainty is detected", async () => {
   await expect(
-    tour((options) => ({ ...uncertainClock(options), timestamp: options.now! })),
+    replaySpec((options) => ({ ...uncertainClock(options), timestamp: options.now! })),
   ).rejects.toThrow("the timestamp");
 });

@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { uncertainClock } from "../../../impl/clocks/uncertain-clock.ts";
 import { createRandom } from "../../../impl/runtime/simulator/tape.ts";
 
-/** Transactions one after the other, each at a clock that is off by up to `error`: whether their timestamps are in order. */
+/**
+ * Runs transactions in sequence on clocks that are off by up to `error`. Returns whether their
+ * timestamps increase.
+ */
 const isInOrder = async (seed: number, uncertainty: number, error: number) => {
   const random = createRandom(seed);
   let time = 0;
@@ -26,14 +29,14 @@ test("a transaction that begins after another has committed has a greater timest
   for (let seed = 0; seed < 50; seed++) expect(await isInOrder(seed, 5, 5)).toBe(true);
 });
 
-test("that is not so if clocks are further off than stated", async () => {
+test("timestamps can be out of order if the clock error exceeds the uncertainty", async () => {
   const results = await Promise.all(
     Array.from({ length: 50 }, (_, seed) => isInOrder(seed, 1, 50)),
   );
   expect(results).toContain(false);
 });
 
-test("a clock that has stood still gives no timestamp twice, and an uncertainty has to be stated", () => {
+test("a stopped clock never repeats a timestamp, and an invalid uncertainty is rejected", () => {
   const clock = uncertainClock({ uncertainty: 5, now: () => 100 });
   expect([clock.timestamp(), clock.timestamp()]).toEqual([105, 106]);
   expect(clock.now()).toEqual({ earliest: 95, latest: 105 });

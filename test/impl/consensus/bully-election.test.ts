@@ -1,3 +1,6 @@
+// Explores and simulates the bully election, and checks its steps against the spec. Each mutant is
+// a seeded bug that the check named by `foundBy` must detect.
+
 import { bullyMapping } from "../../../impl/consensus/leader-election/bully.mapping.ts";
 import { type BullyState, bullyElection } from "../../../impl/consensus/leader-election/bully.ts";
 import { asynchronousBully as spec } from "../../../specs/consensus/leader-election/asynchronous-bully.ts";

@@ -1,3 +1,6 @@
+// Checks each step of Byzantine broadcast against its spec, while the sender d sends conflicting
+// values.
+
 import { byzantineBroadcastMapping } from "../../../impl/consensus/byzantine-broadcast.mapping.ts";
 import { byzantineBroadcast } from "../../../impl/consensus/byzantine-broadcast.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";

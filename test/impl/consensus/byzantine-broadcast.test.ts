@@ -1,3 +1,6 @@
+// With one lying node, the correct nodes must agree on what they deliver. Each mutant is a seeded
+// bug that the random runs must detect.
+
 import {
   type ByzantineBroadcastState,
   byzantineBroadcast,

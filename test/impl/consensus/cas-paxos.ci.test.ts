@@ -1,3 +1,6 @@
+// Checks CASPaxos against a linearizable register: in every interleaving (`explored`), along the
+// spec's transitions (`toured`), in random runs with faults (`simulated`) and as real processes.
+
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos as spec } from "../../../specs/consensus/cas-paxos.ts";

@@ -1,3 +1,6 @@
+// Checks that a key-value store on Multi-Paxos is linearizable in exhaustive, random and scripted
+// runs. Each mutant is a seeded bug that the check named by `foundBy` must detect.
+
 import { alone } from "../../../checker/testing/protocol/histories.ts";
 import type { Ballot } from "../../../impl/consensus/ballot.ts";
 import { startPhase1 } from "../../../impl/consensus/multi-paxos/leader.ts";

@@ -1,3 +1,6 @@
+// Checks single-decree Paxos against a write-once register and against its spec. Each mutant is a
+// seeded bug that the checks named by `foundBy` must detect.
+
 import type { Model, Tagged } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { paxosMapping } from "../../../impl/consensus/paxos.mapping.ts";

@@ -1,3 +1,6 @@
+// Checks that a key-value store on primary-backup replication is linearizable in exhaustive, random
+// and scripted runs. Each mutant is a seeded bug that the check named by `foundBy` must detect.
+
 import { alone } from "../../../checker/testing/protocol/histories.ts";
 import {
   executeUpTo,

@@ -1,3 +1,6 @@
+// Runs the checks of raft.table.ts on Raft, and requires them to detect each bug of
+// raft.mutants.ts.
+
 import { test } from "vitest";
 import { expectTable, markdownTable } from "../../tables.ts";
 import { conformance } from "../kit/conformance.ts";

@@ -1,3 +1,6 @@
+// Explores and simulates the ring election, and checks its steps against the spec. Each mutant is a
+// seeded bug that the check named by `foundBy` must detect.
+
 import { ringMapping } from "../../../impl/consensus/leader-election/ring.mapping.ts";
 import { type RingState, ringElection } from "../../../impl/consensus/leader-election/ring.ts";
 import { ringElection as spec } from "../../../specs/consensus/leader-election/ring.ts";

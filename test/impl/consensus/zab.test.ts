@@ -1,3 +1,6 @@
+// Checks that a key-value store on Zab is linearizable in exhaustive, random and scripted runs.
+// Each mutant is a seeded bug that the check named by `foundBy` must detect.
+
 import { alone } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";

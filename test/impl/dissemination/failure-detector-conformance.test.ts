@@ -1,4 +1,4 @@
-// The failure detector, led along every step of its spec: node a watches node b.
+// Drives the failure detector through every transition of its spec. Node a monitors node b.
 import { expect, test } from "vitest";
 import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
 import { tours } from "../../../checker/conform/tours/tours.ts";
@@ -13,31 +13,31 @@ import { instance, unobserved } from "../../../specs/language/index.ts";
 import { expectCoverage, trackViews } from "../../spec-coverage.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 
-const TICK = 100;
+const TICK_MS = 100;
 const silence = { type: "silence", of: "b" } as const;
 const heartbeat = { type: "heartbeat" } as const;
 
-const toured = (protocol: typeof failureDetector, constants: FailureDetector) => {
+const replaySpec = (protocol: typeof failureDetector, constants: FailureDetector) => {
   const target = instance(spec, constants);
   const views = trackViews(target);
   const longest = constants.delay + 1;
   // The spec suspects one tick after its timeout.
-  const started = (timeout: number) =>
+  const startCluster = (timeout: number) =>
     timedCluster(protocol, ["a", "b"], {
-      heartbeat: [TICK, TICK],
-      timeout: (timeout + 1) * TICK,
-      longer: TICK,
+      heartbeat: [TICK_MS, TICK_MS],
+      timeout: (timeout + 1) * TICK_MS,
+      longer: TICK_MS,
     });
-  let cluster = started(0);
-  const timeout = () => cluster.stateOf("a")!.timeouts.b / TICK - 1;
+  let cluster = startCluster(0);
+  const timeout = () => cluster.stateOf("a")!.timeouts.b / TICK_MS - 1;
   const result = replayTours(tours(target), {
     start: ({ watcher }) => {
-      cluster = started(watcher.timeout);
+      cluster = startCluster(watcher.timeout);
       cluster.settle(() => false);
     },
     actions: {
       tick: () => {
-        cluster.advance(TICK);
+        cluster.advance(TICK_MS);
         if (cluster.dueIn("b", heartbeat) <= 0) cluster.fire("b", heartbeat);
         // The spec has one heartbeat in flight. Later ones are lost.
         cluster.network.splice(1);
@@ -56,7 +56,7 @@ const toured = (protocol: typeof failureDetector, constants: FailureDetector) =>
       // Read from the timer, so that it is due exactly when the spec may suspect.
       const silent = Math.max(
         0,
-        Math.min(timeout() + 1 - cluster.dueIn("a", silence) / TICK, longest + 1),
+        Math.min(timeout() + 1 - cluster.dueIn("a", silence) / TICK_MS, longest + 1),
       );
       return views.add({
         process: { up: cluster.stateOf("b") !== undefined },
@@ -76,24 +76,24 @@ test.each<[FailureDetector, number]>([
   [{ detector: "perfect", delay: 2 }, 0],
   [growing, 0],
   [{ ...growing, late: true }, 4],
-])("takes the steps of the spec: %j", (constants, notOffered) => {
-  const result = toured(failureDetector, constants);
+])("the failure detector matches the spec with %j", (constants, notOffered) => {
+  const result = replaySpec(failureDetector, constants);
   expect(result, result.text).toMatchObject({ verdict: "conforms", notOffered, unreached: 0 });
   if (constants.late) expectCoverage("failure-detector", result.target, [result.coverage]);
 });
 
-test("leaves the spec: the timer is set to the first timeout, though that has grown", () => {
+test("a detector that keeps using its initial timeout diverges from the spec", () => {
   const Heartbeat: typeof failureDetector.receive.Heartbeat = (node, message, from) => {
     failureDetector.receive.Heartbeat(node, message, from);
     node.expireIn(silence, [node.config.timeout, node.config.timeout]);
   };
-  expect(toured(mutate(failureDetector, { receive: { Heartbeat } }), growing).verdict).toBe(
+  expect(replaySpec(mutate(failureDetector, { receive: { Heartbeat } }), growing).verdict).toBe(
     "diverges",
   );
 });
 
-test("leaves the spec: heartbeats stop", () => {
+test("a node that stops sending heartbeats diverges from the spec", () => {
   expect(
-    toured(mutate(failureDetector, { expire: { heartbeat: () => {} } }), growing).verdict,
+    replaySpec(mutate(failureDetector, { expire: { heartbeat: () => {} } }), growing).verdict,
   ).toBe("diverges");
 });

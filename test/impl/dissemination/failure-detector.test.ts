@@ -1,16 +1,20 @@
+// The failure detector must suspect crashed nodes and eventually trust live ones. Each mutant is a
+// seeded bug that the script named by `foundBy` must detect.
+
 import {
   type FailureDetectorState,
   failureDetector,
 } from "../../../impl/dissemination/failure-detector.ts";
 import { conformance } from "../kit/conformance.ts";
 
-const ask = { type: "suspects" } as const;
+const listSuspects = { type: "suspects" } as const;
 
 conformance<typeof failureDetector.schema, FailureDetectorState, null>(failureDetector, {
-  // Suspicions come and go. `unsettled` says what must hold at last.
+  // Suspicions change without requests, so the model accepts any reply. `unsettled` checks the
+  // final state.
   model: {
     initial: null,
-    apply: () => ({ state: null, result: ask }),
+    apply: () => ({ state: null, result: listSuspects }),
     open: ["suspects"],
     partOf: () => "",
   },
@@ -18,8 +22,8 @@ conformance<typeof failureDetector.schema, FailureDetectorState, null>(failureDe
     states.some(({ suspects }) => suspects.length > 0)
       ? "a node that is up is suspected"
       : undefined,
-  explored: { "2 nodes": { nodes: 2, timers: 3, states: 446, requests: [[0, ask]] } },
-  simulated: { nodes: 3, seeds: 10, next: () => ask },
+  explored: { "2 nodes": { nodes: 2, timers: 3, states: 446, requests: [[0, listSuspects]] } },
+  simulated: { nodes: 3, seeds: 10, next: () => listSuspects },
   scripted: {
     "a crash, and a false suspicion": {
       nodes: 2,

@@ -1,4 +1,4 @@
-// Gossip membership, led along every step of its spec: the other nodes watch node m.
+// Drives gossip membership through every transition of its spec. The other nodes monitor node m.
 import { expect, test } from "vitest";
 import { replayTours } from "../../../checker/conform/tours/replay-tours.ts";
 import { tours } from "../../../checker/conform/tours/tours.ts";
@@ -15,14 +15,14 @@ import { expectCoverage, trackViews } from "../../spec-coverage.ts";
 import { timedCluster } from "../kit/timed-cluster.ts";
 
 const target = instance(spec, isLarge ? { observers: 3, delays: 2 } : { observers: 2, delays: 1 });
-const all = tours(target);
+const specTours = tours(target);
 const ids = target.spec.state.observer.keys.values;
 const nameOf = (id: Id<"observer">) => "abc"[ids.indexOf(id)];
 const NODES = [...ids.map(nameOf), "m"];
 
-const toured = (protocol: typeof gossipMembership, views = trackViews(target)) => {
+const replaySpec = (protocol: typeof gossipMembership, views = trackViews(target)) => {
   let cluster = timedCluster(protocol, NODES);
-  const newsAt = (node: string) => cluster.stateOf(node)?.members.m;
+  const entryAt = (node: string) => cluster.stateOf(node)?.members.m;
   /** The node pings all others in turn, and reaches at most one. */
   const ping = (node: string, reached?: string): void => {
     for (const _ of ids) cluster.fire(node, { type: "period" });
@@ -34,9 +34,9 @@ const toured = (protocol: typeof gossipMembership, views = trackViews(target)) =
     for (const type of ["patience", "silence"] as const) cluster.fire(node, { type, id: "m" });
     cluster.settle(() => false);
     // The timer of a refuted suspicion must not end this one.
-    cluster.fire(node, { type: "suspicion", id: "m", incarnation: newsAt(node)!.incarnation - 1 });
+    cluster.fire(node, { type: "suspicion", id: "m", incarnation: entryAt(node)!.incarnation - 1 });
   };
-  return replayTours(all, {
+  return replayTours(specTours, {
     start: () => {
       cluster = timedCluster(protocol, NODES);
     },
@@ -47,9 +47,9 @@ const toured = (protocol: typeof gossipMembership, views = trackViews(target)) =
         cluster.fire(nameOf(o), {
           type: "suspicion",
           id: "m",
-          incarnation: newsAt(nameOf(o))!.incarnation,
+          incarnation: entryAt(nameOf(o))!.incarnation,
         }),
-      // The one that knows less speaks first, and must be ignored.
+      // The node with the older information sends first, and its information must be ignored.
       tell: ({ from, to }) => ping(nameOf(to), nameOf(from)),
       refute: ({ o }) => ping(nameOf(o), "m"),
       crash: () => cluster.crash("m"),
@@ -57,11 +57,11 @@ const toured = (protocol: typeof gossipMembership, views = trackViews(target)) =
     view: () =>
       views.add({
         member: {
-          up: newsAt("m") !== undefined,
-          incarnation: newsAt("m")?.incarnation ?? unobserved,
+          up: entryAt("m") !== undefined,
+          incarnation: entryAt("m")?.incarnation ?? unobserved,
         },
         observer: (id: Id<"observer">) => {
-          const { status, incarnation } = newsAt(nameOf(id))!;
+          const { status, incarnation } = entryAt(nameOf(id))!;
           return { says: status as Exclude<typeof status, "left">, incarnation };
         },
         delaysLeft: unobserved,
@@ -69,19 +69,19 @@ const toured = (protocol: typeof gossipMembership, views = trackViews(target)) =
   });
 };
 
-test("takes every step of the spec", () => {
+test("gossip membership matches every transition of the spec", () => {
   const views = trackViews(target);
-  const result = toured(gossipMembership, views);
+  const result = replaySpec(gossipMembership, views);
   expect(result, toursText(target, result)).toMatchObject({
     verdict: "conforms",
-    replayed: all.edges,
+    replayed: specTours.edges,
   });
   const coverage = { neverMatched: result.neverOffered, unseen: views.listUnseen() };
   if (!isLarge) expectCoverage("gossip-membership", target, [coverage]);
 });
 
 const { receive, expire } = gossipMembership;
-const mistakes: Record<string, Mistake<typeof gossipMembership.schema, GossipMembershipState>> = {
+const mutations: Record<string, Mistake<typeof gossipMembership.schema, GossipMembershipState>> = {
   "old news is believed": {
     receive: {
       Ping: (node, message, from) => {
@@ -99,25 +99,29 @@ const mistakes: Record<string, Mistake<typeof gossipMembership.schema, GossipMem
   },
 };
 
-test.each(Object.entries(mistakes))("leaves the spec: %s", (_, mistake) => {
-  expect(toured(mutate(gossipMembership, mistake)).verdict).toBe("diverges");
-});
+test.each(Object.entries(mutations))(
+  "gossip membership diverges from the spec if %s",
+  (_, mutation) => {
+    expect(replaySpec(mutate(gossipMembership, mutation)).verdict).toBe("diverges");
+  },
+);
 
-// The spec assumes that timeouts expire. They must, also where the next ping of a node comes before the last one has timed out.
+// The spec assumes that timeouts expire. This must hold even if a node is pinged again before the
+// previous ping times out.
 test.each([
   [["a", "m"], {}],
   [["a", "b", "m"], {}],
   [["a", "b", "m"], { period: [20, 30] }],
 ])("all of %j notice a crash, with %j", (nodes, config) => {
   const cluster = timedCluster(gossipMembership, nodes, config);
-  const said = () =>
+  const statuses = () =>
     new Set(nodes.flatMap((node) => cluster.stateOf(node)?.members.m.status ?? []));
   for (let round = 0; round < 2; round++) {
     cluster.run(1_000);
-    expect(said()).toEqual(new Set(["alive"]));
+    expect(statuses()).toEqual(new Set(["alive"]));
     cluster.crash("m");
     cluster.run(5_000);
-    expect(said()).toEqual(new Set(["dead"]));
+    expect(statuses()).toEqual(new Set(["dead"]));
     cluster.start("m");
   }
 });

@@ -1,3 +1,6 @@
+// Checks gossip membership in exhaustive, random and scripted runs. Each mutant is a seeded bug
+// that the check named by `foundBy` must detect.
+
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,35 +14,36 @@ import { start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { conformance } from "../kit/conformance.ts";
 
-const ask = { type: "members" } as const;
+const listMembers = { type: "members" } as const;
 const { apply, expire } = gossipMembership;
 
 /** Only a member itself increases its incarnation. */
-const wrong = (states: readonly GossipMembershipState[]): string | undefined => {
+const findViolation = (states: readonly GossipMembershipState[]): string | undefined => {
   for (const { self, members } of states)
     for (const other of states)
       if ((other.members[self]?.incarnation ?? 0) > (members[self]?.incarnation ?? 0))
-        return `${other.self} knows of an incarnation of ${self} that is none yet`;
+        return `${other.self} knows of an incarnation of ${self} that does not exist yet`;
   return undefined;
 };
 
 conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipMembership, {
   config: { suspicion: [500, 500] },
-  // Who is up changes by itself. `unsettled` says what must hold at last.
+  // Membership changes without requests, so the model accepts any reply. `unsettled` checks the
+  // final state.
   model: {
     initial: null,
-    apply: () => ({ state: null, result: ask }),
+    apply: () => ({ state: null, result: listMembers }),
     open: ["members"],
     partOf: () => "",
   },
-  wrong,
+  wrong: findViolation,
   unsettled: (states) => {
     const isAlive = ({ members }: GossipMembershipState) =>
       Object.values(members).every(({ status }) => status === "alive");
     return states.every(isAlive) ? undefined : "a node that is up is suspected, or taken for dead";
   },
-  explored: { "2 nodes": { nodes: 2, timers: 3, states: 1042, requests: [[0, ask]] } },
-  simulated: { nodes: 3, seeds: 10, next: () => ask },
+  explored: { "2 nodes": { nodes: 2, timers: 3, states: 1042, requests: [[0, listMembers]] } },
+  simulated: { nodes: 3, seeds: 10, next: () => listMembers },
   scripted: {
     "a crash becomes known": {
       nodes: 3,
@@ -77,7 +81,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
       },
       foundBy: "simulated",
     },
-    "others increase it": {
+    "another node increases a member's incarnation": {
       mistake: {
         expire: {
           silence: (node, { id }) =>
@@ -91,7 +95,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
       },
       foundBy: "a crash becomes known",
     },
-    "nobody is asked to help": {
+    "a node is suspected without an indirect ping": {
       mistake: {
         expire: { patience: (node, { id }) => expire.silence(node, { type: "silence", id }) },
       },
@@ -100,13 +104,21 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
   },
 });
 
-test("a node joins by a seed, and is known to all", { timeout: 60_000 }, async () => {
-  const home = mkdtempSync(join(tmpdir(), "quorate-gossip-"));
-  onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+test("a node that joins through a seed node becomes known to all", {
+  timeout: 60_000,
+}, async () => {
+  const folder = mkdtempSync(join(tmpdir(), "quorate-gossip-"));
+  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
   const [a, b, c] = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
   const config = { period: [20, 30] as [number, number] };
   const run = (id: string, peers: object, joins = false) =>
-    start(gossipMembership, { id, peers: { ...peers }, data: join(home, id), join: joins, config });
+    start(gossipMembership, {
+      id,
+      peers: { ...peers },
+      data: join(folder, id),
+      join: joins,
+      config,
+    });
   const nodes = [
     await run("a", { a, b }),
     await run("b", { a, b }),

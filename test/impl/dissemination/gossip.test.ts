@@ -1,3 +1,6 @@
+// Rumours and anti-entropy must make all nodes converge. Each mutant is a seeded bug that the check
+// named by `foundBy` must detect.
+
 import type { Script, Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import { gossipMapping } from "../../../impl/dissemination/gossip.mapping.ts";
 import { type GossipState, getItem, gossip } from "../../../impl/dissemination/gossip.ts";
@@ -6,7 +9,7 @@ import { gossip as spec } from "../../../specs/dissemination/gossip.ts";
 import { noObject } from "../kit/no-object.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
-type Words = typeof gossip.schema;
+type GossipSchema = typeof gossip.schema;
 const KEYS = ["x", "y", "constructor"];
 const put = (key: string, now = 1) => ({ type: "put", key, value: `v${now}`, now }) as const;
 const next = (draw: Chooser, count: number) => {
@@ -15,14 +18,14 @@ const next = (draw: Chooser, count: number) => {
     ? ({ type: "delete", key } as const)
     : ({ type: "put", key, value: `v${count}` } as const);
 };
-const knows = (run: Script<Words, GossipState>, node: string, key: string) =>
+const knows = (run: Script<GossipSchema, GossipState>, node: string, key: string) =>
   getItem(run.stateOf(node)!, key) !== undefined;
 
-const compares = (
+const antiEntropyScript = (
   antiEntropy: string,
-  gives: boolean,
-  takes: boolean,
-): Scripted<Words, GossipState> => ({
+  pushes: boolean,
+  pulls: boolean,
+): Scripted<GossipSchema, GossipState> => ({
   nodes: 2,
   config: { antiEntropy },
   requests: [
@@ -36,7 +39,7 @@ const compares = (
     run.settle(["a", "b"]);
     run.require(
       "news goes in the chosen direction",
-      knows(run, "b", "x") === gives && knows(run, "a", "y") === takes,
+      knows(run, "b", "x") === pushes && knows(run, "a", "y") === pulls,
     );
   },
 });
@@ -54,9 +57,9 @@ recordedConformance("gossip", {
     pull: { nodes: 3, seeds: 1, next, config: { antiEntropy: "pull", rumour: 0 } },
   },
   scripted: {
-    push: compares("push", true, false),
-    pull: compares("pull", false, true),
-    "push and pull": compares("push-pull", true, true),
+    push: antiEntropyScript("push", true, false),
+    pull: antiEntropyScript("pull", false, true),
+    "push and pull": antiEntropyScript("push-pull", true, true),
     "a rumour stops before all know": {
       nodes: 3,
       config: { rumour: 1 },
@@ -102,12 +105,12 @@ recordedConformance("gossip", {
       mistake: { receive: { Rumour: (node, { item }) => node.append({ type: "Stored", item }) } },
       foundBy: "followed",
     },
-    "rumours alone": {
+    "anti-entropy never runs": {
       mistake: { expire: { compare: () => {} } },
       foundBy: "simulated",
       large: true,
     },
-    "what is wanted is not sent": {
+    "a pull request is ignored": {
       mistake: { receive: { Want: () => {} } },
       foundBy: "push and pull",
     },

@@ -7,8 +7,8 @@ const names = fc.uniqueArray(fc.constantFrom("a", "b", "c", "d", "e"), { minLeng
 const keys = Array.from({ length: 3_000 }, (_, i) => `key-${i}`);
 const ring = hashRing(["a", "b", "c", "d"]);
 
-test("the replicas are those of the spec", () => {
-  // Positions that are far apart, so that the two need not agree on who comes first at the same one.
+test("hashRing chooses the same replicas as the spec", () => {
+  // The positions are distinct, so the test does not depend on how ties are broken.
   const position = (text: string) =>
     text.includes("#") ? text.charCodeAt(0) * 37 + Number(text.split("#")[1]) * 101 : Number(text);
   const positionsOf = (node: string) => [0, 1, 2].map((i) => position(`${node}#${i}`));
@@ -55,7 +55,7 @@ test("each node has its share of the keys, and the order of the nodes does not m
   }
 });
 
-describe("refuses", () => {
+describe("hashRing rejects", () => {
   test.each([
     ["a ring without nodes", () => hashRing([]).ownerOf("x"), "the ring has no nodes"],
     [
@@ -68,7 +68,7 @@ describe("refuses", () => {
       () => ring.replicasOf("x", 0.5),
       "the number of replicas must be a positive integer, got 0.5",
     ],
-    ["one text for the nodes", () => hashRing("abc"), "expected a list of node names"],
+    ["a string instead of a list of nodes", () => hashRing("abc"), "expected a list of node names"],
   ])("%s", (_, act, message) => {
     expect(act).toThrow(message);
   });

@@ -1,3 +1,6 @@
+// Keys must stay linearizable while their hash slot moves between nodes. Each mutant is a seeded
+// bug that the check named by `foundBy` must detect.
+
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
@@ -38,7 +41,7 @@ const register: Model<string | null> = {
 };
 
 const servePut = (serve as Exclude<typeof serve, (...args: never) => void>).put;
-const unasked: typeof servePut = (node, command, request) =>
+const putWithoutRedirect: typeof servePut = (node, command, request) =>
   servePut(node, { ...command, redirected: getSlotStatus(node.state, slot).move + 1 }, request);
 
 recordedConformance("hash-partitioning", {
@@ -46,8 +49,8 @@ recordedConformance("hash-partitioning", {
   config: { again: [50, 100] },
   model: register,
   unsettled: (states) => {
-    const places = states.map((state) => getSlotStatus(state, slot));
-    return places.some(({ transfer, owner }) => transfer !== null || owner !== places[0].owner)
+    const statuses = states.map((state) => getSlotStatus(state, slot));
+    return statuses.some(({ transfer, owner }) => transfer !== null || owner !== statuses[0].owner)
       ? "a move has not ended"
       : undefined;
   },
@@ -72,7 +75,7 @@ recordedConformance("hash-partitioning", {
       if (draw.chance(0.2)) return move("abc"[draw.choose(3)]);
       const key = KEYS[draw.choose(KEYS.length)];
       // The last redirection of this key, however old.
-      const told = history.findLast(
+      const redirect = history.findLast(
         ({ call, result }) => result?.type === "ask" && (call as Command).key === key,
       )?.result;
       const command = [
@@ -84,7 +87,7 @@ recordedConformance("hash-partitioning", {
       ][draw.choose(5)];
       return {
         ...command,
-        ...(told && { redirected: (told as Tagged & { redirected: number }).redirected }),
+        ...(redirect && { redirected: (redirect as Tagged & { redirected: number }).redirected }),
       };
     },
   },
@@ -125,11 +128,11 @@ recordedConformance("hash-partitioning", {
   },
   mutants: {
     "a write that was not redirected is taken during a move": {
-      mistake: { serve: { put: unasked } },
+      mistake: { serve: { put: putWithoutRedirect } },
       foundBy: "followed",
     },
     "the new owner takes writes that were not redirected": {
-      mistake: { serve: { put: unasked } },
+      mistake: { serve: { put: putWithoutRedirect } },
       foundBy: "simulated",
       large: true,
     },
@@ -155,10 +158,10 @@ recordedConformance("hash-partitioning", {
 });
 
 test("a router finds rows while their range is split and merged", async () => {
-  const home = temporaryFolder();
+  const folder = temporaryFolder();
   const peers = { a: await findFreeAddress(), b: await findFreeAddress() };
   const nodes = await Promise.all(
-    ["a", "b"].map((id) => start(hashPartitioning, { id, peers, data: join(home, id) })),
+    ["a", "b"].map((id) => start(hashPartitioning, { id, peers, data: join(folder, id) })),
   );
   const [router, operator] = [peers.b, peers.a].map((at) =>
     connectRouter({ at: [at], timeoutMs: 120_000 }),

@@ -12,28 +12,33 @@ const change = fc.record({
   owner: fc.nat(2),
 });
 
-test("tables change as those of the spec", () => {
+test("rangeTable splits, merges and moves ranges like the spec", () => {
   fc.assert(
     fc.property(fc.array(change, { maxLength: 12 }), (changes) => {
-      let ours: RangeTable = [{ from: "", owner: 0, epoch: 1 }];
-      let theirs: spec.RangeTable<number> = [{ from: 0, owner: 0, epoch: 1 }];
+      let actual: RangeTable = [{ from: "", owner: 0, epoch: 1 }];
+      let expected: spec.RangeTable<number> = [{ from: 0, owner: 0, epoch: 1 }];
       for (const { kind, key, owner } of changes) {
-        const range = spec.rangeOf(theirs, key);
+        const range = spec.rangeOf(expected, key);
         const [name, isFirst] = [nameOf(key), range.from === key];
         if (kind === "split")
-          [ours, theirs] = [rangeTable.split(ours, name), spec.split(theirs, key)];
+          [actual, expected] = [rangeTable.split(actual, name), spec.split(expected, key)];
         else if (kind === "move" && isFirst && range.owner !== owner)
-          [ours, theirs] = [rangeTable.move(ours, name, owner), spec.move(theirs, key, owner)];
+          [actual, expected] = [
+            rangeTable.move(actual, name, owner),
+            spec.move(expected, key, owner),
+          ];
         else if (
           kind === "merge" &&
           isFirst &&
           key > 0 &&
-          spec.rangeOf(theirs, key - 1).owner === range.owner
+          spec.rangeOf(expected, key - 1).owner === range.owner
         )
-          [ours, theirs] = [rangeTable.merge(ours, name), spec.merge(theirs, key)];
-        expect(ours).toEqual(theirs.map(({ from, ...rest }) => ({ from: nameOf(from), ...rest })));
-        expect(rangeTable.rangeOf(ours, name)).toMatchObject({
-          from: nameOf(spec.rangeOf(theirs, key).from),
+          [actual, expected] = [rangeTable.merge(actual, name), spec.merge(expected, key)];
+        expect(actual).toEqual(
+          expected.map(({ from, ...rest }) => ({ from: nameOf(from), ...rest })),
+        );
+        expect(rangeTable.rangeOf(actual, name)).toMatchObject({
+          from: nameOf(spec.rangeOf(expected, key).from),
         });
       }
     }),
@@ -41,40 +46,40 @@ test("tables change as those of the spec", () => {
 });
 
 const all = { from: "", until: null };
-const end = { from: "m", until: null };
+const upperHalf = { from: "m", until: null };
 
-test("an owner serves a range from when it takes it until it has left, and late messages change nothing", () => {
+test("a range is served from take until leave, and stale epochs are ignored", () => {
   const ranges = ownedRanges.initial();
   ownedRanges.take(ranges, all, 1);
-  ownedRanges.close(ranges, end, 2);
-  expect(ownedRanges.stateOf(ranges, end)).toBe("closing");
+  ownedRanges.close(ranges, upperHalf, 2);
+  expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("closing");
   expect(ownedRanges.stateOf(ranges, { from: "a", until: "b" })).toBe("served");
   expect(ownedRanges.stateOf(ranges, all)).toBe("closing");
-  ownedRanges.leave(ranges, end, 2);
+  ownedRanges.leave(ranges, upperHalf, 2);
   expect(ownedRanges.stateOf(ranges, all)).toBe("away");
-  expect(ownedRanges.hasLeft(ranges, end, 2)).toBe(true);
-  ownedRanges.take(ranges, end, 1);
-  ownedRanges.take(ranges, end, 2);
-  expect(ownedRanges.stateOf(ranges, end)).toBe("away");
-  ownedRanges.take(ranges, end, 3);
-  ownedRanges.close(ranges, end, 2);
-  expect(ownedRanges.stateOf(ranges, end)).toBe("served");
+  expect(ownedRanges.hasLeft(ranges, upperHalf, 2)).toBe(true);
+  ownedRanges.take(ranges, upperHalf, 1);
+  ownedRanges.take(ranges, upperHalf, 2);
+  expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("away");
+  ownedRanges.take(ranges, upperHalf, 3);
+  ownedRanges.close(ranges, upperHalf, 2);
+  expect(ownedRanges.stateOf(ranges, upperHalf)).toBe("served");
 });
 
-test("what has come back is not dropped as left over", () => {
+test("a range that is moving back in no longer counts as left", () => {
   const ranges = ownedRanges.initial();
   ownedRanges.take(ranges, all, 1);
   ownedRanges.close(ranges, all, 2);
   ownedRanges.leave(ranges, all, 2);
-  ownedRanges.expect(ranges, end);
-  expect([ownedRanges.stateOf(ranges, end), ownedRanges.hasLeft(ranges, end, 2)]).toEqual([
-    "away",
-    false,
-  ]);
+  ownedRanges.expect(ranges, upperHalf);
+  expect([
+    ownedRanges.stateOf(ranges, upperHalf),
+    ownedRanges.hasLeft(ranges, upperHalf, 2),
+  ]).toEqual(["away", false]);
   expect(ownedRanges.hasLeft(ranges, { from: "", until: "m" }, 2)).toBe(true);
 });
 
-test("who leaves under a new epoch is not made to leave under an old one", () => {
+test("a closing range ignores a leave with an older epoch", () => {
   const ranges = ownedRanges.initial();
   ownedRanges.take(ranges, all, 3);
   ownedRanges.close(ranges, all, 4);

@@ -1,4 +1,4 @@
-// A bank of two stores whose processes are killed, and what its clients know of it.
+// Clients of a bank with two stores on two-phase commit. They record the outcome of each transfer.
 
 import { expect, onTestFinished } from "vitest";
 import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
@@ -12,15 +12,18 @@ import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";
 export const SITES = ["bank", "east", "west"] as const;
 export type Site = (typeof SITES)[number];
 
-/** Of each of the two accounts when they are opened. */
-export const OPENED = 1_000;
+export const INITIAL_BALANCE = 1_000;
 const alice = { store: "east", account: "alice" };
 const bob = { store: "west", account: "bob" };
 
 export const bankClient = (address: Address): Client<TwoPhaseCommit> => {
   const { name, version } = twoPhaseCommit();
   const client = connect<TwoPhaseCommit>({
-    ...{ addresses: [address], cluster: DEFAULT_CLUSTER, protocol: name, version, isResult },
+    addresses: [address],
+    cluster: DEFAULT_CLUSTER,
+    protocol: name,
+    version,
+    isResult,
     limits: { backoffMs: [5, 50] },
     timeoutMs: 60_000,
   });
@@ -29,20 +32,20 @@ export const bankClient = (address: Address): Client<TwoPhaseCommit> => {
 };
 
 export interface Bank {
-  /** From alice to bob. */
+  /** Transfers the amount from alice to bob. */
   transfer(id: string, amount: number): Promise<Outcome>;
-  /** Holds what there is against what clients were told; waits until no account is locked. */
+  /** Waits until no account is locked, and checks the balances against the recorded outcomes. */
   check(): Promise<void>;
-  readonly told: ReadonlyMap<string, { readonly outcome: Outcome; readonly amount: number }>;
+  readonly outcomes: ReadonlyMap<string, { readonly outcome: Outcome; readonly amount: number }>;
 }
 
-export const bankAt = async (addresses: Readonly<Record<Site, Address>>): Promise<Bank> => {
+export const openBank = async (addresses: Readonly<Record<Site, Address>>): Promise<Bank> => {
   const clients = {
     bank: bankClient(addresses.bank),
     east: bankClient(addresses.east),
     west: bankClient(addresses.west),
   };
-  const told = new Map<string, { outcome: Outcome; amount: number }>();
+  const outcomes = new Map<string, { outcome: Outcome; amount: number }>();
   const command = (id: string, amount: number) =>
     ({ type: "transfer", id, from: alice, to: bob, amount }) as const;
 
@@ -54,33 +57,38 @@ export const bankAt = async (addresses: Readonly<Record<Site, Address>>): Promis
     }
   };
 
-  expect(await clients.east.request({ type: "open", account: "alice", amount: OPENED })).toEqual({
+  expect(
+    await clients.east.request({ type: "open", account: "alice", amount: INITIAL_BALANCE }),
+  ).toEqual({
     type: "opened",
   });
-  expect(await clients.west.request({ type: "open", account: "bob", amount: OPENED })).toEqual({
+  expect(
+    await clients.west.request({ type: "open", account: "bob", amount: INITIAL_BALANCE }),
+  ).toEqual({
     type: "opened",
   });
   return {
-    told,
+    outcomes,
     transfer: async (id, amount) => {
       const outcome = outcomeOf(await clients.bank.request(command(id, amount)));
-      told.set(id, { outcome, amount });
+      outcomes.set(id, { outcome, amount });
       return outcome;
     },
     check: async () => {
-      const again = bankClient(addresses.bank);
-      for (const [id, { outcome, amount }] of told) {
-        // Why it was aborted is no part of the promise: where commit is presumed, an abort has no record of its own.
-        expect((await again.request(command(id, amount))).type, id).toBe(outcome.type);
+      const retryClient = bankClient(addresses.bank);
+      for (const [id, { outcome, amount }] of outcomes) {
+        // Compare only the outcome. Under presumed commit an abort is not logged, so its reason can
+        // change.
+        expect((await retryClient.request(command(id, amount))).type, id).toBe(outcome.type);
       }
-      await again.close();
-      const moved = [...told.values()].reduce(
+      await retryClient.close();
+      const moved = [...outcomes.values()].reduce(
         (sum, { outcome, amount }) => sum + (outcome.type === "committed" ? amount : 0),
         0,
       );
       expect([await balanceOf("east", "alice"), await balanceOf("west", "bob")]).toEqual([
-        OPENED - moved,
-        OPENED + moved,
+        INITIAL_BALANCE - moved,
+        INITIAL_BALANCE + moved,
       ]);
     },
   };

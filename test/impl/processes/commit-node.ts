@@ -12,18 +12,18 @@ import {
 const options: CommitNodeOptions = JSON.parse(process.argv[2]);
 const folder = process.argv[3];
 
-const pass = async (gate: string): Promise<void> => {
+const waitAtGate = async (gate: string): Promise<void> => {
   while (existsSync(join(folder, `hold-${gate}`))) await sleep(10);
 };
 const finish = (outcome: string) => async (name: string) => {
-  await pass(outcome);
+  await waitAtGate(outcome);
   const file = join(folder, `${name}.prepared`);
   if (existsSync(file)) renameSync(file, join(folder, `${name}.${outcome}`));
 };
 const resource: ResourceManager = {
   prepare: (name, work) => {
     writeFileSync(join(folder, `${name}.prepared`), work);
-    return pass("prepare");
+    return waitAtGate("prepare");
   },
   commit: finish("commit"),
   abort: finish("abort"),

@@ -1,4 +1,5 @@
-// Processes of two-phase commit are killed in the middle of a transaction, and lose their folders or get older ones.
+// Two-phase commit processes are killed during a transaction, and lose their folders or get stale
+// ones. The node "till" coordinates the stores "bank" and "shop".
 import { cpSync, lstatSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -6,21 +7,21 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { connectCommit } from "../../../impl/entries/two-phase-commit.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
-import { kill, type Process, started } from "./processes.ts";
-import { folder, quorate, ready, said } from "./quorate-run.ts";
+import { kill, type Process, spawnProcess } from "./processes.ts";
+import { folder, runCommand, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const program = built("test/impl/processes/commit-node.ts");
-const soon = <T>(look: () => T) => expect.poll(look, { timeout: 30_000 });
+const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 });
 type Name = "till" | "bank" | "shop";
 
-const market = async () => {
+const startShop = async () => {
   const [home, orders] = [folder(), folder()];
   const peers = {
     till: await findFreeAddress(),
     bank: await findFreeAddress(),
     shop: await findFreeAddress(),
   };
-  // Nobody gives up, however slow the machine is.
+  // Disable timeouts and takeovers, so that a slow machine does not change the outcome.
   const config = {
     cooperative: false,
     takesOverAfter: null,
@@ -30,39 +31,52 @@ const market = async () => {
   const at = (id: Name) => ["--at", formatAddress(peers[id])];
   const launch = (id: Name, data: string, replace = false): Process => {
     const options = { id, peers, coordinator: "till", data: join(home, data), config, replace };
-    const node = started(process.execPath, [program, JSON.stringify(options), orders]);
+    const node = spawnProcess(process.execPath, [program, JSON.stringify(options), orders]);
     onTestFinished(async () => void (await kill(node)));
     nodes[id] = node;
     return node;
   };
   const start = (id: Name, data: string = id, replace = false) =>
-    launch(id, data, replace).says(({ stdout }) => stdout || undefined);
-  const run = (id: Name, data: string, ...more: string[]): Process => {
+    launch(id, data, replace).waitFor(({ stdout }) => stdout || undefined);
+  const run = (id: Name, data: string, ...flags: string[]): Process => {
     const all = Object.entries(peers).map(([name, address]) => `${name}=${formatAddress(address)}`);
-    nodes[id] = quorate(
+    nodes[id] = spawnQuorate(
       "run",
       "two-phase-commit",
       "--coordinator=till",
       `--id=${id}`,
       `--peers=${all}`,
       `--data=${join(home, data)}`,
-      ...more,
+      ...flags,
     );
     return nodes[id];
   };
   await Promise.all([start("till"), start("bank"), start("shop")]);
   for (const account of ["ann", "bob"])
-    await said("account", "open", account, "--amount", "100", ...at("bank"));
+    await runCommand("account", "open", account, "--amount", "100", ...at("bank"));
   const till = connectCommit({ at: [peers.till], timeoutMs: 100_000 });
   onTestFinished(till.close);
   const [from, to] = ["ann", "bob"].map((account) => ({ store: "bank", account }));
   return {
-    ...{ home, nodes, at, launch, start, run, till },
+    home,
+    nodes,
+    at,
+    launch,
+    start,
+    run,
+    till,
     buy: (id: string) =>
       till.transaction({ id, from, to, amount: 30, work: [{ store: "shop", work: "lamp" }] }),
-    pay: (...more: string[]) =>
-      said("transfer", "--from=bank/ann", "--to=bank/bob", "--amount=1", ...more, ...at("till")),
-    ann: async () => (await said("account", "balance", "ann", ...at("bank")))[1],
+    pay: (...flags: string[]) =>
+      runCommand(
+        "transfer",
+        "--from=bank/ann",
+        "--to=bank/bob",
+        "--amount=1",
+        ...flags,
+        ...at("till"),
+      ),
+    balanceOfAnn: async () => (await runCommand("account", "balance", "ann", ...at("bank")))[1],
     orders: () => readdirSync(orders).filter((file) => !file.startsWith("hold")),
     hold: (gate: string) => {
       writeFileSync(join(orders, `hold-${gate}`), "");
@@ -74,78 +88,80 @@ const market = async () => {
 test.each([
   ["commit", 70],
   ["abort", 100],
-])("what no store knows waits for the operator, who says %s", async (outcome, left) => {
-  const { nodes, at, start, run, buy, pay, ann, orders, hold } = await market();
-  const release = hold("prepare");
-  const bought = buy("lamp");
-  await soon(orders).toEqual(["1.1.prepared"]);
-  await soon(ann).toContain("locked");
-  await kill(nodes.till);
-  release();
-  await soon(async () => (await said("status", "--json", ...at("shop")))[1]).toContain(
-    '"transactions":1',
-  );
+])(
+  "a transaction whose coordinator lost its disk stays in doubt until the operator chooses %s",
+  async (outcome, balance) => {
+    const { nodes, at, start, run, buy, pay, balanceOfAnn, orders, hold } = await startShop();
+    const release = hold("prepare");
+    const bought = buy("lamp");
+    await eventually(orders).toEqual(["1.1.prepared"]);
+    await eventually(balanceOfAnn).toContain("locked");
+    await kill(nodes.till);
+    release();
+    await eventually(
+      async () => (await runCommand("status", "--json", ...at("shop")))[1],
+    ).toContain('"transactions":1');
 
-  const empty = run("till", "new");
-  expect((await empty.ended).status).toBe(2);
-  expect(empty.stderr()).toMatch(/--replace.*quorate in-doubt list/);
-  await ready(run("till", "new", "--replace"));
-  expect(await bought).toMatchObject({ type: "refused", outcome: "unknown" });
-  const inDoubt = (...args: string[]) => said("in-doubt", ...args, ...at("till"));
-  const line =
-    '1.1  id "lamp"  prepared at bank, shop  "bank/ann" -30  "bank/bob" +30\nids of new transfers must begin with r';
-  await soon(() => inDoubt("list")).toEqual([0, expect.stringContaining(line)]);
-  await kill(nodes.till);
-  await start("till", "new");
-  expect(await inDoubt("resolve", "1.1", "maybe")).toEqual([
-    2,
-    expect.stringContaining("expected commit or abort"),
-  ]);
-  expect(await inDoubt("resolve", "1.2", outcome)).toEqual([
-    1,
-    expect.stringContaining("is not in doubt"),
-  ]);
-  expect(await inDoubt("resolve", "1.1", outcome)).toEqual([0, "resolved"]);
-  await soon(orders).toEqual([`1.1.${outcome}`]);
-  await soon(ann).toBe(`${left}`);
-  expect(await pay("--id=lamp")).toEqual([
-    3,
-    expect.stringContaining("before the coordinator was replaced"),
-  ]);
-  expect(await pay()).toEqual([0, expect.stringContaining("committed")]);
-  await soon(ann).toBe(`${left - 1}`);
-});
+    const empty = run("till", "new");
+    expect((await empty.ended).status).toBe(2);
+    expect(empty.stderr()).toMatch(/--replace.*quorate in-doubt list/);
+    await waitUntilReady(run("till", "new", "--replace"));
+    expect(await bought).toMatchObject({ type: "refused", outcome: "unknown" });
+    const inDoubt = (...args: string[]) => runCommand("in-doubt", ...args, ...at("till"));
+    const line =
+      '1.1  id "lamp"  prepared at bank, shop  "bank/ann" -30  "bank/bob" +30\nids of new transfers must begin with r';
+    await eventually(() => inDoubt("list")).toEqual([0, expect.stringContaining(line)]);
+    await kill(nodes.till);
+    await start("till", "new");
+    expect(await inDoubt("resolve", "1.1", "maybe")).toEqual([
+      2,
+      expect.stringContaining("expected commit or abort"),
+    ]);
+    expect(await inDoubt("resolve", "1.2", outcome)).toEqual([
+      1,
+      expect.stringContaining("is not in doubt"),
+    ]);
+    expect(await inDoubt("resolve", "1.1", outcome)).toEqual([0, "resolved"]);
+    await eventually(orders).toEqual([`1.1.${outcome}`]);
+    await eventually(balanceOfAnn).toBe(`${balance}`);
+    expect(await pay("--id=lamp")).toEqual([
+      3,
+      expect.stringContaining("before the coordinator was replaced"),
+    ]);
+    expect(await pay()).toEqual([0, expect.stringContaining("committed")]);
+    await eventually(balanceOfAnn).toBe(`${balance - 1}`);
+  },
+);
 
 test.each<[Name[]]>([[["shop"]], [["till"]], [["shop", "till"]]])(
-  "committed work is done after the loss of %j",
+  "a committed transaction completes after the disks of %j are lost",
   async (lost) => {
-    const { nodes, at, start, till, buy, ann, orders, hold } = await market();
+    const { nodes, at, start, till, buy, balanceOfAnn, orders, hold } = await startShop();
     const release = hold("commit");
     expect(await buy("lamp")).toEqual({ type: "committed" });
-    await soon(ann).toBe("70");
+    await eventually(balanceOfAnn).toBe("70");
     for (const id of lost) await kill(nodes[id]);
     for (const id of lost) await start(id, `new-${id}`, true);
-    await soon(till.inDoubt).toMatchObject({ transactions: [] });
+    await eventually(till.inDoubt).toMatchObject({ transactions: [] });
     const { prefix } = (await till.inDoubt()) as { prefix: string };
-    await soon(() => said("account", "open", "x", "--amount=0", ...at("shop"))).toEqual([
-      0,
-      "opened x",
-    ]);
+    await eventually(() => runCommand("account", "open", "x", "--amount=0", ...at("shop"))).toEqual(
+      [0, "opened x"],
+    );
     // Neither a later transaction nor a restart may make the store forget the first.
     expect(await buy(`${prefix}sofa`)).toEqual({ type: "committed" });
     await kill(nodes.shop);
     release();
     await start("shop", lost.includes("shop") ? "new-shop" : "shop");
-    await soon(orders).toEqual(["1.1.commit", expect.stringMatching(/commit$/)]);
+    await eventually(orders).toEqual(["1.1.commit", expect.stringMatching(/commit$/)]);
     await buy("lamp");
-    await soon(ann).toBe("40");
+    await eventually(balanceOfAnn).toBe("40");
   },
 );
 
 test.each<Name>(["till", "bank", "shop"])(
   "an older copy of %s stops, names --replace and undoes nothing",
   async (id) => {
-    const { home, nodes, launch, start, run, buy, orders, hold } = await market();
+    const { home, nodes, launch, start, run, buy, orders, hold } = await startShop();
     await kill(nodes[id]);
     cpSync(join(home, id), join(home, "backup"), {
       recursive: true,
@@ -158,8 +174,9 @@ test.each<Name>(["till", "bank", "shop"])(
       JSON.parse(
         readFileSync(join(home, id === "till" ? "bank" : "till", ".reached.json"), "utf8"),
       )[id][1];
-    // The copy has no record, but for the bank's two accounts.
-    await soon(reached).toBeGreaterThan(id === "bank" ? 2 : 0);
+    // Wait until a peer has seen a record that the copy lacks. The bank's copy has two records, and
+    // the others none.
+    await eventually(reached).toBeGreaterThan(id === "bank" ? 2 : 0);
     await kill(nodes[id]);
     const older = id === "shop" ? launch(id, "backup") : run(id, "backup");
     expect((await older.ended).status).toBeGreaterThan(0);

@@ -1,49 +1,53 @@
-// A coordinator that is killed and stays away: a store is in doubt until it has taken over, with the other's leave.
+// The coordinator is killed and stays down. A prepared store is in doubt until it takes over with
+// the other store's consent.
 import { expect, test } from "vitest";
 import { PRESUMED, variants } from "../../../impl/commit/two-phase-commit/variants.ts";
 import { isLarge } from "../../large.ts";
-import { bankAt, bankClient, SITES } from "./bank.ts";
-import { crashingCluster } from "./crashing-cluster.ts";
-import { decisionsIn } from "./decisions.ts";
+import { bankClient, openBank, SITES } from "./bank.ts";
+import { startCrashingCluster } from "./crashing-cluster.ts";
+import { readDecisions } from "./decisions.ts";
 
 test.each(isLarge ? PRESUMED : PRESUMED.slice(0, 1))(
-  "presumed %s: what one store was never asked for the other aborts with it",
+  "presumed %s: the stores abort without the coordinator if one of them never prepared",
   async (presumed) => {
-    const cluster = await crashingCluster(SITES, presumed);
-    const bank = await bankAt(cluster.addresses);
+    const cluster = await startCrashingCluster(SITES, presumed);
+    const bank = await openBank(cluster.addresses);
     await cluster.kill("west");
-    // East is asked, and says yes to a coordinator that is no longer there.
+    // East receives the prepare request, and votes yes after the coordinator has died.
     await cluster.crashAt("bank", {
       record: variants[presumed].collects ? "collecting" : "started",
-      moment: "left",
+      moment: "sent",
     });
     const outcome = bank.transfer("t", 1);
     await cluster.ended("bank");
     const east = bankClient(cluster.addresses.east);
-    const asked = { type: "balance", account: "alice" } as const;
-    await expect.poll(() => east.request(asked), { timeout: 20_000 }).toEqual({ type: "locked" });
+    const getBalance = { type: "balance", account: "alice" } as const;
+    await expect
+      .poll(() => east.request(getBalance), { timeout: 20_000 })
+      .toEqual({ type: "locked" });
     await cluster.restart("west");
     // Waits until no account is locked any more.
     await bank.check();
-    // What was decided is on disk once a later record is, which is what an answer to this waits for.
+    // The reply to a later write shows that the decision is on disk too.
     const later = { type: "open", account: "later", amount: 0 } as const;
     for (const store of [east, bankClient(cluster.addresses.west)])
       expect(await store.request(later)).toEqual({ type: "opened" });
     await Promise.all([cluster.kill("east"), cluster.kill("west")]);
-    expect(await decisionsIn(cluster.folderOf)).toEqual({
+    expect(await readDecisions(cluster.folderOf)).toEqual({
       "1.1": { east: "abort", west: "abort" },
     });
 
-    // The client goes on asking: it is told of an abort, or what was aborted unknown to the coordinator is begun anew.
+    // The client keeps retrying. It either learns of the abort, or the restarted coordinator runs
+    // the transfer as a new transaction.
     await cluster.killAll();
     const { type } = await outcome;
     await bank.check();
     expect(await cluster.stopAll()).toEqual([0, 0, 0]);
-    const { "1.1": taken, ...anew } = await decisionsIn(cluster.folderOf);
-    expect(taken).toMatchObject({ east: "abort", west: "abort" });
-    expect(taken.bank).not.toBe("commit");
+    const { "1.1": original, ...retried } = await readDecisions(cluster.folderOf);
+    expect(original).toMatchObject({ east: "abort", west: "abort" });
+    expect(original.bank).not.toBe("commit");
     // A busy machine may take so long to vote that the coordinator aborts it.
-    const decisions = Object.values(anew).flatMap((sites) => Object.values(sites));
+    const decisions = Object.values(retried).flatMap((sites) => Object.values(sites));
     expect(new Set(decisions)).toEqual(
       new Set(type === "committed" ? ["commit"] : decisions.length > 0 ? ["abort"] : []),
     );

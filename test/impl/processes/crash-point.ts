@@ -1,16 +1,16 @@
-// Where a node's process kills itself: at a record of its log, before or after each thing that happens to it there.
+// A crash point is a log record and a stage of its write at which a node kills itself.
 
 export const MOMENTS = [
-  /** The core wants the record appended: nothing of it is anywhere. */
-  "wanted",
+  /** The core has requested the append, but nothing is written. */
+  "requested",
   /** Half of its frame is in the file. */
   "torn",
   /** All of it is in the file, which is not synced. */
   "written",
-  /** It is on disk; nobody has been told. */
+  /** The record is on disk, but no message that depends on it has been sent. */
   "synced",
-  /** What waited for it has left the process. */
-  "left",
+  /** The messages that waited for the record have been sent. */
+  "sent",
 ] as const;
 
 export interface CrashPoint {
@@ -19,8 +19,8 @@ export interface CrashPoint {
   readonly moment: (typeof MOMENTS)[number];
 }
 
-/** What the parent tells the process, which answers with `Told`. */
-export interface Tell {
+/** Sent by the test to the node's process. */
+export interface ParentMessage {
   readonly crashAt: CrashPoint;
 }
-export type Told = { readonly ready: true } | { readonly armed: true };
+export type ChildMessage = { readonly ready: true } | { readonly armed: true };

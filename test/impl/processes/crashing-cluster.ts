@@ -1,4 +1,5 @@
-// A cluster of processes that can be told where to kill themselves, and that are started again at the same address.
+// A cluster of processes that kill themselves at chosen crash points, and restart at the same
+// addresses.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,9 +8,9 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
-import type { CrashPoint, Tell, Told } from "./crash-point.ts";
+import type { ChildMessage, CrashPoint, ParentMessage } from "./crash-point.ts";
 import type { Setup } from "./crashing-node.ts";
-import { kill, type Process, started, within } from "./processes.ts";
+import { kill, type Process, spawnProcess, within } from "./processes.ts";
 
 const program = built("test/impl/processes/crashing-node.ts");
 
@@ -17,34 +18,34 @@ export interface CrashingCluster<N extends NodeId> {
   readonly addresses: Readonly<Record<N, Address>>;
   /** The folder of a node's log. */
   folderOf(node: N): string;
-  /** From now on the node ends where it comes to this point. */
+  /** Makes the node kill itself when it reaches this point. */
   crashAt(node: N, point: CrashPoint): Promise<void>;
-  /** When it has come there. */
+  /** Waits until the node has crashed. */
   ended(node: N): Promise<void>;
-  /** When it has come there and has been started again. */
-  crashed(node: N): Promise<void>;
-  /** At whatever point it is. */
+  /** Waits until the node has crashed, and restarts it. */
+  restartAfterCrash(node: N): Promise<void>;
+  /** Kills the node now. */
   kill(node: N): Promise<void>;
   /** Kills it and starts it again. */
   restart(node: N): Promise<void>;
   /** Kills them all and starts them again. */
   killAll(): Promise<void>;
-  /** Stops them as an operator does, and gives their exit statuses. */
+  /** Stops all nodes with SIGTERM, and returns their exit statuses. */
   stopAll(): Promise<(number | null)[]>;
 }
 
-export const crashingCluster = async <N extends NodeId>(
+export const startCrashingCluster = async <N extends NodeId>(
   nodes: readonly N[],
   presumed?: Setup["presumed"],
 ): Promise<CrashingCluster<N>> => {
-  const home = mkdtempSync(join(tmpdir(), "quorate-crashes-"));
+  const folder = mkdtempSync(join(tmpdir(), "quorate-crashes-"));
   const addresses = {} as Record<N, Address>;
   for (const node of nodes) addresses[node] = await findFreeAddress();
-  const folderOf = (node: N) => join(home, node);
+  const folderOf = (node: N) => join(folder, node);
   const running = {} as Record<N, Process>;
   onTestFinished(async () => {
     for (const process of Object.values<Process>(running)) await kill(process);
-    rmSync(home, { recursive: true, force: true });
+    rmSync(folder, { recursive: true, force: true });
   });
 
   const start = async (node: N, initialise: boolean): Promise<void> => {
@@ -55,11 +56,13 @@ export const crashingCluster = async <N extends NodeId>(
       initialise,
       ...(presumed && { presumed }),
     };
-    running[node] = started(process.execPath, [program, JSON.stringify(setup)]);
-    await heard(node, "ready");
+    running[node] = spawnProcess(process.execPath, [program, JSON.stringify(setup)]);
+    await waitForMessage(node, "ready");
   };
-  const heard = (node: N, what: string) =>
-    running[node].says(({ sent }) => (sent as Told[]).find((told) => what in told));
+  const waitForMessage = (node: N, field: string) =>
+    running[node].waitFor(({ sent }) =>
+      (sent as ChildMessage[]).find((message) => field in message),
+    );
   const ended = async (node: N): Promise<void> => {
     const { signal, status } = await within(20_000, `the end of ${node}`, running[node].ended);
     if (signal !== "SIGKILL")
@@ -76,14 +79,14 @@ export const crashingCluster = async <N extends NodeId>(
     addresses,
     folderOf,
     crashAt: async (node, crashAt) => {
-      running[node].child.send({ crashAt } satisfies Tell);
-      await heard(node, "armed");
+      running[node].child.send({ crashAt } satisfies ParentMessage);
+      await waitForMessage(node, "armed");
     },
     ended,
     kill: async (node) => {
       await kill(running[node]);
     },
-    crashed: async (node) => {
+    restartAfterCrash: async (node) => {
       await ended(node);
       await start(node, false);
     },

@@ -1,4 +1,4 @@
-// A node as a process that kills itself where it is told to: `crashing-node.ts SETUP`, in JSON.
+// A node process that kills itself at a crash point. Usage: `crashing-node.ts SETUP_JSON`.
 import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
@@ -10,16 +10,19 @@ import * as storeWire from "../../../impl/replication/quorum-store/validation.ts
 import type { NodeId, Protocol } from "../../../impl/runtime/core.ts";
 import { type RunOptions, runNode } from "../../../impl/runtime/server/run-node.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
-import type { Tell, Told } from "./crash-point.ts";
-import { selfKilling } from "./self-killing.ts";
+import { createCrashInjector } from "./crash-injector.ts";
+import type { ChildMessage, ParentMessage } from "./crash-point.ts";
 
 export interface Setup {
   readonly self: NodeId;
-  /** In the order of `nodes`. */
+  /** The order of the keys is the order of the nodes. */
   readonly peers: Readonly<Record<NodeId, Address>>;
   readonly data: string;
   readonly initialise: boolean;
-  /** Two-phase commit with the first node as coordinator, which presumes this; else a quorum store. */
+  /**
+   * If set, runs this variant of two-phase commit with the first node as coordinator. Otherwise
+   * runs a quorum store.
+   */
   readonly presumed?: Presumed;
 }
 
@@ -30,29 +33,29 @@ const nodes = Object.keys(peers);
 const run = <P extends Protocol>(
   protocol: Pick<RunOptions<P>, "core" | "config" | "isMessage" | "isCommand">,
 ) => {
-  const { crashAt, onEvent, ground } = selfKilling<P>();
-  const tell = (told: Told) => process.send?.(told);
-  process.on("message", (told: Tell) => {
-    crashAt(told.crashAt);
-    tell({ armed: true });
+  const { crashAt, onEvent, environment } = createCrashInjector<P>();
+  const notifyParent = (message: ChildMessage) => process.send?.(message);
+  process.on("message", (message: ParentMessage) => {
+    crashAt(message.crashAt);
+    notifyParent({ armed: true });
   });
   const limits = { backoffMs: [5, 50] } as const;
   return runNode<P>(
     { ...protocol, cluster: DEFAULT_CLUSTER, self, peers, data, initialise, limits, onEvent },
-    () => tell({ ready: true }),
-    ground,
+    () => notifyParent({ ready: true }),
+    environment,
   );
 };
 
-const runCommit = (what: Presumed) => {
+const runCommit = (presumption: Presumed) => {
   const [coordinator, ...participants] = nodes;
-  // Shorter than usual, since much is waited for here.
+  // Short timeouts keep the tests fast.
   const milliseconds = { votes: [300, 500], again: [30, 60], inDoubt: [30, 60] } as const;
-  // Who is in doubt takes over at once: so it does so more often.
+  // An in-doubt store takes over immediately, so that takeovers are frequent.
   const config = commitConfig({
     coordinator,
     participants,
-    presumed: what,
+    presumed: presumption,
     milliseconds,
     takesOverAfter: 0,
   });

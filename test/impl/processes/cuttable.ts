@@ -2,18 +2,18 @@ import { createServer, type Socket, connect as socketTo } from "node:net";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 
 export interface Cuttable {
-  /** Whoever connects here reaches the other end, unless the link is cut. */
+  /** The proxy's address. It forwards connections unless the link is cut. */
   readonly at: Address;
   cut(): void;
   mend(): void;
   close(): Promise<void>;
 }
 
-/** A link that can be cut: all that pass by it lose their connection, and get no other. */
+/** Starts a TCP proxy. Cutting it closes all connections and refuses new ones. */
 export const cuttable = async (to: Address): Promise<Cuttable> => {
   const sockets = new Set<Socket>();
   let isCut = false;
-  const keep = (socket: Socket, other: Socket): void => {
+  const track = (socket: Socket, other: Socket): void => {
     sockets.add(socket);
     socket.setNoDelay(true);
     socket.on("error", () => socket.destroy());
@@ -22,13 +22,13 @@ export const cuttable = async (to: Address): Promise<Cuttable> => {
       other.destroy();
     });
   };
-  const server = createServer((near) => {
-    if (isCut) return void near.destroy();
-    const far = socketTo(to);
-    keep(near, far);
-    keep(far, near);
-    near.pipe(far);
-    far.pipe(near);
+  const server = createServer((inbound) => {
+    if (isCut) return void inbound.destroy();
+    const outbound = socketTo(to);
+    track(inbound, outbound);
+    track(outbound, inbound);
+    inbound.pipe(outbound);
+    outbound.pipe(inbound);
   });
   await new Promise<void>((resolve) => server.listen({ host: "127.0.0.1", port: 0 }, resolve));
   const { port } = server.address() as { port: number };

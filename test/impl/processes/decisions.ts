@@ -1,4 +1,4 @@
-// What the logs of a bank's sites say was decided.
+// Reads the commit decisions from the logs of the bank's sites.
 import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/node.ts";
 import { toKey } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
@@ -9,8 +9,8 @@ import { SITES, type Site } from "./bank.ts";
 /** By transaction, then by site: `commit` or `abort`, where the site's log holds a decision. */
 export type Decisions = Readonly<Record<string, Partial<Record<Site, "commit" | "abort">>>>;
 
-/** Of sites that do not run. Throws if a site has decided a transaction twice, and differently. */
-export const decisionsIn = async (folderOf: (site: Site) => string): Promise<Decisions> => {
+/** The sites must be stopped. Throws if a site logged two different decisions for a transaction. */
+export const readDecisions = async (folderOf: (site: Site) => string): Promise<Decisions> => {
   const decisions: Record<string, Partial<Record<Site, "commit" | "abort">>> = {};
   for (const node of SITES) {
     const { name, version } = twoPhaseCommit();

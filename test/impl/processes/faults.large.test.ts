@@ -8,9 +8,9 @@ import { connect } from "../../../impl/kit/client.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { until } from "../../support/until.ts";
-import { type Fault, suffer } from "./faults.ts";
-import { linked } from "./linked.ts";
-import { type Registers, registerClients } from "./register-clients.ts";
+import { type Fault, injectFault } from "./faults.ts";
+import { startProxiedCluster } from "./proxied-cluster.ts";
+import { type Registers, startRegisterClients } from "./register-clients.ts";
 
 const services: Readonly<Record<string, (at: Address) => unknown>> = {
   "cas-paxos": (address) => connect(casPaxos, { at: [address], timeoutMs: 1_000 }),
@@ -20,15 +20,15 @@ const services: Readonly<Record<string, (at: Address) => unknown>> = {
 };
 
 const FAULTS: readonly Fault[] = ["kill", "suspend", "cut", "freeze"];
-/** Longer than others wait before they give up a node that is silent. */
-const LONG = 7_000;
+/** Longer than the timeout after which peers disconnect a silent node. */
+const LONG_FAULT_MS = 7_000;
 
 test.each(Object.keys(services))(
-  "%s: 24 faults, and nothing acknowledged is lost",
+  "%s stays linearizable through 24 faults",
   { timeout: 3_600_000 },
   async (name) => {
     // Five nodes of Raft, with a change of members, are in raft.large.test.ts.
-    const cluster = await linked(
+    const cluster = await startProxiedCluster(
       name,
       name === "multi-paxos" ? ["a", "b", "c", "d", "e"] : ["a", "b", "c"],
     );
@@ -36,14 +36,14 @@ test.each(Object.keys(services))(
       cluster.addresses[node],
       cluster.addresses[node],
     ]);
-    const clients = registerClients(
+    const clients = startRegisterClients(
       addresses.map((address) => services[name](address) as Registers),
     );
     for (let i = 0; i < 24; i++) {
       const node = cluster.names[i % cluster.names.length];
-      await suffer(cluster, clients, FAULTS[i % 4], node, i % 8 < 4 ? 0 : LONG);
+      await injectFault(cluster, clients, FAULTS[i % 4], node, i % 8 < 4 ? 0 : LONG_FAULT_MS);
     }
-    const result = await clients.judge();
+    const result = await clients.stopAndCheck();
     expect({ verdict: result.verdict, violations: result.violations }).toEqual({
       verdict: "holds",
       violations: [],
@@ -55,7 +55,11 @@ test.each(Object.keys(services))(
 test("a replica that was suspended catches up with what it has missed", {
   timeout: 600_000,
 }, async () => {
-  const { addresses, signal } = await linked("quorum-store", ["a", "b", "c"], "--no-read-repair");
+  const { addresses, signal } = await startProxiedCluster(
+    "quorum-store",
+    ["a", "b", "c"],
+    "--no-read-repair",
+  );
   const [store, suspended] = [addresses.a, addresses.c].map((address) =>
     connectStore({ at: [address], timeoutMs: 60_000 }),
   );
@@ -63,14 +67,14 @@ test("a replica that was suspended catches up with what it has missed", {
   const putAll = (value: string) => Promise.all(keys.map((key) => store.put({ key, value })));
   await putAll("old");
   signal("c", "SIGSTOP");
-  const end = performance.now() + LONG;
-  // The others notice that it is silent, and give up the connection with all that was on its way.
+  const end = performance.now() + LONG_FAULT_MS;
+  // The peers time out and close their connections to c, which drops the messages in flight.
   while (performance.now() < end) await putAll("new");
   signal("c", "SIGCONT");
-  const alone = { r: 1, writeBack: false } as const;
+  const localRead = { r: 1, writeBack: false } as const;
   for (const key of keys)
     await until(`c holds the new ${key}`, async () => {
-      const found = await suspended.get({ key, ...alone });
+      const found = await suspended.get({ key, ...localRead });
       return found.type === "value" && found.value === "new";
     });
   await Promise.all([store.close(), suspended.close()]);

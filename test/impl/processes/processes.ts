@@ -1,23 +1,26 @@
-// Processes of a test's own: each is known by its id, and ended with the test.
+// Spawns child processes and observes their output.
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 
-export interface Ended {
+export interface ExitStatus {
   readonly status: number | null;
   readonly signal: NodeJS.Signals | null;
 }
 
 export interface Process {
   readonly child: ChildProcess;
-  readonly ended: Promise<Ended>;
+  readonly ended: Promise<ExitStatus>;
   stdout(): string;
   stderr(): string;
-  /** Waits for what it says on stdout, or by `send`; rejects if the process ends before that. */
-  says<T>(
-    look: (said: { readonly stdout: string; readonly sent: readonly unknown[] }) => T | undefined,
+  /**
+   * Waits until `find` returns a value for the stdout and IPC messages so far. Rejects if the
+   * process exits first.
+   */
+  waitFor<T>(
+    find: (said: { readonly stdout: string; readonly sent: readonly unknown[] }) => T | undefined,
   ): Promise<T>;
 }
 
-export const started = (
+export const spawnProcess = (
   command: string,
   args: readonly string[],
   options: SpawnOptions = {},
@@ -27,31 +30,31 @@ export const started = (
   const sent: unknown[] = [];
   let isOver = false;
   const watchers = new Set<() => void>();
-  const changed = () => {
+  const notifyWatchers = () => {
     for (const watcher of [...watchers]) watcher();
   };
   child.stdout?.on("data", (chunk) => {
     stdout += chunk;
-    changed();
+    notifyWatchers();
   });
   child.stderr?.on("data", (chunk) => {
     stderr += chunk;
   });
   child.on("message", (message) => {
     sent.push(message);
-    changed();
+    notifyWatchers();
   });
-  const ended = new Promise<Ended>((resolve) => {
+  const ended = new Promise<ExitStatus>((resolve) => {
     child.on("close", (status, signal) => {
       isOver = true;
       resolve({ status, signal });
-      changed();
+      notifyWatchers();
     });
   });
-  const says: Process["says"] = (look) =>
+  const waitFor: Process["waitFor"] = (find) =>
     new Promise((resolve, reject) => {
       const watcher = () => {
-        const found = look({ stdout, sent });
+        const found = find({ stdout, sent });
         if (found === undefined && !isOver) return;
         watchers.delete(watcher);
         if (found === undefined)
@@ -63,21 +66,25 @@ export const started = (
       watchers.add(watcher);
       watcher();
     });
-  return { child, ended, says, stdout: () => stdout, stderr: () => stderr };
+  return { child, ended, waitFor, stdout: () => stdout, stderr: () => stderr };
 };
 
-/** Ends it for good, if it has not ended. */
-export const kill = async ({ child, ended }: Process): Promise<Ended> => {
+/** Sends SIGKILL and waits for the exit. */
+export const kill = async ({ child, ended }: Process): Promise<ExitStatus> => {
   child.kill("SIGKILL");
   return ended;
 };
 
-/** What never comes is an error that says what was waited for. */
-export const within = <T>(milliseconds: number, what: string, promise: Promise<T>): Promise<T> => {
+/** Rejects with the description if the promise does not settle in time. */
+export const within = <T>(
+  milliseconds: number,
+  description: string,
+  promise: Promise<T>,
+): Promise<T> => {
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     timer = setTimeout(
-      () => reject(new Error(`waited ${milliseconds} ms in vain for ${what}`)),
+      () => reject(new Error(`waited ${milliseconds} ms in vain for ${description}`)),
       milliseconds,
     );
   });

@@ -1,4 +1,4 @@
-// Nodes as an operator starts them, each a process, and commands as a user calls them.
+// Runs nodes and client commands through the `quorate` command line.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -7,61 +7,61 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { type Address, formatAddress, parseAddress } from "../../../impl/runtime/tcp/address.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { runCli } from "../../checker/cli/run-cli.ts";
-import { kill, type Process, started } from "./processes.ts";
+import { kill, type Process, spawnProcess } from "./processes.ts";
 
 export const folder = (): string => {
-  const made = mkdtempSync(join(tmpdir(), "quorate-run-"));
-  onTestFinished(() => rmSync(made, { recursive: true, force: true }));
-  return made;
+  const created = mkdtempSync(join(tmpdir(), "quorate-run-"));
+  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
+  return created;
 };
 
-/** Ended with the test, if it has not ended. */
-export const quorate = (...args: string[]): Process => quorateBy([], ...args);
+/** Spawns `quorate`. The process is killed when the test ends. */
+export const spawnQuorate = (...args: string[]): Process => spawnQuorateVia([], ...args);
 
-/** By another program, to which the command is handed as arguments, and which must become it. */
-export const quorateBy = (by: readonly string[], ...args: string[]): Process => {
-  const [command, ...rest] = [...by, process.execPath, builtCommand, ...args];
-  const running = started(command, rest);
+/** Spawns `quorate` through a wrapper command, which must `exec` its arguments. */
+export const spawnQuorateVia = (wrapper: readonly string[], ...args: string[]): Process => {
+  const [command, ...rest] = [...wrapper, process.execPath, builtCommand, ...args];
+  const running = spawnProcess(command, rest);
   onTestFinished(async () => void (await kill(running)));
   return running;
 };
 
-/** Where a node listens, once it is ready. */
-export const ready = (node: Process): Promise<Address> =>
-  node.says(({ stdout }) => {
+/** Waits until the node is ready, and returns its address. */
+export const waitUntilReady = (node: Process): Promise<Address> =>
+  node.waitFor(({ stdout }) => {
     const [, address] = /is ready at (\S+)\n/.exec(stdout) ?? [];
     return address === undefined ? undefined : parseAddress(address);
   });
 
-/** A command's exit status, and what it said: on stdout, or else on stderr. */
-export const said = async (
+/** Returns a command's exit status and its stdout, or its stderr if stdout is empty. */
+export const runCommand = async (
   ...args: string[]
 ): Promise<readonly [status: number | null, text: string]> => {
   const { status, stdout, stderr } = await runCli(tmpdir(), ...args);
   return [status, (stdout || stderr).trimEnd()];
 };
 
-export interface Operated<N extends string> {
+export interface CliCluster<N extends string> {
   readonly nodes: Record<N, Process>;
   readonly addresses: Readonly<Record<N, Address>>;
   folderOf(node: N): string;
-  /** By the same command as before, but for `--initialise`. */
+  /** Starts a stopped node again, without `--initialise`. */
   start(node: N): Promise<void>;
 }
 
-/** A cluster of nodes that are started for the first time by these arguments, and their own. */
-export const operated = async <N extends string>(
+/** Initialises and starts one node per name with `quorate run ARGS`. */
+export const startCliCluster = async <N extends string>(
   names: readonly N[],
   ...args: string[]
-): Promise<Operated<N>> => {
-  const home = folder();
+): Promise<CliCluster<N>> => {
+  const root = folder();
   const addresses = {} as Record<N, Address>;
   for (const name of names) addresses[name] = await findFreeAddress();
   const peers = names.map((name) => `${name}=${formatAddress(addresses[name])}`).join();
   const nodes = {} as Record<N, Process>;
-  const folderOf = (node: N) => join(home, node);
-  const start = async (node: N, ...more: string[]): Promise<void> => {
-    nodes[node] = quorate(
+  const folderOf = (node: N) => join(root, node);
+  const start = async (node: N, ...flags: string[]): Promise<void> => {
+    nodes[node] = spawnQuorate(
       "run",
       ...args,
       "--id",
@@ -70,9 +70,9 @@ export const operated = async <N extends string>(
       peers,
       "--data",
       folderOf(node),
-      ...more,
+      ...flags,
     );
-    await ready(nodes[node]);
+    await waitUntilReady(nodes[node]);
   };
   await Promise.all(names.map((name) => start(name, "--initialise")));
   return { nodes, addresses, folderOf, start: (node) => start(node) };

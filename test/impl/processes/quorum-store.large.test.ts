@@ -1,4 +1,4 @@
-// kill -9 of a replica that coordinates a put, and of one that is asked to store it, at each record of their logs.
+// Kills a put's coordinator, or a replica that stores it, at each record of their logs.
 
 import { expect, test } from "vitest";
 import type { QuorumStore } from "../../../impl/replication/quorum-store/protocol.ts";
@@ -8,10 +8,10 @@ import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
 import { isLarge } from "../../large.ts";
 import { notLinearizable, type Operation } from "../replication/quorum-store/histories.ts";
 import { MOMENTS } from "./crash-point.ts";
-import { crashingCluster } from "./crashing-cluster.ts";
+import { startCrashingCluster } from "./crashing-cluster.ts";
 import { storeClient } from "./store-client.ts";
 
-/** The value that a get returns; one that does not is an error. */
+/** Returns the value of a successful get, and throws for any other result. */
 const valueOf = (result: QuorumStore["result"]): string | null => {
   if (result.type === "value") return result.value;
   throw new Error(`a get was answered with ${JSON.stringify(result)}`);
@@ -19,28 +19,30 @@ const valueOf = (result: QuorumStore["result"]): string | null => {
 
 const REPLICAS = ["a", "b", "c"] as const;
 
-/** Clients ask a; it is disturbed, or one of those that it asks. */
+/** Node a coordinates the puts, and node b is one of its replicas. */
 const ALL = (["a Started", "a Write", "a Copy", "b Copy"] as const).flatMap((where) =>
   MOMENTS.map((moment) => {
     const [node, record] = where.split(" ") as ["a" | "b", string];
     return { node, record, moment };
   }),
 );
-/** Each record at another moment, or at each. */
+/** The long suite takes every point. Otherwise each record gets one moment. */
 const POINTS = ALL.filter((_, i) => isLarge || i % (MOMENTS.length + 1) === 0);
 
-test("what was put is there when that was answered; what was not answered is there once it has been seen", async () => {
-  const cluster = await crashingCluster(REPLICAS);
+test("an acknowledged put survives any crash, and so does an unacknowledged one once it has been read", async () => {
+  const cluster = await startCrashingCluster(REPLICAS);
   const [a, b, c] = REPLICAS.map((node) => storeClient(cluster.addresses[node]));
-  const told: string[] = [];
-  /** What was read or answered last, and what may have been put since whenever, but was never seen. */
+  const acknowledged: string[] = [];
+  /** The latest value that was acknowledged or read. Unconfirmed puts may still appear later. */
   let last: string | null = null;
-  const unseen = new Set<string>();
-  const look = async (client: Client<QuorumStore>): Promise<void> => {
+  const unconfirmed = new Set<string>();
+  const expectValidRead = async (client: Client<QuorumStore>): Promise<void> => {
     const value = valueOf(await client.request({ type: "get", key: "k" }));
     if (value === last) return;
-    expect([...unseen], `was there, though ${last} was read or written after it`).toContain(value);
-    unseen.delete(value as string);
+    expect([...unconfirmed], `was there, though ${last} was read or written after it`).toContain(
+      value,
+    );
+    unconfirmed.delete(value as string);
     last = value;
   };
 
@@ -52,7 +54,7 @@ test("what was put is there when that was answered; what was not answered is the
     const put = a
       .request({ type: "put", key: "k", value }, { once: true })
       .catch((error: Error) => error);
-    await cluster.crashed(node);
+    await cluster.restartAfterCrash(node);
     const answer = await put;
     if (
       answer instanceof Error &&
@@ -60,27 +62,27 @@ test("what was put is there when that was answered; what was not answered is the
     )
       throw answer;
     if (!(answer instanceof Error) && answer.type === "written") {
-      told.push(value);
+      acknowledged.push(value);
       last = value;
-    } else unseen.add(value);
-    for (const client of [b, c, a, b]) await look(client);
+    } else unconfirmed.add(value);
+    for (const client of [b, c, a, b]) await expectValidRead(client);
   }
-  // A put that one replica is lost to needs the other two.
-  expect(told).toEqual(
+  // A put must succeed if only one of its three replicas crashes.
+  expect(acknowledged).toEqual(
     expect.arrayContaining(
       POINTS.flatMap(({ node, moment }, i) => (node === "b" ? [`${i}: b Copy ${moment}`] : [])),
     ),
   );
   await cluster.killAll();
-  for (const client of [a, b, c]) await look(client);
+  for (const client of [a, b, c]) await expectValidRead(client);
   expect(await cluster.stopAll()).toEqual([0, 0, 0]);
 });
 
-test("a put that is asked for again, since its coordinator was killed, is one write", async () => {
-  const cluster = await crashingCluster(REPLICAS);
+test("a put that is retried after its coordinator crashed takes effect once", async () => {
+  const cluster = await startCrashingCluster(REPLICAS);
   const [a, b, c] = REPLICAS.map((node) => storeClient(cluster.addresses[node]));
   const history: Operation[] = [];
-  const asked = async (client: Client<QuorumStore>, command: KeyCommand): Promise<void> => {
+  const recordRequest = async (client: Client<QuorumStore>, command: KeyCommand): Promise<void> => {
     const called = performance.now();
     const result = await client.request(command);
     history.push({ command, called, returned: performance.now(), result });
@@ -92,14 +94,14 @@ test("a put that is asked for again, since its coordinator was killed, is one wr
     const key = `${record} ${moment}`;
     const get = { type: "get", key } as const;
     await cluster.crashAt("a", { record, moment });
-    const put = asked(a, { type: "put", key, value: "x" });
+    const put = recordRequest(a, { type: "put", key, value: "x" });
     await cluster.ended("a");
-    for (const client of [b, c]) await asked(client, get);
-    await asked(c, { type: "put", key, value: "y" });
-    await asked(b, get);
+    for (const client of [b, c]) await recordRequest(client, get);
+    await recordRequest(c, { type: "put", key, value: "y" });
+    await recordRequest(b, get);
     await cluster.restart("a");
     await put;
-    for (const client of [c, a, b]) await asked(client, get);
+    for (const client of [c, a, b]) await recordRequest(client, get);
   }
   expect(
     history.filter(({ result }) => result?.type !== "written" && result?.type !== "value"),
@@ -108,14 +110,14 @@ test("a put that is asked for again, since its coordinator was killed, is one wr
   expect(await cluster.stopAll()).toEqual([0, 0, 0]);
 });
 
-test("a put that one replica alone has stored is not answered, and need not be there", async () => {
-  const cluster = await crashingCluster(REPLICAS);
+test("a put that only one replica stored is not acknowledged, and can be lost", async () => {
+  const cluster = await startCrashingCluster(REPLICAS);
   const [a, b, c] = REPLICAS.map((node) => storeClient(cluster.addresses[node]));
   expect(await a.request({ type: "put", key: "k", value: "old" })).toMatchObject({
     type: "written",
   });
   for (const node of ["b", "c"] as const)
-    await cluster.crashAt(node, { record: "Copy", moment: "wanted" });
+    await cluster.crashAt(node, { record: "Copy", moment: "requested" });
   const put = a
     .request({ type: "put", key: "k", value: "new" }, { once: true })
     .catch((error: Error) => error);

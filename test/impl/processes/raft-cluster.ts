@@ -1,4 +1,4 @@
-// Nodes of Raft as processes, with a link between each two that can be cut, and clients whose history is judged.
+// Runs Raft nodes as processes with links that can be cut, and clients that record their history.
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { checkHistory } from "../../../checker/history/check-history.ts";
@@ -11,7 +11,7 @@ import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { until } from "../../support/until.ts";
 import { type Cuttable, cuttable } from "./cuttable.ts";
 import { kill, type Process } from "./processes.ts";
-import { folder, quorate, ready } from "./quorate-run.ts";
+import { folder, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const store = raft(keyValue);
 
@@ -21,22 +21,22 @@ export interface RaftCluster {
     typeof connect<typeof store.schema, ReturnType<typeof store.initial>>
   >;
   start(node: string, ...flags: string[]): Promise<void>;
-  /** With kill -9. */
+  /** Kills the nodes with SIGKILL. */
   kill(...nodes: string[]): Promise<void>;
   suspend(node: string): void;
   resume(node: string): void;
-  /** Nothing passes between this node and the others. Clients reach it still. */
+  /** Partitions the node from its peers. Clients can still reach it. */
   cutOff(node: string): void;
   mend(node: string): void;
   leader(): Promise<string>;
 }
 
-/** Those after the `first` run only once they are started. */
-export const raftCluster = async (
+/** Starts the first `initial` nodes. The others can be started later. */
+export const startRaftCluster = async (
   names: readonly string[],
-  first = names.length,
+  initial = names.length,
 ): Promise<RaftCluster> => {
-  const home = folder();
+  const root = folder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await findFreeAddress();
   const links = new Map<string, Cuttable>();
@@ -51,16 +51,25 @@ export const raftCluster = async (
 
   const nodes: Record<string, Process> = {};
   const start = async (node: string, ...flags: string[]): Promise<void> => {
-    const known = [...new Set([...names.slice(0, first), node])];
+    const known = [...new Set([...names.slice(0, initial), node])];
     const peers = known
       .map((to) => `${to}=${formatAddress(links.get(`${node} ${to}`)?.at ?? addresses[to])}`)
       .join();
     const listen = formatAddress(addresses[node]);
-    const place = ["--id", node, "--peers", peers, "--listen", listen, "--data", join(home, node)];
-    nodes[node] = quorate("run", "raft", ...place, "--keep", "200", ...flags);
-    await ready(nodes[node]);
+    const nodeArgs = [
+      "--id",
+      node,
+      "--peers",
+      peers,
+      "--listen",
+      listen,
+      "--data",
+      join(root, node),
+    ];
+    nodes[node] = spawnQuorate("run", "raft", ...nodeArgs, "--keep", "200", ...flags);
+    await waitUntilReady(nodes[node]);
   };
-  await Promise.all(names.slice(0, first).map((name) => start(name, "--initialise")));
+  await Promise.all(names.slice(0, initial).map((name) => start(name, "--initialise")));
   const client = connect(store, { at: Object.values(addresses), timeoutMs: 60_000 });
   onTestFinished(() => client.close());
   return {
@@ -87,10 +96,10 @@ export const raftCluster = async (
 };
 
 export interface Clients {
-  /** Waits until so many more operations have been answered. */
-  serve(more: number): Promise<void>;
-  /** Ends them, reads all once more, and says what is wrong with what they saw. */
-  judge(): Promise<{
+  /** Waits for this many more replies. */
+  waitForReplies(more: number): Promise<void>;
+  /** Stops the clients, reads every key once more, and checks the history for linearizability. */
+  stopAndCheck(): Promise<{
     readonly verdict: string;
     readonly answered: number;
     readonly violations: readonly unknown[];
@@ -99,26 +108,26 @@ export interface Clients {
 
 const KEYS = ["k0", "k1", "k2"];
 
-/** Each reads and writes by a connection of its own, which begins at another node. */
-export const clientsOf = (
+/** Starts clients that read and write continuously. Each connects to a different node first. */
+export const startClients = (
   { addresses }: Pick<RaftCluster, "addresses">,
   count: number,
 ): Clients => {
   const events: HistoryEvent[] = [];
   const all = Object.values(addresses);
-  let [over, answered, next] = [false, 0, 0];
+  let [isStopped, answered, next] = [false, 0, 0];
 
   const work = async (
-    first: number,
+    initial: number,
     isOver: () => boolean,
     commands: () => { key: string; value?: string },
   ): Promise<void> => {
-    const at = [...all.slice(first % all.length), ...all.slice(0, first % all.length)];
+    const at = [...all.slice(initial % all.length), ...all.slice(0, initial % all.length)];
     const client = connect(store, { at, timeoutMs: 15_000 });
     for (let turn = 0; !isOver(); turn++) {
       const { key, value } = commands();
       const operation = {
-        process: `${first}.${turn}`,
+        process: `${initial}.${turn}`,
         f: value === undefined ? "read" : "write",
         key,
       };
@@ -137,18 +146,18 @@ export const clientsOf = (
     await client.close();
   };
 
-  const any = () => {
+  const randomCommand = () => {
     const key = KEYS[next++ % KEYS.length];
     return Math.random() < 0.5 ? { key } : { key, value: `v${next}` };
   };
-  const working = Array.from({ length: count }, (_, i) => work(i, () => over, any));
+  const working = Array.from({ length: count }, (_, i) => work(i, () => isStopped, randomCommand));
   return {
-    serve: (more) => {
+    waitForReplies: (more) => {
       const before = answered;
       return until(`${more} more answers`, () => answered >= before + more, 120_000);
     },
-    judge: async () => {
-      over = true;
+    stopAndCheck: async () => {
+      isStopped = true;
       await Promise.all(working);
       const left = [...KEYS];
       await work(

@@ -1,17 +1,17 @@
 import { expect, test } from "vitest";
-import { clientsOf, raftCluster } from "./raft-cluster.ts";
+import { startClients, startRaftCluster } from "./raft-cluster.ts";
 
-test("the leader of three nodes is killed, and then another cut off: nothing is lost", async () => {
-  const cluster = await raftCluster(["a", "b", "c"]);
-  const clients = clientsOf(cluster, 3);
-  await clients.serve(20);
+test("Raft stays linearizable when one leader is killed and the next is partitioned", async () => {
+  const cluster = await startRaftCluster(["a", "b", "c"]);
+  const clients = startClients(cluster, 3);
+  await clients.waitForReplies(20);
   const leader = await cluster.leader();
   await cluster.kill(leader);
-  await clients.serve(20);
+  await clients.waitForReplies(20);
   await cluster.start(leader);
   const other = await cluster.leader();
   cluster.cutOff(other);
-  await clients.serve(20);
+  await clients.waitForReplies(20);
   cluster.mend(other);
-  expect(await clients.judge()).toMatchObject({ verdict: "holds", violations: [] });
+  expect(await clients.stopAndCheck()).toMatchObject({ verdict: "holds", violations: [] });
 });

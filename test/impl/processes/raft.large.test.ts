@@ -1,48 +1,48 @@
-// Five nodes under clients that never stop, while everything that Raft promises to survive happens to them in turn.
+// Five Raft processes serve continuous load through each kind of fault.
 import { expect, test } from "vitest";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
-import { clientsOf, raftCluster } from "./raft-cluster.ts";
+import { startClients, startRaftCluster } from "./raft-cluster.ts";
 
-test("nodes are killed, suspended, cut off and replaced: what clients see is linearizable", {
+test("Raft stays linearizable while nodes are killed, suspended, partitioned and replaced", {
   timeout: 900_000,
 }, async () => {
   const names = ["a", "b", "c", "d", "e", "f"];
-  const cluster = await raftCluster(names, 5);
-  const clients = clientsOf(cluster, 8);
-  await clients.serve(100);
+  const cluster = await startRaftCluster(names, 5);
+  const clients = startClients(cluster, 8);
+  await clients.waitForReplies(100);
   for (let round = 0; round < 2; round++) {
     const killed = await cluster.leader();
     await cluster.kill(killed);
-    await clients.serve(30);
+    await clients.waitForReplies(30);
     await cluster.start(killed);
 
     const suspended = await cluster.leader();
     cluster.suspend(suspended);
-    await clients.serve(30);
+    await clients.waitForReplies(30);
     cluster.resume(suspended);
-    await clients.serve(20);
+    await clients.waitForReplies(20);
 
-    const lonely = await cluster.leader();
-    cluster.cutOff(lonely);
-    await clients.serve(30);
-    cluster.mend(lonely);
-    await clients.serve(20);
+    const isolated = await cluster.leader();
+    cluster.cutOff(isolated);
+    await clients.waitForReplies(30);
+    cluster.mend(isolated);
+    await clients.waitForReplies(20);
 
-    // Without a majority nothing is answered; with it, all goes on.
+    // Kill a majority. Service must resume once it is back.
     const majority = names.slice(round, round + 3);
     await cluster.kill(...majority);
     await Promise.all(majority.map((node) => cluster.start(node)));
-    await clients.serve(30);
+    await clients.waitForReplies(30);
   }
 
   await cluster.start("f", "--join");
   const leaving = await cluster.leader();
   const command = { id: leaving, by: "f", address: formatAddress(cluster.addresses.f) };
   expect(await cluster.client["replace-member"](command)).toMatchObject({ type: "members" });
-  await clients.serve(30);
+  await clients.waitForReplies(30);
   await cluster.kill(leaving);
   const last = await cluster.leader();
   await cluster.kill(last);
-  await clients.serve(100);
-  expect(await clients.judge()).toMatchObject({ verdict: "holds", violations: [] });
+  await clients.waitForReplies(100);
+  expect(await clients.stopAndCheck()).toMatchObject({ verdict: "holds", violations: [] });
 });

@@ -1,4 +1,4 @@
-// Clients that use a few registers at the same time, and a record of all that they were told.
+// Concurrent clients of a few registers, which record their history.
 import { setTimeout as sleep } from "node:timers/promises";
 import { checkHistory } from "../../../checker/history/check-history.ts";
 import type { HistoryResult } from "../../../checker/history/history-result.ts";
@@ -6,34 +6,34 @@ import type { HistoryEvent } from "../../../checker/history/operation.ts";
 import type { Json } from "../../../checker/result.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
 
-interface Told {
+interface Reply {
   readonly type: string;
   readonly value?: string | null;
 }
 
 export interface Registers {
-  get(asked: { readonly key: string }): Promise<Told>;
-  put(asked: { readonly key: string; readonly value: string }): Promise<Told>;
-  cas(asked: {
+  get(request: { readonly key: string }): Promise<Reply>;
+  put(request: { readonly key: string; readonly value: string }): Promise<Reply>;
+  cas(request: {
     readonly key: string;
     readonly expected: string | null;
     readonly value: string;
-  }): Promise<Told>;
+  }): Promise<Reply>;
   close(): Promise<void>;
 }
 
 export interface Clients {
-  /** Operations that were done since the beginning. */
+  /** The number of operations completed so far. */
   done(): number;
-  /** What each client was told last. */
+  /** Each client's latest reply, for error messages. */
   last(): string;
-  /** Ends them, reads every register once more, and judges what all were told. */
-  judge(): Promise<HistoryResult>;
+  /** Stops the clients, reads every register once more, and checks the history for linearizability. */
+  stopAndCheck(): Promise<HistoryResult>;
 }
 
 const KEYS = ["x", "y"];
 
-export const registerClients = (all: readonly Registers[], seed = 1): Clients => {
+export const startRegisterClients = (all: readonly Registers[], seed = 1): Clients => {
   const events: HistoryEvent[] = [];
   const random = randomFrom(seed);
   const last: string[] = [];
@@ -44,10 +44,10 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
     f: string,
     key: string,
     value: Json,
-    asked: () => Promise<Told>,
+    request: () => Promise<Reply>,
   ) => {
     const common = { process: client, key, start: performance.now() };
-    const result = await asked().catch((error: unknown): Told => {
+    const result = await request().catch((error: unknown): Reply => {
       if (!(error instanceof RequestFailed)) throw error;
       return {
         type: error.outcome === "unknown" ? "unknown" : "unavailable",
@@ -74,7 +74,7 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
   const work = async (registers: Registers, client: number): Promise<void> => {
     const seen = new Map<string, string | null>();
     while (!isOver) {
-      // They are to meet, and not to keep the machine busy.
+      // Short pauses let operations overlap without saturating the machine.
       await sleep(random(4));
       const key = KEYS[random(KEYS.length)];
       const value = `${client}.${++written}`;
@@ -97,7 +97,7 @@ export const registerClients = (all: readonly Registers[], seed = 1): Clients =>
   return {
     done: () => done,
     last: () => last.join("; "),
-    judge: async () => {
+    stopAndCheck: async () => {
       isOver = true;
       await Promise.all(working);
       for (const key of KEYS)

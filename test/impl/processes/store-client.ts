@@ -6,18 +6,16 @@ import { isBound, isResult } from "../../../impl/replication/quorum-store/valida
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";
 
-/** Of one replica, closed with the test. */
+/** Connects to one replica. The client is closed when the test ends. */
 export const storeClient = (address: Address): Client<QuorumStore> => {
   const { name, version } = quorumStore();
   const client = connect<QuorumStore>({
-    ...{
-      addresses: [address],
-      cluster: DEFAULT_CLUSTER,
-      protocol: name,
-      version,
-      isResult,
-      isBound,
-    },
+    addresses: [address],
+    cluster: DEFAULT_CLUSTER,
+    protocol: name,
+    version,
+    isResult,
+    isBound,
     limits: { backoffMs: [5, 50] },
     timeoutMs: 60_000,
   });

@@ -1,26 +1,25 @@
-// kill -9 of the coordinator and of each store, at each record of their logs, before and after each thing that happens to it there.
-// One point in a few is taken with two of the three presumptions; `CRASHES=all npx vitest run --config test/vitest.config.ts
-// test/impl/processes` takes them all.
+// Kills the coordinator and each store at every stage of writing each log record. Presumed abort
+// gets every crash point, and the other variants every fourth. Set `CRASHES=all` to run them all.
 import { expect, test } from "vitest";
 import {
   PRESUMED,
   type Presumed,
   variants,
 } from "../../../impl/commit/two-phase-commit/variants.ts";
-import { bankAt, OPENED, SITES, type Site } from "./bank.ts";
+import { INITIAL_BALANCE, openBank, SITES, type Site } from "./bank.ts";
 import { type CrashPoint, MOMENTS } from "./crash-point.ts";
-import { crashingCluster } from "./crashing-cluster.ts";
-import { decisionsIn } from "./decisions.ts";
+import { startCrashingCluster } from "./crashing-cluster.ts";
+import { readDecisions } from "./decisions.ts";
 
-/** A transfer that could be done, or one of more than there is; and where it is disturbed. */
-interface Disturbed {
+/** A transfer, and the points at which sites crash during it. */
+interface CrashCase {
   readonly amount: number;
   readonly at: readonly (CrashPoint & { readonly site: Site })[];
 }
-const DOABLE = 1;
-const TOO_MUCH = 2 * OPENED;
+const VALID_AMOUNT = 1;
+const OVERDRAFT = 2 * INITIAL_BALANCE;
 
-/** What each site writes in a transfer that commits, and in one that east refuses. */
+/** The records that each site writes for a transfer that commits, and for one that east refuses. */
 const recordsOf = (
   presumed: Presumed,
 ): Readonly<Record<number, Readonly<Record<Site, readonly string[]>>>> => {
@@ -28,12 +27,12 @@ const recordsOf = (
   const begin = ["started", ...(collects ? ["collecting"] : [])];
   const end = (decision: "commit" | "abort") => (acknowledged.includes(decision) ? ["end"] : []);
   return {
-    [DOABLE]: {
+    [VALID_AMOUNT]: {
       bank: [...begin, "decided", ...end("commit")],
       east: ["prepared", "carriedOut"],
       west: ["prepared", "carriedOut"],
     },
-    [TOO_MUCH]: {
+    [OVERDRAFT]: {
       bank: [...begin, ...(collects ? [] : ["decided"]), ...end("abort")],
       east: ["carriedOut"],
       west: ["prepared", "carriedOut"],
@@ -41,8 +40,8 @@ const recordsOf = (
   };
 };
 
-const single = (presumed: Presumed): Disturbed[] =>
-  [DOABLE, TOO_MUCH].flatMap((amount) =>
+const singleCrashes = (presumed: Presumed): CrashCase[] =>
+  [VALID_AMOUNT, OVERDRAFT].flatMap((amount) =>
     SITES.flatMap((site) =>
       recordsOf(presumed)[amount][site].flatMap((record) =>
         MOMENTS.map((moment) => ({ amount, at: [{ site, record, moment }] })),
@@ -50,38 +49,39 @@ const single = (presumed: Presumed): Disturbed[] =>
     ),
   );
 
-/** Two at once: a decision that has reached one store and not the other, when nobody else is left who knows it. */
-const DOUBLE: readonly Disturbed[] = (["east", "west"] as const).flatMap((site) =>
-  (["wanted", "written"] as const).map((moment) => ({
-    amount: DOABLE,
+/** The coordinator and one store both crash, so that only the other store has applied the decision. */
+const DOUBLE_CRASHES: readonly CrashCase[] = (["east", "west"] as const).flatMap((site) =>
+  (["requested", "written"] as const).map((moment) => ({
+    amount: VALID_AMOUNT,
     at: [
-      { site: "bank", record: "decided", moment: "left" } as const,
+      { site: "bank", record: "decided", moment: "sent" } as const,
       { site, record: "carriedOut", moment },
     ],
   })),
 );
 
-const chosen = (presumed: Presumed): readonly Disturbed[] => {
-  const all = [...single(presumed), ...DOUBLE];
+const selectCases = (presumed: Presumed): readonly CrashCase[] => {
+  const all = [...singleCrashes(presumed), ...DOUBLE_CRASHES];
   if (process.env.CRASHES === "all") return all;
   return all.filter((_, i) => presumed === "abort" || i % 4 === 0);
 };
 
-const nameOf = ({ amount, at }: Disturbed): string =>
-  `${amount === DOABLE ? "commits" : "aborts"}: ${at.map(({ site, record, moment }) => `${site} ${record} ${moment}`).join(", ")}`;
+const nameOf = ({ amount, at }: CrashCase): string =>
+  `${amount === VALID_AMOUNT ? "commits" : "aborts"}: ${at.map(({ site, record, moment }) => `${site} ${record} ${moment}`).join(", ")}`;
 
 for (const presumed of PRESUMED) {
-  const cases = chosen(presumed);
-  test(`presumed ${presumed}: ${cases.length} crashes split nothing, lose no money and take back nothing that a client was told`, async () => {
-    const cluster = await crashingCluster(SITES, presumed);
-    const bank = await bankAt(cluster.addresses);
-    for (const one of cases) {
+  const cases = selectCases(presumed);
+  test(`presumed ${presumed}: transfers stay atomic and keep their outcomes through ${cases.length} crashes`, async () => {
+    const cluster = await startCrashingCluster(SITES, presumed);
+    const bank = await openBank(cluster.addresses);
+    for (const crashCase of cases) {
       // A coordinator writes `started` with its first transaction since it booted.
-      if (one.at.some(({ record }) => record === "started")) await cluster.restart("bank");
-      for (const { site, ...point } of one.at) await cluster.crashAt(site, point);
-      const outcome = bank.transfer(nameOf(one), one.amount);
-      await Promise.all(one.at.map(({ site }) => cluster.crashed(site)));
-      if (one.amount === TOO_MUCH) expect((await outcome).type, nameOf(one)).toBe("aborted");
+      if (crashCase.at.some(({ record }) => record === "started")) await cluster.restart("bank");
+      for (const { site, ...point } of crashCase.at) await cluster.crashAt(site, point);
+      const outcome = bank.transfer(nameOf(crashCase), crashCase.amount);
+      await Promise.all(crashCase.at.map(({ site }) => cluster.restartAfterCrash(site)));
+      if (crashCase.amount === OVERDRAFT)
+        expect((await outcome).type, nameOf(crashCase)).toBe("aborted");
       await outcome;
       await bank.check();
     }
@@ -89,9 +89,9 @@ for (const presumed of PRESUMED) {
     await bank.check();
     expect(await cluster.stopAll()).toEqual([0, 0, 0]);
 
-    const outcomes = [...bank.told.values()].map(({ outcome }) => outcome.type);
+    const outcomes = [...bank.outcomes.values()].map(({ outcome }) => outcome.type);
     expect(new Set(outcomes)).toEqual(new Set(["committed", "aborted"]));
-    const decisions = Object.entries(await decisionsIn(cluster.folderOf));
+    const decisions = Object.entries(await readDecisions(cluster.folderOf));
     const split = decisions.filter(([, sites]) => new Set(Object.values(sites)).size !== 1);
     expect(split).toEqual([]);
     const committed = decisions.filter(([, sites]) => Object.values(sites).includes("commit"));

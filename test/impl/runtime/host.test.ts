@@ -1,3 +1,6 @@
+// A host performs a core's effects. The scripts here map an input, such as "do write", to the
+// effects that it causes.
+
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";
 import { createCheckedDriver } from "../../../impl/runtime/driver.ts";

@@ -1,3 +1,6 @@
+// createSystem turns cores into a transition system with network, disk and crash steps. The scripts
+// here map an input, such as the request "do it", to its effects.
+
 import { describe, expect, test } from "vitest";
 import type { Effect } from "../../../impl/runtime/core.ts";
 import type { SystemOptions } from "../../../impl/runtime/system/options.ts";

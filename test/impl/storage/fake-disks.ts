@@ -3,7 +3,7 @@ import type { Disk, Disks } from "../../../impl/storage/disks.ts";
 import type { Choose } from "../runtime/wal/fake-disk.ts";
 
 interface File {
-  shown: Buffer;
+  cached: Buffer;
   onDisk: Buffer;
   unsynced: { readonly offset: number; readonly bytes: Buffer }[];
 }
@@ -13,7 +13,7 @@ const SECTOR = 16;
 
 export class FakeDisks implements Disks {
   readonly files: Map<string, File>;
-  /** The power fails at this call that changes something. */
+  /** The index of the modifying call at which the power fails. */
   dieAt = Number.POSITIVE_INFINITY;
   calls = 0;
   readonly died: Promise<"died">;
@@ -26,7 +26,7 @@ export class FakeDisks implements Disks {
     this.files = new Map(
       [...files].map(([path, bytes]) => [
         path,
-        { shown: Buffer.from(bytes), onDisk: Buffer.from(bytes), unsynced: [] },
+        { cached: Buffer.from(bytes), onDisk: Buffer.from(bytes), unsynced: [] },
       ]),
     );
     this.died = new Promise((resolve) => {
@@ -37,17 +37,17 @@ export class FakeDisks implements Disks {
     });
   }
 
-  /** What is left, without some of the files. */
+  /** Returns the disks after a power failure, without the named files. */
   powerFailed(choose: Choose, ...without: readonly string[]): FakeDisks {
-    const left = new Map<string, Buffer>();
+    const surviving = new Map<string, Buffer>();
     for (const [path, { onDisk, unsynced }] of this.files) {
       const bytes = Buffer.from(onDisk);
       for (const write of unsynced)
         for (let at = 0; at < write.bytes.length; at += SECTOR)
           if (choose(2) === 1) bytes.set(write.bytes.subarray(at, at + SECTOR), write.offset + at);
-      if (!without.includes(path)) left.set(path, bytes);
+      if (!without.includes(path)) surviving.set(path, bytes);
     }
-    return new FakeDisks(left);
+    return new FakeDisks(surviving);
   }
 
   #call(path: string, change: () => void, isBarrier = false): Promise<void> {
@@ -61,7 +61,11 @@ export class FakeDisks implements Disks {
   async create(path: string): Promise<Disk> {
     this.broken.delete(path);
     await this.#call(path, () =>
-      this.files.set(path, { shown: Buffer.alloc(SIZE), onDisk: Buffer.alloc(SIZE), unsynced: [] }),
+      this.files.set(path, {
+        cached: Buffer.alloc(SIZE),
+        onDisk: Buffer.alloc(SIZE),
+        unsynced: [],
+      }),
     );
     return (await this.open(path))!;
   }
@@ -72,18 +76,18 @@ export class FakeDisks implements Disks {
       file && {
         read: async (offset, length) => {
           if (this.broken.has(path)) throw new Error(`EIO: ${path}`);
-          return Buffer.from(file.shown.subarray(offset, offset + length));
+          return Buffer.from(file.cached.subarray(offset, offset + length));
         },
         write: (bytes, offset) =>
           this.#call(path, () => {
-            file.shown.set(bytes, offset);
+            file.cached.set(bytes, offset);
             file.unsynced.push({ offset, bytes: Buffer.from(bytes) });
           }),
         sync: () =>
           this.#call(
             path,
             () => {
-              file.onDisk = Buffer.from(file.shown);
+              file.onDisk = Buffer.from(file.cached);
               file.unsynced = [];
             },
             true,

@@ -1,4 +1,5 @@
-// Random runs of an array, with power failures, lost disks and rebuilds, followed in the spec sync by sync. A block is one byte, 0 or 1.
+// Checks random runs of a RAID array against the spec at each sync, with power failures, lost disks
+// and rebuilds. A block is one byte, 0 or 1.
 import { expect, test } from "vitest";
 import type { Disk, Disks } from "../../../impl/storage/disks.ts";
 import { createRaid, openRaid } from "../../../impl/storage/raid.ts";
@@ -10,10 +11,10 @@ import { expectCoverage } from "../../spec-coverage.ts";
 import { drawn } from "../runtime/wal/choices.ts";
 import type { Choose } from "../runtime/wal/fake-disk.ts";
 import { FakeDisks } from "./fake-disks.ts";
-import { observer } from "./observer.ts";
+import { createSpecObserver } from "./spec-observer.ts";
 
-type Seen = Observation<typeof fixed.spec>;
-type Change = (disk: Disk, path: string) => Partial<Disk>;
+type RaidObservation = Observation<typeof fixed.spec>;
+type DiskOverride = (disk: Disk, path: string) => Partial<Disk>;
 
 const LEVELS = [
   { level: 1, target: mirrored, blocks: 2 },
@@ -22,25 +23,29 @@ const LEVELS = [
 ] as const;
 type Level = (typeof LEVELS)[number];
 
-const changed = (disks: Disks, change: Change): Disks => {
-  const wrap = (disk: Disk, path: string) => ({ ...disk, ...change(disk, path) });
+const overrideDisks = (disks: Disks, override: DiskOverride): Disks => {
+  const wrap = (disk: Disk, path: string) => ({ ...disk, ...override(disk, path) });
   return {
     create: (path) => disks.create(path).then((disk) => wrap(disk, path)),
     open: (path) => disks.open(path).then((disk) => disk && wrap(disk, path)),
   };
 };
 
-const runOf = async ({ level, target, blocks }: Level, choose: Choose, mistake: Change) => {
+const recordRun = async ({ level, target, blocks }: Level, choose: Choose, bug: DiskOverride) => {
   const files = {
     disks: target.spec.state.disk.keys.values.map((d) => `disk${d}`),
     journal: "journal",
   };
-  const run: [string, Seen][] = [];
+  const run: [string, RaidObservation][] = [];
   let fake = new FakeDisks();
   await createRaid({ ...files, level, blocks, blockSize: 1 }, fake);
   let lost: number | undefined;
 
-  const see = (name: string, does: Seen["does"], more: Seen["after"] = {}): void => {
+  const observe = (
+    name: string,
+    does: RaidObservation["does"],
+    more: RaidObservation["after"] = {},
+  ): void => {
     // The spec replaces a lost disk at once, and writes to it. The array leaves it out until it is rebuilt.
     const disk = files.disks.map((path, d) => {
       if (d === lost) return unobserved;
@@ -49,42 +54,42 @@ const runOf = async ({ level, target, blocks }: Level, choose: Choose, mistake: 
     });
     run.push([name, { does, after: { disk: (d) => disk[d], ...more } }]);
   };
-  const watched: Change = (disk, path) => ({
+  const observeSyncs: DiskOverride = (disk, path) => ({
     sync: () =>
-      disk.sync().then(() => see(`sync ${path}`, path === files.journal ? "begin" : "stutter")),
+      disk.sync().then(() => observe(`sync ${path}`, path === files.journal ? "begin" : "stutter")),
   });
-  const open = () => openRaid(files, changed(changed(fake, watched), mistake));
+  const open = () => openRaid(files, overrideDisks(overrideDisks(fake, observeSyncs), bug));
   let raid = await open();
 
   const loseOne = (): void => {
     if (lost !== undefined) return;
     lost = choose(files.disks.length);
     fake.broken.add(files.disks[lost]);
-    see("a disk fails", { action: "fail", args: { d: lost } });
+    observe("a disk fails", { action: "fail", args: { d: lost } });
   };
   const recover = async (): Promise<void> => {
     const { broken } = fake;
     fake = fake.powerFailed(choose);
     // The journal may have reached the disk without a sync.
-    see("the power fails", ["stutter", "crash", "begin"]);
+    observe("the power fails", ["stutter", "crash", "begin"]);
     for (const path of broken) fake.broken.add(path);
     if (choose(2) === 1) loseOne();
     for (const path of fake.broken) fake.files.delete(path);
     raid = await open();
     if (raid.lost === undefined) lost = undefined;
-    see("opened", ["stutter", "end"], { write: { block: null } });
+    observe("opened", ["stutter", "end"], { write: { block: null } });
   };
   const write = async (): Promise<void> => {
     const block = choose(blocks);
     const [old] = await raid.read(block);
     await raid.write(block, Uint8Array.of(1 - old));
-    see(`written ${block}`, "end", { history: { written: { [block]: old === 0 } } });
+    observe(`written ${block}`, "end", { history: { written: { [block]: old === 0 } } });
   };
   const rebuild = async (): Promise<void> => {
     if (raid.lost === undefined) return;
     await raid.rebuild();
     lost = undefined;
-    see("rebuilt", "stutter");
+    observe("rebuilt", "stutter");
   };
 
   for (let round = 0; round < 12; round++) {
@@ -96,43 +101,43 @@ const runOf = async ({ level, target, blocks }: Level, choose: Choose, mistake: 
     if (await Promise.race([use(), fake.died])) await recover();
     fake.dieAt = Number.POSITIVE_INFINITY;
     const read = await Promise.all(Array.from({ length: blocks }, (_, block) => raid.read(block)));
-    see("all are read", "stutter", { history: { written: (block) => read[block][0] === 1 } });
+    observe("all are read", "stutter", { history: { written: (block) => read[block][0] === 1 } });
   }
   return run;
 };
 
-const followed = async (level: Level, seeds: number, mistake: Change = () => ({})) => {
-  const { follow, missed, reports } = observer(level.target, {
+const checkRuns = async (level: Level, seeds: number, bug: DiskOverride = () => ({})) => {
+  const { follow, missed, reports } = createSpecObserver(level.target, {
     hidden: ["writeDisk", "rebuild"],
     maxHidden: 4,
     eager: true,
   });
-  for (let seed = 0; seed < seeds; seed++) follow(await runOf(level, drawn(seed), mistake));
+  for (let seed = 0; seed < seeds; seed++) follow(await recordRun(level, drawn(seed), bug));
   return { missed: [...missed], reports };
 };
 
 test.each(isLarge ? LEVELS : LEVELS.slice(-1))(
-  "level $level: every run is one of the spec, and every action happens",
+  "RAID $level conforms to the spec and takes every action",
   async (level) => {
-    const { missed, reports } = await followed(level, isLarge ? 60 : 2);
+    const { missed, reports } = await checkRuns(level, isLarge ? 60 : 2);
     expect(missed).toEqual([]);
     if (!isLarge) expectCoverage("raid", level.target, reports);
   },
 );
 
-const nothing = async () => {};
-const mistakes: Record<string, Change> = {
-  "the journal is not synced": (_, path) => (path === "journal" ? { sync: nothing } : {}),
+const noop = async () => {};
+const bugs: Record<string, DiskOverride> = {
+  "the journal is not synced": (_, path) => (path === "journal" ? { sync: noop } : {}),
   "the journal is not read": (_, path) =>
     path === "journal" ? { read: async (_, length) => new Uint8Array(length) } : {},
   "a disk gets headers, but no blocks": (disk, path) =>
     path === "disk2"
       ? {
-          write: (bytes, offset) => (offset < HEADER_BYTES ? disk.write(bytes, offset) : nothing()),
+          write: (bytes, offset) => (offset < HEADER_BYTES ? disk.write(bytes, offset) : noop()),
         }
       : {},
 };
 
-test.each(Object.entries(mistakes))("leaves the spec: %s", (_, mistake) =>
-  expect(followed(LEVELS[2], 50, mistake)).rejects.toThrow("diverges"),
+test.each(Object.entries(bugs))("the array diverges from the spec if %s", (_, bug) =>
+  expect(checkRuns(LEVELS[2], 50, bug)).rejects.toThrow("diverges"),
 );

@@ -1,4 +1,5 @@
-// Arrays whose power fails at every call, and which then lose any disk: the invariant of specs/storage/raid.ts.
+// Cuts the power at every disk call, then removes each disk in turn, and checks the invariant of
+// specs/storage/raid.ts.
 import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -35,7 +36,7 @@ const contentOf = async (raid: Raid) => {
 };
 const filled = (value: number) => Buffer.alloc(blockSize, value);
 
-/** Runs until the power fails at a call, and returns how the array breaks its promise afterwards. */
+/** Runs writes until the power fails at call `point`. Returns the blocks that are wrong afterwards. */
 const crashAt = async (
   level: RaidLevel,
   disks: number,
@@ -47,8 +48,8 @@ const crashAt = async (
 ) => {
   const files = filesOf(disks);
   const choose = drawn(point * 31 + disks);
-  /** A journal that keeps nothing is none. */
-  const through = (fake: FakeDisks): Disks => ({
+  /** With `journal: false`, writes to the journal are dropped. */
+  const wrapDisks = (fake: FakeDisks): Disks => ({
     create: (path) => fake.create(path),
     open: async (path) => {
       const disk = await fake.open(path);
@@ -56,13 +57,15 @@ const crashAt = async (
     },
   });
   const first = new FakeDisks();
-  await (await createRaid({ ...files, level, blocks: BLOCKS, blockSize }, through(first))).close();
+  await (
+    await createRaid({ ...files, level, blocks: BLOCKS, blockSize }, wrapDisks(first))
+  ).close();
   const fake = losesFirst ? first.powerFailed(choose, "disk1") : first;
   fake.calls = 0;
   fake.dieAt = point;
   const expected = Array.from({ length: BLOCKS }, () => new Set([filled(0).toString("hex")]));
   const work = async () => {
-    const raid = await openRaid(files, through(fake));
+    const raid = await openRaid(files, wrapDisks(fake));
     const write = async (block: number, value: number) => {
       expected[block].add(filled(value).toString("hex"));
       await raid.write(block, filled(value));
@@ -74,25 +77,25 @@ const crashAt = async (
   };
   const ended = await Promise.race([work(), fake.died]);
 
-  const wrong: string[] = [];
-  const left = fake.powerFailed(choose);
-  const raid = await openRaid(files, through(left));
+  const violations: string[] = [];
+  const surviving = fake.powerFailed(choose);
+  const raid = await openRaid(files, wrapDisks(surviving));
   const content = await contentOf(raid);
   for (const [block, found] of content.entries())
-    if (!expected[block].has(found)) wrong.push(`block ${block} after the crash`);
+    if (!expected[block].has(found)) violations.push(`block ${block} after the crash`);
   await raid.rebuild();
   await raid.close();
   for (const lost of files.disks) {
-    const degraded = await openRaid(files, through(left.powerFailed(choose, lost)));
+    const degraded = await openRaid(files, wrapDisks(surviving.powerFailed(choose, lost)));
     expect(degraded.lost).toBe(lost);
     for (const [block, found] of (await contentOf(degraded)).entries())
-      if (found !== content[block]) wrong.push(`block ${block} without ${lost}`);
+      if (found !== content[block]) violations.push(`block ${block} without ${lost}`);
   }
-  return { ended, wrong };
+  return { ended, violations };
 };
 
-describe.each(LEVELS)("level %i", (level, layout, disks) => {
-  test("blocks are where the spec has them", () => {
+describe.each(LEVELS)("RAID %i", (level, layout, disks) => {
+  test("the block layout matches the spec", () => {
     const data = countDataDisks(level, disks);
     expect(spec.disksNeeded(layout, data)).toBe(disks);
     for (let block = 0; block < 40; block++)
@@ -107,7 +110,7 @@ describe.each(LEVELS)("level %i", (level, layout, disks) => {
       let points = 0;
       for (let ended = ""; ended !== "done"; points++) {
         const result = await crashAt(level, disks, points, { losesFirst });
-        expect(result.wrong, `at call ${points}`).toEqual([]);
+        expect(result.violations, `at call ${points}`).toEqual([]);
         ended = result.ended;
       }
       expect(points).toBeGreaterThan(30);
@@ -115,10 +118,10 @@ describe.each(LEVELS)("level %i", (level, layout, disks) => {
   );
 
   test("without the journal, a crash can leave a stripe from which a lost disk is rebuilt with wrong data", async () => {
-    const wrong: string[] = [];
+    const violations: string[] = [];
     for (let point = 0; point < 30; point++)
-      wrong.push(...(await crashAt(level, disks, point, { journal: false })).wrong);
-    expect(wrong).not.toEqual([]);
+      violations.push(...(await crashAt(level, disks, point, { journal: false })).violations);
+    expect(violations).not.toEqual([]);
   });
 });
 
@@ -134,15 +137,15 @@ test("a disk that fails while the array is in use is left out, and does not come
     [filled(2), ...Array(5).fill(filled(0))].map((each) => each.toString("hex")),
   ]);
   fake.broken.clear();
-  const again = await openRaid(files, fake);
-  expect([again.lost, Buffer.from(await again.read(0))]).toEqual(["disk0", filled(2)]);
+  const reopened = await openRaid(files, fake);
+  expect([reopened.lost, Buffer.from(await reopened.read(0))]).toEqual(["disk0", filled(2)]);
   fake.broken.add("disk1");
-  await expect(again.write(1, filled(3))).rejects.toThrow(
+  await expect(reopened.write(1, filled(3))).rejects.toThrow(
     "disk1 failed, and disk0 is already lost",
   );
 });
 
-test("on real files, a lost one is rebuilt as it was", async () => {
+test("a deleted disk file is rebuilt with the same contents", async () => {
   const folder = temporaryFolder();
   const files = {
     disks: ["a", "b", "c"].map((name) => join(folder, name)),
@@ -170,9 +173,12 @@ test("on real files, a lost one is rebuilt as it was", async () => {
 });
 
 describe("at the end of a rebuild", () => {
-  /** One stripe, whose first disk is lost. `meanwhile` is called when its replacement is written at that place for the first time. */
-  const rebuilding = async (
-    place: "block" | "header",
+  /**
+   * Rebuilds the first disk of a one-stripe array. Calls `meanwhile` at the first write of a block
+   * or a header.
+   */
+  const rebuildWith = async (
+    trigger: "block" | "header",
     meanwhile: (raid: Raid) => Promise<void>,
     failingWrite = 0,
   ) => {
@@ -188,7 +194,7 @@ describe("at the end of a rebuild", () => {
       const disk = await fake.create(path);
       const write: typeof disk.write = async (bytes, offset) => {
         if (++writes === failingWrite) throw new Error("EIO");
-        if ((bytes.length === blockSize) === (place === "block")) other ??= meanwhile(raid);
+        if ((bytes.length === blockSize) === (trigger === "block")) other ??= meanwhile(raid);
         await disk.write(bytes, offset);
       };
       return { ...disk, write };
@@ -199,7 +205,7 @@ describe("at the end of a rebuild", () => {
   };
 
   test("a disk that misses a write stays lost", async () => {
-    expect(await rebuilding("block", (raid) => raid.write(0, filled(2)), 2)).toEqual({
+    expect(await rebuildWith("block", (raid) => raid.write(0, filled(2)), 2)).toEqual({
       outcomes: [expect.stringContaining("failed again during the rebuild"), undefined],
       lost: "disk0",
       value: 2,
@@ -207,7 +213,7 @@ describe("at the end of a rebuild", () => {
   });
 
   test("a second rebuild does not empty the disk", async () => {
-    expect(await rebuilding("header", (raid) => raid.rebuild())).toEqual({
+    expect(await rebuildWith("header", (raid) => raid.rebuild())).toEqual({
       outcomes: [undefined, undefined],
       lost: undefined,
       value: 1,

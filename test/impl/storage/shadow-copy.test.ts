@@ -1,5 +1,5 @@
-// Files that are replaced while the power fails: the invariants and witnesses of specs/storage/shadow-copy.ts, on a disk that keeps
-// of what was not synced whatever it likes.
+// Replaces a file during power failures, and checks the invariants and witnesses of
+// specs/storage/shadow-copy.ts.
 import {
   chmodSync,
   lstatSync,
@@ -23,16 +23,19 @@ const [OLD, NEW] = [
   "the new content, which is a little longer than the old one",
 ];
 
-/** Stops at every call, with every subset of what was not synced, and returns what went wrong or happened at all. */
-const outcomes = async (
-  through: (files: Files) => Files = (files) => files,
+/**
+ * Crashes at every call, with every subset of the unsynced changes, and returns the distinct
+ * outcomes.
+ */
+const collectOutcomes = async (
+  wrapFiles: (files: Files) => Files = (files) => files,
 ): Promise<ReadonlySet<string>> => {
   const seen = new Set<string>();
   for (let point = 0, isOver = false; !isOver; point++) {
     await forEachChoiceSequence(3_000, async (choose) => {
       const disk = new FakeDisk((call) => (call === point ? "die" : undefined));
       disk.edit(PATH, () => Buffer.from(OLD));
-      const saved = saveAs(through(disk.files), PATH, NEW).then(() => "saved" as const);
+      const saved = saveAs(wrapFiles(disk.files), PATH, NEW).then(() => "saved" as const);
       const ended = await Promise.race([saved, disk.died]);
       if (ended === "saved") isOver = true;
       const after = disk.powerFailed(choose);
@@ -48,9 +51,9 @@ const outcomes = async (
   return seen;
 };
 
-describe("whenever the power fails", () => {
-  test("the file has its old content or the new one, and the new one once that is reported", async () => {
-    expect([...(await outcomes())].sort()).toEqual([
+describe("after a power failure during a save", () => {
+  test("the file is entirely old or new, and new if the save was acknowledged", async () => {
+    expect([...(await collectOutcomes())].sort()).toEqual([
       "done, and not reported",
       "replaced",
       "undone",
@@ -58,7 +61,7 @@ describe("whenever the power fails", () => {
   });
 
   test("without a sync of the folder, a save that was reported can be lost", async () => {
-    expect(await outcomes((files) => ({ ...files, syncFolder: async () => {} }))).toContain(
+    expect(await collectOutcomes((files) => ({ ...files, syncFolder: async () => {} }))).toContain(
       "not durable",
     );
   });
@@ -68,11 +71,13 @@ describe("whenever the power fails", () => {
       ...(await files.open(path, how)),
       sync: async () => {},
     });
-    expect(await outcomes((files) => ({ ...files, open: open(files) }))).toContain("not whole");
+    expect(await collectOutcomes((files) => ({ ...files, open: open(files) }))).toContain(
+      "not whole",
+    );
   });
 });
 
-test("saves of one file come one after the other, and leave nothing else behind", async () => {
+test("concurrent replaceFile calls apply in order and leave no temporary files", async () => {
   const folder = temporaryFolder();
   const path = join(folder, "settings");
   await Promise.all(["a", "b", "c"].map((text) => replaceFile(path, text.repeat(100_000))));
@@ -80,7 +85,7 @@ test("saves of one file come one after the other, and leave nothing else behind"
   expect(readdirSync(folder)).toEqual(["settings"]);
 });
 
-test("the file keeps its mode, and a link still leads to it", async () => {
+test("replaceFile preserves the file's mode and follows symbolic links", async () => {
   const folder = temporaryFolder();
   const [path, link] = [join(folder, "secret"), join(folder, "link")];
   writeFileSync(path, "old");

@@ -1,3 +1,6 @@
+// Each detection method (probes, a central detector, timeouts) must resolve deadlocks. Each mutant
+// is a seeded bug that the check named by `foundBy` must detect.
+
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
@@ -11,13 +14,15 @@ import { deadlockDetection as spec } from "../../../specs/transactions/deadlock-
 import { noObject } from "../kit/no-object.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
 
-type Words = typeof deadlockDetection.schema;
+type DetectionSchema = typeof deadlockDetection.schema;
 const lock = (transaction: string, key: string) =>
   ({ type: "lock", transaction, key, mode: "exclusive" }) as const;
 const release = (transaction: string) => ({ type: "release", transaction }) as const;
 
-const simulated = (detection: string): SimulatedRow<Words> => ({
-  ...{ nodes: 3, seeds: 2, config: { detection } },
+const randomRuns = (detection: string): SimulatedRow<DetectionSchema> => ({
+  nodes: 3,
+  seeds: 2,
+  config: { detection },
   next: (draw) => {
     const transaction = `t${draw.choose(4)}`;
     return draw.chance(0.1)
@@ -27,10 +32,10 @@ const simulated = (detection: string): SimulatedRow<Words> => ({
 });
 
 /** t1 waits for t2, t2 for t3 and t3 for t1. t4 waits, too, but is in no cycle. */
-const threeOverTwoNodes = (
+const deadlockScript = (
   detection: string,
   victims: string,
-): Scripted<Words, DeadlockDetectionState> => ({
+): Scripted<DetectionSchema, DeadlockDetectionState> => ({
   nodes: 2,
   config: { detection },
   requests: [
@@ -84,14 +89,14 @@ conformance({
       ? "a deadlock stays"
       : undefined;
   },
-  // Every interleaving is followed in the spec, below.
+  // The table below checks every interleaving against the spec.
   explored: {},
-  simulated: simulated("probes"),
-  alsoSimulated: { central: simulated("central"), timeouts: simulated("timeouts") },
+  simulated: randomRuns("probes"),
+  alsoSimulated: { central: randomRuns("central"), timeouts: randomRuns("timeouts") },
   scripted: {
-    "probes find one victim": threeOverTwoNodes("probes", "t3"),
-    "the centre finds one victim": threeOverTwoNodes("central", "t3"),
-    "a timeout aborts an innocent": threeOverTwoNodes("timeouts", "t3,t4"),
+    "probes find one victim": deadlockScript("probes", "t3"),
+    "the centre finds one victim": deadlockScript("central", "t3"),
+    "a timeout also aborts a transaction outside the cycle": deadlockScript("timeouts", "t3,t4"),
   },
   mutants: {
     "probes are not passed on": {
@@ -135,7 +140,7 @@ for (const detection of ["probes", "central"] as const)
           ],
         ],
         timers: 2,
-        // These clients would go on without their lock.
+        // Disable lock timeouts, because these scripted clients would continue without their lock.
         allows: ({ action, args }) => action !== "timer" || !args.timer.includes("patience"),
         takes: ["lock", "commit", detection === "probes" ? "abortSelf" : "abortVictim"],
         large: true,

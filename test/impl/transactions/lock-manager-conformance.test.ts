@@ -1,4 +1,5 @@
-// Transactions that lock through the lock manager, in every interleaving, follow the spec of two-phase locking.
+// Checks every interleaving of transactions on the lock manager against the spec of two-phase
+// locking.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
@@ -19,7 +20,7 @@ type Run = { -readonly [K in keyof LockingRun]: LockingRun[K] } & {
 };
 type Acquire = typeof lockManager.acquire;
 
-const systemOf = (
+const createLockingSystem = (
   programs: readonly string[],
   acquire: Acquire,
 ): TransitionSystem<Run, LockingStep["args"], LockingStep["action"]> => {
@@ -81,29 +82,34 @@ const systemOf = (
   };
 };
 
-const followed = async (programs: readonly string[], acquire: Acquire = lockManager.acquire) => {
+const checkConformance = async (
+  programs: readonly string[],
+  acquire: Acquire = lockManager.acquire,
+) => {
   const target = instance(twoPhaseLocking, { programs, aborts: true });
   const result = await conforms(
     target,
-    systemOf(programs, acquire) as never,
+    createLockingSystem(programs, acquire) as never,
     lockManagerMapping(target) as never,
   );
   return { ...result, instance: target };
 };
 
 test.each([
-  ["a lock that grows", ["r(x) w(x)", "r(x) w(x)"]],
-  ["a circle of three", ["w(x) r(y)", "w(y) r(z)", "w(z) r(x)"]],
+  ["a lock upgrade", ["r(x) w(x)", "r(x) w(x)"]],
+  ["a cycle of three", ["w(x) r(y)", "w(y) r(z)", "w(z) r(x)"]],
   ["readers and writers", ["r(x) r(y) w(z)", "w(y) w(x)", "r(z) r(x)"]],
-])("%s", async (name, programs) => {
-  const result = await followed(programs);
+])("the lock manager conforms to the spec with %s", async (name, programs) => {
+  const result = await checkConformance(programs);
   expect(result.divergence).toBeUndefined();
   expect(result.verdict).toBe("conforms");
-  if (name === "a circle of three") expectCoverage("lock-manager", result.instance, [result]);
+  if (name === "a cycle of three") expectCoverage("lock-manager", result.instance, [result]);
 });
 
-test("not if reads lock nothing", async () => {
-  const careless: Acquire = (locks, name, span, isExclusive) =>
+test("a lock manager without read locks diverges from the spec", async () => {
+  const withoutReadLocks: Acquire = (locks, name, span, isExclusive) =>
     !isExclusive || lockManager.acquire(locks, name, span, true);
-  expect((await followed(["r(x) w(x)", "r(x) w(x)"], careless)).verdict).toBe("diverges");
+  expect((await checkConformance(["r(x) w(x)", "r(x) w(x)"], withoutReadLocks)).verdict).toBe(
+    "diverges",
+  );
 });

@@ -39,7 +39,7 @@ const twoPhaseLocking = (strict = true): Scheduler => {
 };
 
 describe("locks", () => {
-  test("shared locks go together, an exclusive one excludes all others", () => {
+  test("shared locks are compatible, and an exclusive lock excludes all others", () => {
     const locks: LockTable = [];
     expect(acquire(locks, "a", x, false)).toBe(true);
     expect(acquire(locks, "b", x, false)).toBe(true);
@@ -52,7 +52,7 @@ describe("locks", () => {
     expect(locks).toHaveLength(2);
   });
 
-  test("whoever waits first is served first, but a holder need not wait for those who wait for it", () => {
+  test("waiters are served in order, but a holder can upgrade ahead of them", () => {
     const locks: LockTable = [];
     acquire(locks, "a", x, false);
     expect(acquire(locks, "b", x, true)).toBe(false);
@@ -63,7 +63,7 @@ describe("locks", () => {
     expect(acquire(locks, "b", x, true)).toBe(true);
   });
 
-  test("a lock on a span excludes keys that are not there yet", () => {
+  test("a range lock also covers keys that do not exist yet", () => {
     const locks: LockTable = [];
     expect(acquire(locks, "a", { from: "b", until: "d" }, false)).toBe(true);
     expect(acquire(locks, "b", onKey("c"), true)).toBe(false);
@@ -71,7 +71,7 @@ describe("locks", () => {
     expect(acquire(locks, "d", { from: "b", until: null }, false)).toBe(false);
   });
 
-  test("a circle in the graph is a deadlock, and each in it names the same victim", () => {
+  test("a cycle of waits is a deadlock, and all of its members choose the same victim", () => {
     const locks: LockTable = [];
     acquire(locks, "a", x, true);
     acquire(locks, "b", y, true);
@@ -95,7 +95,7 @@ test("random transactions are strictly serializable", () => {
   }
 });
 
-test("they are not if locks are released early", () => {
+test("releasing read locks early breaks serializability", () => {
   expect(seeds(80).some((seed) => !serializable(randomHistory(twoPhaseLocking(false), seed)))).toBe(
     true,
   );

@@ -1,4 +1,5 @@
-// The state machine of the lock service, with clients and a disk that checks tokens: every interleaving is followed in the spec.
+// Checks every interleaving of the lock service, its clients and a disk with fencing tokens against
+// the spec.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import { conformanceText } from "../../../checker/report/conformance-text.ts";
@@ -16,9 +17,9 @@ interface Client {
   state: "idle" | "waiting" | "holding" | "done";
   token: number;
   read: number | null;
-  /** The lease that kept it out. It waits for its whole length before it asks again. */
+  /** The lease that blocked this client. The client waits out its full duration before retrying. */
   waited: number | undefined;
-  /** Nothing was granted or renewed since. Only then may the lease end. */
+  /** True if nothing was granted or renewed since. Only then can the lease expire. */
   isCurrent: boolean;
 }
 const initial = () => ({
@@ -42,7 +43,7 @@ const enabled = ({ disk, renewals }: World, { state, token, read }: Client): Act
 const perform = (apply: Apply, world: World, client: Client, action: Action): void => {
   const { service, clients, disk } = world;
   const { token, waited } = client;
-  const granted = () => {
+  const noteNewLease = () => {
     for (const one of clients) one.isCurrent = false;
   };
   if (action === "ask") client.state = "waiting";
@@ -51,10 +52,10 @@ const perform = (apply: Apply, world: World, client: Client, action: Action): vo
     if (result.type === "held") Object.assign(client, { waited: result.lease, isCurrent: true });
     if (result.type !== "granted") return;
     Object.assign(client, { state: "holding", token: result.token, waited: undefined });
-    granted();
+    noteNewLease();
   } else if (action === "renew") {
     world.renewals--;
-    if (apply.renew(service, { type: action, name, token }).type === "granted") granted();
+    if (apply.renew(service, { type: action, name, token }).type === "granted") noteNewLease();
   } else if (action === "read") {
     client.read = disk.version;
     disk.seen = token;
@@ -65,14 +66,14 @@ const perform = (apply: Apply, world: World, client: Client, action: Action): vo
   }
 };
 
-const same = (action: "ask" | "read" | "write" | "giveUp") => (i: number) => ({
+const mapDirectly = (action: "ask" | "read" | "write" | "giveUp") => (i: number) => ({
   action,
   args: { c: ids[i] },
 });
 
 const mapping: Mapping<typeof target.spec, World, { action: Action; args: number }> = {
   view: ({ service, clients, disk }) => {
-    // Renewals use up numbers, so only the order of the tokens is the spec's.
+    // Renewals use up numbers, so tokens match the spec's only in their order.
     const rank = (of: number) => clients.filter(({ token }) => token > 0 && token <= of).length;
     return {
       service: {
@@ -87,7 +88,10 @@ const mapping: Mapping<typeof target.spec, World, { action: Action; args: number
     };
   },
   actions: {
-    ...{ ask: same("ask"), read: same("read"), write: same("write"), giveUp: same("giveUp") },
+    ask: mapDirectly("ask"),
+    read: mapDirectly("read"),
+    write: mapDirectly("write"),
+    giveUp: mapDirectly("giveUp"),
     renew: () => "stutter",
     acquire: (i, { service, clients }) => {
       if (service.locks[name] === undefined) return "grant";
@@ -96,7 +100,7 @@ const mapping: Mapping<typeof target.spec, World, { action: Action; args: number
   },
 };
 
-const followed = (apply: Apply) => {
+const checkConformance = (apply: Apply) => {
   const successors = (before: World) =>
     before.clients.flatMap((client, i) =>
       enabled(before, client).map((action) => {
@@ -115,8 +119,8 @@ const followed = (apply: Apply) => {
 
 const { apply } = lockService;
 
-test("every step is one of the spec, and every action happens", async () => {
-  const result = await followed(apply);
+test("the lock service conforms to the spec and takes every action", async () => {
+  const result = await checkConformance(apply);
   expect(result, conformanceText(target, result)).toMatchObject({
     verdict: "conforms",
     neverMatched: [],
@@ -124,8 +128,8 @@ test("every step is one of the spec, and every action happens", async () => {
   if (!isLarge) expectCoverage("lock-service", target, [result]);
 });
 
-const mistakes: Record<string, Partial<Apply>> = {
-  "a renewal is no new lease": {
+const mutations: Record<string, Partial<Apply>> = {
+  "a renewal does not start a new lease": {
     renew: (service, command) => apply.renew(structuredClone(service), command),
   },
   "a former holder releases the lock": {
@@ -137,8 +141,11 @@ const mistakes: Record<string, Partial<Apply>> = {
   },
 };
 
-test.each(Object.entries(mistakes))("leaves the spec: %s", async (_, mistake) => {
-  const { verdict, divergence } = await followed({ ...apply, ...mistake });
-  expect(verdict).toBe("diverges");
-  expect(divergence?.class).not.toBe("threw");
-});
+test.each(Object.entries(mutations))(
+  "the lock service diverges from the spec if %s",
+  async (_, mutation) => {
+    const { verdict, divergence } = await checkConformance({ ...apply, ...mutation });
+    expect(verdict).toBe("diverges");
+    expect(divergence?.class).not.toBe("threw");
+  },
+);

@@ -1,3 +1,6 @@
+// Checks that the lock service on Raft is linearizable. Each mutant is a seeded bug that the check
+// named by `foundBy` must detect.
+
 import { expect, test } from "vitest";
 import { alone } from "../../../checker/testing/protocol/histories.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
@@ -10,8 +13,8 @@ const milliseconds = 1_000;
 const acquire = { type: "acquire", name, milliseconds } as const;
 
 type Apply = typeof lockService.apply;
-/** Raft's handlers, with a state machine that has a mistake. */
-const carrying = (apply: Partial<Apply>) => {
+/** Returns Raft's handlers for a lock service with a seeded bug. */
+const withFaultyMachine = (apply: Partial<Apply>) => {
   const { receive } = raft(
     replicated({ ...lockService, apply: { ...lockService.apply, ...apply } }),
   );
@@ -50,7 +53,7 @@ conformance(raft(lockService), {
   },
   mutants: {
     "whoever has waited for any lease gets the lock": {
-      mistake: carrying({
+      mistake: withFaultyMachine({
         acquire: (service, command) => {
           if (command.waited !== undefined) delete service.locks[name];
           return lockService.apply.acquire(service, command);
@@ -59,7 +62,7 @@ conformance(raft(lockService), {
       foundBy: "simulated",
     },
     "a token is given twice": {
-      mistake: carrying({
+      mistake: withFaultyMachine({
         release: (service, command) => {
           const result = lockService.apply.release(service, command);
           if (result.type === "free") service.lease--;
@@ -69,7 +72,7 @@ conformance(raft(lockService), {
       foundBy: "simulated",
     },
     "an old holder releases the lock of the next": {
-      mistake: carrying({
+      mistake: withFaultyMachine({
         release: (service) => {
           delete service.locks[name];
           return { type: "free" };
@@ -80,7 +83,7 @@ conformance(raft(lockService), {
   },
 });
 
-test("a lease ends for those who have waited for it, unless it was renewed meanwhile", () => {
+test("a client that waited out a lease gets the lock, unless the lease was renewed", () => {
   const service = lockService.initial();
   const { apply } = lockService;
   expect(apply.acquire(service, acquire)).toEqual({ type: "granted", token: 1, milliseconds });

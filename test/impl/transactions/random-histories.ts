@@ -1,8 +1,8 @@
-// Random transactions on a scheduler, one step at a time in any order, and the history that they leave.
+// Interleaves random transactions on a scheduler, and records their history.
 import { createRandom } from "../../../impl/runtime/simulator/tape.ts";
 import type { TransactionHistory } from "../../../specs/histories/dependencies.ts";
 
-/** `late`: the transaction has to abort. `waits`: it asks again later. Anything else is done. */
+/** "late" means that the transaction must abort, and "waits" that it retries the step later. */
 export type Answer = "done" | "late" | "waits";
 
 /** Values are the names of the transactions that wrote them. */
@@ -12,7 +12,7 @@ export interface Scheduler {
   write(transaction: string, key: string): Answer;
   commit(transaction: string): Answer;
   abort(transaction: string): void;
-  /** When all that run wait: whom to abort. */
+  /** Chooses a transaction to abort when all are waiting. */
   victim?(): string | undefined;
 }
 
@@ -26,7 +26,7 @@ interface Running {
 
 const KEYS = ["x", "y", "z"];
 
-/** `isBefore` gives the order of versions, where it is not that of the commits. */
+/** `isBefore` gives the version order, if that differs from the commit order. */
 export const randomHistory = (
   scheduler: Scheduler,
   seed: number,
@@ -54,11 +54,11 @@ export const randomHistory = (
     });
     scheduler.begin(id);
   };
-  const ended = (one: Running) => void running.splice(running.indexOf(one), 1);
+  const finish = (one: Running) => void running.splice(running.indexOf(one), 1);
   const abort = (one: Running) => {
     scheduler.abort(one.id);
     aborted.add(one.id);
-    ended(one);
+    finish(one);
   };
   const step = (one: Running): Answer => {
     const [next] = one.steps;
@@ -67,11 +67,11 @@ export const randomHistory = (
       if (answer !== "done") return answer;
       for (const key of one.written) {
         const order = versions.get(key)!;
-        const place = order.findIndex((other) => isBefore(one.id, other));
-        order.splice(place === -1 ? order.length : place, 0, one.id);
+        const index = order.findIndex((other) => isBefore(one.id, other));
+        order.splice(index === -1 ? order.length : index, 0, one.id);
       }
       committed.push(one);
-      ended(one);
+      finish(one);
       return answer;
     }
     const answer =

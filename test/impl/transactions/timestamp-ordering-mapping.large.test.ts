@@ -1,4 +1,4 @@
-// Every interleaving of three transactions on the library's table, followed in the spec.
+// Checks every interleaving of three transactions on a timestamp table against the spec.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import {
@@ -28,7 +28,7 @@ interface State {
 type Action = "begin" | "read" | "write" | "commit" | "abort";
 
 /** Says whether the step was possible. All clocks are equal, so that timestamps are in the order of the names. */
-const take = (
+const tryStep = (
   library: typeof timestampOrdering,
   { table, txns }: State,
   i: number,
@@ -49,7 +49,7 @@ const take = (
   return true;
 };
 
-const followed = (library: typeof timestampOrdering) => {
+const checkConformance = (library: typeof timestampOrdering) => {
   const system = {
     initial: (): State[] => [
       { table: library.initial(), txns: ids.map(() => ({ state: "waiting", clock: 0, done: 0 })) },
@@ -66,7 +66,7 @@ const followed = (library: typeof timestampOrdering) => {
             : [(next(ids[i], txn.done)?.kind ?? "commit") as Action, "abort"];
         for (const action of actions) {
           const state = structuredClone(before);
-          if (take(library, state, i, action))
+          if (tryStep(library, state, i, action))
             yield { action: "step", args: { action, t: ids[i] }, state };
         }
       }
@@ -86,14 +86,16 @@ const followed = (library: typeof timestampOrdering) => {
   });
 };
 
-test("follows the spec", async () => {
-  const result = await followed(timestampOrdering);
+test("timestampOrdering conforms to the spec and takes every action", async () => {
+  const result = await checkConformance(timestampOrdering);
   expect(result).toMatchObject({ verdict: "conforms", neverMatched: [] });
   expectCoverage("timestamp-ordering", target, [result]);
 });
 
-test("not if a read does not wait for the writer", async () => {
+test("a read that does not wait for the writer diverges from the spec", async () => {
   const read: typeof timestampOrdering.read = (table, ...rest) =>
     timestampOrdering.read({ ...table, running: {} }, ...rest);
-  expect((await followed({ ...timestampOrdering, read })).divergence?.class).toBe("guard-false");
+  expect((await checkConformance({ ...timestampOrdering, read })).divergence?.class).toBe(
+    "guard-false",
+  );
 });

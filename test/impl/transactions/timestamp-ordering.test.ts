@@ -8,7 +8,7 @@ const { initial, read, write, commit, abort } = timestampOrdering;
 /** A transaction's number is its timestamp. */
 const timeOf = (t: string) => Number(t.slice(1));
 
-const ordering = (): Scheduler => {
+const createScheduler = (): Scheduler => {
   const table = initial();
   return {
     begin: () => undefined,
@@ -25,11 +25,11 @@ const ordering = (): Scheduler => {
   };
 };
 
-test("random transactions have the result of running in the order of their timestamps", () => {
+test("random transactions are serializable in timestamp order", () => {
   const precedes = (one: string, other: string) => timeOf(one) < timeOf(other);
   let aborted = 0;
   for (const seed of seeds(100)) {
-    const history = randomHistory(ordering(), seed, precedes);
+    const history = randomHistory(createScheduler(), seed, precedes);
     expect({
       seed,
       holds: serializableInOrder(history, precedes) && readCommitted(history),
@@ -39,7 +39,7 @@ test("random transactions have the result of running in the order of their times
   expect(aborted).toBeGreaterThan(0);
 });
 
-test("a read waits for the last writer, and finds what was there before if that aborts", () => {
+test("a read waits for the last writer, and sees the previous value if that writer aborts", () => {
   const table = initial();
   write(table, 1, "x", "one");
   commit(table, 1);

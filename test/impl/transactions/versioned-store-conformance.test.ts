@@ -1,4 +1,5 @@
-// Transactions on the versioned store, in every interleaving, follow the spec of snapshot isolation.
+// Checks every interleaving of transactions on the versioned store against the spec of snapshot
+// isolation.
 import { expect, test } from "vitest";
 import { conforms } from "../../../checker/conform/conforms.ts";
 import type { TransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
@@ -22,10 +23,10 @@ interface Run extends SnapshotRun {
   }[];
 }
 
-/** `isLate` keeps a transaction from committing. */
-const systemOf = (
+/** A transaction aborts if `hasConflict` holds for one of its writes. */
+const createSnapshotSystem = (
   programs: readonly string[],
-  isLate: typeof versionedStore.isChanged,
+  hasConflict: typeof versionedStore.isChanged,
 ): TransitionSystem<Run, SnapshotStep["args"], SnapshotStep["action"]> => {
   const keysOf = (transaction: number, kind: string) =>
     programs[transaction].split(" ").flatMap((word) => (word[0] === kind ? [word[2]] : []));
@@ -59,7 +60,7 @@ const systemOf = (
           continue;
         }
         const writes = keysOf(transaction, "w");
-        if (writes.some((write) => isLate(run.store, write, own.snapshot))) {
+        if (writes.some((write) => hasConflict(run.store, write, own.snapshot))) {
           own.state = "aborted";
           yield step("abort");
           continue;
@@ -78,11 +79,14 @@ const systemOf = (
   };
 };
 
-const followed = async (programs: readonly string[], isLate = versionedStore.isChanged) => {
+const checkConformance = async (
+  programs: readonly string[],
+  hasConflict = versionedStore.isChanged,
+) => {
   const target = instance(snapshotIsolationStore, { programs, nodes: 1, level: "snapshot" });
   const result = await conforms(
     target,
-    systemOf(programs, isLate) as never,
+    createSnapshotSystem(programs, hasConflict) as never,
     versionedStoreMapping(target) as never,
   );
   return { ...result, instance: target };
@@ -90,14 +94,16 @@ const followed = async (programs: readonly string[], isLate = versionedStore.isC
 
 test.each([
   ["two updates", ["r(x) w(x)", "r(x) w(x)"]],
-  ["write skew, and who looks at it", ["r(x) r(y) w(x)", "r(x) r(y) w(y)", "r(x) r(y)"]],
-])("%s", async (name, programs) => {
-  const result = await followed(programs);
+  ["write skew and a reader", ["r(x) r(y) w(x)", "r(x) r(y) w(y)", "r(x) r(y)"]],
+])("the versioned store conforms to the spec with %s", async (name, programs) => {
+  const result = await checkConformance(programs);
   expect(result.divergence).toBeUndefined();
   expect(result.verdict).toBe("conforms");
   if (name === "two updates") expectCoverage("versioned-store", result.instance, [result]);
 });
 
-test("not if any committer wins", async () => {
-  expect((await followed(["r(x) w(x)", "r(x) w(x)"], () => false)).verdict).toBe("diverges");
+test("a store without first-committer-wins diverges from the spec", async () => {
+  expect((await checkConformance(["r(x) w(x)", "r(x) w(x)"], () => false)).verdict).toBe(
+    "diverges",
+  );
 });

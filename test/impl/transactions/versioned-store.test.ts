@@ -6,8 +6,8 @@ import { randomHistory, type Scheduler, seeds } from "./random-histories.ts";
 
 const { read, write, isChanged, rowsIn, cut, paste } = versionedStore;
 
-/** The first committer wins, unless that rule is left out. */
-const snapshots = (rule = true): Scheduler => {
+/** Implements snapshot isolation on the versioned store. */
+const createScheduler = (firstCommitterWins = true): Scheduler => {
   const store: VersionedStore = [];
   const running = new Map<string, { readonly snapshot: number; readonly written: Set<string> }>();
   let now = 0;
@@ -23,7 +23,8 @@ const snapshots = (rule = true): Scheduler => {
     },
     commit: (t) => {
       const { snapshot, written } = running.get(t)!;
-      if (rule && [...written].some((key) => isChanged(store, key, snapshot))) return "late";
+      if (firstCommitterWins && [...written].some((key) => isChanged(store, key, snapshot)))
+        return "late";
       now++;
       running.delete(t);
       const oldest = Math.min(now, ...[...running.values()].map((one) => one.snapshot));
@@ -35,20 +36,20 @@ const snapshots = (rule = true): Scheduler => {
 };
 
 test("random transactions keep snapshot isolation, and show write skew", () => {
-  const histories = seeds(80).map((seed) => randomHistory(snapshots(), seed));
+  const histories = seeds(80).map((seed) => randomHistory(createScheduler(), seed));
   expect(histories.findIndex((history) => !snapshotIsolation(history))).toBe(-1);
   expect(
     histories.some((history) => !serializable(history) && !isFreeOf(history, "writeSkew")),
   ).toBe(true);
 });
 
-test("updates are lost if any committer wins", () => {
+test("updates are lost without first-committer-wins", () => {
   expect(
-    seeds(80).some((seed) => !isFreeOf(randomHistory(snapshots(false), seed), "lostUpdate")),
+    seeds(80).some((seed) => !isFreeOf(randomHistory(createScheduler(false), seed), "lostUpdate")),
   ).toBe(true);
 });
 
-test("a snapshot does not change, and what no snapshot shows is dropped", () => {
+test("snapshots are stable, and versions that no snapshot can read are dropped", () => {
   const store: VersionedStore = [];
   write(store, "b", { at: 1, value: "old" }, 0);
   write(store, "a", { at: 2, value: "first" }, 0);
@@ -61,7 +62,7 @@ test("a snapshot does not change, and what no snapshot shows is dropped", () => 
   expect(rowsIn(store, { from: "", until: null }).map(({ key }) => key)).toEqual(["a"]);
 });
 
-test("rows move to another store", () => {
+test("cut and paste move rows to another store", () => {
   const [one, other]: VersionedStore[] = [[], []];
   for (const key of ["a", "b", "c", "d"]) write(one, key, { at: 1, value: key });
   paste(other, cut(one, { from: "b", until: "d" }));

@@ -1,5 +1,5 @@
-// What a transaction costs that commits while nothing fails: requests and votes, what the protocol does between them and the
-// decision, the decision itself, and an acknowledgement from each participant.
+// Measures a failure-free commit in each protocol, from the prepare requests to the participants'
+// acknowledgements.
 import { paxosCommit } from "../../../specs/commit/paxos-commit-faults.ts";
 import { threePhaseCommit } from "../../../specs/commit/three-phase-commit/non-blocking.ts";
 import { type Costs, costsOf } from "../costs.ts";

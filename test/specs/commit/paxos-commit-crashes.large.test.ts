@@ -1,4 +1,5 @@
-// Paxos Commit comes to a decision whichever acceptor crashes, at any moment: five million states, some minutes.
+// Paxos Commit decides whichever acceptor crashes, at any moment. This explores five million states
+// and takes minutes.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { oneFaultAnyTime } from "../../../specs/commit/paxos-commit.instances.ts";

@@ -1,4 +1,4 @@
-// What each variant costs where nothing fails.
+// Compares the measured cost of each two-phase commit variant with its formula.
 import { expect, test } from "vitest";
 import type { CostConstants } from "../../../specs/commit/two-phase-commit-recovery/costs.ts";
 import { PRESUMED } from "../../../specs/commit/two-phase-commit-recovery/variants.ts";
@@ -7,7 +7,7 @@ import { type CostRow, costRow, costTable } from "./two-phase-commit-recovery-co
 
 type Row = Omit<CostConstants, "costs">;
 
-/** Of a transaction that aborts, one participant at least has changed something: it votes no. */
+/** An aborted transaction needs at least one writing participant, which votes no. */
 const rows: Row[] = PRESUMED.flatMap((presumed) =>
   (["commit", "abort"] as const).flatMap((outcome) =>
     [1, 2, 3].flatMap((participants) =>
@@ -20,14 +20,14 @@ const rows: Row[] = PRESUMED.flatMap((presumed) =>
   ),
 );
 
-const known = new Map<Row, Promise<CostRow>>();
+const cache = new Map<Row, Promise<CostRow>>();
 const costOf = (row: Row): Promise<CostRow> => {
-  const cost = known.get(row) ?? costRow(row);
-  known.set(row, cost);
+  const cost = cache.get(row) ?? costRow(row);
+  cache.set(row, cost);
   return cost;
 };
 
-/** Of n participants that have changed something, all in all: messages, and records forced. */
+/** The total messages and forced log writes for n writing participants. */
 const formulas = {
   nothing: { commit: (n: number) => [4 * n, 2 * n + 1], abort: (n: number) => [4 * n - 2, 2 * n] },
   abort: { commit: (n: number) => [4 * n, 2 * n + 1], abort: (n: number) => [3 * n - 1, n - 1] },
@@ -37,18 +37,21 @@ const formulas = {
 const titleOf = ({ presumed, outcome, participants, readers }: Row) =>
   `presumed ${presumed}, ${outcome}: ${participants} participants, of which ${readers} have only read`;
 
-test.each(rows.map((row) => [titleOf(row), row] as const))("%s", async (_title, row) => {
-  const { presumed, outcome, participants, readers = 0 } = row;
-  const { messages, coordinatorForced, forced } = await costOf(row);
-  const [itsMessages, itsForced] = formulas[presumed][outcome](participants - readers);
-  const nobodyChanged = readers === participants;
-  expect({ messages, forced: coordinatorForced + forced }).toEqual({
-    messages: itsMessages + 2 * readers,
-    forced: nobodyChanged ? (presumed === "commit" ? 1 : 0) : itsForced,
-  });
-});
+test.each(rows.map((row) => [titleOf(row), row] as const))(
+  "the cost matches the formula for %s",
+  async (_title, row) => {
+    const { presumed, outcome, participants, readers = 0 } = row;
+    const { messages, coordinatorForced, forced } = await costOf(row);
+    const [writerMessages, writerForced] = formulas[presumed][outcome](participants - readers);
+    const isReadOnly = readers === participants;
+    expect({ messages, forced: coordinatorForced + forced }).toEqual({
+      messages: writerMessages + 2 * readers,
+      forced: isReadOnly ? (presumed === "commit" ? 1 : 0) : writerForced,
+    });
+  },
+);
 
-test("the plain one needs 4N messages, of four participants as well", {
+test("presumed nothing needs 4N messages with four participants too", {
   timeout: 120_000,
 }, async () => {
   expect(await costRow({ presumed: "nothing", outcome: "commit", participants: 4 })).toMatchObject({
@@ -56,7 +59,7 @@ test("the plain one needs 4N messages, of four participants as well", {
   });
 });
 
-test("the table of costs", { timeout: 300_000 }, async () => {
+test("the cost table matches its golden file", { timeout: 300_000 }, async () => {
   const all: CostRow[] = [];
   for (const row of rows) all.push(await costOf(row));
   expectGolden("two-phase-commit-recovery-costs", costTable(all));

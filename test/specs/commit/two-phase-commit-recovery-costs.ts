@@ -1,4 +1,4 @@
-// What each variant costs where nothing fails, as the checker counts it: not one entry is calculated.
+// Uses the checker to measure the failure-free cost of each two-phase commit variant.
 import { check } from "../../../checker/check/check.ts";
 import {
   type CostConstants,
@@ -10,7 +10,7 @@ export interface CostRow extends Costs, Omit<CostConstants, "costs"> {}
 
 const FIELDS = ["messages", "coordinatorWrites", "coordinatorForced", "writes", "forced"] as const;
 
-/** What the shortest run costs; and a proof, over all runs, that each of them costs as much. */
+/** Returns the cost of the shortest run, after verifying that all runs cost the same. */
 export const costRow = async (constants: Omit<CostConstants, "costs">): Promise<CostRow> => {
   const run = await check(costInstance(constants), { properties: ["neverOver"] });
   const target = JSON.stringify(constants);

@@ -1,5 +1,5 @@
-// What the tests of every protocol leave out of two-phase commit with recovery: both engines on all that is small, and what
-// each variant gets by with.
+// Compares both engines on small instances of two-phase commit with recovery, and tests the
+// recovery rules.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
@@ -10,7 +10,7 @@ import {
 import * as recovery from "../../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { variantOf } from "../../../specs/commit/two-phase-commit-recovery/variants.ts";
 
-const facts = ({
+const summarize = ({
   verdict,
   states,
   generated,
@@ -42,13 +42,13 @@ test.each([
   "$target: both engines find the same states, and the counts that are recorded",
   { timeout: 120_000 },
   async (instance) => {
-    const compiled = facts(await check(instance, { hash: true }));
+    const compiled = summarize(await check(instance, { hash: true }));
     expect(compiled).toMatchObject({ verdict: "verified", mismatches: [] });
-    expect(compiled).toEqual(facts(await check(instance, { hash: true, engine: "reference" })));
+    expect(compiled).toEqual(summarize(await check(instance, { hash: true, engine: "reference" })));
   },
 );
 
-describe("what a site knows when it is back", () => {
+describe("recovery from the log", () => {
   test.each([
     ["nothing", [], "noInformation"],
     ["nothing", ["commit"], "committed"],
@@ -61,9 +61,12 @@ describe("what a site knows when it is back", () => {
     ["commit", ["collecting"], "aborted"],
     ["commit", ["collecting", "commit"], "noInformation"],
     ["commit", ["collecting", "end"], "noInformation"],
-  ] as const)("presumed %s: a coordinator with %j on disk", (presumed, stable, state) => {
-    expect(recoveredCoordinator(stable, variantOf(presumed))).toBe(state);
-  });
+  ] as const)(
+    "presumed %s: a coordinator with the records %j recovers as %s",
+    (presumed, stable, state) => {
+      expect(recoveredCoordinator(stable, variantOf(presumed))).toBe(state);
+    },
+  );
 
   test.each([
     [[], false, "aborted"],
@@ -73,7 +76,7 @@ describe("what a site knows when it is back", () => {
     [["prepared", "abort"], true, "aborted"],
     [["abort"], false, "aborted"],
   ] as const)(
-    "a participant with %j on disk, where some may have only read: %s",
+    "a participant with the records %j (read-only votes: %s) recovers as %s",
     (stable, someHaveOnlyRead, state) => {
       expect(recoveredParticipant(stable, someHaveOnlyRead)).toBe(state);
     },

@@ -1,4 +1,4 @@
-// The exercises: a transfer traced through two-phase commit, and what becomes of those whom the coordinator has left alone.
+// Textbook exercises on two-phase commit: traces of a transfer, and the outcomes after crashes.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
@@ -13,11 +13,11 @@ import { PRESUMED } from "../../../specs/commit/two-phase-commit-recovery/varian
 import { expectGolden } from "../../golden.ts";
 import { isLarge } from "../../large.ts";
 
-/** The shortest run to what the property denies. */
-const transcript = async (title: string, of: typeof nothingFails, property: string) => {
-  const { verdict, violations } = await check(of, { properties: [property] });
+/** Formats the shortest trace that violates the property. */
+const transcript = async (title: string, target: typeof nothingFails, property: string) => {
+  const { verdict, violations } = await check(target, { properties: [property] });
   expect(verdict).toBe("violated");
-  return [title, ...formatTrace(violations[0], of.spec), ""].join("\n");
+  return [title, ...formatTrace(violations[0], target.spec), ""].join("\n");
 };
 
 test.each([
@@ -34,13 +34,16 @@ test.each([
     coordinatorGone,
     "neverBlocked",
   ],
-] as const)("a transfer, traced: %s", async (name, title, of, property) => {
-  expectGolden(`two-phase-commit-recovery-${name}`, await transcript(title, of, property));
-});
+] as const)(
+  'the transfer trace "%s" matches its golden file',
+  async (name, title, target, property) => {
+    expectGolden(`two-phase-commit-recovery-${name}`, await transcript(title, target, property));
+  },
+);
 
-/** What can become of those who stand as given. */
-const ends = async (of: ReturnType<typeof situation>) => {
-  const questions = [
+/** Returns which outcomes are reachable from the given situation. */
+const findOutcomes = async (target: ReturnType<typeof situation>) => {
+  const names = [
     "deadlock",
     "allAreBack",
     "blocked",
@@ -48,18 +51,18 @@ const ends = async (of: ReturnType<typeof situation>) => {
     "someoneCommits",
     "someoneAborts",
   ];
-  const { properties } = await check(of, { properties: questions });
-  const [noDeadlock, back, blocked, decided, commit, abort] = questions.map(
+  const { properties } = await check(target, { properties: names });
+  const [noDeadlock, back, blocked, decided, commit, abort] = names.map(
     (name) => properties[name].verdict === "verified",
   );
   return { noDeadlock, back, blocked, decided, commit, abort };
 };
 
-describe("the coordinator is gone, and has asked for votes: blocked exactly when all that can be reached are ready", () => {
+describe("without the coordinator, participants block only if all reachable ones are prepared", () => {
   const blocked = { noDeadlock: true, blocked: true, decided: false, commit: false, abort: false };
   const aborts = { noDeadlock: true, blocked: false, decided: true, commit: false, abort: true };
   const commits = { noDeadlock: true, blocked: false, decided: true, commit: true, abort: false };
-  /** One that has not voted may still vote yes, and be blocked with the others. */
+  /** A participant that has not voted can still vote yes, and then blocks with the others. */
   const eitherWay = { ...aborts, blocked: true };
 
   const table: [Standing[], object][] = [
@@ -79,9 +82,9 @@ describe("the coordinator is gone, and has asked for votes: blocked exactly when
     [["prepared", "prepared", "working"], eitherWay],
   ];
   test.each(table.filter(([standings]) => isLarge || standings.length < 3))(
-    "%j",
+    "participants in the states %j",
     async (standings, expected) => {
-      expect(await ends(situation("down", standings, false))).toMatchObject(expected);
+      expect(await findOutcomes(situation("down", standings, false))).toMatchObject(expected);
     },
   );
 });
@@ -91,20 +94,20 @@ const presumptions = isLarge ? PRESUMED : PRESUMED.slice(0, 1);
 describe.each(presumptions.map((presumed) => ({ presumed })))(
   "presumed $presumed: sites crash and come back",
   ({ presumed }) => {
-    /** What can come out, once all are back. */
+    /** Returns the decisions that are possible once all sites have recovered. */
     const outcomes = async (coordinator: CoordinatorStanding, ...standings: Standing[]) => {
-      const { noDeadlock, back, commit, abort } = await ends(
+      const { noDeadlock, back, commit, abort } = await findOutcomes(
         situation(coordinator, standings, true, { presumed }),
       );
       expect({ noDeadlock, back }).toEqual({ noDeadlock: true, back: true });
       return [...(commit ? ["commit"] : []), ...(abort ? ["abort"] : [])];
     };
 
-    test("who has crashed before its vote makes all abort", async () => {
+    test("a participant that crashed before voting makes all abort", async () => {
       expect(await outcomes("waiting", "downBeforeVote", "prepared")).toEqual(["abort"]);
     });
 
-    test("who has crashed after its yes is in doubt, and does as the coordinator decides", async () => {
+    test("a participant that crashed after voting yes follows the coordinator's decision", async () => {
       expect(await outcomes("waiting", "downInDoubt", "prepared")).toEqual(["commit", "abort"]);
       expect(await outcomes("committed", "downInDoubt", "prepared")).toEqual(["commit"]);
       if (presumed !== "commit")

@@ -1,4 +1,5 @@
-// What is bound to happen in two-phase commit with recovery, what it takes, and the run in which it does not: two-phase commit blocks.
+// Tests which fairness assumptions the liveness of two-phase commit needs, and shows the run in
+// which it blocks.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { formatTrace } from "../../../checker/report/trace-text.ts";
@@ -7,8 +8,8 @@ import { expectGolden } from "../../golden.ts";
 
 type Live = typeof recovery.liveAbort1;
 
-/** The properties that are broken when nothing but what is left has to happen at last. */
-const broken = async (instance: Live, fairness: object, properties: readonly string[]) => {
+/** Returns the properties that are violated under this fairness. */
+const findViolated = async (instance: Live, fairness: object, properties: readonly string[]) => {
   const { expect: _counts, ...options } = instance.options;
   const found = await check(
     { ...instance, spec: { ...instance.spec, fairness }, options },
@@ -18,13 +19,13 @@ const broken = async (instance: Live, fairness: object, properties: readonly str
   return properties.filter((name) => found.properties[name].verdict === "violated");
 };
 
-const without = (instance: Live, action: string) => {
-  const { [action]: left, ...fairness } = instance.spec.fairness as Record<string, unknown>;
-  expect(left).toBeDefined();
+const fairnessWithout = (instance: Live, action: string) => {
+  const { [action]: removed, ...fairness } = instance.spec.fairness as Record<string, unknown>;
+  expect(removed).toBeDefined();
   return fairness;
 };
 
-describe("when all stay up at last, nearly nothing of what is fair can be left out", () => {
+describe("if all sites eventually stay up", () => {
   const properties = ["decides", "forgets", "decidesWithoutCoordinator"];
   const { liveAbort1, liveAbort, liveReader } = recovery;
   const instances = { liveAbort1, liveAbort, liveReader };
@@ -34,7 +35,7 @@ describe("when all stay up at last, nearly nothing of what is fair can be left o
     ["liveReader", "participantVotesReadOnly", ["decides", "forgets", "decidesWithoutCoordinator"]],
     ["liveAbort1", "participantVotesNo", ["forgets"]],
     ["liveAbort1", "coordinatorReceivesYes", ["decides", "forgets"]],
-    // Who has left does not know that it has voted, and votes no at last.
+    // A read-only participant forgets that it has voted, and eventually votes no.
     ["liveReader", "coordinatorReceivesReadOnly", []],
     ["liveAbort1", "coordinatorReceivesNo", ["forgets"]],
     ["liveAbort1", "coordinatorDecidesCommit", ["decides", "forgets"]],
@@ -55,21 +56,30 @@ describe("when all stay up at last, nearly nothing of what is fair can be left o
     ["liveAbort", "participantReceivesAnswer", ["decidesWithoutCoordinator"]],
     ["liveAbort1", "coordinatorFlushes", ["decides", "forgets"]],
     ["liveAbort1", "participantFlushes", ["decides", "forgets", "decidesWithoutCoordinator"]],
-  ])("%s without %s: %j", { timeout: 120_000 }, async (name, action, expected) => {
-    const instance = instances[name];
-    expect(await broken(instance, without(instance, action), properties)).toEqual(expected);
-  });
+  ])(
+    "%s without fairness for %s violates %j",
+    { timeout: 120_000 },
+    async (name, action, expected) => {
+      const instance = instances[name];
+      expect(await findViolated(instance, fairnessWithout(instance, action), properties)).toEqual(
+        expected,
+      );
+    },
+  );
 });
 
-describe("though sites crash again and again", () => {
-  const one = recovery.despiteAbort1;
-  const fairness = one.spec.fairness as Record<string, unknown>;
-  /** As fair as it was, but for the one action. */
-  const weakly = (action: string) => {
+describe("if sites crash infinitely often", () => {
+  const target = recovery.despiteAbort1;
+  const fairness = target.spec.fairness as Record<string, unknown>;
+  /** Returns the same fairness, but weak for this action. */
+  const withWeakFairness = (action: string) => {
     const fair = fairness[action] as "strong" | { strong: string[] };
     return { ...fairness, [action]: fair === "strong" ? "weak" : { weak: fair.strong } };
   };
-  /** What a crash of the coordinator takes with it is presumed afterwards, so that it need not try for ever. */
+  /**
+   * Some coordinator actions need only weak fairness, because an outcome lost in a crash is
+   * presumed afterwards.
+   */
   test.each([
     ["participantVotesYes", true],
     ["coordinatorReceivesYes", false],
@@ -80,18 +90,17 @@ describe("though sites crash again and again", () => {
     ["coordinatorPresumes", true],
     ["coordinatorFlushes", false],
     ["participantFlushes", true],
-  ])(
-    "%s must happen at last, and when it could happen again and again: %s",
-    async (action, isStrong) => {
-      expect(await broken(one, without(one, action), ["outOfDoubt"])).toEqual(["outOfDoubt"]);
-      expect(await broken(one, weakly(action), ["outOfDoubt"])).toEqual(
-        isStrong ? ["outOfDoubt"] : [],
-      );
-    },
-  );
+  ])("%s needs fairness (strong: %s)", async (action, isStrong) => {
+    expect(await findViolated(target, fairnessWithout(target, action), ["outOfDoubt"])).toEqual([
+      "outOfDoubt",
+    ]);
+    expect(await findViolated(target, withWeakFairness(action), ["outOfDoubt"])).toEqual(
+      isStrong ? ["outOfDoubt"] : [],
+    );
+  });
 });
 
-test("both engines come to the same", { timeout: 120_000 }, async () => {
+test("both engines give the same liveness verdicts", { timeout: 120_000 }, async () => {
   for (const instance of [recovery.liveAbort1, recovery.despiteCommit1]) {
     const { verdict, properties } = await check(instance);
     expect(verdict).toBe("verified");
@@ -99,7 +108,7 @@ test("both engines come to the same", { timeout: 120_000 }, async () => {
   }
 });
 
-test("two-phase commit blocks: both have voted yes, and ask, and the coordinator does not come back", async () => {
+test("two-phase commit blocks if the coordinator stays down after both votes", async () => {
   const { verdict, violations } = await check(recovery.coordinatorStaysDown, {
     properties: ["outOfDoubt"],
   });

@@ -1,5 +1,5 @@
-// What it costs to put commands into a replicated log of three servers, one after the other, while nothing fails: until the leader
-// knows that each of them is committed. The others learn of it with what they are sent next.
+// Measures the cost of committing commands in sequence on three servers without failures, until the
+// leader knows of each commit. Followers learn of it from the next message.
 import { multiPaxos } from "../../../specs/consensus/multi-paxos.ts";
 import { raft } from "../../../specs/consensus/raft/raft.ts";
 import { zab } from "../../../specs/consensus/zab-recovery.ts";
@@ -7,7 +7,7 @@ import { type Costs, costsOf } from "../costs.ts";
 
 const SERVERS = 3;
 const toOthers = { messages: SERVERS - 1 };
-/** What a server has written to disk, it tells the leader; the leader tells itself without a message. */
+/** A server forces a record and acknowledges it. The leader needs no message for its own. */
 const answer = (isLeader: boolean) => ({ messages: isLeader ? 0 : 1, forced: 1 });
 
 /** Each server is an acceptor and a replica. The first one leads. */

@@ -14,6 +14,6 @@ test.each([
     { algorithm: "ring", order: [0, 1] },
     "order: expected the ids from 1 on, each once, for example [3,1,2], got [0,1]",
   ],
-])("%j is refused", (constants, message) => {
+])("leaderElection rejects the constants %j", (constants, message) => {
   expect(() => leaderElection(constants as never)).toThrow(message);
 });

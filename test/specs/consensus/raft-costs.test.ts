@@ -24,7 +24,7 @@ const lastLines = (results: readonly MutantResult[]) =>
     .split("\n")
     .slice(-results.length - 2, -1);
 
-test("a row says what was found, where, and what the search for that alone took", () => {
+test("costTable prints each mutant's instance, property, trace length and search cost", () => {
   expect(lastLines([result, { ...neverReached, breaks: "committed" }])).toEqual([
     "mutant               instance      property broken  actions  states  seconds",
     "a vote is forgotten  one-election  electionSafety        12   2,985     0.11",
@@ -32,7 +32,7 @@ test("a row says what was found, where, and what the search for that alone took"
   ]);
 });
 
-test("what is compared is all but the seconds", () => {
+test("withoutSeconds ignores only the time column", () => {
   const compared = (cost: MutantResult["cost"], foundAfter = 12) =>
     withoutSeconds(costTable([{ ...result, cost, foundAfter }]));
   const { states } = result.cost;

@@ -1,5 +1,5 @@
-// What it costs to notice each mistake in raft, as a table. How long a search takes is another matter on every machine and in
-// every hour, so that the seconds are written down and not compared.
+// Formats the cost of finding each Raft mutant. Times vary between machines, so they are recorded
+// but not compared.
 import type { MutantResult } from "../../../checker/check/mutants.ts";
 
 const HEAD = `What it costs to notice each mistake in raft: the search for the broken property alone, by the compiled engine, on one thread.
@@ -19,7 +19,7 @@ type Row = readonly [
 ];
 
 const HEADINGS: Row = ["mutant", "instance", "property broken", "actions", "states", "seconds"];
-const NUMBERS = 3;
+const FIRST_NUMERIC_COLUMN = 3;
 
 const rowOf = ({ mutant, target, breaks, foundAfter, cost }: MutantResult): Row => [
   mutant,
@@ -36,12 +36,12 @@ export const costTable = (results: readonly MutantResult[]): string => {
   const line = (row: Row) =>
     row
       .map((cell, column) =>
-        column < NUMBERS ? cell.padEnd(widths[column]) : cell.padStart(widths[column]),
+        column < FIRST_NUMERIC_COLUMN ? cell.padEnd(widths[column]) : cell.padStart(widths[column]),
       )
       .join("  ");
   return `${HEAD}\n${rows.map(line).join("\n")}\n`;
 };
 
-/** The table without its last column, and without the room that this takes. */
+/** Removes the last column and its padding. */
 export const withoutSeconds = (table: string): string =>
   table.replace(/ +\d+\.\d\d$/gm, "").replace(/ +seconds$/gm, "");

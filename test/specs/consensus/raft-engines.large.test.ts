@@ -1,10 +1,10 @@
-// What the tests of every protocol leave out of raft: both engines on all that is small, down to the states themselves.
+// Compares the counts and state hashes of both engines on Raft's small instances.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 
-const facts = ({
+const summarize = ({
   verdict,
   states,
   generated,
@@ -41,21 +41,21 @@ test.each([
 ] as const)(
   "%#: both engines find the same states, and the counts given here",
   async (instance, counts) => {
-    const compiled = facts(await check(instance, { hash: true }));
+    const compiled = summarize(await check(instance, { hash: true }));
     expect(compiled).toMatchObject({ verdict: "verified", counts, mismatches: [] });
-    expect(compiled).toEqual(facts(await check(instance, { hash: true, engine: "reference" })));
+    expect(compiled).toEqual(summarize(await check(instance, { hash: true, engine: "reference" })));
   },
 );
 
-// Of the instances that a check of everything leaves out, those that take seconds.
+// These instances are not checked by default, but take only seconds.
 test.each([
   [raft.compactionTwo, ["returnToFollowerState", "dropStaleSnapshot"]],
   [raft.compactionCrashes, ["acknowledgeSnapshot"]],
 ] as const)(
-  "%#: snapshots with crashes come out as recorded, and each takes what the other does not",
-  async (instance, never) => {
+  "%#: a compaction instance has its recorded counts, and omits only the listed actions",
+  async (instance, neverTaken) => {
     const { verdict, mismatches, strength } = await check(instance);
     expect({ verdict, mismatches }).toEqual({ verdict: "verified", mismatches: [] });
-    expect(strength?.actionsNeverTaken).toEqual(never);
+    expect(strength?.actionsNeverTaken).toEqual(neverTaken);
   },
 );

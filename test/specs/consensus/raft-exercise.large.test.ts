@@ -1,19 +1,19 @@
-// The exercise of five servers: its three answers, as the checker gives them.
+// A textbook exercise on Raft with five servers, A to E, answered by the checker.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { aComesBack, aStaysDown } from "../../../specs/consensus/raft/exercise.ts";
 
 type Property = (typeof aStaysDown.spec.properties)[number];
 
-/** The verdict on one property, and after how many actions it is violated. */
-const answer = async (property: Property, of = aStaysDown) => {
-  const { verdict, violations } = await check(of, { properties: [property] });
+/** Returns the length of the counterexample if the property is violated, and otherwise the verdict. */
+const checkProperty = async (property: Property, target = aStaysDown) => {
+  const { verdict, violations } = await check(target, { properties: [property] });
   return verdict === "violated" ? violations[0].steps.length - 1 : verdict;
 };
 
-describe("A leads term 3, an entry of that term stands on A, B and C, and A crashes for good", () => {
-  test("something can go on: a leader is elected, and commits an entry of its own", async () => {
-    expect([await answer("succeeded"), await answer("committed")]).toEqual([
+describe("leader A replicates an entry of term 3 to B and C, and then crashes permanently", () => {
+  test("a new leader can be elected and commit an entry", async () => {
+    expect([await checkProperty("succeeded"), await checkProperty("committed")]).toEqual([
       "verified",
       "verified",
     ]);
@@ -27,24 +27,24 @@ describe("A leads term 3, an entry of that term stands on A, B and C, and A cras
     ["notE", "verified"],
     ["notDWithoutTheEntry", "verified"],
   ] as const)(
-    "who can be elected? B and C, at once; D and E not before they have the entry: %s is %s",
-    async (property, found) => {
-      expect(await answer(property)).toBe(found);
+    "only a live server with the entry can be elected: %s gives %s",
+    async (property, expected) => {
+      expect(await checkProperty(property)).toBe(expected);
     },
   );
 
-  test("a leader takes it to be committed with an entry of its own, and never without; nothing ever takes its place", async () => {
-    expect(await answer("neverKnown")).toBe(6);
-    expect(await answer("neverKnownAlone")).toBe("verified");
-    expect(await answer("neverReplaced")).toBe("verified");
+  test("the entry is committed only with one of the new term, and is never overwritten", async () => {
+    expect(await checkProperty("neverKnown")).toBe(6);
+    expect(await checkProperty("neverKnownAlone")).toBe("verified");
+    expect(await checkProperty("neverReplaced")).toBe("verified");
   });
 
-  test("every new leader keeps it", async () => {
-    expect(await answer("kept")).toBe("verified");
+  test("every new leader has the entry", async () => {
+    expect(await checkProperty("kept")).toBe("verified");
   });
 });
 
-test("an A that comes back can be elected again, and the entry is kept all the same", async () => {
-  expect(await answer("notA", aComesBack)).toBe(1);
-  expect(await answer("kept", aComesBack)).toBe("verified");
+test("if A restarts it can be reelected, and the entry still survives", async () => {
+  expect(await checkProperty("notA", aComesBack)).toBe(1);
+  expect(await checkProperty("kept", aComesBack)).toBe("verified");
 });

@@ -1,4 +1,4 @@
-// Every mistake in raft, and what it costs to notice it.
+// Checks every Raft mutant, and records the cost of finding it.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkMutant, type MutantResult } from "../../../checker/check/mutants.ts";
@@ -8,7 +8,9 @@ import { expectGolden } from "../../golden.ts";
 import { type AnyInstance, protocolOf } from "../protocol-of.ts";
 import { costTable, withoutSeconds } from "./raft-costs.ts";
 
-test("what it costs to notice each mistake in raft", { timeout: 900_000 }, async () => {
+test("every Raft mutant is killed at the cost in the golden file", {
+  timeout: 900_000,
+}, async () => {
   const bases = new Map<AnyInstance, Result>();
   const results: MutantResult[] = [];
   for (const mutant of protocolOf(raft).mutants) {

@@ -1,4 +1,4 @@
-// Raft once it has settled: what ranks of terms are good for, what fairness is needed, and how a cluster fails to elect a leader.
+// Tests the liveness spec of Raft, which replaces terms by their ranks to stay finite.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { checkMutant } from "../../../checker/check/mutants.ts";
@@ -7,7 +7,7 @@ import * as numbered from "../../../specs/consensus/raft-stable/numbered-terms.t
 import * as stable from "../../../specs/consensus/raft-stable/raft-stable.instances.ts";
 import { expectGolden } from "../../golden.ts";
 
-describe("each step with terms that are numbers is one with ranks", () => {
+describe("the spec with numbered terms refines the spec with ranks", () => {
   test.each([numbered.two, numbered.three, numbered.threeEntries])(
     "$target",
     { timeout: 120_000 },
@@ -16,7 +16,7 @@ describe("each step with terms that are numbers is one with ranks", () => {
     },
   );
 
-  test("and what is none would be noticed", async () => {
+  test("a mutant that breaks the refinement is detected", async () => {
     expect(await checkMutant(numbered.staysInItsTerm)).toMatchObject({
       killed: true,
       asPromised: true,
@@ -24,7 +24,7 @@ describe("each step with terms that are numbers is one with ranks", () => {
   });
 });
 
-test("both engines come to the same", { timeout: 120_000 }, async () => {
+test("both engines give the same result", { timeout: 120_000 }, async () => {
   const { verdict, states, cut, properties } = await check(stable.two);
   expect({ verdict, cut }).toEqual({ verdict: "verified", cut: {} });
   expect(await check(stable.two, { engine: "reference" })).toMatchObject({
@@ -42,25 +42,23 @@ test.each([
   ["append", ["commits"]],
   ["replicate", ["commits"]],
   ["commit", ["commits"]],
-])(
-  "what need not happen at last without %s: %j",
-  { timeout: 120_000 },
-  async (action, expected) => {
-    const { two } = stable;
-    const { [action]: left, ...fairness } = two.spec.fairness as Record<string, "weak">;
-    expect(left).toBeDefined();
-    const { expect: _counts, ...options } = two.options;
-    const { properties } = await check(
-      { ...two, spec: { ...two.spec, fairness }, options },
-      { properties: ["elected", "commits"] },
-    );
-    expect(
-      Object.keys(properties).filter((name) => properties[name].verdict === "violated"),
-    ).toEqual(expected);
-  },
-);
+])("dropping fairness for %s violates %j", { timeout: 120_000 }, async (action, expected) => {
+  const { two } = stable;
+  const { [action]: removed, ...fairness } = two.spec.fairness as Record<string, "weak">;
+  expect(removed).toBeDefined();
+  const { expect: _counts, ...options } = two.options;
+  const { properties } = await check(
+    { ...two, spec: { ...two.spec, fairness }, options },
+    { properties: ["elected", "commits"] },
+  );
+  expect(Object.keys(properties).filter((name) => properties[name].verdict === "violated")).toEqual(
+    expected,
+  );
+});
 
-test("servers that time out together split the votes for ever", { timeout: 120_000 }, async () => {
+test("servers that time out together can split the vote forever", {
+  timeout: 120_000,
+}, async () => {
   const { verdict, violations } = await check(stable.duel, { properties: ["elected"] });
   expect(verdict).toBe("violated");
   const title =

@@ -1,6 +1,7 @@
-// TLC counts some models otherwise: up to symmetry, and an action once for each value that makes an existential quantifier of
-// its guard true. Counted its way, ours are its published counts. They stand in the manifest.json of two folders of
-// tlaplus/Examples: specifications/Paxos and specifications/PaxosHowToWinATuringAward.
+// TLC counts states up to symmetry, and counts an action once for each witness of an existential
+// quantifier in its guard. Counted that way, our specs must match its published figures. They are
+// in the manifest.json of specifications/Paxos and specifications/PaxosHowToWinATuringAward in
+// tlaplus/Examples.
 import { expect, test } from "vitest";
 import { createSearch } from "../../../checker/check/engine.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
@@ -31,13 +32,16 @@ const values = [0, 1];
 const upTo = (ballots: number) => Array.from({ length: ballots }, (_, bal) => bal);
 const sum = (numbers: readonly number[]) => numbers.reduce((left, right) => left + right, 0);
 
-const searched = async (instance: AnyInstance) => {
+const exploreAll = async (instance: AnyInstance) => {
   const search = await createSearch("reference", buildModel(instance));
   expect(search.advance(60_000, { states: 10_000, bytes: 2 ** 30 })).toBe("exhausted");
   return { states: [...search.stored()], generated: search.generated, taken: search.taken };
 };
 
-/** In how many ways each acceptor can act in a state of voting: by quorums, and by members whose latest vote shows a value safe. */
+/**
+ * Counts a voting state's successors as TLC does: once per quorum, and per member whose latest vote
+ * shows the value safe.
+ */
 const waysToVote = (voters: readonly Voter[], ballots: number): number => {
   const votes = voters.map((each) => [...each.votes]);
   const voted = (acc: number, bal: number, val?: number) =>
@@ -51,7 +55,8 @@ const waysToVote = (voters: readonly Voter[], ballots: number): number => {
             -1,
             ...upTo(bal).filter((lesser) => quorum.some((acc) => voted(acc, lesser))),
           );
-          // A quorum whose latest vote was at c shows nothing at a lesser ballot, and one that never voted shows all by itself.
+          // Only the quorum's latest ballot can be a witness. A quorum that never voted counts
+          // once.
           return latest === -1 ? 1 : quorum.filter((acc) => voted(acc, latest, val)).length;
         }),
     );
@@ -68,8 +73,8 @@ const waysToVote = (voters: readonly Voter[], ballots: number): number => {
   );
 };
 
-test("voting with 3 ballots: 41,017 generated", async () => {
-  const { states } = await searched(voting.threeBallots);
+test("voting with 3 ballots generates TLC's 41,017 states", async () => {
+  const { states } = await exploreAll(voting.threeBallots);
   expect(1 + sum(states.map(({ acceptor }) => waysToVote(acceptor as Voter[], 3)))).toBe(41_017);
 });
 
@@ -80,7 +85,7 @@ const permutations = (size: number): number[][] =>
         Array.from({ length: size }, (_, at) => each.toSpliced(at, 0, size - 1)),
       );
 
-/** The state with its acceptors and values renamed in every way, each written down; the least stands for all of them. */
+/** A canonical form of the state: the smallest over all permutations of acceptors and values. */
 const representative = (voters: readonly Voter[]): string => {
   const renamed = permutations(3).flatMap((acceptor) =>
     permutations(2).map((value) =>
@@ -95,8 +100,8 @@ const representative = (voters: readonly Voter[]): string => {
   return renamed.sort()[0];
 };
 
-test("voting with 2 ballots: 77 states up to the symmetry of acceptors and of values, 451 generated from them", async () => {
-  const states = (await searched(voting.twoBallots)).states.map(
+test("voting with 2 ballots has TLC's 77 distinct and 451 generated states under symmetry", async () => {
+  const states = (await exploreAll(voting.twoBallots)).states.map(
     ({ acceptor }) => acceptor as Voter[],
   );
   const orbits = new Map(states.map((voters) => [representative(voters), voters]));
@@ -105,7 +110,10 @@ test("voting with 2 ballots: 77 states up to the symmetry of acceptors and of va
   expect(1 + sum([...orbits.values()].map((voters) => waysToVote(voters, 2)))).toBe(451);
 });
 
-/** In how many ways a value can be proposed in a ballot: by quorums, and by promises that report it as the latest vote. */
+/**
+ * Counts a proposal as TLC does: once per quorum, and per promise that reports the value as the
+ * latest vote.
+ */
 const waysToPropose = (messages: Messages, bal: number, val: number): number =>
   sum(
     pairs.map((quorum) => {
@@ -120,8 +128,8 @@ const waysToPropose = (messages: Messages, bal: number, val: number): number =>
     }),
   );
 
-test("paxos with 2 ballots: 23,563 generated", async () => {
-  const { states, generated, taken } = await searched(paxos.twoBallots);
+test("Paxos with 2 ballots generates TLC's 23,563 states", async () => {
+  const { states, generated, taken } = await exploreAll(paxos.twoBallots);
   const ways = states.flatMap((state) => {
     const messages = state.messages as Messages;
     const open = upTo(2).filter((bal) => messages.where({ type: "2a", bal }).length === 0);

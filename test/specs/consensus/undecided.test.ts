@@ -1,5 +1,6 @@
-// What a finite model can say of Fischer, Lynch and Paterson's theorem ("Impossibility of Distributed Consensus with One Faulty
-// Process", JACM 32(2), 1985): at every bound on ballots there is a run that spends them all and has decided nothing.
+// A finite version of the theorem of Fischer, Lynch and Paterson ("Impossibility of Distributed
+// Consensus with One Faulty Process", JACM 32(2), 1985): for any bound on ballots, some run uses
+// them all without deciding.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { paxos } from "../../../specs/consensus/paxos.ts";
@@ -7,34 +8,34 @@ import { voting } from "../../../specs/consensus/voting.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 
-const actionsTo = async (
-  one: Parameters<typeof check>[0],
+const stepsToWitness = async (
+  target: Parameters<typeof check>[0],
   witness: string,
 ): Promise<number | undefined> => {
-  const { verdict, strength } = await check(one, { properties: [witness], symmetry: true });
+  const { verdict, strength } = await check(target, { properties: [witness], symmetry: true });
   expect(verdict).toBe("verified");
   return strength?.witnesses[witness];
 };
 
-describe("every ballot is spent, and nothing is decided", () => {
+describe("a run can use all ballots without a decision", () => {
   test.each(isLarge ? [1, 2, 3, 4] : [1, 2, 3])(
-    "voting, %i ballots: one vote in each but the last, to which all three come then",
+    "in voting with %i ballots, by one vote in each earlier ballot and three moves to the last",
     async (ballots) => {
-      const one = instance(
+      const target = instance(
         voting,
         { acceptors: 3, values: 2, ballots },
         { deadlockAllowed: "the ballots have run out" },
       );
-      expect(await actionsTo(one, "undecided")).toBe(ballots - 1 + 3);
+      expect(await stepsToWitness(target, "undecided")).toBe(ballots - 1 + 3);
     },
   );
 
   test.each([1, 2, 3])(
-    "paxos, %i ballots: each is begun, and two acceptors promise",
+    "in Paxos with %i ballots, by one prepare and two promises in each",
     async (ballots) => {
-      expect(await actionsTo(instance(paxos, { acceptors: 3, values: 2, ballots }), "duel")).toBe(
-        3 * ballots,
-      );
+      expect(
+        await stepsToWitness(instance(paxos, { acceptors: 3, values: 2, ballots }), "duel"),
+      ).toBe(3 * ballots);
     },
   );
 });

@@ -17,7 +17,7 @@ type NodeOf = (key: number) => number;
 
 const hash = (key: number) => hashOf(String(key));
 
-/** Before the join, and after it. */
+/** Each scheme returns its key assignment before and after the join. */
 const byRanges = (): readonly [NodeOf, NodeOf] => {
   const before: RangeTable<number> = [0, 1, 2, 3].map((owner) => ({
     from: (owner * KEYS) / NODES,
@@ -35,13 +35,13 @@ const bySlotTable = (): readonly [NodeOf, NodeOf] => {
   return [(key) => before[bySlots(hash(key), SLOTS)], (key) => after[bySlots(hash(key), SLOTS)]];
 };
 
-const onRing = (places: number): readonly [NodeOf, NodeOf] => {
+const onRing = (tokens: number): readonly [NodeOf, NodeOf] => {
   const names = Array.from({ length: NODES + 1 }, (_, node) => String(node));
   const positions = Object.fromEntries(
     names.map((name) => [
       name,
-      Array.from({ length: places }, (_, place) =>
-        toDegrees(hashOf(`node ${name}, place ${place}`)),
+      Array.from({ length: tokens }, (_, token) =>
+        toDegrees(hashOf(`node ${name}, place ${token}`)),
       ),
     ]),
   );
@@ -52,7 +52,7 @@ const onRing = (places: number): readonly [NodeOf, NodeOf] => {
   ];
 };
 
-const ways: Readonly<Record<string, () => readonly [NodeOf, NodeOf]>> = {
+const schemes: Readonly<Record<string, () => readonly [NodeOf, NodeOf]>> = {
   "ranges of the key": byRanges,
   "hash mod N": () => [
     (key) => byRemainder(hash(key), NODES),
@@ -69,32 +69,32 @@ const ways: Readonly<Record<string, () => readonly [NodeOf, NodeOf]>> = {
 
 export interface Measured {
   readonly way: string;
-  /** Keys that have another node after the join. */
+  /** The number of keys that move in the join. */
   readonly moved: number;
-  /** Keys of the fullest node, before and after. */
+  /** The number of keys on the fullest node, before and after the join. */
   readonly fullest: readonly [number, number];
-  /** Nodes with some of the successive keys. */
+  /** The number of nodes that a range query contacts. */
   readonly asked: number;
-  /** Of the keys that are added at the end, those that go to the same node. */
+  /** The largest number of new keys that go to one node. */
   readonly hottest: number;
 }
 
 const keys = (from: number, count: number) => Array.from({ length: count }, (_, i) => from + i);
-const most = (nodes: readonly number[]) => {
+const largestLoad = (nodes: readonly number[]) => {
   const counts = new Map<number, number>();
   for (const node of nodes) counts.set(node, (counts.get(node) ?? 0) + 1);
   return Math.max(...counts.values());
 };
 
 export const compare = (): readonly Measured[] =>
-  Object.entries(ways).map(([way, nodesOf]) => {
+  Object.entries(schemes).map(([way, nodesOf]) => {
     const [before, after] = nodesOf();
     const all = keys(0, KEYS);
     return {
       way,
       moved: all.filter((key) => before(key) !== after(key)).length,
-      fullest: [most(all.map(before)), most(all.map(after))],
+      fullest: [largestLoad(all.map(before)), largestLoad(all.map(after))],
       asked: new Set(keys(KEYS / 2, ASKED).map(before)).size,
-      hottest: most(keys(KEYS, ADDED).map(before)),
+      hottest: largestLoad(keys(KEYS, ADDED).map(before)),
     };
   });

@@ -1,4 +1,5 @@
-// Customers of 20 MB at one site and orders of 5,000 MB at another, of which one in twenty is of these customers.
+// Sample data: 20 MB of customers at one site, and 5,000 MB of orders at another. One order in
+// twenty belongs to these customers.
 import { hashOf } from "../../../specs/partitioning/hash.ts";
 import type { Part, Query } from "../../../specs/partitioning/join-strategies.ts";
 import type { Sizes } from "../../../specs/partitioning/run-join.ts";

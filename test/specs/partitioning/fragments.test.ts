@@ -26,12 +26,12 @@ const employees: Rows = [
 ];
 
 /** Which of the three laws hold. */
-const laws = (relation: Rows, fragments: readonly Rows[]) => ({
+const checkLaws = (relation: Rows, fragments: readonly Rows[]) => ({
   complete: isComplete(relation, fragments, "id"),
   disjoint: isDisjoint(relation, fragments, "id"),
   reconstructed: isReconstructed(relation, fragments, "id"),
 });
-const ALL = { complete: true, disjoint: true, reconstructed: true };
+const ALL_HOLD = { complete: true, disjoint: true, reconstructed: true };
 
 const departmentsIn = (city: string) =>
   fragmentOf(departments, "id", { where: (row) => row.city === city });
@@ -41,53 +41,53 @@ const pay = fragmentOf(employees, "id", { columns: ["salary"] });
 const withoutPay = { columns: ["name", "department"] };
 const names = (rows: Rows) => rows.map(({ name }) => name);
 
-describe("employees and departments over New York, London and Tokyo", () => {
-  test("departments by their city: horizontal", () => {
+describe("a fragmentation is complete, disjoint and reconstructible", () => {
+  test("horizontal: departments by city", () => {
     expect(CITIES.map((city) => names(departmentsIn(city)))).toEqual([
       ["Sales", "Accounts"],
       ["Research"],
       ["Support"],
     ]);
-    expect(laws(departments, CITIES.map(departmentsIn))).toEqual(ALL);
+    expect(checkLaws(departments, CITIES.map(departmentsIn))).toEqual(ALL_HOLD);
   });
 
-  test("employees where their department is: derived horizontal", () => {
+  test("derived horizontal: employees by their department's city", () => {
     expect(CITIES.map((city) => names(employeesIn(city)))).toEqual([
       ["Ann", "Dora"],
       ["Ben", "Emil"],
       ["Chie"],
     ]);
-    expect(laws(employees, CITIES.map(employeesIn))).toEqual(ALL);
+    expect(checkLaws(employees, CITIES.map(employeesIn))).toEqual(ALL_HOLD);
   });
 
-  test("what they earn apart from the rest: vertical", () => {
+  test("vertical: salaries apart from the other columns", () => {
     expect(pay[0]).toEqual({ id: 10, salary: 900 });
-    expect(laws(employees, [pay, fragmentOf(employees, "id", withoutPay)])).toEqual(ALL);
+    expect(checkLaws(employees, [pay, fragmentOf(employees, "id", withoutPay)])).toEqual(ALL_HOLD);
   });
 
-  test("what they earn in New York, the rest where they work: hybrid", () => {
+  test("hybrid: salaries apart, and the other columns by city", () => {
     const rest = CITIES.map((city) => fragmentOf(employeesIn(city), "id", withoutPay));
-    expect(laws(employees, [pay, ...rest])).toEqual(ALL);
+    expect(checkLaws(employees, [pay, ...rest])).toEqual(ALL_HOLD);
     expect(reconstruct([pay, ...rest], "id")).toHaveLength(5);
   });
 });
 
-describe("each law is lost by a mistake of its own", () => {
-  test("completeness: nobody has thought of the department that is to be opened", () => {
+describe("a faulty fragmentation violates", () => {
+  test("completeness if a row belongs to no fragment", () => {
     const planned: Row = { id: 15, name: "Finn", salary: 600, department: 5 };
     const lost = { complete: false, disjoint: true, reconstructed: false };
-    expect(laws([...employees, planned], CITIES.map(employeesIn))).toEqual(lost);
+    expect(checkLaws([...employees, planned], CITIES.map(employeesIn))).toEqual(lost);
   });
 
-  test("disjointness: fragments that overlap", () => {
+  test("disjointness if fragments overlap", () => {
     const low = fragmentOf(employees, "id", { where: ({ salary }) => Number(salary) <= 800 });
     const high = fragmentOf(employees, "id", { where: ({ salary }) => Number(salary) >= 800 });
-    expect(laws(employees, [low, high])).toEqual({ ...ALL, disjoint: false });
+    expect(checkLaws(employees, [low, high])).toEqual({ ...ALL_HOLD, disjoint: false });
   });
 
-  test("reconstruction: a row that was deleted in the relation, and not in its fragment", () => {
-    expect(laws(employees.slice(1), CITIES.map(employeesIn))).toEqual({
-      ...ALL,
+  test("reconstruction if a fragment keeps a deleted row", () => {
+    expect(checkLaws(employees.slice(1), CITIES.map(employeesIn))).toEqual({
+      ...ALL_HOLD,
       reconstructed: false,
     });
   });

@@ -11,7 +11,7 @@ test("FNV-1a gives the hashes that its authors list", () => {
   expect(["", "a", "foobar"].map(fnv1a)).toEqual([0x811c9dc5, 0xe40c292c, 0xbf9cf968]);
 });
 
-test("10,000 successive keys are spread evenly over 10 nodes, either way", () => {
+test("byRemainder and bySlots spread 10,000 consecutive keys evenly over 10 nodes", () => {
   for (const nodeOf of [byRemainder, bySlots]) {
     const counts = Array.from({ length: 10 }, () => 0);
     for (let key = 0; key < 10_000; key++) counts[nodeOf(hashOf(String(key)), 10)] += 1;

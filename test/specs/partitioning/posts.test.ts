@@ -1,3 +1,6 @@
+// Compares three partition keys for the table in posts.ts: time, hashed id, and hashed user with
+// time. Each list of expected values is in that order.
+
 import { expect, test } from "vitest";
 import { matches, nodesFor, rowsRead } from "../../../specs/partitioning/table-key.ts";
 import { keys, load, newest, posts, queries } from "./posts.ts";
@@ -8,22 +11,25 @@ test.each([
   ["one post", [4, 1, 4], [1_000, 1, 1_000]],
   ["a user's posts of the last day", [1, 4, 1], [100, 1_000, 2]],
   ["all posts of the last day", [1, 4, 4], [100, 1_000, 1_000]],
-] as const)("%s: nodes asked by each key, and rows read", (name, nodes, rows) => {
-  const query = queries[name];
-  expect(names.map((key) => nodesFor(keys[key], query).length)).toEqual(nodes);
-  expect(names.map((key) => rowsRead(keys[key], query, posts).length)).toEqual(rows);
-});
+] as const)(
+  "the query for %s touches the expected nodes and rows under each key",
+  (name, nodes, rows) => {
+    const query = queries[name];
+    expect(names.map((key) => nodesFor(keys[key], query).length)).toEqual(nodes);
+    expect(names.map((key) => rowsRead(keys[key], query, posts).length)).toEqual(rows);
+  },
+);
 
-test("what a query asks for is where it looks", () => {
+test("the rows that a query reads include all rows that match it", () => {
   for (const query of Object.values(queries)) {
-    const wanted = posts.filter((row) => matches(query, row));
-    expect(wanted).not.toEqual([]);
+    const matching = posts.filter((row) => matches(query, row));
+    expect(matching).not.toEqual([]);
     for (const key of names)
-      expect(rowsRead(keys[key], query, posts)).toEqual(expect.arrayContaining(wanted));
+      expect(rowsRead(keys[key], query, posts)).toEqual(expect.arrayContaining(matching));
   }
 });
 
-test("the load of each node, of all posts and of the newest: by time, the newest all go to one", () => {
+test("partitioning by time sends all new posts to one node, while hashing spreads them", () => {
   expect(names.map((key) => load(keys[key], posts))).toEqual([
     [250, 250, 250, 250],
     [232, 286, 236, 246],

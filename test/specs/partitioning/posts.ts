@@ -16,7 +16,7 @@ const write = (first: number, count: number): readonly Row[] =>
   }));
 
 export const posts: readonly Row[] = write(0, 1_000);
-/** Those of the eleventh day. */
+/** The posts of the eleventh day. */
 export const newest: readonly Row[] = write(1_000, 100);
 
 export const keys = {

@@ -12,9 +12,9 @@ import { MB, query, sites, sizes, upTo } from "./customers-and-orders.ts";
 
 const names = Object.keys(strategies) as StrategyName[];
 
-describe("over any number of sites, and however the rows lie", () => {
+describe("for any number of sites and any placement of rows", () => {
   test.each(names.filter((name) => name !== "collocated"))(
-    "%s returns what the query returns at one site",
+    "%s returns the same rows as a local join",
     (name) => {
       fc.assert(
         fc.property(
@@ -48,7 +48,7 @@ describe("over any number of sites, and however the rows lie", () => {
   );
 });
 
-describe("customers of 20 MB at one site, where the answer is wanted, and orders of 5,000 MB at another", () => {
+describe("joining 20 MB of local customers with 5,000 MB of remote orders", () => {
   test.each([
     ["ship-whole", 0, 5_000],
     ["push-down", 0, 5_000],
@@ -62,11 +62,11 @@ describe("customers of 20 MB at one site, where the answer is wanted, and orders
     expect([run.exchanged / MB, run.returned / MB]).toEqual([exchanged, returned]);
   });
 
-  test("where the answer is wanted with the orders, only the customers travel", () => {
+  test("only the customers are sent if the query runs at the orders' site", () => {
     expect(runJoin("ship-whole", query, sites, 1, sizes).returned).toBe(20 * MB);
   });
 
-  test("where a tenth of each row is asked for, a tenth travels, unless rows are shipped whole", () => {
+  test("projecting a tenth of each row sends a tenth with push-down, but everything with ship-whole", () => {
     const narrow = { ...sizes, projected: 0.1 };
     expect(runJoin("push-down", query, sites, 0, narrow).returned / MB).toBeCloseTo(500);
     expect(runJoin("ship-whole", query, sites, 0, narrow).returned / MB).toBe(5_000);

@@ -30,9 +30,9 @@ const atomicCommitment = ({
       coordinator: record({
         alive: boolean,
         decision: Decision,
-        asked: mapOf(Participant, boolean),
+        requested: mapOf(Participant, boolean),
         votes: mapOf(Participant, oneOf("none", "yes", "no")),
-        told: mapOf(Participant, Decision),
+        sent: mapOf(Participant, Decision),
       }),
       participant: mapOf(
         Participant,
@@ -41,30 +41,39 @@ const atomicCommitment = ({
           vote: oneOf("yes", "no"),
           voted: boolean,
           decision: Decision,
-          /** What it has passed on to each other one. Its own entry is what it has heard itself. */
-          told: mapOf(Participant, Decision),
+          /**
+           * The decision forwarded to each participant. Its own entry is the decision that it
+           * received.
+           */
+          sent: mapOf(Participant, Decision),
         }),
       ),
     },
     init: {
       params: { inFavour: subsets(Participant) },
       state: ({ inFavour }) => ({
-        coordinator: { alive: true, decision: "none", asked: false, votes: "none", told: "none" },
+        coordinator: {
+          alive: true,
+          decision: "none",
+          requested: false,
+          votes: "none",
+          sent: "none",
+        },
         participant: (p) => ({
           alive: true,
           vote: inFavour.includes(p) ? "yes" : "no",
           voted: false,
           decision: "none",
-          told: "none",
+          sent: "none",
         }),
       }),
     },
     actions: {
       coordinatorAsks: {
         params,
-        guard: ({ coordinator }, { p }) => coordinator.alive && !coordinator.asked[p],
+        guard: ({ coordinator }, { p }) => coordinator.alive && !coordinator.requested[p],
         effect: (s, { p }) => {
-          s.coordinator.asked[p] = true;
+          s.coordinator.requested[p] = true;
         },
       },
       coordinatorHears: {
@@ -72,7 +81,7 @@ const atomicCommitment = ({
         guard: ({ coordinator, participant }, { p }) =>
           coordinator.alive &&
           coordinator.decision === "none" &&
-          Participant.every((q) => coordinator.asked[q]) &&
+          Participant.every((q) => coordinator.requested[q]) &&
           coordinator.votes[p] === "none" &&
           participant[p].voted,
         effect: (s, { p }) => {
@@ -84,7 +93,7 @@ const atomicCommitment = ({
         guard: ({ coordinator, participant }, { p }) =>
           coordinator.alive &&
           coordinator.decision === "none" &&
-          Participant.every((q) => coordinator.asked[q]) &&
+          Participant.every((q) => coordinator.requested[q]) &&
           coordinator.votes[p] === "none" &&
           !participant[p].alive &&
           !participant[p].voted,
@@ -106,9 +115,9 @@ const atomicCommitment = ({
       coordinatorTells: {
         params,
         guard: ({ coordinator }, { p }) =>
-          coordinator.alive && coordinator.decision !== "none" && coordinator.told[p] === "none",
+          coordinator.alive && coordinator.decision !== "none" && coordinator.sent[p] === "none",
         effect: (s, { p }) => {
-          s.coordinator.told[p] = s.coordinator.decision;
+          s.coordinator.sent[p] = s.coordinator.decision;
         },
       },
       coordinatorDies: {
@@ -120,7 +129,7 @@ const atomicCommitment = ({
 
       vote: {
         params,
-        guard: (s, { p }) => s.participant[p].alive && s.coordinator.asked[p],
+        guard: (s, { p }) => s.participant[p].alive && s.coordinator.requested[p],
         effect: (s, { p }) => {
           s.participant[p].voted = true;
         },
@@ -142,7 +151,7 @@ const atomicCommitment = ({
           participant[p].alive &&
           participant[p].decision === "none" &&
           !coordinator.alive &&
-          !coordinator.asked[p],
+          !coordinator.requested[p],
         effect: (s, { p }) => {
           s.participant[p].decision = "abort";
         },
@@ -153,9 +162,9 @@ const atomicCommitment = ({
         guard: ({ coordinator, participant }, { p }) =>
           participant[p].alive &&
           participant[p].decision === "none" &&
-          coordinator.told[p] !== "none",
+          coordinator.sent[p] !== "none",
         effect: (s, { p }) => {
-          s.participant[p].decision = s.coordinator.told[p];
+          s.participant[p].decision = s.coordinator.sent[p];
         },
       },
       participantDies: {
@@ -171,10 +180,10 @@ const atomicCommitment = ({
         params,
         guard: ({ coordinator, participant }, { p }) =>
           participant[p].alive &&
-          participant[p].told[p] === "none" &&
-          coordinator.told[p] !== "none",
+          participant[p].sent[p] === "none" &&
+          coordinator.sent[p] !== "none",
         effect: (s, { p }) => {
-          s.participant[p].told[p] = s.coordinator.told[p];
+          s.participant[p].sent[p] = s.coordinator.sent[p];
         },
       },
       hearFromOther: {
@@ -183,10 +192,10 @@ const atomicCommitment = ({
         guard: ({ participant }, { p, q }) =>
           p !== q &&
           participant[p].alive &&
-          participant[p].told[p] === "none" &&
-          participant[q].told[p] !== "none",
+          participant[p].sent[p] === "none" &&
+          participant[q].sent[p] !== "none",
         effect: (s, { p, q }) => {
-          s.participant[p].told[p] = s.participant[q].told[p];
+          s.participant[p].sent[p] = s.participant[q].sent[p];
         },
       },
       passOn: {
@@ -195,19 +204,19 @@ const atomicCommitment = ({
         guard: ({ participant }, { p, q }) =>
           p !== q &&
           participant[p].alive &&
-          participant[p].told[p] !== "none" &&
-          participant[p].told[q] === "none",
+          participant[p].sent[p] !== "none" &&
+          participant[p].sent[q] === "none",
         effect: (s, { p, q }) => {
-          s.participant[p].told[q] = s.participant[p].told[p];
+          s.participant[p].sent[q] = s.participant[p].sent[p];
         },
       },
       decideAfterAll: {
         when: reliable,
         params,
         guard: ({ participant }, { p }) =>
-          participant[p].alive && Participant.every((q) => participant[p].told[q] !== "none"),
+          participant[p].alive && Participant.every((q) => participant[p].sent[q] !== "none"),
         effect: (s, { p }) => {
-          s.participant[p].decision = s.participant[p].told[p];
+          s.participant[p].decision = s.participant[p].sent[p];
         },
       },
       /** Nobody alive has heard of a decision, or can still hear of one. */
@@ -220,11 +229,11 @@ const atomicCommitment = ({
             participant[p].alive &&
             participant[p].decision === "none" &&
             !coordinator.alive &&
-            Participant.every((q) => !isAlive(q) || coordinator.told[q] === "none") &&
+            Participant.every((q) => !isAlive(q) || coordinator.sent[q] === "none") &&
             Participant.every(
               (q) =>
                 isAlive(q) ||
-                Participant.every((r) => !isAlive(r) || participant[q].told[r] === "none"),
+                Participant.every((r) => !isAlive(r) || participant[q].sent[r] === "none"),
             )
           );
         },

@@ -24,7 +24,7 @@ const backupManager = ({ resourceManagers }: { resourceManagers: number }) => {
           done: boolean,
         }),
       ),
-      /** What resource managers can see of a decision: nothing after its manager has failed. */
+      /** The decision as resource managers see it. It is hidden after its manager fails. */
       decision: oneOf("none", "commit", "abort", "hidden"),
       manager: mapOf(Manager, oneOf("waiting", "commit", "abort", "told", "done")),
     },

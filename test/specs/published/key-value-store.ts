@@ -17,7 +17,7 @@ const keyValueStore = ({ keys, transactions }: { keys: number; transactions: num
   const Key = ids("key", keys);
   const Txn = ids("txn", transactions);
   const Keys = subsets(Key).filter((some) => some.length > 0);
-  /** What is stored is the transaction that wrote it. */
+  /** A value is the id of the transaction that wrote it. */
   const Value = optional(Txn);
 
   return spec({
@@ -32,7 +32,7 @@ const keyValueStore = ({ keys, transactions }: { keys: number; transactions: num
           reads: setOf(Key),
           writes: setOf(Key),
           snapshot: mapOf(Key, Value),
-          /** What it has read. */
+          /** The values that the transaction has read. */
           found: mapOf(Key, Value),
           /** The keys that others have written since it began. */
           missed: setOf(Key),

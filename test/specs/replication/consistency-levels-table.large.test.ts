@@ -1,13 +1,13 @@
-// What each pair of consistency levels promises, as the checker decides it: not one entry is calculated.
+// Generates the manual's table of consistency levels. The checker decides every entry.
 import { expect, test } from "vitest";
 import * as levels from "../../../specs/replication/consistency-levels.instances.ts";
 import type { ConsistencyLevels, Level } from "../../../specs/replication/consistency-levels.ts";
 import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import { type AnyInstance, protocolOf } from "../protocol-of.ts";
-import { brokenPromises, type Decided } from "./promises.ts";
+import { checkGuarantees, type GuaranteeResults } from "./guarantees.ts";
 
-interface Row extends ConsistencyLevels, Decided {
+interface Row extends ConsistencyLevels, GuaranteeResults {
   readonly instance: AnyInstance;
 }
 
@@ -19,7 +19,7 @@ for (const instance of protocolOf(levels).instances.filter(
   rows.push({
     ...(instance.constants as ConsistencyLevels),
     instance,
-    ...(await brokenPromises(runs, instance)),
+    ...(await checkGuarantees(runs, instance)),
   });
 }
 
@@ -60,14 +60,15 @@ ${tableOf(true)}`;
 const rowOf = (write: Level, read: Level, repair = false) =>
   rows.find((row) => row.write === write && row.read === read && (row.repair ?? false) === repair)!;
 
-test("the table of consistency levels", () => {
+test("the manual's table of consistency levels is up to date", () => {
   expectTable("consistency-levels", page());
   runs.expectPage();
 });
 
-test("a client reads its own writes exactly where each W of the replicas meet each R that it may ask", () => {
-  // In its own data centre, of which a quorum of all six holds one replica at least.
-  const meet: Readonly<Record<Level, readonly Level[]>> = {
+test("read-your-writes holds exactly if every write quorum intersects every read quorum", () => {
+  // The read levels that intersect each write level. A global quorum may include only one local
+  // replica.
+  const intersecting: Readonly<Record<Level, readonly Level[]>> = {
     ONE: ["ALL"],
     LOCAL_QUORUM: ["LOCAL_QUORUM", "ALL"],
     QUORUM: ["QUORUM", "ALL"],
@@ -76,12 +77,12 @@ test("a client reads its own writes exactly where each W of the replicas meet ea
   for (const { write, read, instance, broken } of rows) {
     expect([instance.name, broken.readYourWrites === undefined]).toEqual([
       instance.name,
-      meet[write].includes(read),
+      intersecting[write].includes(read),
     ]);
   }
 });
 
-test("QUORUM for both is linearizable with read repair alone", () => {
+test("QUORUM reads and writes are linearizable only with read repair", () => {
   expect(rowOf("QUORUM", "QUORUM").broken).toEqual({ monotonicReads: 4, linearizable: 4 });
   expect(rowOf("QUORUM", "QUORUM", true).broken).toEqual({});
 });

@@ -1,4 +1,5 @@
-// The pairs that keep all promises, and one that keeps none. The table decides every pair, and the large tests check them all.
+// Checks the pairs of levels with all guarantees, and one with none. The long suite checks every
+// pair.
 import * as levels from "../../../specs/replication/consistency-levels.instances.ts";
 import { testProtocol } from "../test-protocol.ts";
 

@@ -1,4 +1,5 @@
-// The merge of each data type is the join of a semilattice, and updates only go up in it: tried on all states of all short runs.
+// Checks on all short runs that each CRDT's merge is a semilattice join, and that its updates are
+// inflationary.
 import { describe, expect, test } from "vitest";
 import { counterType, joined } from "../../../specs/replication/crdts/crdt-counter.ts";
 import { registerType } from "../../../specs/replication/crdts/crdt-register.ts";
@@ -12,7 +13,7 @@ const STEPS = 3;
 interface Run<E> {
   /** The state of each replica, and how many updates it has made. */
   readonly replicas: readonly { readonly state: readonly E[]; readonly count: number }[];
-  /** All states that there were: only these can ever meet. */
+  /** All states of the run. Only states of the same run can be merged. */
   readonly states: readonly (readonly E[])[];
 }
 
@@ -20,8 +21,8 @@ interface Run<E> {
 const runsOf = <E, U extends string>(type: StateBased<E, U>): Run<E>[] => {
   const next = ({ replicas, states }: Run<E>): Run<E>[] =>
     replicas.flatMap(({ state, count }, i) => {
-      const updated = type.updates.map((does) => ({
-        state: type.update(state, does, { by: i + 1, count: count + 1 }),
+      const updated = type.updates.map((update) => ({
+        state: type.update(state, update, { by: i + 1, count: count + 1 }),
         count: count + 1,
       }));
       const merged = { state: type.merge(state, replicas[1 - i].state), count };
@@ -37,28 +38,32 @@ const runsOf = <E, U extends string>(type: StateBased<E, U>): Run<E>[] => {
 };
 
 /** The laws that are broken in some run. */
-const broken = <E, U extends string>(type: StateBased<E, U>, merge = type.merge): string[] => {
+const findBrokenLaws = <E, U extends string>(
+  type: StateBased<E, U>,
+  merge = type.merge,
+): string[] => {
   const laws = new Set<string>();
-  const hold = (law: string, one: readonly E[], other: readonly E[]) => {
+  const checkLaw = (law: string, one: readonly E[], other: readonly E[]) => {
     if (JSON.stringify(one) !== JSON.stringify(other)) laws.add(law);
   };
   for (const { states } of runsOf(type)) {
     for (const a of states) {
-      hold("idempotent", merge(a, a), a);
+      checkLaw("idempotent", merge(a, a), a);
       for (const b of states) {
-        hold("commutative", merge(a, b), merge(b, a));
-        for (const c of states) hold("associative", merge(merge(a, b), c), merge(a, merge(b, c)));
+        checkLaw("commutative", merge(a, b), merge(b, a));
+        for (const c of states)
+          checkLaw("associative", merge(merge(a, b), c), merge(a, merge(b, c)));
       }
     }
   }
   return [...laws].sort();
 };
 
-/** The updates after which the state before is not below the state after. */
-const shrinking = <E, U extends string>(type: StateBased<E, U>): string[] =>
-  type.updates.filter((does) =>
+/** Returns the updates whose result is not at least the previous state. */
+const findNonInflationaryUpdates = <E, U extends string>(type: StateBased<E, U>): string[] =>
+  type.updates.filter((update) =>
     runsOf(type).some(({ replicas: [{ state, count }] }) => {
-      const after = type.update(state, does, { by: 1, count: count + 1 });
+      const after = type.update(state, update, { by: 1, count: count + 1 });
       return JSON.stringify(type.merge(state, after)) !== JSON.stringify(after);
     }),
   );
@@ -67,38 +72,46 @@ describe.each([
   [
     "PN-counter",
     () => [
-      broken(counterType({ ...sizes, decrements: true })),
-      shrinking(counterType({ ...sizes, decrements: true })),
+      findBrokenLaws(counterType({ ...sizes, decrements: true })),
+      findNonInflationaryUpdates(counterType({ ...sizes, decrements: true })),
     ],
   ],
   [
     "last-writer-wins register",
-    () => [broken(registerType(sizes)), shrinking(registerType(sizes))],
+    () => [findBrokenLaws(registerType(sizes)), findNonInflationaryUpdates(registerType(sizes))],
   ],
-  ["observed-remove set", () => [broken(setType(sizes)), shrinking(setType(sizes))]],
-  ["sequence", () => [broken(sequenceType(sizes)), shrinking(sequenceType(sizes))]],
+  [
+    "observed-remove set",
+    () => [findBrokenLaws(setType(sizes)), findNonInflationaryUpdates(setType(sizes))],
+  ],
+  [
+    "sequence",
+    () => [findBrokenLaws(sequenceType(sizes)), findNonInflationaryUpdates(sequenceType(sizes))],
+  ],
 ])("%s", (_, laws) => {
   test("merges commute, associate and are idempotent, and updates only add", () => {
     expect(laws()).toEqual([[], []]);
   });
 });
 
-test("a counter that adds up when it merges is not idempotent", () => {
+test("a merge that sums the counters is not idempotent", () => {
   const type = counterType(sizes);
-  expect(broken(type, (one, other) => joined(one, other, (a, b) => a + b))).toEqual(["idempotent"]);
+  expect(findBrokenLaws(type, (one, other) => joined(one, other, (a, b) => a + b))).toEqual([
+    "idempotent",
+  ]);
 });
 
-test("to keep the state that arrives last is not commutative", () => {
-  expect(broken(setType(sizes), (_, other) => [...other])).toEqual(["commutative"]);
+test("a merge that keeps the last state is not commutative", () => {
+  expect(findBrokenLaws(setType(sizes), (_, other) => [...other])).toEqual(["commutative"]);
 });
 
 describe("a sequence", () => {
   const type = sequenceType(sizes);
   type Text = Parameters<typeof type.merge>[0];
   const nameOf = ({ time, by }: Text[number]) => `${time}.${by}`;
-  const shown = (text: Text) => text.filter(({ deleted }) => !deleted).map(nameOf);
+  const visible = (text: Text) => text.filter(({ deleted }) => !deleted).map(nameOf);
 
-  test("orders what two replicas have in common alike, whatever else they have seen", () => {
+  test("orders shared elements the same way on all replicas", () => {
     for (const { states } of runsOf(type)) {
       for (const one of states) {
         for (const other of states) {
@@ -110,14 +123,14 @@ describe("a sequence", () => {
     }
   });
 
-  test("shows at once what was edited, where it was edited", () => {
+  test("applies a local edit immediately at its position", () => {
     for (const { replicas } of runsOf(type)) {
       const [{ state, count }] = replicas;
-      const edited = (does: (typeof type.updates)[number]) =>
-        shown(type.update(state, does, { by: 1, count: count + 1 }));
-      expect(edited("insert first").slice(1)).toEqual(shown(state));
-      expect(edited("insert last").slice(0, -1)).toEqual(shown(state));
-      expect(edited("delete first")).toEqual(shown(state).slice(1));
+      const edited = (update: (typeof type.updates)[number]) =>
+        visible(type.update(state, update, { by: 1, count: count + 1 }));
+      expect(edited("insert first").slice(1)).toEqual(visible(state));
+      expect(edited("insert last").slice(0, -1)).toEqual(visible(state));
+      expect(edited("delete first")).toEqual(visible(state).slice(1));
     }
   });
 });

@@ -8,9 +8,12 @@ import { type MultiLeader, multiLeader } from "../../../specs/replication/multi-
 const titles = titlesByTime.constants as MultiLeader;
 const { init } = titlesByTime.options;
 
-/** The verdict on this: in every fair run, each replica holds the titles of these times at last, and no others. */
+/**
+ * Checks that in every fair run, all replicas end up with exactly the titles written at these
+ * times.
+ */
 const endsWith = async (constants: Partial<MultiLeader>, times: readonly number[]) => {
-  const ending = (given: MultiLeader) => {
+  const buildSpec = (options: MultiLeader) => {
     const {
       name,
       state,
@@ -18,7 +21,7 @@ const endsWith = async (constants: Partial<MultiLeader>, times: readonly number[
       actions,
       fairness = {},
       terminal = () => false,
-    } = multiLeader(given);
+    } = multiLeader(options);
     const isEnd = (versions: Iterable<{ readonly time: number }>) =>
       [...versions]
         .map(({ time }) => time)
@@ -39,7 +42,7 @@ const endsWith = async (constants: Partial<MultiLeader>, times: readonly number[
     });
   };
   const { verdict, message } = await check(
-    instance(ending, { ...titles, ...constants }, { init: init! }),
+    instance(buildSpec, { ...titles, ...constants }, { init: init! }),
   );
   expect(message).toBeUndefined();
   return verdict;
@@ -57,7 +60,7 @@ test("version vectors: neither writer has seen the other's title, so every repli
   expect(await endsWith({ rule: "version vectors" }, [101])).toBe("violated");
 });
 
-test("siblings merged by the application: who reads both titles and writes a third leaves that one alone", async () => {
+test("a client that reads both siblings and writes a third title replaces them", async () => {
   const merging = { rule: "version vectors", writes: 3, inTurn: true } as const;
   expect(await endsWith(merging, [102])).toBe("verified");
 });

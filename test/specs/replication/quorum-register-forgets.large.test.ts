@@ -1,10 +1,10 @@
-// Clients that start over, a write only as long as it has no version: nothing that is promised needs them not to.
+// With `forgets`, a client can restart a read, or a write that has no version yet.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
 
-test("all promises are kept", async () => {
+test("the quorum register keeps its guarantees when clients restart operations", async () => {
   const constants = {
     replicas: 2,
     write: 2,
@@ -14,15 +14,17 @@ test("all promises are kept", async () => {
     late: true,
   } as const;
   const clients = [["write"], ["write"], ["read"]] as const;
-  const [one, other] = await Promise.all(
+  const [withoutRestarts, withRestarts] = await Promise.all(
     [false, true].map((forgets) =>
       check(instance(quorumRegister, { ...constants, clients, forgets })),
     ),
   );
-  expect([one, other].map(({ verdict, violations }) => ({ verdict, violations }))).toEqual([
+  expect(
+    [withoutRestarts, withRestarts].map(({ verdict, violations }) => ({ verdict, violations })),
+  ).toEqual([
     { verdict: "verified", violations: [] },
     { verdict: "verified", violations: [] },
   ]);
-  expect(other.states).toBe(14_925);
-  expect(other.states).toBeGreaterThan(one.states);
+  expect(withRestarts.states).toBe(14_925);
+  expect(withRestarts.states).toBeGreaterThan(withoutRestarts.states);
 });

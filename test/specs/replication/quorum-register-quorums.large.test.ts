@@ -5,8 +5,8 @@ import * as overlap from "../../../specs/replication/quorum-overlap.instances.ts
 import * as register from "../../../specs/replication/quorum-register.instances.ts";
 import type { AnyInstance } from "../protocol-of.ts";
 
-/** A run, as one would tell it: each action with its arguments. */
-const told = ({ violations: [trace] }: Result): string[] =>
+/** Formats the counterexample as one line per action, with its arguments. */
+const formatSteps = ({ violations: [trace] }: Result): string[] =>
   trace.steps.slice(1).map(({ action, args }) => {
     const names = Object.values(args).map((name) =>
       String(name).replace("operation", "").replace("replica", "r"),
@@ -14,7 +14,7 @@ const told = ({ violations: [trace] }: Result): string[] =>
     return [action, ...names].join(" ");
   });
 
-// The shortest ways to go wrong. Operation 1 is a write, those after 2 are reads.
+// Operation 1 is a write, and the operations that begin with `clientAsks` are reads.
 test.each<[AnyInstance, string, string[]]>([
   [
     register.n3w1r1,
@@ -29,7 +29,8 @@ test.each<[AnyInstance, string, string[]]>([
     ],
   ],
   [
-    // New, then old: one replica holds the write when the first reader returns it, and the second asks the two others.
+    // The first reader returns a write that only one replica holds. The second asks the other two,
+    // and gets the old value.
     register.repairsOnly,
     "linearizable",
     [
@@ -45,11 +46,14 @@ test.each<[AnyInstance, string, string[]]>([
       "clientReturns 3",
     ],
   ],
-])("%#: the shortest counterexample", async (instance, property, run) => {
-  const result = await check(instance, { properties: [property] });
-  expect(result.verdict).toBe("violated");
-  expect(told(result)).toEqual(run);
-});
+])(
+  "%#: a weak quorum configuration has the expected shortest counterexample",
+  async (instance, property, run) => {
+    const result = await check(instance, { properties: [property] });
+    expect(result.verdict).toBe("violated");
+    expect(formatSteps(result)).toEqual(run);
+  },
+);
 
 test.each([
   register.writeBack,
@@ -69,12 +73,12 @@ test.each([
   }
 });
 
-test("read repair makes nothing linearizable, and does not claim to", async () => {
+test("the read-repair instance does not claim linearizability", async () => {
   expect((await check(register.readRepair)).properties).not.toHaveProperty("linearizable");
 });
 
 describe("both engines find the same graph", () => {
-  const facts = ({
+  const summarize = ({
     verdict,
     states,
     generated,
@@ -106,9 +110,9 @@ describe("both engines find the same graph", () => {
     register.returnsAtOnce,
     register.waitsForAll,
   ])("$target", async (instance: AnyInstance) => {
-    const compiled = facts(await check(instance, { hash: true, all: true }));
+    const compiled = summarize(await check(instance, { hash: true, all: true }));
     expect(compiled).toEqual(
-      facts(await check(instance, { hash: true, all: true, engine: "reference" })),
+      summarize(await check(instance, { hash: true, all: true, engine: "reference" })),
     );
   });
 });

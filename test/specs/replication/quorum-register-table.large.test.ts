@@ -8,15 +8,15 @@ const allSizes = (replicas: number): Sizes[] => {
 };
 const all = [...[1, 2, 3, 4, 5].flatMap(allSizes), { replicas: 7, write: 4, read: 4 }];
 
-const known = new Map<Sizes, Promise<QuorumRow>>();
+const cache = new Map<Sizes, Promise<QuorumRow>>();
 const rowOf = (sizes: Sizes): Promise<QuorumRow> => {
-  const row = known.get(sizes) ?? quorumRow(sizes);
-  known.set(sizes, row);
+  const row = cache.get(sizes) ?? quorumRow(sizes);
+  cache.set(sizes, row);
   return row;
 };
 
 test.each(all)(
-  "$replicas/$write/$read: quorums meet, and reads see, exactly when W + R > N",
+  "$replicas/$write/$read: quorums intersect and reads are fresh exactly if W + R > N",
   async (sizes) => {
     const { replicas, write, read } = sizes;
     expect(await rowOf(sizes)).toEqual({
@@ -33,7 +33,7 @@ test.each(all)(
   },
 );
 
-test("the table of quorums", { timeout: 300_000 }, async () => {
+test("the quorum table matches its golden file", { timeout: 300_000 }, async () => {
   const rows: QuorumRow[] = [];
   for (const sizes of all) rows.push(await rowOf(sizes));
   expectGolden("quorum-table", quorumTable(rows));

@@ -1,4 +1,4 @@
-// What each choice of quorums is good for, as the checker decides it: not one entry is calculated.
+// Uses the checker to find the guarantees and fault tolerance of each choice of N, W and R.
 import { check } from "../../../checker/check/check.ts";
 import { instance } from "../../../specs/language/index.ts";
 import { quorumOverlap } from "../../../specs/replication/quorum-overlap.ts";
@@ -12,11 +12,11 @@ export interface Sizes {
 }
 
 export interface QuorumRow extends Sizes {
-  /** Whether every R-set meets every W-set. */
+  /** Whether every read quorum intersects every write quorum. */
   readonly meets: boolean;
-  /** Actions on the shortest run to a read that misses what was acknowledged before it began; undefined when there is none. */
+  /** The length of the shortest trace to a stale read, if there is one. */
   readonly stale: number | undefined;
-  /** The number of replicas with which down, and with no more, an operation completes. */
+  /** The maximum number of failed replicas with which each operation completes. */
   readonly tolerated: { readonly [operation in keyof typeof OPERATIONS]: number };
 }
 
@@ -28,8 +28,11 @@ const OPERATIONS = {
 } as const satisfies Record<string, Omit<QuorumRegister, keyof Sizes>>;
 const operations = Object.keys(OPERATIONS) as (keyof typeof OPERATIONS)[];
 
-/** Two writes and two reads of up to three replicas, with copies that arrive late; one write and one read of more. */
-const readers = ({ replicas }: Sizes): Omit<QuorumRegister, keyof Sizes> =>
+/**
+ * Up to three replicas get two writes, two reads and delayed copies. Larger clusters get one write
+ * and one read.
+ */
+const workloadFor = ({ replicas }: Sizes): Omit<QuorumRegister, keyof Sizes> =>
   replicas <= 3
     ? {
         late: true,
@@ -40,8 +43,11 @@ const readers = ({ replicas }: Sizes): Omit<QuorumRegister, keyof Sizes> =>
       }
     : { clients: [["write"], ["read"]] };
 
-const decided = async (of: Parameters<typeof check>[0], properties: readonly string[]) => {
-  const result = await check(of, { properties });
+const checkConclusively = async (
+  target: Parameters<typeof check>[0],
+  properties: readonly string[],
+) => {
+  const result = await check(target, { properties });
   if (
     result.verdict === "verified" ||
     result.verdict === "violated" ||
@@ -55,8 +61,11 @@ const decided = async (of: Parameters<typeof check>[0], properties: readonly str
 
 const toleratedBy = async (sizes: Sizes, operation: keyof typeof OPERATIONS): Promise<number> => {
   for (let tolerated = 0; tolerated < sizes.replicas; tolerated++) {
-    const of = instance(quorumRegister, { ...sizes, ...OPERATIONS[operation], tolerated });
-    if ((await decided(of, ["toleratesNoMore", "toleratesAsMany"])).verdict === "verified")
+    const target = instance(quorumRegister, { ...sizes, ...OPERATIONS[operation], tolerated });
+    if (
+      (await checkConclusively(target, ["toleratesNoMore", "toleratesAsMany"])).verdict ===
+      "verified"
+    )
       return tolerated;
   }
   throw new Error(
@@ -65,10 +74,14 @@ const toleratedBy = async (sizes: Sizes, operation: keyof typeof OPERATIONS): Pr
 };
 
 export const quorumRow = async (sizes: Sizes): Promise<QuorumRow> => {
-  const overlap = await decided(instance(quorumOverlap, sizes), ["quorumsMeet", "bothChosen"]);
-  const reads = await decided(instance(quorumRegister, { ...sizes, ...readers(sizes) }), [
-    "readsSeeAcknowledged",
+  const overlap = await checkConclusively(instance(quorumOverlap, sizes), [
+    "quorumsMeet",
+    "bothChosen",
   ]);
+  const reads = await checkConclusively(
+    instance(quorumRegister, { ...sizes, ...workloadFor(sizes) }),
+    ["readsSeeAcknowledged"],
+  );
   const tolerated = {} as Record<keyof typeof OPERATIONS, number>;
   for (const operation of operations) tolerated[operation] = await toleratedBy(sizes, operation);
   const [violation] = reads.violations;

@@ -1,20 +1,20 @@
-// What each read concern promises after each write concern, as the checker decides it.
+// Generates the manual's table of read and write concerns. The checker decides every entry.
 import { expect, test } from "vitest";
 import * as concerns from "../../../specs/replication/read-concerns.instances.ts";
 import type { ReadConcerns } from "../../../specs/replication/read-concerns.ts";
 import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import { protocolOf } from "../protocol-of.ts";
-import { type Broken, brokenPromises } from "./promises.ts";
+import { checkGuarantees, type Violations } from "./guarantees.ts";
 
 const runs = runsOfTable("read-concerns");
 const rows: string[][] = [];
-const broken = new Map<string, Broken>();
+const broken = new Map<string, Violations>();
 for (const instance of protocolOf(concerns).instances.filter(
   ({ options }) => options.default !== false,
 )) {
   const { write, read, from } = instance.constants as ReadConcerns;
-  const found = await brokenPromises(runs, instance);
+  const found = await checkGuarantees(runs, instance);
   broken.set(instance.name, found.broken);
   rows.push([write, read, from === "any" ? "any member" : "the leader", ...found.cells]);
 }
@@ -43,14 +43,14 @@ ${markdownTable(["write", "read", "from", "read your writes", "monotonic reads",
 A read at "majority" is never rolled back, but it can be stale, because the member that answers may not know yet what a majority has.
 `;
 
-test("the table of read concerns", () => {
+test("the manual's table of read concerns is up to date", () => {
   expectTable("read-concerns", page());
   runs.expectPage();
 });
 
-test("only linearizable reads of writes at majority keep all promises", () => {
+test("only majority writes with linearizable reads give all guarantees", () => {
   const kept = [...broken]
-    .filter(([, promises]) => Object.keys(promises).length === 0)
+    .filter(([, violations]) => Object.keys(violations).length === 0)
     .map(([name]) => name);
   expect(kept).toEqual(["majority-linearizable"]);
 });

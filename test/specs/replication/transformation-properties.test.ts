@@ -1,4 +1,5 @@
-// The two properties of a transformation, tried on every pair and every triple of edits of a text of three characters.
+// Checks the operational transformation properties TP1 and TP2 on all edits of a three-character
+// text.
 import { expect, test } from "vitest";
 import {
   type Edit,
@@ -23,7 +24,7 @@ test("TP1: two edits in either order give the same text", () => {
   }
 });
 
-test("TP2 does not hold, and only where a deletion brings two insertions to the same place", () => {
+test("TP2 fails, but only if a deletion brings two insertions to the same position", () => {
   const broken = editsOf(1).flatMap((a) =>
     editsOf(2).flatMap((b) =>
       editsOf(3)

@@ -21,14 +21,14 @@ test.each([1, 2, 4, 8])(
   },
 );
 
-test("20 blocks on 4 disks' worth of data take 40 writes, and a parity disk of its own takes half of them", () => {
+test("a fixed parity disk takes half of all writes, while other layouts spread them evenly", () => {
   expect(writes("mirrored", 4, 20)).toEqual([5, 5, 5, 5, 5, 5, 5, 5]);
   expect(writes("fixed-parity", 4, 20)).toEqual([5, 5, 5, 5, 20]);
   expect(writes("rotating-parity", 4, 20)).toEqual([8, 8, 8, 8, 8]);
 });
 
 test.each(["mirrored", "fixed-parity", "rotating-parity"] as const)(
-  "%s: no two blocks share a place, and no disk checks itself",
+  "%s: blocks have distinct locations, and their redundancy is on another disk",
   (layout) => {
     const places = Array.from({ length: 24 }, (_, block) => placeOf(layout, 3, block));
     expect(new Set(places.map(({ stripe, disk }) => `${stripe}/${disk}`)).size).toBe(24);

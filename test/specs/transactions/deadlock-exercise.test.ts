@@ -22,8 +22,8 @@ const nodeOf = (key: string) => sites.findIndex((keys) => keys.includes(key)) + 
 /** `w(x) w(y)` writes x and y. */
 const keysOf = (program: string) => [...program.matchAll(/w\((.)\)/g)].map(([, key]) => key);
 
-/** Who waits for whom in the state in which the checker found nothing more to happen. */
-const waits = async () => {
+/** Returns the wait-for edges of the deadlocked state that the checker finds. */
+const findWaits = async () => {
   const { violations } = await check(circle);
   const { txn, lock } = violations[0].steps.at(-1)!.state as unknown as Locks;
   return Object.entries(txn).map(([t, { done }], i) => {
@@ -38,16 +38,16 @@ const outcomeOf = ({ verdict, properties }: Result) => ({
   actions: properties.othersCommit.depth! - 1,
 });
 
-test("t1, t2 and t3 wait for one another in a circle", async () => {
-  expect(await waits()).toEqual([
+test("t1, t2 and t3 wait for one another in a cycle", async () => {
+  expect(await findWaits()).toEqual([
     { t: "t1", key: "y", node: 1, holder: "t2" },
     { t: "t2", key: "z", node: 1, holder: "t3" },
     { t: "t3", key: "x", node: 2, holder: "t1" },
   ]);
 });
 
-test("the page of the exercise", async () => {
-  const edges = await waits();
+test("aborting any of the three ends the deadlock, and the manual's page is up to date", async () => {
+  const edges = await findWaits();
   const victims = [victim1, victim2, victim3];
   const outcomes = await Promise.all(victims.map(async (victim) => outcomeOf(await check(victim))));
   for (const outcome of outcomes)

@@ -1,4 +1,4 @@
-// Which isolation level allows which anomaly, as the checker decides it.
+// Generates the manual's table of isolation levels and anomalies. The checker decides every entry.
 import { expect, test } from "vitest";
 import { check, getCheckedInstance } from "../../../checker/check/check.ts";
 import type { Result } from "../../../checker/result.ts";
@@ -9,7 +9,7 @@ import { runsOfTable } from "../../table-runs.ts";
 import { expectTable, markdownTable } from "../../tables.ts";
 import { protocolOf } from "../protocol-of.ts";
 
-/** Each anomaly by the property that excludes it, with what it is. */
+/** The name and description of each anomaly, keyed by the property that excludes it. */
 const ANOMALIES = {
   noDirtyWrite: [
     "dirty write",
@@ -89,12 +89,12 @@ read and snapshot isolation are incomparable: each excludes an anomaly that the 
 real-time order of transactions.
 `;
 
-test("the table of isolation levels", () => {
+test("the manual's table of isolation levels is up to date", () => {
   expectTable("isolation-levels", page());
   runs.expectPage();
 });
 
-test("each level allows what the literature says, and nothing else", () => {
+test("each level allows exactly the anomalies that the literature lists", () => {
   const allowed = Object.fromEntries(
     [...results].map(([level, result]) => [
       level,

@@ -1,3 +1,5 @@
+// A tape records the random draws of a simulation, so that the run can be replayed and shrunk.
+
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Chooser, createRandom, Tape } from "../../../../impl/runtime/simulator/tape.ts";

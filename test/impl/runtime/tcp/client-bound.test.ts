@@ -13,24 +13,24 @@ const textsOf = ({ requests }: EchoNode) => requests.map(({ text }) => text);
  */
 const bindRequestsToTwoNodes = async () => {
   const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
-  const asking = connectClient([ann.transport.address, bob.transport.address], {
+  const client = connectClient([ann.transport.address, bob.transport.address], {
     isBound: () => true,
   });
   [ann.mute, bob.mute] = [true, true];
-  const one = asking
+  const one = client
     .request(echoCommand("one"), { timeoutMs: 200 })
     .catch(({ outcome }: RequestFailed) => outcome);
   await until("ann is asked", () => ann.requests.length === 1);
   await ann.transport.close();
   expect(await one).toBe("unknown");
-  const two = asking.request(echoCommand("two"));
+  const two = client.request(echoCommand("two"));
   await until("bob is asked", () => bob.requests.length === 1);
-  const answerTwo = () => bob.transport.reply(asking.session, 2, { type: "Said", text: "two" });
-  return { ann, bob, asking, two, answerTwo };
+  const answerTwo = () => bob.transport.reply(client.session, 2, { type: "Said", text: "two" });
+  return { ann, bob, client, two, answerTwo };
 };
 
 test("the client reconnects to a request's node once the current node has replied", async () => {
-  const { ann, bob, asking: client, two, answerTwo } = await bindRequestsToTwoNodes();
+  const { ann, bob, client, two, answerTwo } = await bindRequestsToTwoNodes();
   const restarted = await startEchoNode("ann", { listen: ann.transport.address });
   const one = client.request(echoCommand("one"), { seq: 1 });
   answerTwo();
@@ -39,7 +39,7 @@ test("the client reconnects to a request's node once the current node has replie
 });
 
 test("new requests wait for the reconnection, so they cannot starve a bound request", async () => {
-  const { ann, bob, asking: client, answerTwo } = await bindRequestsToTwoNodes();
+  const { ann, bob, client, answerTwo } = await bindRequestsToTwoNodes();
   const restarted = await startEchoNode("ann", { listen: ann.transport.address });
   const one = client.request(echoCommand("one"), { seq: 1 });
   const three = client.request(echoCommand("three"));
@@ -49,7 +49,7 @@ test("new requests wait for the reconnection, so they cannot starve a bound requ
 });
 
 test("new requests go to the current node once no request is bound to another", async () => {
-  const { bob, asking: client, two, answerTwo } = await bindRequestsToTwoNodes();
+  const { bob, client, two, answerTwo } = await bindRequestsToTwoNodes();
   bob.mute = false;
   const one = client
     .request(echoCommand("one"), { seq: 1, timeoutMs: 100 })

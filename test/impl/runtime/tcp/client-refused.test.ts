@@ -13,11 +13,11 @@ describe("an invalid command", () => {
 
   test("is refused at once, without affecting other requests", async () => {
     const ann = await startEchoNode("ann");
-    const asking = connectClient([ann.transport.address]);
+    const client = connectClient([ann.transport.address]);
     const [before, refused, after] = [
-      asking.request(echoCommand("a")),
-      expectFailure(asking.request(invalidCommand)),
-      asking.request(echoCommand("b")),
+      client.request(echoCommand("a")),
+      expectFailure(client.request(invalidCommand)),
+      client.request(echoCommand("b")),
     ];
     expect(await refused).toMatchObject({
       outcome: "not-sent",
@@ -26,19 +26,19 @@ describe("an invalid command", () => {
       ),
     });
     expect([await before, await after]).toEqual(["a", "b"].map((text) => ({ type: "Said", text })));
-    expect(await asking.request(echoCommand("c"))).toEqual({ type: "Said", text: "c" });
+    expect(await client.request(echoCommand("c"))).toEqual({ type: "Said", text: "c" });
   });
 
   test("is rejected by the client if it is not an object, and leaves no timer running", async () => {
-    const asking = connectClient([closedAddress], {
+    const client = connectClient([closedAddress], {
       isBound: ({ type }) => type === "Say",
       timeoutMs: 1,
     });
-    await expect(asking.request(null as unknown as ReturnType<typeof echoCommand>)).rejects.toThrow(
+    await expect(client.request(null as unknown as ReturnType<typeof echoCommand>)).rejects.toThrow(
       "a command must be an object",
     );
     // A leaked timer would have crashed the process by now.
-    expect(await expectFailure(asking.request(echoCommand("a")))).toMatchObject({
+    expect(await expectFailure(client.request(echoCommand("a")))).toMatchObject({
       outcome: "not-sent",
     });
   });

@@ -53,36 +53,36 @@ const startFakeNode = async () => {
 
 test("concurrent requests each get their own result", async () => {
   const ann = await startEchoNode("ann");
-  const asking = connectClient([ann.transport.address]);
+  const client = connectClient([ann.transport.address]);
   const texts = Array.from({ length: 500 }, (_, i) => `number ${i}`);
-  const answers = await Promise.all(texts.map((text) => asking.request(echoCommand(text))));
+  const answers = await Promise.all(texts.map((text) => client.request(echoCommand(text))));
   expect(answers.map(({ text }) => text)).toEqual(texts);
   expect(ann.requests.map(({ seq }) => seq)).toEqual(texts.map((_, i) => i + 1));
-  expect(new Set(ann.requests.map(({ session }) => session))).toEqual(new Set([asking.session]));
+  expect(new Set(ann.requests.map(({ session }) => session))).toEqual(new Set([client.session]));
 });
 
 describe("when a connection is lost", () => {
   test("an unanswered request is retried with the same session and sequence number", async () => {
     const ann = await startEchoNode("ann");
     const proxy = await startProxy(ann.transport.address);
-    const asking = connectClient([proxy.address]);
+    const client = connectClient([proxy.address]);
     ann.mute = true;
-    const answer = asking.request(echoCommand("hello"));
+    const answer = client.request(echoCommand("hello"));
     await until("the request arrives", () => ann.requests.length === 1);
     ann.mute = false;
     proxy.cut();
     expect(await answer).toEqual({ type: "Said", text: "hello" });
     expect(ann.requests).toEqual(
-      [1, 1].map((seq) => ({ session: asking.session, seq, text: "hello" })),
+      [1, 1].map((seq) => ({ session: client.session, seq, text: "hello" })),
     );
   });
 
   test("a request with `once` is not retried, and its outcome is unknown", async () => {
     const ann = await startEchoNode("ann");
     const proxy = await startProxy(ann.transport.address);
-    const asking = connectClient([proxy.address]);
+    const client = connectClient([proxy.address]);
     ann.mute = true;
-    const answer = asking.request(echoCommand("hello"), { once: true });
+    const answer = client.request(echoCommand("hello"), { once: true });
     await until("the request arrives", () => ann.requests.length === 1);
     ann.mute = false;
     proxy.cut();
@@ -90,7 +90,7 @@ describe("when a connection is lost", () => {
       outcome: "unknown",
       message: expect.stringContaining("the connection was lost before the answer"),
     });
-    expect(await asking.request(echoCommand("hello again"), { once: true })).toEqual({
+    expect(await client.request(echoCommand("hello again"), { once: true })).toEqual({
       type: "Said",
       text: "hello again",
     });
@@ -102,9 +102,9 @@ describe("when a connection is lost", () => {
 
     test("waits for that node to return, even though another is available", async () => {
       const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
-      const asking = connectClient([ann.transport.address, bob.transport.address], bound);
+      const client = connectClient([ann.transport.address, bob.transport.address], bound);
       ann.mute = true;
-      const answer = asking.request(echoCommand("hello"));
+      const answer = client.request(echoCommand("hello"));
       await until("the request arrives", () => ann.requests.length === 1);
       await ann.transport.close();
       await new Promise((resolve) => setTimeout(resolve, 200));
@@ -115,17 +115,17 @@ describe("when a connection is lost", () => {
 
     test("has an unknown outcome if the node stays down, while new requests go to other nodes", async () => {
       const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
-      const asking = connectClient([ann.transport.address, bob.transport.address], bound);
+      const client = connectClient([ann.transport.address, bob.transport.address], bound);
       ann.mute = true;
-      const answer = expectFailure(asking.request(echoCommand("hello"), { timeoutMs: 300 }));
+      const answer = expectFailure(client.request(echoCommand("hello"), { timeoutMs: 300 }));
       await until("the request arrives", () => ann.requests.length === 1);
       await ann.transport.close();
       const { seq, outcome } = await answer;
       expect(outcome).toBe("unknown");
-      expect(await asking.request(echoCommand("new"))).toEqual({ type: "Said", text: "new" });
+      expect(await client.request(echoCommand("new"))).toEqual({ type: "Said", text: "new" });
       // A retry with the same sequence number is still bound to ann.
       const restarted = await startEchoNode("ann", { listen: ann.transport.address });
-      expect(await asking.request(echoCommand("hello"), { seq })).toEqual({
+      expect(await client.request(echoCommand("hello"), { seq })).toEqual({
         type: "Said",
         text: "hello",
       });
@@ -137,9 +137,9 @@ describe("when a connection is lost", () => {
 
     test("has an unknown outcome if that node has lost its disk", async () => {
       const ann = await startEchoNode("ann");
-      const asking = connectClient([ann.transport.address], bound);
+      const client = connectClient([ann.transport.address], bound);
       ann.mute = true;
-      const answer = expectFailure(asking.request(echoCommand("hello")));
+      const answer = expectFailure(client.request(echoCommand("hello")));
       await until("the request arrives", () => ann.requests.length === 1);
       await ann.transport.close();
       await startEchoNode("ann", { listen: ann.transport.address, incarnation: "another disk" });
@@ -153,8 +153,8 @@ describe("when a connection is lost", () => {
 
   test("a reply in the same packet as the hello is accepted", async () => {
     const { address, connections } = await startFakeNode();
-    const asking = connectClient([address]);
-    const answer = asking.request(echoCommand("hello"));
+    const client = connectClient([address]);
+    const answer = client.request(echoCommand("hello"));
     await until("the request arrives", () =>
       connections[0]?.some(({ type }) => type === "request"),
     );
@@ -164,20 +164,20 @@ describe("when a connection is lost", () => {
 
   test("the next address is tried", async () => {
     const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
-    const asking = connectClient([closedAddress, ann.transport.address, bob.transport.address]);
-    await asking.request(echoCommand("one"));
+    const client = connectClient([closedAddress, ann.transport.address, bob.transport.address]);
+    await client.request(echoCommand("one"));
     await ann.transport.close();
-    await asking.request(echoCommand("two"));
+    await client.request(echoCommand("two"));
     expect([ann.requests.length, bob.requests.length]).toEqual([1, 1]);
   });
 
   test("the client switches from a silent node to one that responds", async () => {
     const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
     const proxy = await startProxy(ann.transport.address);
-    const asking = connectClient([proxy.address, bob.transport.address]);
-    await asking.request(echoCommand("one"));
+    const client = connectClient([proxy.address, bob.transport.address]);
+    await client.request(echoCommand("one"));
     proxy.freeze();
-    expect(await asking.request(echoCommand("two"))).toEqual({ type: "Said", text: "two" });
+    expect(await client.request(echoCommand("two"))).toEqual({ type: "Said", text: "two" });
     expect(bob.requests.map(({ seq }) => seq)).toEqual([2]);
   });
 });
@@ -186,8 +186,8 @@ describe("request timeouts", () => {
   test("a sent request has an unknown outcome, and can be retried under its sequence number", async () => {
     const ann = await startEchoNode("ann");
     ann.mute = true;
-    const asking = connectClient([ann.transport.address]);
-    const answer = asking.request(echoCommand("hello"), { timeoutMs: 300 });
+    const client = connectClient([ann.transport.address]);
+    const answer = client.request(echoCommand("hello"), { timeoutMs: 300 });
     const error = await expectFailure(answer);
     expect(error).toMatchObject({
       outcome: "unknown",
@@ -195,29 +195,29 @@ describe("request timeouts", () => {
       message: "no answer within 300 ms: whether it was done is unknown",
     });
     ann.mute = false;
-    expect(await asking.request(echoCommand("hello"), { seq: error.seq })).toEqual({
+    expect(await client.request(echoCommand("hello"), { seq: error.seq })).toEqual({
       type: "Said",
       text: "hello",
     });
     expect(ann.requests.map(({ seq }) => seq)).toEqual([1, 1]);
-    await asking.request(echoCommand("next"));
+    await client.request(echoCommand("next"));
     expect(ann.requests.at(-1)?.seq).toBe(2);
   });
 
   test("the outcome stays unknown if the retry reaches no node", async () => {
     const ann = await startEchoNode("ann");
     ann.mute = true;
-    const asking = connectClient([ann.transport.address]);
-    const { seq } = await expectFailure(asking.request(echoCommand("hello"), { timeoutMs: 100 }));
+    const client = connectClient([ann.transport.address]);
+    const { seq } = await expectFailure(client.request(echoCommand("hello"), { timeoutMs: 100 }));
     await ann.transport.close();
     expect(
-      await expectFailure(asking.request(echoCommand("hello"), { seq, timeoutMs: 100 })),
+      await expectFailure(client.request(echoCommand("hello"), { seq, timeoutMs: 100 })),
     ).toMatchObject({
       outcome: "unknown",
       seq,
     });
-    await asking.close();
-    expect(await expectFailure(asking.request(echoCommand("hello"), { seq }))).toMatchObject({
+    await client.close();
+    expect(await expectFailure(client.request(echoCommand("hello"), { seq }))).toMatchObject({
       outcome: "unknown",
       seq,
     });
@@ -251,10 +251,10 @@ describe("request timeouts", () => {
 describe("a client that nodes refuse", () => {
   test("fails at once if all of them refuse it", async () => {
     const [ann, bob] = [await startEchoNode("ann"), await startEchoNode("bob")];
-    const asking = connectClient([ann.transport.address, bob.transport.address], {
+    const client = connectClient([ann.transport.address, bob.transport.address], {
       cluster: "zoo",
     });
-    const error = await expectFailure(asking.request(echoCommand("hello"), { timeoutMs: 60_000 }));
+    const error = await expectFailure(client.request(echoCommand("hello"), { timeoutMs: 60_000 }));
     expect(error.outcome).toBe("not-sent");
     expect(error.message).toMatch(
       /^every node refused this client \(127.0.0.1:\d+: refused: cluster "zoo" does not match cluster "aviary"; check the address and the cluster name\)/,
@@ -266,14 +266,14 @@ describe("a client that nodes refuse", () => {
     const bob = await startEchoNode("bob");
     const [first, second] = [strict.transport.address, bob.transport.address];
     await bob.transport.close();
-    const asking = connectClient([first, second]);
+    const client = connectClient([first, second]);
     await until("ann refuses it", () => strict.events.some(({ kind }) => kind === "closed"));
     await strict.transport.close();
     const ann = await startEchoNode("ann", { listen: first });
-    await asking.request(echoCommand("one"));
+    await client.request(echoCommand("one"));
     const other = await startEchoNode("bob", { listen: second, cluster: "zoo" });
     await ann.transport.close();
-    const answer = asking.request(echoCommand("two"));
+    const answer = client.request(echoCommand("two"));
     await until("bob refuses it", () => other.events.some(({ kind }) => kind === "closed"));
     await startEchoNode("ann", { listen: first });
     expect(await answer).toEqual({ type: "Said", text: "two" });
@@ -281,17 +281,17 @@ describe("a client that nodes refuse", () => {
 
   test("uses another node if only some refuse it", async () => {
     const [ann, bob] = [await startEchoNode("ann", { cluster: "zoo" }), await startEchoNode("bob")];
-    const asking = connectClient([ann.transport.address, bob.transport.address]);
-    expect(await asking.request(echoCommand("hello"))).toEqual({ type: "Said", text: "hello" });
+    const client = connectClient([ann.transport.address, bob.transport.address]);
+    expect(await client.request(echoCommand("hello"))).toEqual({ type: "Said", text: "hello" });
   });
 });
 
 test("an invalid result fails the request with an unknown outcome", async () => {
   const ann = await startEchoNode("ann");
-  const asking = connectClient([ann.transport.address], {
+  const client = connectClient([ann.transport.address], {
     isResult: (value): value is never => value === undefined,
   });
-  expect(await expectFailure(asking.request(echoCommand("hello")))).toMatchObject({
+  expect(await expectFailure(client.request(echoCommand("hello")))).toMatchObject({
     outcome: "unknown",
     message: "the answer is not a valid result of parrot: whether it was done is unknown",
   });
@@ -309,12 +309,12 @@ describe("the client rejects", () => {
   });
 
   test("a sequence number that is already pending", async () => {
-    const asking = connectClient([closedAddress]);
-    const first = expectFailure(asking.request(echoCommand("hello")));
-    await expect(asking.request(echoCommand("hello"), { seq: 1 })).rejects.toThrow(
+    const client = connectClient([closedAddress]);
+    const first = expectFailure(client.request(echoCommand("hello")));
+    await expect(client.request(echoCommand("hello"), { seq: 1 })).rejects.toThrow(
       "request 1 of this session is already pending",
     );
-    await asking.close();
+    await client.close();
     expect((await first).message).toMatch(/^the client was closed/);
   });
 
@@ -326,13 +326,13 @@ describe("the client rejects", () => {
 test("closing a client disconnects it, and fails pending and later requests", async () => {
   const ann = await startEchoNode("ann");
   ann.mute = true;
-  const asking = connectClient([ann.transport.address]);
-  const answer = expectFailure(asking.request(echoCommand("hello")));
+  const client = connectClient([ann.transport.address]);
+  const answer = expectFailure(client.request(echoCommand("hello")));
   await until("the request arrives", () => ann.requests.length === 1);
-  await asking.close();
+  await client.close();
   expect(await answer).toMatchObject({ outcome: "unknown" });
   await until("ann notices", () =>
-    ann.events.some((event) => event.kind === "closed" && event.from === asking.session),
+    ann.events.some((event) => event.kind === "closed" && event.from === client.session),
   );
-  await expect(asking.request(echoCommand("late"))).rejects.toThrow("the client was closed");
+  await expect(client.request(echoCommand("late"))).rejects.toThrow("the client was closed");
 });

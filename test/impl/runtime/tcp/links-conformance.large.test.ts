@@ -9,7 +9,7 @@ import { type Links, links } from "../../../../specs/dissemination/links.ts";
 import { instance, unobserved } from "../../../../specs/language/index.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
-import { observer } from "../../storage/observer.ts";
+import { createSpecObserver } from "../../storage/spec-observer.ts";
 import {
   connectClient,
   echoCommand,
@@ -27,7 +27,7 @@ const expectConforms = (link: Links["link"], run: Run): void => {
   const ids = target.spec.state.history.fields.deliveries.keys.values;
   // TCP does not duplicate, so only a link that sends again can deliver twice.
   const hidden = link === "fair-loss" ? (["lose"] as const) : (["lose", "sendAgain"] as const);
-  observer(target, { hidden }).follow(
+  createSpecObserver(target, { hidden }).follow(
     run.map(([action, text]) => {
       const message = ids[Number(text)];
       const m = { type: "Data", from: unobserved, to: unobserved, message } as const;
@@ -47,10 +47,10 @@ const waitForDelivery = (run: Run, text: string) =>
 /** Three requests that are not answered. The connection is cut after the first has arrived, and before the second can. */
 const sendRequests = async (run: Run, address: Address): Promise<void> => {
   const proxy = await startProxy(address);
-  const asking = connectClient([proxy.address]);
+  const client = connectClient([proxy.address]);
   for (const text of "012") {
     run.push(["send", text]);
-    asking.request(echoCommand(text)).catch(() => undefined);
+    client.request(echoCommand(text)).catch(() => undefined);
     if (text === "1") proxy.cut();
     await waitForDelivery(run, text);
   }

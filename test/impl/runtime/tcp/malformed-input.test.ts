@@ -28,15 +28,15 @@ const startTraffic = async (limits = {}): Promise<Traffic> => {
     limits,
     peers: { ann: closedAddress, bob: closedAddress, col: closedAddress },
   });
-  const asking = connectClient([ann.transport.address]);
-  await asking.request(echoCommand("first"));
+  const client = connectClient([ann.transport.address]);
+  await client.request(echoCommand("first"));
   await until("bob is connected", () => bob.transport.connected().length === 1);
   const before = ann.events.length;
   let [answered, sent, isDone] = [0, 0, false];
   const loop = (async () => {
     while (!isDone) {
       bob.transport.send("ann", textMessage(String(sent++)));
-      expect(await asking.request(echoCommand(String(answered)))).toEqual({
+      expect(await client.request(echoCommand(String(answered)))).toEqual({
         type: "Said",
         text: String(answered++),
       });
@@ -57,7 +57,7 @@ const startTraffic = async (limits = {}): Promise<Traffic> => {
         () => ann.messages.filter(({ from }) => from === "bob").length === sent,
       );
       expect(sentBefore).toBeGreaterThan(0);
-      const healthy = [asking.session, "bob"];
+      const healthy = [client.session, "bob"];
       expect(
         ann.events
           .slice(before)

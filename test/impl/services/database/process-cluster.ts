@@ -12,7 +12,7 @@ import { database } from "../../../../impl/services/database/database.ts";
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
 import { type Cuttable, cuttable } from "../../processes/cuttable.ts";
 import { kill, type Process } from "../../processes/processes.ts";
-import { folder, quorate, ready } from "../../processes/quorate-run.ts";
+import { folder, spawnQuorate, waitUntilReady } from "../../processes/quorate-run.ts";
 import type { Cluster } from "./cluster.ts";
 
 const NODES = ["a", "b", "c"] as const;
@@ -48,7 +48,7 @@ export const startProcessCluster = async (
       (peer) => `${peer}=${formatAddress(links[node][peer]?.at ?? addresses[peer])}`,
     ).join();
     const nodeArgs = ["--id", node, "--peers", peers, "--data", join(root, node), ...extraArgs];
-    nodes[node] = quorate(
+    nodes[node] = spawnQuorate(
       "run",
       "database",
       "--isolation",
@@ -57,7 +57,7 @@ export const startProcessCluster = async (
       "200",
       ...nodeArgs,
     );
-    await ready(nodes[node]);
+    await waitUntilReady(nodes[node]);
   };
   await Promise.all(NODES.map((node) => start(node, "--initialise")));
 

@@ -3,14 +3,14 @@ import { Redis } from "ioredis";
 import { expect, test } from "vitest";
 import { until } from "../../../../support/until.ts";
 import { kill } from "../../../processes/processes.ts";
-import { operated } from "../../../processes/quorate-run.ts";
+import { startCliCluster } from "../../../processes/quorate-run.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 
 test.for(["raft", "multi-paxos"])(
   "%s loses no increment while each node is killed in turn",
   async (protocol) => {
-    const { nodes, start } = await operated(NAMES, protocol, "--redis", "0");
+    const { nodes, start } = await startCliCluster(NAMES, protocol, "--redis", "0");
     const portOf = (name: (typeof NAMES)[number]) =>
       Number(/served at 127\.0\.0\.1:(\d+)/.exec(nodes[name].stdout())?.[1]);
     let [counted, unknown, isOver] = [0, 0, false];

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { findFreeAddress } from "../../../../../checker/testing/protocol/free-address.ts";
 import type { Address } from "../../../../../impl/runtime/tcp/address.ts";
-import { kill, started } from "../../../processes/processes.ts";
+import { kill, spawnProcess } from "../../../processes/processes.ts";
 
 const isProgram = (path: string): boolean => {
   try {
@@ -41,11 +41,11 @@ export const startRealServer = async (program: string): Promise<RealServer> => {
     appendonly: "no",
     dir: folder,
   };
-  const server = started(
+  const server = spawnProcess(
     program,
     Object.entries(options).flatMap(([name, value]) => [`--${name}`, value]),
   );
-  await server.says(({ stdout }) =>
+  await server.waitFor(({ stdout }) =>
     /ready to accept connections/i.test(stdout) ? true : undefined,
   );
   return {

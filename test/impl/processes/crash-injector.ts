@@ -1,4 +1,4 @@
-// A node's surroundings that end its process with SIGKILL at a crash point, once there is one.
+// Hooks into a node's files and events to kill its process at a crash point.
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { NodeEvent } from "../../../impl/runtime/server/node-event.ts";
 import type { Files, OpenFile } from "../../../impl/runtime/wal/files.ts";
@@ -7,36 +7,36 @@ import type { LogEnvironment } from "../../../impl/runtime/wal/open-log.ts";
 import { realFiles } from "../../../impl/runtime/wal/real-files.ts";
 import type { CrashPoint } from "./crash-point.ts";
 
-export interface SelfKilling<P extends Protocol> {
+export interface CrashInjector<P extends Protocol> {
   crashAt(point: CrashPoint): void;
   onEvent(event: NodeEvent<P>): void;
-  readonly ground: LogEnvironment;
+  readonly environment: LogEnvironment;
 }
 
 const die = (): void => {
   process.kill(process.pid, "SIGKILL");
 };
 
-export const selfKilling = <P extends Protocol>(): SelfKilling<P> => {
+export const createCrashInjector = <P extends Protocol>(): CrashInjector<P> => {
   let point: CrashPoint | undefined;
-  /** Where the record stands in the log. */
+  /** The log position of the crash point's record. */
   let lsn: number | undefined;
   const isAt = (moment: CrashPoint["moment"]) => point?.moment === moment;
-  const holdsIt = (bytes: Uint8Array) =>
+  const containsRecord = (bytes: Uint8Array) =>
     point !== undefined && Buffer.from(bytes).includes(packedType(point.record));
 
-  const watched = (file: OpenFile): OpenFile => {
+  const instrument = (file: OpenFile): OpenFile => {
     let unsynced = false;
     return {
       write: async (bytes, offset) => {
-        const concerns = holdsIt(bytes);
-        if (concerns && isAt("torn")) {
+        const hasRecord = containsRecord(bytes);
+        if (hasRecord && isAt("torn")) {
           await file.write(bytes.subarray(0, bytes.length / 2), offset);
           die();
         }
         await file.write(bytes, offset);
-        if (concerns && isAt("written")) die();
-        unsynced = concerns;
+        if (hasRecord && isAt("written")) die();
+        unsynced = hasRecord;
       },
       truncate: file.truncate,
       sync: async () => {
@@ -49,36 +49,36 @@ export const selfKilling = <P extends Protocol>(): SelfKilling<P> => {
   };
   const files: Files = {
     ...realFiles,
-    open: async (path, how) => watched(await realFiles.open(path, how)),
+    open: async (path, how) => instrument(await realFiles.open(path, how)),
   };
 
-  const wanted = (effects: Extract<NodeEvent<P>, { kind: "step" }>["effects"]): void => {
+  const inspectAppends = (effects: Extract<NodeEvent<P>, { kind: "step" }>["effects"]): void => {
     for (const effect of effects) {
       if (effect.kind !== "append") continue;
       const index = effect.records.findIndex(({ type }) => type === point?.record);
       if (index < 0) continue;
       lsn ??= effect.lsn + index;
-      if (isAt("wanted")) die();
+      if (isAt("requested")) die();
     }
   };
 
   return {
-    crashAt: (given) => {
-      point = given;
+    crashAt: (next) => {
+      point = next;
     },
     onEvent: (event) => {
       if (event.kind !== "step") return;
-      wanted(event.effects);
+      inspectAppends(event.effects);
       const isDurable =
         event.input?.kind === "durable" && lsn !== undefined && event.input.lsn >= lsn;
-      // What leaves is written to its sockets at the end of this turn of the event loop.
-      if (isDurable && isAt("left")) setImmediate(() => setImmediate(die));
+      // Messages are written to their sockets at the end of this turn of the event loop.
+      if (isDurable && isAt("sent")) setImmediate(() => setImmediate(die));
     },
-    ground: { files, lock: lockDirectory },
+    environment: { files, lock: lockDirectory },
   };
 };
 
-/** A record's type as MessagePack has it: two short texts. */
+/** The MessagePack encoding of a record's `type` field: two short strings. */
 const packedType = (type: string): Buffer =>
   Buffer.concat(
     ["type", type].flatMap((text) => [Buffer.of(0xa0 + text.length), Buffer.from(text)]),

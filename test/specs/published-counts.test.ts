@@ -1,5 +1,6 @@
-// What others have counted of the same models. TLC's counts stand in the manifest.json of each folder of tlaplus/Examples; where
-// its `generated` is left out, consensus/tlc.large.test.ts says why.
+// Compares the catalogue's recorded counts with those published for the same models. TLC's are in
+// the manifest.json files of tlaplus/Examples. consensus/tlc.large.test.ts explains why `generated`
+// sometimes differs.
 import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
 import * as transactionCommit from "../../specs/commit/transaction-commit.instances.ts";

@@ -3,7 +3,7 @@ import { resolve } from "node:path";
 import { expect, test } from "vitest";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { kill } from "./processes.ts";
-import { operated, said } from "./quorate-run.ts";
+import { runCommand, startCliCluster } from "./quorate-run.ts";
 
 const NAMES = ["a", "b", "c"] as const;
 const machine = [
@@ -14,9 +14,9 @@ const machine = [
 test.for(["zab", "primary-backup"])(
   "%s keeps a lock that was granted, whichever node is killed",
   async (protocol) => {
-    const { nodes, addresses, start } = await operated(NAMES, protocol, ...machine);
+    const { nodes, addresses, start } = await startCliCluster(NAMES, protocol, ...machine);
     const at = ["--at", Object.values(addresses).map(formatAddress).join()];
-    const ask = (...words: string[]) => said("ask", protocol, ...machine, ...words, ...at);
+    const ask = (...args: string[]) => runCommand("ask", protocol, ...machine, ...args, ...at);
     for (const name of NAMES) {
       expect(await ask("acquire", "--name", name)).toEqual([0, expect.stringContaining("granted")]);
       await kill(nodes[name]);
@@ -24,7 +24,7 @@ test.for(["zab", "primary-backup"])(
         expect(await ask("holder", "--name", held)).toEqual([0, expect.stringContaining("held")]);
       await start(name);
     }
-    expect(await said("status", ...at)).toEqual([
+    expect(await runCommand("status", ...at)).toEqual([
       0,
       expect.stringMatching(/role +(leader|primary)/),
     ]);
