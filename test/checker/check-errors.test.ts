@@ -4,28 +4,24 @@ import type { CheckOptions, Result } from "../../checker/result.ts";
 import { instance, range, spec } from "../../specs/language/index.ts";
 import { counter, counting } from "./counter.ts";
 
-const reference = (of: Parameters<typeof check>[0], options: CheckOptions = {}) =>
-  check(of, { engine: "reference", ...options });
+const checkWithReference = (subject: Parameters<typeof check>[0], options: CheckOptions = {}) =>
+  check(subject, { engine: "reference", ...options });
 const outcome = ({ verdict, message, violations }: Result) => [
   verdict,
   message,
   violations.map(({ property }) => property),
 ];
 
-describe("an error", () => {
+describe("check", () => {
   test.each<[string, CheckOptions, string]>([
     [
       "an unknown property",
       { properties: ["tall"] },
       'counter: unknown property "tall"; did you mean small?',
     ],
+    ["a limit of zero", { states: 0 }, "the limit states must be a positive number, but it is 0."],
     [
-      "a limit that is none",
-      { states: 0 },
-      "the limit states must be a positive number, but it is 0.",
-    ],
-    [
-      "a limit that is no number",
+      "a limit of NaN",
       { seconds: Number.NaN },
       "the limit seconds must be a positive number, but it is NaN.",
     ],
@@ -35,7 +31,7 @@ describe("an error", () => {
       "the option workers must be an integer from 1 to 16, but it is 0.",
     ],
     [
-      "more workers than there can be",
+      "too many workers",
       { workers: 17 },
       "the option workers must be an integer from 1 to 16, but it is 17.",
     ],
@@ -45,7 +41,7 @@ describe("an error", () => {
       'the options of check: unknown member "second"; did you mean seconds? The members are states, memory,',
     ],
     [
-      "a name for a list of names",
+      "a string in place of a list of properties",
       { properties: "tall" as never },
       'the option properties must be an array of names, but it is "tall".',
     ],
@@ -54,7 +50,7 @@ describe("an error", () => {
       { engine: "steam" as "compiled" },
       'unknown engine "steam". Use "compiled", "reference" or "symbolic".',
     ],
-  ])("of the call: %s", async (_name, options, message) => {
+  ])("returns an error for %s", async (_name, options, message) => {
     const result = await check(counting(6), options);
     expect(result).toMatchObject({
       verdict: "error",
@@ -64,7 +60,7 @@ describe("an error", () => {
     });
   });
 
-  test("of the spec ends the search, keeps its counts, and shows the run to where it is wrong", async () => {
+  test("stops at an error in an effect, keeps its counts, and gives a trace to it", async () => {
     const grows = () =>
       spec({
         name: "grows",
@@ -72,7 +68,7 @@ describe("an error", () => {
         init: { n: 0 },
         actions: { grow: { effect: (s) => void (s.n += 1) as undefined } },
       });
-    const result = await reference(instance(grows, {}));
+    const result = await checkWithReference(instance(grows, {}));
     expect(result).toMatchObject({
       verdict: "error",
       states: 3,
@@ -92,10 +88,10 @@ describe("an error", () => {
   });
 
   test.each(["compiled", "reference"] as const)(
-    "where no initial state is within the bounds, by the %s engine",
+    "returns an error if no initial state is within the bounds, with the %s engine",
     async (engine) => {
-      const nowhere = instance(counter, { most: 3 }, { within: { none: () => false } });
-      expect(await check(nowhere, { engine })).toMatchObject({
+      const outOfBounds = instance(counter, { most: 3 }, { within: { none: () => false } });
+      expect(await check(outOfBounds, { engine })).toMatchObject({
         verdict: "error",
         states: 0,
         message:
@@ -104,23 +100,25 @@ describe("an error", () => {
     },
   );
 
-  test("of a predicate names it, and keeps the stack of what it threw", async () => {
+  test("names a predicate that throws or returns a non-boolean, and keeps the stack", async () => {
     const broken = () => {
       throw new RangeError("no such thing");
     };
-    const result = await reference(instance(counter, { most: 3 }, { within: { odd: broken } }));
+    const result = await checkWithReference(
+      instance(counter, { most: 3 }, { within: { odd: broken } }),
+    );
     expect(result).toMatchObject({
       verdict: "error",
       message: "counter: within odd: the predicate threw RangeError: no such thing",
     });
     expect((result as { stack?: string }).stack).toContain("RangeError");
-    const vague = instance(counter, { most: 3 }, { allow: () => 1 as never });
-    expect(await reference(vague)).toMatchObject({
+    const nonBoolean = instance(counter, { most: 3 }, { allow: () => 1 as never });
+    expect(await checkWithReference(nonBoolean)).toMatchObject({
       message: "counter: allow allow returned 1. A predicate must return true or false.",
     });
   });
 
-  test("that nobody foresaw is a result, too", async () => {
+  test("returns an unexpected exception as an error result", async () => {
     const result = await check(undefined as never);
     expect(result).toMatchObject({ verdict: "error", target: "unknown" });
     const actions = {
@@ -128,16 +126,16 @@ describe("an error", () => {
         throw new TypeError("of a getter");
       },
     };
-    const odd = { ...counting(3), spec: { ...counting(3).spec, actions } };
-    const surprised = await reference(odd as never);
-    expect(surprised).toMatchObject({
+    const withThrowingGetter = { ...counting(3), spec: { ...counting(3).spec, actions } };
+    const unexpected = await checkWithReference(withThrowingGetter as never);
+    expect(unexpected).toMatchObject({
       verdict: "error",
       message: expect.stringMatching(/^unexpected TypeError: /),
     });
-    expect((surprised as { stack?: string }).stack).toContain("get up");
+    expect((unexpected as { stack?: string }).stack).toContain("get up");
   });
 
-  test("after a violation in the same depth does not hide it", async () => {
+  test("reports a violation even if an error follows at the same depth", async () => {
     const both = () =>
       spec({
         name: "both",
@@ -149,7 +147,7 @@ describe("an error", () => {
         },
         invariants: { zero: (s) => s.n === 0 },
       });
-    expect(outcome(await reference(instance(both, {})))).toEqual([
+    expect(outcome(await checkWithReference(instance(both, {})))).toEqual([
       "violated",
       expect.stringContaining("both.far()"),
       ["zero"],

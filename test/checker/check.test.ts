@@ -15,18 +15,18 @@ import {
 } from "../../specs/language/index.ts";
 import { counter, counting } from "./counter.ts";
 
-const reference = (of: Parameters<typeof check>[0], options: CheckOptions = {}) =>
-  check(of, { engine: "reference", ...options });
+const checkWithReference = (subject: Parameters<typeof check>[0], options: CheckOptions = {}) =>
+  check(subject, { engine: "reference", ...options });
 const outcome = ({ verdict, message, violations }: Result) => [
   verdict,
   message,
   violations.map(({ property }) => property),
 ];
-const right = ["three", "top"];
+const witnesses = ["three", "top"];
 
 describe("a verdict", () => {
-  test("is verified when all is searched and all holds", async () => {
-    const result = await reference(twoPhaseCommit.three);
+  test("is verified if the search is complete and every property holds", async () => {
+    const result = await checkWithReference(twoPhaseCommit.three);
     expect(result).toMatchObject({
       schema: 1,
       verdict: "verified",
@@ -53,7 +53,7 @@ describe("a verdict", () => {
   });
 
   test("is that of the shortest violation, and other properties are then undecided", async () => {
-    const result = await reference(counting(6));
+    const result = await checkWithReference(counting(6));
     expect(outcome(result)).toEqual(["violated", undefined, ["even"]]);
     expect(result.properties).toEqual({
       small: { kind: "invariant", verdict: "incomplete" },
@@ -67,16 +67,16 @@ describe("a verdict", () => {
     expect(result).not.toHaveProperty("strength");
   });
 
-  test("shows all that is violated so far when asked to", async () => {
-    expect(outcome(await reference(counting(6), { all: true }))).toEqual([
+  test("comes with every violation found so far, if the option all is set", async () => {
+    expect(outcome(await checkWithReference(counting(6), { all: true }))).toEqual([
       "violated",
       undefined,
       ["even", "slow"],
     ]);
   });
 
-  test("is deadlocked when that is the shortest", async () => {
-    const result = await reference(counting(3), { properties: ["deadlock", "small"] });
+  test("is deadlocked if a deadlock is found first", async () => {
+    const result = await checkWithReference(counting(3), { properties: ["deadlock", "small"] });
     expect(outcome(result)).toEqual(["deadlocked", undefined, ["deadlock"]]);
     expect(result.violations[0]).toMatchObject({ verdict: "deadlocked", kind: "deadlock" });
     expect(result.properties).toEqual({
@@ -85,27 +85,31 @@ describe("a verdict", () => {
     });
   });
 
-  test("is unwitnessed when all is searched and a witness was not reached, unless it is out of reach", async () => {
+  test("is unwitnessed if a witness is never reached, unless it is listed in outOfReach", async () => {
     const bounded = { within: (s: { readonly n: number }) => s.n < 3 };
-    const result = await reference(counting(6, bounded), { properties: right });
+    const result = await checkWithReference(counting(6, bounded), { properties: witnesses });
     expect(outcome(result)).toEqual(["unwitnessed", undefined, []]);
     expect(result.properties.three).toEqual({ kind: "witness", verdict: "unwitnessed" });
     expect(
       outcome(
-        await reference(counting(6, { ...bounded, outOfReach: ["three"] }), { properties: right }),
+        await checkWithReference(counting(6, { ...bounded, outOfReach: ["three"] }), {
+          properties: witnesses,
+        }),
       )[0],
     ).toBe("unwitnessed");
     expect(
       outcome(
-        await reference(counting(6, { ...bounded, outOfReach: ["three", "top"] }), {
-          properties: right,
+        await checkWithReference(counting(6, { ...bounded, outOfReach: ["three", "top"] }), {
+          properties: witnesses,
         }),
       )[0],
     ).toBe("verified");
   });
 
-  test("is an error when a witness out of reach is reached", async () => {
-    const result = await reference(counting(6, { outOfReach: ["top"] }), { properties: right });
+  test("is an error if a witness listed in outOfReach is reached", async () => {
+    const result = await checkWithReference(counting(6, { outOfReach: ["top"] }), {
+      properties: witnesses,
+    });
     expect(outcome(result)).toEqual([
       "error",
       "counter/6 lists the witness top in outOfReach, but it is reached after 3 actions. Remove it from outOfReach.",
@@ -115,8 +119,8 @@ describe("a verdict", () => {
   });
 
   test("is incomplete when a limit comes first, and says which", async () => {
-    const stopped = async (options: CheckOptions) => {
-      const { verdict, stoppedBy, states, message, properties } = await reference(
+    const checkWithLimit = async (options: CheckOptions) => {
+      const { verdict, stoppedBy, states, message, properties } = await checkWithReference(
         twoPhaseCommit.five,
         options,
       );
@@ -124,10 +128,10 @@ describe("a verdict", () => {
       expect(message).toMatch(/limit was reached|interrupted/);
       return [verdict, stoppedBy, states <= 1_000];
     };
-    expect(await stopped({ states: 1_000 })).toEqual(["incomplete", "states", true]);
-    expect(await stopped({ memory: 0.1 })).toEqual(["incomplete", "memory", true]);
-    expect(await stopped({ seconds: 0.02 })).toEqual(["incomplete", "time", true]);
-    expect(await stopped({ signal: AbortSignal.abort() })).toEqual([
+    expect(await checkWithLimit({ states: 1_000 })).toEqual(["incomplete", "states", true]);
+    expect(await checkWithLimit({ memory: 0.1 })).toEqual(["incomplete", "memory", true]);
+    expect(await checkWithLimit({ seconds: 0.02 })).toEqual(["incomplete", "time", true]);
+    expect(await checkWithLimit({ signal: AbortSignal.abort() })).toEqual([
       "incomplete",
       "interrupted",
       true,
@@ -135,27 +139,27 @@ describe("a verdict", () => {
   });
 
   test("is violated, and not incomplete, when a limit comes only after a violation", async () => {
-    const result = await reference(counting(6), { properties: ["even"], states: 2 });
+    const result = await checkWithReference(counting(6), { properties: ["even"], states: 2 });
     expect(result).toMatchObject({ verdict: "violated", stoppedBy: "states" });
   });
 
   test("of a search that is interrupted while it runs is incomplete", async () => {
     const controller = new AbortController();
     setTimeout(() => controller.abort(), 60);
-    const result = await reference(twoPhaseCommit.six, { signal: controller.signal });
+    const result = await checkWithReference(twoPhaseCommit.six, { signal: controller.signal });
     expect(result).toMatchObject({ verdict: "incomplete", stoppedBy: "interrupted" });
     expect(result.states).toBeGreaterThan(10);
   });
 });
 
-describe("counts that an instance records", () => {
-  const wrong = counting(3, {
+describe("an instance's expected results", () => {
+  const miscounted = counting(3, {
     expect: { states: 5, generated: 9, depth: 4 },
     deadlockAllowed: "it ends",
   });
 
-  test("are compared, and what differs is told", async () => {
-    const { mismatches, verdict } = await reference(
+  test("give a mismatch if a count differs", async () => {
+    const { mismatches, verdict } = await checkWithReference(
       instance(counter, { most: 3 }, { expect: { verdict: "violated", states: 4, generated: 3 } }),
     );
     expect([verdict, mismatches]).toEqual([
@@ -164,31 +168,33 @@ describe("counts that an instance records", () => {
     ]);
   });
 
-  test("go with the property that is broken: another one is told", async () => {
+  test("give a mismatch if another property is violated", async () => {
     const breaking = (breaks: "even" | "small") =>
       counting(3, { expect: { verdict: "violated", breaks } });
-    expect((await reference(breaking("even"))).mismatches).toEqual([]);
-    expect((await reference(breaking("small"))).mismatches).toEqual([
+    expect((await checkWithReference(breaking("even"))).mismatches).toEqual([]);
+    expect((await checkWithReference(breaking("small"))).mismatches).toEqual([
       { what: "breaks", expected: "small", found: "even" },
     ]);
   });
 
-  test("are not compared when the call has limits or properties of its own, nor of a mutant", async () => {
-    expect((await reference(wrong, { properties: [] })).mismatches).toEqual([]);
-    expect((await reference(wrong, { states: 1_000 })).mismatches).toEqual([]);
-    expect((await reference(mutant(wrong, "none", { breaks: "small" }))).mismatches).toEqual([]);
-    expect((await reference(wrong)).mismatches).not.toEqual([]);
+  test("are not compared for a mutant, or if the call sets limits or properties", async () => {
+    expect((await checkWithReference(miscounted, { properties: [] })).mismatches).toEqual([]);
+    expect((await checkWithReference(miscounted, { states: 1_000 })).mismatches).toEqual([]);
+    expect(
+      (await checkWithReference(mutant(miscounted, "none", { breaks: "small" }))).mismatches,
+    ).toEqual([]);
+    expect((await checkWithReference(miscounted)).mismatches).not.toEqual([]);
   });
 
-  test("go with the verdict expected", async () => {
-    expect((await reference(counting(3, { expect: { verdict: "deadlocked" } }))).expected).toBe(
-      "deadlocked",
-    );
-    expect((await reference(counting(3))).expected).toBe("verified");
+  test("include a verdict, which defaults to verified", async () => {
+    expect(
+      (await checkWithReference(counting(3, { expect: { verdict: "deadlocked" } }))).expected,
+    ).toBe("deadlocked");
+    expect((await checkWithReference(counting(3))).expected).toBe("verified");
   });
 });
 
-test("a green run says how strong it is", async () => {
+test("a verified result lists the actions, conditions and values that were never exercised", async () => {
   const P = ids("p", 2);
   const weak = () =>
     spec({
@@ -215,7 +221,7 @@ test("a green run says how strong it is", async () => {
       witnesses: { on: (s) => P.some((p) => s.node[p].mode === "on") },
       terminal: () => true,
     });
-  const wanted = {
+  const expected = {
     actionsNeverTaken: ["never"],
     guardsAlwaysTrue: ["start.always"],
     variablesNeverChanged: ["still"],
@@ -224,18 +230,18 @@ test("a green run says how strong it is", async () => {
     premisesNeverHeld: ["vain"],
     witnesses: { on: 1 },
   };
-  expect((await reference(instance(weak, {}))).strength).toEqual(wanted);
-  expect((await check(instance(weak, {}))).strength).toEqual(wanted);
+  expect((await checkWithReference(instance(weak, {}))).strength).toEqual(expected);
+  expect((await check(instance(weak, {}))).strength).toEqual(expected);
 });
 
-test("progress is told while it runs, and others have their turn", async () => {
+test("check reports progress, and lets timers run during a search", async () => {
   const onProgress = vi.fn();
-  let turns = 0;
-  const timer = setInterval(() => turns++, 5);
-  await reference(twoPhaseCommit.five, { onProgress, seconds: 0.6 });
+  let ticks = 0;
+  const timer = setInterval(() => ticks++, 5);
+  await checkWithReference(twoPhaseCommit.five, { onProgress, seconds: 0.6 });
   clearInterval(timer);
   const calls = onProgress.mock.calls.map(([progress]) => progress);
-  expect(turns).toBeGreaterThan(2);
+  expect(ticks).toBeGreaterThan(2);
   expect(calls.length).toBeGreaterThan(1);
   expect(calls.length).toBeLessThan(9);
   expect(calls[0]).toEqual({
@@ -247,11 +253,11 @@ test("progress is told while it runs, and others have their turn", async () => {
   });
 });
 
-test("the hash is of the set of states", async () => {
-  const hash = async (of: Parameters<typeof check>[0]) =>
-    (await reference(of, { hash: true, properties: [] })).stateHash;
+test("stateHash depends only on the set of states", async () => {
+  const hash = async (subject: Parameters<typeof check>[0]) =>
+    (await checkWithReference(subject, { hash: true, properties: [] })).stateHash;
   expect(await hash(counting(3))).toMatch(/^[0-9a-f]{16}$/);
   expect(await hash(counting(3))).toBe(await hash(counting(3, { init: { n: 3 } })));
   expect(await hash(counting(3))).not.toBe(await hash(counting(3, { within: (s) => s.n < 3 })));
-  expect(await reference(counting(3))).not.toHaveProperty("stateHash");
+  expect(await checkWithReference(counting(3))).not.toHaveProperty("stateHash");
 });

@@ -1,6 +1,9 @@
 import { type InstanceOptions, instance, range, spec } from "../../specs/language/index.ts";
 
-/** The least spec that can go wrong in every way: a number that goes up and down between bounds. */
+/**
+ * A bounded counter. It is a minimal spec in which invariants, step properties and witnesses can
+ * all fail.
+ */
 export const counter = (constants: { most: number }) =>
   spec({
     name: "counter",

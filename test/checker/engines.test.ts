@@ -6,8 +6,8 @@ import * as twoPhaseCommit from "../../specs/commit/two-phase-commit.instances.t
 import { instance, range, spec } from "../../specs/language/index.ts";
 import { counting } from "./counter.ts";
 
-test("both engines say the same, down to the hash of all states and the counterexample", async () => {
-  const facts = ({
+test("both engines give the same result, including the state hash and the counterexamples", async () => {
+  const summarize = ({
     verdict,
     states,
     generated,
@@ -36,7 +36,7 @@ test("both engines say the same, down to the hash of all states and the countere
     within: { low: (s) => s.n < 5 },
     allow: { single: (before, after) => after.n !== before.n + 2 },
   });
-  for (const one of [
+  for (const subject of [
     transactionCommit.three,
     twoPhaseCommit.three,
     twoPhaseCommit.commitsEarly,
@@ -47,14 +47,16 @@ test("both engines say the same, down to the hash of all states and the countere
       { hash: true, all: true },
       { hash: true, properties: ["deadlock"] },
     ]) {
-      const compiled = await check(one, options);
+      const compiled = await check(subject, options);
       expect(compiled.engine).toBe("compiled");
-      expect(facts(compiled)).toEqual(facts(await check(one, { ...options, engine: "reference" })));
+      expect(summarize(compiled)).toEqual(
+        summarize(await check(subject, { ...options, engine: "reference" })),
+      );
     }
   }
 });
 
-test("a witness is asked until it is reached, and then no more, by both engines", async () => {
+test("both engines stop evaluating a witness once it is reached", async () => {
   const climbing = () =>
     spec({
       name: "climbing",
@@ -68,9 +70,9 @@ test("a witness is asked until it is reached, and then no more, by both engines"
         },
       },
     });
-  const one = instance(climbing, {}, { deadlockAllowed: "it ends at the top" });
+  const subject = instance(climbing, {}, { deadlockAllowed: "it ends at the top" });
   for (const engine of ["compiled", "reference"] as const)
-    expect((await check(one, { engine })).properties.halfway).toEqual({
+    expect((await check(subject, { engine })).properties.halfway).toEqual({
       kind: "witness",
       verdict: "verified",
       depth: 3,

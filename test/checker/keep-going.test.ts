@@ -1,4 +1,4 @@
-// A search that goes on after violations says of every property what a search for that one alone says.
+// With `keepGoing`, each property must get the same result as when it is checked by itself.
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { CheckOptions, PropertyResult } from "../../checker/result.ts";
@@ -9,10 +9,14 @@ import { instance, range, spec } from "../../specs/language/index.ts";
 import * as quorumOverlap from "../../specs/replication/quorum-overlap.instances.ts";
 import { type AnyMutant, protocolOf } from "../specs/protocol-of.ts";
 
-/** States of the unbroken twin: of the others, what else they break is compared with what they promise. */
-const SMALL = 100;
+/** The largest base instance to use. The tests of the catalogue cover the mutants of larger ones. */
+const MAX_STATES = 100;
 
-const alone = async (mutant: AnyMutant, names: readonly string[], options: CheckOptions) => {
+const checkSeparately = async (
+  mutant: AnyMutant,
+  names: readonly string[],
+  options: CheckOptions,
+) => {
   const results: Record<string, PropertyResult> = {};
   for (const name of names)
     results[name] = (await check(mutant, { ...options, properties: [name] })).properties[name];
@@ -23,19 +27,24 @@ const mutants = [transactionCommit, twoPhaseCommit, voting, quorumOverlap].flatM
   (each) => protocolOf(each).mutants,
 );
 
-describe.each(["compiled", "reference"] as const)("by the %s engine", (engine) => {
-  const small = mutants.filter(
-    ({ base }) => (base.options.expect?.states ?? Number.POSITIVE_INFINITY) <= SMALL,
-  );
+describe.each(["compiled", "reference"] as const)(
+  "keepGoing matches a separate check of each property, with the %s engine",
+  (engine) => {
+    const small = mutants.filter(
+      ({ base }) => (base.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_STATES,
+    );
 
-  test.each(small)("$target: $mutant", async (mutant) => {
-    const { properties } = await check(mutant, { engine, keepGoing: true });
-    expect(properties).toEqual(await alone(mutant, Object.keys(properties), { engine }));
-  });
-});
+    test.each(small)("$target: $mutant", async (mutant) => {
+      const { properties } = await check(mutant, { engine, keepGoing: true });
+      expect(properties).toEqual(
+        await checkSeparately(mutant, Object.keys(properties), { engine }),
+      );
+    });
+  },
+);
 
 describe.each(["compiled", "reference"] as const)(
-  "a counter of which several things are wrong, by the %s engine",
+  "keepGoing with several violations, with the %s engine",
   (engine) => {
     const counter = () =>
       spec({
@@ -47,7 +56,7 @@ describe.each(["compiled", "reference"] as const)(
           zero: (s) => s.n === 0,
           few: (s) => s.n < 5,
           digits: (s) => s.n < 10,
-          // Beyond its violation it cannot be evaluated.
+          // This invariant throws in the states after its violation.
           odd: (s) => {
             if (s.n > 6) throw new Error("there are no more than six");
             return s.n !== 6;
@@ -57,7 +66,7 @@ describe.each(["compiled", "reference"] as const)(
       });
     const target = instance(counter, {});
 
-    test("is searched to its end, with a shortest run to each", async () => {
+    test("searches every state, and gives a shortest trace to each violation", async () => {
       const options = {
         engine,
         keepGoing: true,
@@ -82,7 +91,7 @@ describe.each(["compiled", "reference"] as const)(
       ]);
     });
 
-    test("keeps what it found when it runs into an error", async () => {
+    test("keeps the violations that it found before an error", async () => {
       const { verdict, message, properties } = await check(target, { engine, keepGoing: true });
       expect({ verdict, message }).toEqual({
         verdict: "violated",

@@ -16,19 +16,19 @@ import {
 } from "../../specs/language/index.ts";
 import {
   BATCHED,
-  byCompiled,
-  byReference,
-  ended,
-  PACES,
+  runCompiled,
+  runReference,
+  runToEnd,
+  TUNINGS,
   UNLIMITED,
 } from "./engines/compiled/summary.ts";
-import { AT_ONCE, OneThread } from "./engines/compiled/threads/one-thread.ts";
+import { EAGER_POOL, InProcessPool } from "./engines/compiled/threads/in-process-pool.ts";
 
 const Node = range(0, 1);
 const ROUNDS = 4;
 
 /** Each round sends twice to `first` and once to `second`, which hold one message each. */
-const flood = (network: Untyped, more: object = {}, params: object = {}) => {
+const flood = (network: Untyped, members: object = {}, params: object = {}) => {
   const create = () =>
     network({ between: Node, messages: { Ping: {} }, atMost: 1, whenFull: "loseNewest" });
   const [first, second] = [create(), create()];
@@ -52,7 +52,7 @@ const flood = (network: Untyped, more: object = {}, params: object = {}) => {
       loseSecond: loses(second),
     },
     terminal: () => true,
-    ...more,
+    ...members,
   } as Untyped);
 };
 
@@ -60,52 +60,55 @@ const flood = (network: Untyped, more: object = {}, params: object = {}) => {
 // Every send overflows `first`; `second` is full in half of the states.
 const CUT = { "first.atMost": 4 * (1 + 4 * (ROUNDS - 1)), "second.atMost": 4 * 2 * (ROUNDS - 1) };
 
-describe.for(Object.entries({ unordered, ordered }))("a full %s network", ([, network]) => {
-  const one = instance(() => flood(network), {});
-  const model = buildModel(one);
+describe.for(Object.entries({ unordered, ordered }))(
+  "a message lost by a full %s network",
+  ([, network]) => {
+    const subject = instance(() => flood(network), {});
+    const model = buildModel(subject);
 
-  test("is counted alike by both engines, with code, WebAssembly and threads", () => {
-    expect(byReference(model)).toMatchObject({ cut: CUT });
-    for (const pace of [...Object.values(PACES), ...Object.values(BATCHED)])
-      expect(byCompiled(model, pace)).toMatchObject({ came: "exhausted", cut: CUT });
-    for (const crew of [undefined, new OneThread(model, 2, AT_ONCE, BATCHED.batched)]) {
-      const search = createCompiledSearch(model, BATCHED.batched, crew);
-      expect([ended(search, UNLIMITED, 0), search.cut]).toEqual(["exhausted", CUT]);
-      if (crew === undefined) expect(search.batched!()).toBeGreaterThan(10);
-    }
-  });
-
-  test("is counted beside within and allow", () => {
-    const bounds = {
-      within: (s: Untyped) => s.round < 4,
-      allow: (s: Untyped) => s.round !== 2 || s.first.size === 0,
-    };
-    const bounded = buildModel(instance(() => flood(network), {}, bounds));
-    expect(byCompiled(bounded, BATCHED.batched)).toEqual(byReference(bounded));
-  });
-
-  test("is counted for an action with too many choices to be traced", () => {
-    const untraced = buildModel(instance(() => flood(network, {}, { k: range(0, 5_000) }), {}));
-    expect(byCompiled(untraced, PACES["never compared"])).toMatchObject({ cut: CUT });
-  });
-
-  test("is counted by a reduced search and by a simulation", async () => {
-    expect((await check(one, { partialOrder: true })).cut["first.atMost"]).toBeGreaterThanOrEqual(
-      ROUNDS,
-    );
-    expect((await simulate(one, { runs: 3, seed: 1 })).cut["first.atMost"]).toBeGreaterThanOrEqual(
-      ROUNDS,
-    );
-  });
-
-  test("ends no run, so liveness is still decided", async () => {
-    const more = {
-      liveness: { ends: eventually((s: Untyped) => s.round === ROUNDS) },
-      fairness: { send: "weak" },
-    };
-    expect(await check(instance(() => flood(network, more), {}))).toMatchObject({
-      verdict: "verified",
-      cut: CUT,
+    test("is counted equally by both engines, with generated code, WebAssembly and threads", () => {
+      expect(runReference(model)).toMatchObject({ cut: CUT });
+      for (const tuning of [...Object.values(TUNINGS), ...Object.values(BATCHED)])
+        expect(runCompiled(model, tuning)).toMatchObject({ status: "exhausted", cut: CUT });
+      for (const pool of [undefined, new InProcessPool(model, 2, EAGER_POOL, BATCHED.batched)]) {
+        const search = createCompiledSearch(model, BATCHED.batched, pool);
+        expect([runToEnd(search, UNLIMITED, 0), search.cut]).toEqual(["exhausted", CUT]);
+        if (pool === undefined) expect(search.batched!()).toBeGreaterThan(10);
+      }
     });
-  });
-});
+
+    test("is counted beside within and allow", () => {
+      const bounds = {
+        within: (s: Untyped) => s.round < 4,
+        allow: (s: Untyped) => s.round !== 2 || s.first.size === 0,
+      };
+      const bounded = buildModel(instance(() => flood(network), {}, bounds));
+      expect(runCompiled(bounded, BATCHED.batched)).toEqual(runReference(bounded));
+    });
+
+    test("is counted for an action with too many choices to be traced", () => {
+      const untraced = buildModel(instance(() => flood(network, {}, { k: range(0, 5_000) }), {}));
+      expect(runCompiled(untraced, TUNINGS["never compared"])).toMatchObject({ cut: CUT });
+    });
+
+    test("is counted by a reduced search and by a simulation", async () => {
+      expect(
+        (await check(subject, { partialOrder: true })).cut["first.atMost"],
+      ).toBeGreaterThanOrEqual(ROUNDS);
+      expect(
+        (await simulate(subject, { runs: 3, seed: 1 })).cut["first.atMost"],
+      ).toBeGreaterThanOrEqual(ROUNDS);
+    });
+
+    test("ends no run, so liveness is still decided", async () => {
+      const members = {
+        liveness: { ends: eventually((s: Untyped) => s.round === ROUNDS) },
+        fairness: { send: "weak" },
+      };
+      expect(await check(instance(() => flood(network, members), {}))).toMatchObject({
+        verdict: "verified",
+        cut: CUT,
+      });
+    });
+  },
+);

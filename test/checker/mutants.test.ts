@@ -22,7 +22,7 @@ const light = () =>
 const base = instance(light, {}, { outOfReach: ["nine"] });
 const tooHigh = { actions: { up: { guard: { low: (s: { readonly n: number }) => s.n < 4 } } } };
 
-test("a mutant is killed as promised", async () => {
+test("checkMutant kills a mutant that breaks exactly the properties it declares", async () => {
   const result = await checkMutant(
     mutant(base, "one too many", { ...tooHigh, breaks: "low", after: 4, also: ["deadlock"] }),
   );
@@ -42,7 +42,7 @@ test("a mutant is killed as promised", async () => {
   });
   expect(result).not.toHaveProperty("message");
   expect(result.states).toBeGreaterThan(8);
-  // Of the whole, what it takes to find that property broken: 0, 1, 2, 3 and 4, the last not allowed.
+  // The cost counts only the search for `low`, which visits n = 0 to 4.
   expect(result.cost.states).toBe(5);
 });
 
@@ -76,7 +76,7 @@ test.each([
   string,
   readonly string[],
 ])[])(
-  "one that breaks %s is killed, and all else that it breaks is found",
+  "checkMutant kills a mutant that involves %s, and finds the other broken properties",
   async (name, mutation, verdict, also) => {
     const result = await checkMutant(mutant(base, name, mutation as never));
     expect([
@@ -97,7 +97,7 @@ test.each([
     "the property still holds, so it does not detect this mutation",
   ],
   [
-    "is broken elsewhere",
+    "fails at another depth",
     { ...tooHigh, breaks: "low", after: 3, also: ["deadlock"] },
     [false, false],
     "expected a counterexample of length 3, found 4",
@@ -115,20 +115,22 @@ test.each([
     "does not break free, which the mutant declares",
   ],
   [
-    "breaks another than it says",
+    "names an unknown property",
     { ...tooHigh, breaks: "tall" },
     [false, false],
     'light: unknown property "tall"',
   ],
-] as const)("one that %s is told so", async (name, mutation, verdicts, message) => {
+] as const)("checkMutant explains a mutant that %s", async (name, mutation, verdicts, message) => {
   const result = await checkMutant(mutant(base, name, mutation as never), { engine: "reference" });
   expect([result.killed, result.asPromised]).toEqual(verdicts);
   expect(result.message).toContain(message);
 });
 
-test("one whose base is not clean is not killed", async () => {
-  const dirty = instance(light, {}, { init: { n: 7, stuck: 0 }, outOfReach: ["nine"] });
-  const result = await checkMutant(mutant(dirty, "one too many", { ...tooHigh, breaks: "low" }));
+test("a mutant is not killed if its base instance is already violated", async () => {
+  const violatedBase = instance(light, {}, { init: { n: 7, stuck: 0 }, outOfReach: ["nine"] });
+  const result = await checkMutant(
+    mutant(violatedBase, "one too many", { ...tooHigh, breaks: "low" }),
+  );
   expect(result).toMatchObject({
     killed: false,
     base: "violated",
@@ -136,7 +138,7 @@ test("one whose base is not clean is not killed", async () => {
   });
 });
 
-test("what a limit left open is not promised", async () => {
+test("a mutant is not killed if a limit stops the search", async () => {
   const result = await checkMutant(
     mutant(base, "one too many", { ...tooHigh, breaks: "low", also: ["deadlock"] }),
     {
@@ -146,12 +148,12 @@ test("what a limit left open is not promised", async () => {
   expect(result).toMatchObject({ killed: false, asPromised: false, verdict: "incomplete" });
 });
 
-test("the result of the base may be at hand", async () => {
-  const atHand = await check(base);
+test("checkMutant reuses a given result of the base instance", async () => {
+  const baseResult = await check(base);
   const result = await checkMutant(
     mutant(base, "one too many", { ...tooHigh, breaks: "low", also: ["deadlock"] }),
     {
-      base: { ...atHand, states: 1_000 },
+      base: { ...baseResult, states: 1_000 },
     },
   );
   expect(result).toMatchObject({ asPromised: true });

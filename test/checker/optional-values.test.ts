@@ -15,18 +15,18 @@ import {
 } from "../../specs/language/index.ts";
 
 const Node = ids("node", 3);
-const Place = optional(record({ node: Node, term: range(0, 2) }));
-const network = unordered({ between: Node, messages: { Tell: { at: Place } }, atMost: 2 });
+const Position = optional(record({ node: Node, term: range(0, 2) }));
+const network = unordered({ between: Node, messages: { Tell: { at: Position } }, atMost: 2 });
 
 /** A token that moves, and nodes that remember and tell where it was. */
 const token = () =>
   spec({
     name: "token",
     state: {
-      at: Place,
-      last: mapOf(Node, Place),
+      at: Position,
+      last: mapOf(Node, Position),
       pair: optional(tuple(Node, range(0, 1))),
-      moves: listOf(Place, { atMost: 2 }),
+      moves: listOf(Position, { atMost: 2 }),
       network,
     },
     init: { at: null, last: null, pair: null, moves: [], network: [] },
@@ -68,25 +68,28 @@ test.each([
   [{ engine: "reference" }, 1_024],
   [{ symmetry: true }, 172],
   [{ symmetry: true, engine: "reference" }, 172],
-] as const)("records or nothing, with %o", async (options, states) => {
-  expect(await check(instance(token, {}), { ...options, properties: ["told"] })).toMatchObject({
-    verdict: "verified",
-    states,
-  });
-});
+] as const)(
+  "a spec with optional records has the expected number of states, with %o",
+  async (options, states) => {
+    expect(await check(instance(token, {}), { ...options, properties: ["told"] })).toMatchObject({
+      verdict: "verified",
+      states,
+    });
+  },
+);
 
-test("a trace shows them by the names of ids, and can be replayed", async () => {
-  const one = instance(token, {});
-  const { violations } = await check(one, { properties: ["stays"] });
+test("a trace shows the ids in an optional record by name, and replays", async () => {
+  const subject = instance(token, {});
+  const { violations } = await check(subject, { properties: ["stays"] });
   expect(violations[0].steps.at(-1)?.state.at).toEqual({ node: "node1", term: 2 });
-  expect((await replay(violations[0], one)).confirmed).toBe(true);
+  expect((await replay(violations[0], subject)).confirmed).toBe(true);
 });
 
-test("a field that they do not have is an error with its place", async () => {
+test("reading an unknown field of an optional record is an error that names it", async () => {
   const misread = () =>
     spec({
       name: "misread",
-      state: { at: Place },
+      state: { at: Position },
       init: { at: { node: Node.values[0], term: 1 } },
       actions: {
         go: { guard: (s) => (s.at as unknown as { trem: number }).trem === 1, effect: () => {} },

@@ -19,7 +19,7 @@ const mixing = instance(() => {
       mix: {
         params: { place: Place },
         effect: (s, { place }) => {
-          const sum = Place.values.reduce((all, one) => all + s.at[one], 1);
+          const sum = Place.values.reduce((all, key) => all + s.at[key], 1);
           s.at[place] = sum % 6;
         },
       },
@@ -27,7 +27,7 @@ const mixing = instance(() => {
   });
 }, {});
 
-test("a profile says what makes a state wide", async () => {
+test("a profile gives the size of each variable", async () => {
   const result = await check(queues, { profile: true, states: 10 });
   // 36 queues, each with a bit for its length and four for a job; sender and receiver are not stored.
   expect(result.width).toEqual({ bytes: 24, variables: { network: 24 } });
@@ -40,6 +40,6 @@ test("a profile names the action that reads everything", async () => {
   const [first] = result.profile!;
   expect(first).toMatchObject({ of: "mix", remembered: true });
   expect(first.ways).toBeGreaterThan(100);
-  expect(result.profile!.find(({ of }) => of === "tick")).toMatchObject({ ways: 2 });
+  expect(result.profile!.find(({ of: subject }) => subject === "tick")).toMatchObject({ ways: 2 });
   expect(resultText(result)).toMatch(/cost +\d+\.\d\d s {2}mix: memoized \(\d+ paths\)/);
 });

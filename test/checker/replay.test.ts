@@ -7,13 +7,16 @@ import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { eventually, instance, range, refinement, spec } from "../../specs/language/index.ts";
 import { counter, counting } from "./counter.ts";
 
-const found = async (of: Instance<AnySpec>, properties?: readonly string[]): Promise<Trace> => {
-  const { violations } = await check(of, {
+const findTrace = async (
+  subject: Instance<AnySpec>,
+  properties?: readonly string[],
+): Promise<Trace> => {
+  const { violations } = await check(subject, {
     engine: "reference",
     ...(properties ? { properties } : {}),
   });
   expect(violations).toHaveLength(1);
-  // As it comes from a file.
+  // Pass it through JSON, as if it were read from a file.
   return JSON.parse(JSON.stringify(violations[0]));
 };
 
@@ -28,7 +31,7 @@ const squares = () =>
     },
   });
 
-describe("a trace is confirmed", () => {
+describe("replay confirms a trace", () => {
   test.each<[string, Instance<AnySpec>, readonly string[] | undefined, string]>([
     ["an invariant", counting(6), ["small"], "replayed 2 actions: small of counter does not hold"],
     ["a step", counting(6), ["upwards"], "replayed 2 actions: upwards of counter does not hold"],
@@ -46,7 +49,7 @@ describe("a trace is confirmed", () => {
       "replayed 0 actions: small of counter does not hold",
     ],
     [
-      "a mutant's",
+      "a mutant",
       twoPhaseCommit.commitsEarly,
       ["consistent"],
       "replayed 5 actions: consistent of two-phase-commit does not hold",
@@ -63,31 +66,33 @@ describe("a trace is confirmed", () => {
       [],
       "replayed 1 action: counter: within within returned nothing.",
     ],
-  ])("of %s", async (_name, of, properties, message) => {
-    const result = replay(await found(of, properties), of);
+  ])("of %s", async (_name, subject, properties, message) => {
+    const result = replay(await findTrace(subject, properties), subject);
     expect(result).toMatchObject({ confirmed: true });
     expect(result.message).toContain(message);
   });
 });
 
-test("an error is told as it is now, whatever it was", async () => {
-  const of = counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) });
+test("replay reports the current error message instead of the recorded one", async () => {
+  const subject = counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) });
   const trace = {
-    ...(await found(of, [])),
+    ...(await findTrace(subject, [])),
     why: { because: [], error: "counter: within was another" },
   };
-  expect(replay(trace, of)).toEqual({
+  expect(replay(trace, subject)).toEqual({
     confirmed: true,
     message: expect.stringMatching(/^replayed 1 action: counter: within within returned nothing\./),
   });
 });
 
-describe("a trace is not confirmed", () => {
-  const of = counting(6);
-  const changed = async (change: (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void) => {
-    const trace = await found(of, ["small"]);
+describe("replay does not confirm a trace", () => {
+  const subject = counting(6);
+  const replayChanged = async (
+    change: (trace: { -readonly [K in keyof Trace]: Trace[K] }) => void,
+  ) => {
+    const trace = await findTrace(subject, ["small"]);
     change(trace);
-    return replay(trace, of);
+    return replay(trace, subject);
   };
   const step = (action: string, args: object, n: unknown) =>
     ({ action, args, state: { n } }) as Trace["steps"][number];
@@ -162,26 +167,26 @@ describe("a trace is not confirmed", () => {
       "step 1: the recorded result for small no longer occurs.",
     ],
     [
-      "of a deadlock that is none",
+      "of a deadlock in a state that has successors",
       (t) => void Object.assign(t, { kind: "deadlock", property: "deadlock" }),
       2,
       "step 2: the state is not a deadlock.",
     ],
     [
-      "of an error that is none",
+      "of an error that no longer occurs",
       (t) => void (t.why = { because: [], error: "it broke" }),
       2,
       "step 2: the recorded error no longer occurs.",
     ],
-  ])("%s", async (_name, change, at, message) => {
-    const result = await changed(change);
+  ])("%s", async (_name, change, stepIndex, message) => {
+    const result = await replayChanged(change);
     expect(result).toMatchObject({ confirmed: false });
     expect(result.message).toContain(message);
-    expect(result.step).toBe(at);
+    expect(result.step).toBe(stepIndex);
   });
 
   test("when the bounds cut it", async () => {
-    const trace = await found(of, ["small"]);
+    const trace = await findTrace(subject, ["small"]);
     const bounded = (options: Parameters<typeof counting>[1]) =>
       replay(trace, counting(6, options));
     expect(bounded({ within: (s) => s.n < 2 })).toMatchObject({
@@ -196,28 +201,36 @@ describe("a trace is not confirmed", () => {
     });
   });
 
-  test("when its last state lies beyond a bound, and it shows what only a state within does", () => {
-    const of = counting(4, { within: (s) => s.n < 4, outOfReach: ["top"] });
+  test("of a deadlock or a witness whose last state is outside the bounds", () => {
+    const subject = counting(4, { within: (s) => s.n < 4, outOfReach: ["top"] });
     const steps = [step("init", {}, 0), step("up", { by: 2 }, 2), step("up", { by: 2 }, 4)];
-    const shows = (kind: "deadlock" | "witness" | "invariant", property: string) =>
+    const replayAs = (kind: "deadlock" | "witness" | "invariant", property: string) =>
       replay(
-        { schema: 1, target: of.target, constants: {}, verdict: "violated", kind, property, steps },
-        of,
+        {
+          schema: 1,
+          target: subject.target,
+          constants: {},
+          verdict: "violated",
+          kind,
+          property,
+          steps,
+        },
+        subject,
       );
     const outside = {
       confirmed: false,
       step: 2,
       message: "step 2: the state exceeds the bound within, so it is not explored.",
     };
-    expect(shows("deadlock", "deadlock")).toEqual(outside);
-    expect(shows("witness", "top")).toEqual(outside);
-    expect(shows("invariant", "small")).toMatchObject({ confirmed: true });
+    expect(replayAs("deadlock", "deadlock")).toEqual(outside);
+    expect(replayAs("witness", "top")).toEqual(outside);
+    expect(replayAs("invariant", "small")).toMatchObject({ confirmed: true });
   });
 
-  test("when a message is no longer in its network, or the condition that refuses has a name", async () => {
-    const trace = await found(twoPhaseCommit.commitsEarly, ["consistent"]);
-    const { mutant: _mistake, ...right } = trace;
-    expect(replay(right, twoPhaseCommit.two)).toMatchObject({
+  test("with a disabled step, and names the false condition", async () => {
+    const trace = await findTrace(twoPhaseCommit.commitsEarly, ["consistent"]);
+    const { mutant: _mutant, ...withoutMutant } = trace;
+    expect(replay(withoutMutant, twoPhaseCommit.two)).toMatchObject({
       confirmed: false,
       message: expect.stringMatching(
         /^step \d: two-phase-commit.tmCommit\(\) is not enabled: everyonePrepared does not hold\.$/,
@@ -225,7 +238,7 @@ describe("a trace is not confirmed", () => {
     });
   });
 
-  test("when what is fair is only done where it changes nothing", () => {
+  test("whose loop takes a fair action only without changing the state", () => {
     const idle = () =>
       spec({
         name: "idle",
@@ -243,10 +256,10 @@ describe("a trace is not confirmed", () => {
         liveness: { done: eventually((s) => s.n === 1) },
         fairness: { add: "weak" },
       });
-    const of = instance(idle, {});
+    const subject = instance(idle, {});
     const trace = {
       schema: 1,
-      target: of.target,
+      target: subject.target,
       constants: {},
       verdict: "violated",
       kind: "liveness",
@@ -254,15 +267,15 @@ describe("a trace is not confirmed", () => {
       steps: [step("init", {}, 0), step("add", { by: 0 }, 0)],
       loop: 0,
     } as const;
-    expect(replay(trace, of)).toMatchObject({
+    expect(replay(trace, subject)).toMatchObject({
       confirmed: false,
       step: 0,
       message: "step 0: the run is not fair: the loop never takes add.",
     });
   });
 
-  test("when the instance is wrong", () => {
-    const wrong = instance(counter, { most: 6 }, { init: { n: 9 } });
+  test("when the instance is invalid", () => {
+    const invalid = instance(counter, { most: 6 }, { init: { n: 9 } });
     const trace = {
       schema: 1,
       target: "counter/6",
@@ -270,7 +283,7 @@ describe("a trace is not confirmed", () => {
       verdict: "violated",
       steps: [step("init", {}, 0)],
     } as const;
-    expect(replay(trace, wrong)).toMatchObject({
+    expect(replay(trace, invalid)).toMatchObject({
       confirmed: false,
       message: "counter/6: options.init gives n as 9, outside range(0, 6).",
     });

@@ -3,7 +3,7 @@ import { buildModel } from "../../checker/model/definition/build-model.ts";
 import { getStateKey } from "../../checker/model/state/state-key.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 
-/** Searches with the reference engine to the end, and tells what was found as a table can hold it. */
+/** Runs the reference engine to the end, and returns its results as plain data. */
 export const searchWithReference = (
   instance: Instance<AnySpec>,
   properties?: readonly string[],

@@ -44,45 +44,46 @@ const withFairness = (fair: unknown) =>
     liveness: { one: eventually((s: { x: number }) => s.x === 1) },
   });
 
-// They reject, so that a promise that is merely dropped fails the test run as an unhandled rejection.
-const late = (async () => {
+// This rejects, so that a dropped promise fails the test run as an unhandled rejection.
+const asyncCallback = (async () => {
   throw new Error("too late");
 }) as never;
 const yes = () => true;
 
 const SAFETY = {
-  "the spec function": () => instance(late, {}),
-  "a guard": () => withAction({ guard: late }),
-  "a named condition": () => withAction({ guard: { ready: late } }),
-  "an effect": () => withAction({ effect: late }),
-  from: () => withAction({ params: { n: { of: Node, from: late } } }),
-  "an invariant": () => build({ invariants: { late } }),
-  "an invariant under when": () => build({ invariants: { late: when(true, late) } }),
-  "a premise": () => build({ invariants: { late: implies(late, yes) } }),
-  "a conclusion": () => build({ invariants: { late: implies(yes, late) } }),
-  "a step property": () => build({ steps: { late } }),
-  "a witness": () => build({ witnesses: { late } }),
+  "the spec function": () => instance(asyncCallback, {}),
+  "a guard": () => withAction({ guard: asyncCallback }),
+  "a named condition": () => withAction({ guard: { ready: asyncCallback } }),
+  "an effect": () => withAction({ effect: asyncCallback }),
+  from: () => withAction({ params: { n: { of: Node, from: asyncCallback } } }),
+  "an invariant": () => build({ invariants: { late: asyncCallback } }),
+  "an invariant under when": () => build({ invariants: { late: when(true, asyncCallback) } }),
+  "a premise": () => build({ invariants: { late: implies(asyncCallback, yes) } }),
+  "a conclusion": () => build({ invariants: { late: implies(yes, asyncCallback) } }),
+  "a step property": () => build({ steps: { late: asyncCallback } }),
+  "a witness": () => build({ witnesses: { late: asyncCallback } }),
   terminal: () =>
     build({
       actions: { flip: { ...flip, guard: (s: { x: number }) => s.x === 0 } },
-      terminal: late,
+      terminal: asyncCallback,
     }),
-  "a predicate of a quantifier": () => build({ invariants: { late: () => Node.every(late) } }),
-  "a refinement mapping": () => build({ refines: { late: refinement(build(), late) } }),
-  "the state of init": () => build({ init: { params: { n: Node }, state: late } }),
-  "a map in init": () => build({ init: { x: 0, seen: late } }),
-  within: () => build({}, { within: late }),
-  allow: () => build({}, { allow: late }),
-  bounds: () => build({}, { bounds: late }),
+  "a predicate of a quantifier": () =>
+    build({ invariants: { late: () => Node.every(asyncCallback) } }),
+  "a refinement mapping": () => build({ refines: { late: refinement(build(), asyncCallback) } }),
+  "the state of init": () => build({ init: { params: { n: Node }, state: asyncCallback } }),
+  "a map in init": () => build({ init: { x: 0, seen: asyncCallback } }),
+  within: () => build({}, { within: asyncCallback }),
+  allow: () => build({}, { allow: asyncCallback }),
+  bounds: () => build({}, { bounds: asyncCallback }),
 };
 const LIVENESS = {
-  eventually: () => build({ liveness: { late: eventually(late) } }),
-  leadsTo: () => build({ liveness: { late: leadsTo(late, yes) } }),
-  forEach: () => build({ liveness: { late: forEach(Node, late) } }),
-  "the filter of fairness": () => withFairness({ weak: [], where: late }),
+  eventually: () => build({ liveness: { late: eventually(asyncCallback) } }),
+  leadsTo: () => build({ liveness: { late: leadsTo(asyncCallback, yes) } }),
+  forEach: () => build({ liveness: { late: forEach(Node, asyncCallback) } }),
+  "the filter of fairness": () => withFairness({ weak: [], where: asyncCallback }),
 };
 
-const messageOf = async (run: () => Promise<{ verdict: string; message?: string }>) => {
+const describeOutcome = async (run: () => Promise<{ verdict: string; message?: string }>) => {
   try {
     const { verdict, message } = await run();
     return `${verdict}: ${message}`;
@@ -96,11 +97,11 @@ describe.each(["compiled", "reference"] as const)("the %s engine", (engine) => {
   test.each(Object.entries({ ...SAFETY, ...LIVENESS }))(
     "rejects a promise from %s",
     async (_, make) => {
-      expect(await messageOf(() => check(make(), { engine }))).toMatch(REJECTED);
+      expect(await describeOutcome(() => check(make(), { engine }))).toMatch(REJECTED);
     },
   );
 });
 
 test.each(Object.entries(SAFETY))("simulate rejects a promise from %s", async (_, make) => {
-  expect(await messageOf(() => simulate(make(), { seed: 1, runs: 2 }))).toMatch(REJECTED);
+  expect(await describeOutcome(() => simulate(make(), { seed: 1, runs: 2 }))).toMatch(REJECTED);
 });

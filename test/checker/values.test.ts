@@ -25,7 +25,7 @@ import {
   unordered,
   variants,
 } from "../../specs/language/index.ts";
-import { byCompiled, byReference, UNCOMPARED } from "./engines/compiled/summary.ts";
+import { runCompiled, runReference, UNCOMPARED } from "./engines/compiled/summary.ts";
 
 const Bit = range(0, 1);
 const modelWith = (definition: object) =>
@@ -36,9 +36,9 @@ const modelWith = (definition: object) =>
 /** The fast engine runs without sampling, as it does in nearly all states of a large search. */
 const outcomes = (definition: object) => {
   const model = modelWith(definition);
-  return { compiled: byCompiled(model, UNCOMPARED).came, reference: byReference(model).came };
+  return { compiled: runCompiled(model, UNCOMPARED).status, reference: runReference(model).status };
 };
-const both = (came: string) => ({ compiled: came, reference: came });
+const both = (status: string) => ({ compiled: status, reference: status });
 
 const Huge = range(0, 2_000);
 /** Each type is declared anew for each use, since equal values are === whichever declaration they come from. */
@@ -259,8 +259,8 @@ describe("an argument that is compared with the author's own constant", () => {
         ),
       };
       test.for(Object.entries(models))("in %s", ([, model]) => {
-        expect(byCompiled(model, UNCOMPARED).came).toBe("violated");
-        expect(byReference(model).came).toBe("violated");
+        expect(runCompiled(model, UNCOMPARED).status).toBe("violated");
+        expect(runReference(model).status).toBe("violated");
       });
     },
   );
@@ -470,15 +470,15 @@ describe("reflection", () => {
         };
         for (const properties of [{ invariants }, { steps }]) {
           const model = modelWith({ ...base, ...properties });
-          const compiled = byCompiled(model, UNCOMPARED);
+          const compiled = runCompiled(model, UNCOMPARED);
           // Whether isDeepStrictEqual asks a map for its size, which is an error, depends on the version of Node.
           const isMapRefused =
-            part === "map of lists" && name.startsWith("isDeep") && compiled.came !== "violated";
+            part === "map of lists" && name.startsWith("isDeep") && compiled.status !== "violated";
           if (isMapRefused || (isCollection && !WORKS_ON_COLLECTIONS.includes(name))) {
-            expect(compiled.came).toMatch(/^SpecError: .*Use equal\(a, b\)/);
+            expect(compiled.status).toMatch(/^SpecError: .*Use equal\(a, b\)/);
           } else {
-            expect(compiled).toMatchObject({ came: "violated", findings: [{ depth: 3 }] });
-            expect(compiled).toEqual(byReference(model));
+            expect(compiled).toMatchObject({ status: "violated", findings: [{ depth: 3 }] });
+            expect(compiled).toEqual(runReference(model));
           }
         }
       });
@@ -495,7 +495,9 @@ describe("reflection", () => {
         init: { n: 0 },
         actions: { set: { params: { k: range(1, choices) }, effect } },
       };
-      expect(byCompiled(modelWith(definition), UNCOMPARED).came).toMatch(/n was set to 2, outside/);
+      expect(runCompiled(modelWith(definition), UNCOMPARED).status).toMatch(
+        /n was set to 2, outside/,
+      );
     },
   );
 

@@ -5,7 +5,7 @@ import { commitsEarly, two } from "../../specs/commit/two-phase-commit.instances
 import { instance } from "../../specs/language/index.ts";
 import { sending } from "./report/sending.ts";
 
-test("a spec is stepped through, there and back", () => {
+test("a walk takes steps and undoes them", () => {
   const run = walk(two);
   expect(run.enabled()).toContainEqual({ action: "rmPrepare", args: { rm: "rm2" } });
   run.take("rmPrepare", { rm: "rm1" }).take("tmReceivePrepared");
@@ -19,7 +19,7 @@ test("a spec is stepped through, there and back", () => {
   expect(() => run.back()).toThrow("cannot go back by 1: no step was taken.");
 });
 
-test("what is refused names its condition", () => {
+test("refused() lists the disabled steps with their reasons", () => {
   const run = walk(two);
   const refused = run.refused();
   expect(refused).toContainEqual(
@@ -44,7 +44,7 @@ test("what is refused names its condition", () => {
   expect(sent.take("add", { m: message }).state.network.size).toBe(0);
 });
 
-test("a step that is not possible is refused with the reason", () => {
+test("take() throws with the reason if a step is disabled, ambiguous or unknown", () => {
   const run = walk(two);
   expect(() => run.take("tmCommit")).toThrow(
     "tmCommit() is not enabled: everyonePrepared does not hold.",
@@ -64,7 +64,7 @@ test("a step that is not possible is refused with the reason", () => {
   );
 });
 
-test("a walk says what it breaks, and can be replayed", () => {
+test("a walk lists the violated properties, and its trace replays", () => {
   const run = walk(commitsEarly);
   run
     .take("rmPrepare", { rm: "rm1" })

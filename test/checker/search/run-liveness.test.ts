@@ -5,7 +5,7 @@ import { createReferenceSearch } from "../../../checker/engines/reference/refere
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { runLiveness, SLICE_MS } from "../../../checker/search/run-search.ts";
 import { eventually, instance, range, spec } from "../../../specs/language/index.ts";
-import { ended } from "../engines/compiled/summary.ts";
+import { runToEnd } from "../engines/compiled/summary.ts";
 import { mutexInstance } from "./liveness/mutex.ts";
 
 const model = buildModel(mutexInstance("unfair"));
@@ -16,7 +16,7 @@ const model = buildModel(mutexInstance("unfair"));
  */
 const interruptAt = async (nth: number) => {
   const search = createReferenceSearch(model);
-  ended(search);
+  runToEnd(search);
   const controller = new AbortController();
   let calls = 0;
   const graph: typeof search.buildGraph = function* (labelOf) {
@@ -61,7 +61,7 @@ test("runLiveness keeps its violations if it is interrupted while it looks for f
 
 test("building the graph never changes the count of generated states", () => {
   const search = createCompiledSearch(model);
-  ended(search);
+  runToEnd(search);
   const { generated } = search;
   const atPauses = Array.from(
     search.buildGraph(() => 0),

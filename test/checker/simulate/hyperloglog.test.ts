@@ -2,11 +2,11 @@ import { expect, test } from "vitest";
 import { HyperLogLog } from "../../../checker/simulate/hyperloglog.ts";
 
 test.for([0, 1, 10, 1_000, 10_000, 30_000, 300_000])(
-  "%i different states are counted within 5 %%",
+  "HyperLogLog estimates %i distinct states to within 5 %%",
   (count) => {
     const distinct = new HyperLogLog(3);
     const words = new Int32Array(3);
-    for (let again = 0; again < 2; again++) {
+    for (let pass = 0; pass < 2; pass++) {
       for (let i = 0; i < count; i++) {
         words.set([i & 0xff, i >>> 8, -i]);
         distinct.add(words);

@@ -1,4 +1,4 @@
-// What random runs come to, computed exactly on the reference engine: the oracle of what is drawn.
+// Computes the exact statistics of uniform random runs with the reference engine.
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { PropertyEvaluator } from "../../../checker/model/semantics/property-evaluator.ts";
 import {
@@ -16,14 +16,17 @@ interface Step {
   readonly to: PlainState;
 }
 
-/** Of runs of at most `depth` actions that draw all steps alike: how likely each witness is, and how often each action is taken on average. */
-export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
+/**
+ * For runs of at most `depth` steps, returns the probability of each witness and the mean count of
+ * each action.
+ */
+export const computeExpectedStatistics = (instance: Instance<AnySpec>, depth: number) => {
   const model = buildModel(instance);
-  const judge = new PropertyEvaluator(model);
+  const evaluator = new PropertyEvaluator(model);
   const steps = new Map<string, readonly Step[]>();
   const key = (state: PlainState) => getStateKey(model.variables, state);
 
-  /** The steps that lead on: neither cut nor without a change. */
+  /** Lists the steps that change the state and stay within the bounds. */
   const stepsFrom = (state: PlainState): readonly Step[] => {
     const known = steps.get(key(state));
     if (known !== undefined) return known;
@@ -32,8 +35,8 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
         if (!isActionEnabled(model, action, state, args)) return [];
         const to = applyAction(model, action, state, args);
         const isCut =
-          judge.findFailedAllow(state, to, { name: action.name, args }) !== undefined ||
-          judge.findFailedWithin(to) !== undefined;
+          evaluator.findFailedAllow(state, to, { name: action.name, args }) !== undefined ||
+          evaluator.findFailedWithin(to) !== undefined;
         return isCut || key(to) === key(state) ? [] : [{ action: action.name, to }];
       }),
     );
@@ -47,34 +50,44 @@ export const expectedOf = (instance: Instance<AnySpec>, depth: number) => {
   const actions: Record<string, number> = Object.fromEntries(
     model.actions.map(({ name }) => [name, 0]),
   );
-  type Cloud = Map<
+  type Distribution = Map<
     string,
-    { readonly state: PlainState; readonly reached: ReadonlySet<string>; chance: number }
+    { readonly state: PlainState; readonly reached: ReadonlySet<string>; probability: number }
   >;
-  const add = (cloud: Cloud, state: PlainState, before: ReadonlySet<string>, chance: number) => {
-    const reached = new Set([...before, ...judge.findWitnesses(state)]);
-    const place = `${key(state)} ${[...reached].sort().join()}`;
-    const there = cloud.get(place);
-    if (there) there.chance += chance;
-    else cloud.set(place, { state, reached, chance });
+  const add = (
+    distribution: Distribution,
+    state: PlainState,
+    before: ReadonlySet<string>,
+    probability: number,
+  ) => {
+    const reached = new Set([...before, ...evaluator.findWitnesses(state)]);
+    const entryKey = `${key(state)} ${[...reached].sort().join()}`;
+    const existing = distribution.get(entryKey);
+    if (existing) existing.probability += probability;
+    else distribution.set(entryKey, { state, reached, probability });
   };
 
-  let cloud: Cloud = new Map();
+  let distribution: Distribution = new Map();
   for (const initial of model.initials)
-    add(cloud, buildState(model.variables, initial, "init"), new Set(), 1 / model.initials.length);
+    add(
+      distribution,
+      buildState(model.variables, initial, "init"),
+      new Set(),
+      1 / model.initials.length,
+    );
   for (let i = 0; i < depth; i++) {
-    const next: Cloud = new Map();
-    for (const { state, reached, chance } of cloud.values()) {
+    const next: Distribution = new Map();
+    for (const { state, reached, probability } of distribution.values()) {
       const from = stepsFrom(state);
-      if (from.length === 0) add(next, state, reached, chance);
+      if (from.length === 0) add(next, state, reached, probability);
       for (const { action, to } of from) {
-        actions[action] += chance / from.length;
-        add(next, to, reached, chance / from.length);
+        actions[action] += probability / from.length;
+        add(next, to, reached, probability / from.length);
       }
     }
-    cloud = next;
+    distribution = next;
   }
-  for (const { reached, chance } of cloud.values())
-    for (const name of reached) witnesses[name] += chance;
+  for (const { reached, probability } of distribution.values())
+    for (const name of reached) witnesses[name] += probability;
   return { witnesses, actions };
 };

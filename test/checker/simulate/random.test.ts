@@ -6,7 +6,7 @@ const stream = (seed: number, run: number, length = 8) => {
   return Array.from({ length }, () => random.below(1_000_000));
 };
 
-test("a seed and a run give the same numbers, and others other ones", () => {
+test("createRandom gives a distinct, repeatable stream for each seed and run", () => {
   const streams = [
     [0, 1],
     [0, 2],
@@ -21,7 +21,7 @@ test("a seed and a run give the same numbers, and others other ones", () => {
   expect(stream(1, 2).join()).toBe(streams[3]);
 });
 
-test("every number is as likely as any other, in the first draws of many runs and in the draws of one", () => {
+test("below is uniform, both within a run and across the first draws of many runs", () => {
   const [sides, draws] = [6, 60_000];
   const oneRun = createRandom(3, 1);
   for (const draw of [(i: number) => createRandom(7, i).below(sides), () => oneRun.below(sides)]) {
@@ -40,5 +40,8 @@ test("fractions are at least 0 and below 1", () => {
   const fractions = Array.from({ length: 10_000 }, () => random.fraction());
   expect(Math.min(...fractions)).toBeGreaterThanOrEqual(0);
   expect(Math.max(...fractions)).toBeLessThan(1);
-  expect(fractions.reduce((sum, one) => sum + one, 0) / fractions.length).toBeCloseTo(0.5, 1);
+  expect(fractions.reduce((sum, fraction) => sum + fraction, 0) / fractions.length).toBeCloseTo(
+    0.5,
+    1,
+  );
 });

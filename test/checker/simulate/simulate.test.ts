@@ -9,12 +9,11 @@ import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance, oneOf, range, record, spec } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { endless, erroneous, good } from "../cli/specs/counters.ts";
-import { UNSTEADY } from "../engines/compiled/constructs/unsteady.ts";
+import { NONDETERMINISTIC } from "../engines/compiled/constructs/nondeterministic.ts";
 import { serversWith } from "../engines/compiled/specimens/servers.ts";
-import { expectedOf } from "./oracle.ts";
+import { computeExpectedStatistics } from "./oracle.ts";
 
-/** All that does not depend on the clock. */
-const facts = ({ seconds: _, stepsPerSecond: __, ...rest }: SimulateResult) => rest;
+const withoutTimings = ({ seconds: _, stepsPerSecond: __, ...rest }: SimulateResult) => rest;
 
 test.for(["uniform", "rare", "swarm", "fresh", "mixed"] as const)(
   "the guide %s takes an action whose argument is a record without a field `type`",
@@ -40,35 +39,35 @@ test.for(["uniform", "rare", "swarm", "fresh", "mixed"] as const)(
 );
 
 describe("a seed", () => {
-  // Mixed runs are drawn in all the ways by turns.
+  // The guide "mixed" uses each of the other guides in turn.
   const cases = isLarge
     ? (["uniform", "rare", "swarm", "fresh", "mixed"] as const)
     : (["mixed"] as const);
   test.for(cases)(
-    "gives the same runs again, drawn %s, however much is remembered of them",
+    "gives the same runs with the guide %s, whatever the size of the cache",
     async (guide) => {
       const options = { seed: 11, runs: isLarge ? 300 : 12, depth: isLarge ? 40 : 15, guide };
-      const once = facts(await simulate(paxos.threeBallots, options));
-      expect(facts(await simulate(paxos.threeBallots, options))).toEqual(once);
-      const { cut: _, ...counts } = once;
+      const first = withoutTimings(await simulate(paxos.threeBallots, options));
+      expect(withoutTimings(await simulate(paxos.threeBallots, options))).toEqual(first);
+      const { cut: _, ...counts } = first;
       expect(
-        facts(await simulate(paxos.threeBallots, { ...options, memory: 0.001 })),
+        withoutTimings(await simulate(paxos.threeBallots, { ...options, memory: 0.001 })),
       ).toMatchObject(counts);
       expect(
-        facts(await simulate(paxos.threeBallots, { ...options, seed: 12 })).actions,
-      ).not.toEqual(once.actions);
+        withoutTimings(await simulate(paxos.threeBallots, { ...options, seed: 12 })).actions,
+      ).not.toEqual(first.actions);
     },
   );
 
-  test("gives the same violation again, by the number of the run that it was found in", async () => {
+  test("finds the same violation in the same run", async () => {
     const options = { seed: 5, guide: "mixed" } as const;
     const first = await simulate(twoPhaseCommit.commitsEarly, { ...options, runs: 1_000 });
-    const again = await simulate(twoPhaseCommit.commitsEarly, {
+    const repeated = await simulate(twoPhaseCommit.commitsEarly, {
       ...options,
       runs: first.found!.run,
     });
     expect(first.verdict).toBe("violated");
-    expect(facts(again)).toEqual(facts(first));
+    expect(withoutTimings(repeated)).toEqual(withoutTimings(first));
     const before = await simulate(twoPhaseCommit.commitsEarly, {
       ...options,
       runs: Math.max(1, first.found!.run - 1),
@@ -76,41 +75,47 @@ describe("a seed", () => {
     if (first.found!.run > 1) expect(before.verdict).toBe("incomplete");
   });
 
-  test("is chosen, and told, where none is given", async () => {
-    const [one, other] = [await simulate(good, { runs: 1 }), await simulate(good, { runs: 1 })];
-    expect(one.seed).not.toBe(other.seed);
-    expect(facts(await simulate(good, { runs: 1, seed: one.seed }))).toEqual(facts(one));
+  test("is chosen at random and reported if none is given", async () => {
+    const [first, second] = [await simulate(good, { runs: 1 }), await simulate(good, { runs: 1 })];
+    expect(first.seed).not.toBe(second.seed);
+    expect(withoutTimings(await simulate(good, { runs: 1, seed: first.seed }))).toEqual(
+      withoutTimings(first),
+    );
   });
 });
 
-describe("what is drawn, all steps alike", () => {
+describe("the uniform guide", () => {
   const cases = [
     [twoPhaseCommit.two, 6],
     [twoPhaseCommit.three, 30],
     [good, 7],
   ] as const;
-  test.for(cases)("comes out as the reference engine has it", async ([instance, depth]) => {
-    const runs = isLarge ? 40_000 : 10_000;
-    const expected = expectedOf(instance, depth);
-    const found = await simulate(instance, { seed: 3, runs, depth, guide: "uniform" });
-    expect(found.verdict).toBe("incomplete");
-    for (const [name, chance] of Object.entries(expected.witnesses)) {
-      const deviation = Math.sqrt((chance * (1 - chance)) / runs);
-      expect(Math.abs(found.witnesses[name] / runs - chance), name).toBeLessThanOrEqual(
-        4 * deviation,
-      );
-    }
-    for (const [name, mean] of Object.entries(expected.actions)) {
-      // An action is taken at most `depth` times a run, so that its deviation is at most so much.
-      expect(Math.abs(found.actions[name] / runs - mean), name).toBeLessThanOrEqual(
-        (2 * depth) / Math.sqrt(runs),
-      );
-    }
-  });
+  test.for(cases)(
+    "matches the exact probabilities from the reference engine",
+    async ([instance, depth]) => {
+      const runs = isLarge ? 40_000 : 10_000;
+      const expected = computeExpectedStatistics(instance, depth);
+      const found = await simulate(instance, { seed: 3, runs, depth, guide: "uniform" });
+      expect(found.verdict).toBe("incomplete");
+      for (const [name, probability] of Object.entries(expected.witnesses)) {
+        const deviation = Math.sqrt((probability * (1 - probability)) / runs);
+        expect(Math.abs(found.witnesses[name] / runs - probability), name).toBeLessThanOrEqual(
+          4 * deviation,
+        );
+      }
+      for (const [name, mean] of Object.entries(expected.actions)) {
+        // An action is taken at most `depth` times in a run, so this is at least four standard
+        // errors.
+        expect(Math.abs(found.actions[name] / runs - mean), name).toBeLessThanOrEqual(
+          (2 * depth) / Math.sqrt(runs),
+        );
+      }
+    },
+  );
 });
 
-describe.runIf(isLarge)("what is drawn, rather rare actions", () => {
-  test("reaches what uniform runs hardly do", async () => {
+describe.runIf(isLarge)("guides", () => {
+  test("rare reaches a witness that uniform runs seldom reach", async () => {
     const share = async (guide: "uniform" | "rare") => {
       const { witnesses, runs } = await simulate(raft.three, { seed: 1, runs: 2_000, guide });
       return witnesses.committed / runs;
@@ -119,7 +124,7 @@ describe.runIf(isLarge)("what is drawn, rather rare actions", () => {
     expect(await share("rare")).toBeGreaterThan(0.05);
   });
 
-  test("comes by more states, if it goes where few runs went, or each run has its likes", async () => {
+  test("fresh visits more states than uniform, and swarm at least half as many", async () => {
     const distinct = async (guide: Guide) =>
       (await simulate(raft.readIndex, { seed: 1, runs: 2_000, guide })).distinct;
     const [uniform, swarm, fresh] = [
@@ -132,8 +137,8 @@ describe.runIf(isLarge)("what is drawn, rather rare actions", () => {
   });
 });
 
-describe("how runs end, and what they cover", () => {
-  test("at their depth, or where nothing more changes", async () => {
+describe("simulate", () => {
+  test("ends a run at its depth, or when no step changes the state", async () => {
     const { ended, longest, steps, runs } = await simulate(twoPhaseCommit.two, {
       seed: 1,
       runs: 500,
@@ -148,7 +153,7 @@ describe("how runs end, and what they cover", () => {
     });
   });
 
-  test("actions that no run took, and witnesses that none reached", async () => {
+  test("reports actions that no run took, and witnesses that no run reached", async () => {
     const { actions, witnesses, verdict, properties } = await simulate(twoPhaseCommit.six, {
       seed: 1,
       runs: 3,
@@ -161,7 +166,7 @@ describe("how runs end, and what they cover", () => {
     expect(properties.everyoneCommits).toEqual({ kind: "witness", verdict: "incomplete" });
   });
 
-  test("witnesses that the last state reaches, which breaks a promise", async () => {
+  test("counts a witness that is reached in the violating state", async () => {
     const rising = (constants: { from: number }) =>
       spec({
         name: "rising",
@@ -196,7 +201,7 @@ describe("how runs end, and what they cover", () => {
     expect(await reached(0, { outOfReach: ["one"] })).toEqual(["error", 1, 0, "incomplete"]);
   });
 
-  test("actions that have no effect, but not those that no run happened to take", async () => {
+  test("lists the actions that have no effect, but not those that merely were not chosen", async () => {
     const walking = () =>
       spec({
         name: "walking",
@@ -227,15 +232,15 @@ describe("how runs end, and what they cover", () => {
     expect(offeredOnly).toEqual(["idle"]);
   });
 
-  test("steps that a bound cuts, from each state once", async () => {
+  test("counts each step that a bound cuts only once", async () => {
     const { cut, ended, distinct } = await simulate(good, { seed: 1, runs: 2_000 });
-    // Both may not be at three: the two states with three and two have one step each to there.
+    // The bound excludes (3, 3), which has one step from (3, 2) and one from (2, 3).
     expect(cut).toEqual({ lagging: 2 });
     expect(ended).toEqual({ depth: 2_000, nothing: 0, bounds: 0 });
     expect(distinct).toBe(15);
   });
 
-  test("one run, to be looked at", async () => {
+  test("shows the run that the option run selects", async () => {
     const { shown, runs } = await simulate(twoPhaseCommit.three, { seed: 9, run: 17 });
     expect(runs).toBe(17);
     expect(shown).toMatchObject({ verdict: "incomplete", target: "two-phase-commit/3" });
@@ -245,7 +250,7 @@ describe("how runs end, and what they cover", () => {
     expect((await simulate(twoPhaseCommit.three, { seed: 9, run: 18 })).shown).not.toEqual(shown);
   });
 
-  test("one run, to be looked at, ends when its time is up or by an interruption, and is shown as far as it came", async () => {
+  test("shows the selected run up to a timeout or an interruption", async () => {
     const long = { seed: 1, run: 1, depth: 1e9 };
     const timed = await simulate(endless, { ...long, seconds: 0.3 });
     expect(timed).toMatchObject({ verdict: "incomplete", stoppedBy: "time", runs: 0 });
@@ -257,7 +262,7 @@ describe("how runs end, and what they cover", () => {
     expect(interrupted.shown!.steps.length).toBeGreaterThan(1);
   });
 
-  test("one run, to be looked at, by the steps that it took, though others lead to the same states", async () => {
+  test("shows the steps that the selected run took, even if other steps lead to the same states", async () => {
     const doubled = () =>
       spec({
         name: "doubled",
@@ -293,9 +298,9 @@ describe("how runs end, and what they cover", () => {
     expect(new Set(steps.map(({ args }) => args.by))).toEqual(new Set([undefined, "a", "b"]));
   });
 
-  test("one run, to be looked at, that begins beyond a bound", async () => {
-    const beyond = { ...good, options: { ...good.options, within: () => false } };
-    const { shown, verdict, message, ended } = await simulate(beyond, { seed: 1, run: 2 });
+  test("shows only the initial state of a selected run that starts outside the bounds", async () => {
+    const modified = { ...good, options: { ...good.options, within: () => false } };
+    const { shown, verdict, message, ended } = await simulate(modified, { seed: 1, run: 2 });
     expect({ verdict, message, ended }).toEqual({
       verdict: "incomplete",
       message: undefined,
@@ -305,10 +310,10 @@ describe("how runs end, and what they cover", () => {
   });
 });
 
-describe("a spec that is wrong", () => {
-  test("a witness that is declared out of reach, and is not", async () => {
-    const beyond = { ...good, options: { ...good.options, outOfReach: ["someoneArrives"] } };
-    expect(await simulate(beyond, { seed: 1 })).toMatchObject({
+describe("simulate returns an error for", () => {
+  test("a witness in outOfReach that is reached", async () => {
+    const modified = { ...good, options: { ...good.options, outOfReach: ["someoneArrives"] } };
+    expect(await simulate(modified, { seed: 1 })).toMatchObject({
       verdict: "error",
       message:
         "counters/good lists the witness someoneArrives in outOfReach, but it is reached after 3 actions. Remove it from outOfReach.",
@@ -317,14 +322,14 @@ describe("a spec that is wrong", () => {
     });
   });
 
-  test("a write beyond its domain, with a run to it", async () => {
+  test("a write outside the domain, with a trace to it", async () => {
     const { verdict, message, violations } = await simulate(erroneous, { seed: 1 });
     expect(verdict).toBe("error");
     expect(message).toContain("counter[counter1].count was set to 4, outside range(0, 3)");
     expect(violations[0].steps.length).toBe(4);
   });
 
-  test.for(Object.entries(UNSTEADY))("%s", async ([, construct]) => {
+  test.for(Object.entries(NONDETERMINISTIC))("%s", async ([, construct]) => {
     const { verdict, message } = await simulate(serversWith(construct()), { seed: 1, runs: 3_000 });
     expect({ verdict, message }).toMatchObject({
       verdict: "error",
@@ -334,18 +339,18 @@ describe("a spec that is wrong", () => {
   });
 });
 
-describe("an end before all runs are through", () => {
-  test("by the time", async () => {
+describe("a simulation stops early", () => {
+  test("at its time limit", async () => {
     const result = await simulate(paxos.threeBallots, { runs: 1e9, seconds: 0.2 });
     expect(result).toMatchObject({ verdict: "incomplete", stoppedBy: "time" });
     expect(result.runs).toBeGreaterThan(0);
   });
 
-  test("by a signal, with progress until then", async () => {
+  test("on a signal, after reporting progress", async () => {
     const controller = new AbortController();
-    let told = 0;
+    let reportedRuns = 0;
     const onProgress = ({ runs }: { readonly runs: number }) => {
-      told = runs;
+      reportedRuns = runs;
       controller.abort();
     };
     const result = await simulate(paxos.threeBallots, {
@@ -354,11 +359,11 @@ describe("an end before all runs are through", () => {
       onProgress,
     });
     expect(result).toMatchObject({ verdict: "incomplete", stoppedBy: "interrupted" });
-    expect(result.runs).toBeGreaterThanOrEqual(told);
+    expect(result.runs).toBeGreaterThanOrEqual(reportedRuns);
   });
 });
 
-describe("a call that means nothing", () => {
+describe("simulate rejects", () => {
   const cases = [
     [{ runs: 0 }, "runs is 0. Use a whole number of at least 1, or omit it."],
     [{ depth: 1.5 }, "depth is 1.5. Use a whole number of at least 1, or omit it."],
@@ -374,7 +379,7 @@ describe("a call that means nothing", () => {
     expect(await simulate(good, options)).toMatchObject({ verdict: "error", message });
   });
 
-  test("a property that there is not, or no instance", async () => {
+  test("an unknown property, or a missing instance", async () => {
     const misnamed = await simulate(good, { properties: ["someoneLag"] });
     expect(misnamed).toMatchObject({
       verdict: "error",

@@ -1,4 +1,5 @@
-// A cluster tells what one thread tells, down to each run, however the jobs are cut, ordered and repeated.
+// A cluster must give the same results and traces as one thread, however jobs are split, ordered
+// and retried.
 import { copyFileSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -11,67 +12,72 @@ import type { Model } from "../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { catalogued, withoutLiveness } from "../../catalogued.ts";
+import { loadSmallInstances, withoutLiveness } from "../../small-instances.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
 import { refinements } from "../compiled/specimens/refinements.ts";
 import { violations } from "../compiled/specimens/violations.ts";
-import { BATCHED, PACES } from "../compiled/summary.ts";
-import { byCluster, byOneThread } from "./in-process.ts";
+import { BATCHED, TUNINGS } from "../compiled/summary.ts";
+import { runOnCluster, runOnOneThread } from "./in-process.ts";
 
 const database = await Database.open();
 afterAll(() => database.close());
 
-const agree = async (model: Model, keepGoing = false) => {
-  const one = await byOneThread(model, { keepGoing });
-  const batch = "states" in one ? Math.max(2, Math.ceil(one.states / (one.depth + 1) / 2)) : 8;
-  expect(await byCluster(database, model, { batch, keepGoing })).toEqual(one);
+const expectAgreement = async (model: Model, keepGoing = false) => {
+  const expected = await runOnOneThread(model, { keepGoing });
+  const batch =
+    expected.states !== undefined ? Math.max(2, Math.ceil(expected.states / (expected.depth + 1) / 2)) : 8;
+  expect(await runOnCluster(database, model, { batch, keepGoing })).toEqual(expected);
 };
 
 const commit = (resourceManagers: number) => instance(twoPhaseCommit, { resourceManagers });
 
-test("a protocol", () => agree(withoutLiveness(commit(isLarge ? 6 : 2))));
+test("a cluster matches one thread on two-phase commit", () =>
+  expectAgreement(withoutLiveness(commit(isLarge ? 6 : 2))));
 
-test("a worker that does a job again finds the same successors", () => {
+test("a worker that repeats a job finds the same successors", () => {
   const model = buildModel(commit(2), []);
   const initial = { words: new Expander(model).initialStates().words, ids: Float64Array.of(0) };
-  for (const pace of [PACES["never compared"], BATCHED.batched]) {
-    const expander = new Expander(model, pace);
+  for (const tuning of [TUNINGS["never compared"], BATCHED.batched]) {
+    const expander = new Expander(model, tuning);
     const { words } = expander.expand(initial, []);
-    for (let again = 0; again < 3; again++)
+    for (let attempt = 0; attempt < 3; attempt++)
       expect(expander.expand(initial, []).words).toEqual(words);
   }
 });
 
-test.runIf(isLarge)("up to symmetry", () => agree(buildModel(commit(5), undefined, true)));
+test.runIf(isLarge)("a cluster matches one thread with symmetry", () =>
+  expectAgreement(buildModel(commit(5), undefined, true)),
+);
 
 test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 0))(
-  "%s",
-  async ([, one, properties]) => {
-    await agree(buildModel(one, properties));
-    if (isLarge) await agree(buildModel(one, properties), true);
+  "a cluster matches one thread: %s",
+  async ([, subject, properties]) => {
+    await expectAgreement(buildModel(subject, properties));
+    if (isLarge) await expectAgreement(buildModel(subject, properties), true);
   },
 );
 
-for (const { instances, mutants } of isLarge ? await catalogued(2_000) : [])
-  for (const one of [...instances.slice(0, 1), ...mutants.slice(0, 1)])
-    test(`${one.target} ${one.mutant ?? ""}`, () => agree(withoutLiveness(one)));
+for (const { instances, mutants } of isLarge ? await loadSmallInstances(2_000) : [])
+  for (const subject of [...instances.slice(0, 1), ...mutants.slice(0, 1)])
+    test(`a cluster matches one thread on ${subject.target} ${subject.mutant ?? ""}`, () =>
+      expectAgreement(withoutLiveness(subject)));
 
-test.runIf(isLarge)("random specs", async () => {
+test.runIf(isLarge)("a cluster matches one thread on random specs", async () => {
   const agrees = fc.asyncProperty(plans, async (plan) => {
     const model = buildModel(instanceOf(plan));
-    fc.pre((await byOneThread(model, { keepGoing: true, states: 500 })).ending !== "states");
-    await agree(model, true);
+    fc.pre((await runOnOneThread(model, { keepGoing: true, states: 500 })).ending !== "states");
+    await expectAgreement(model, true);
   });
   await fc.assert(agrees, { numRuns: 60, seed: 1, endOnFailure: true });
 });
 
 test("the limit on states ends the search after the depth that passes it", async () => {
-  expect(await byCluster(database, buildModel(commit(2)), { batch: 100, states: 2 })).toMatchObject(
-    {
-      ending: "states",
-      depth: 2,
-    },
-  );
+  expect(
+    await runOnCluster(database, buildModel(commit(2)), { batch: 100, states: 2 }),
+  ).toMatchObject({
+    ending: "states",
+    depth: 2,
+  });
 });
 
 test.for<[string, (file: string, other: string) => void, RegExp]>([
@@ -82,7 +88,7 @@ test.for<[string, (file: string, other: string) => void, RegExp]>([
     (file, other) => copyFileSync(other, file),
     /is damaged: \d+ states were written, but 1 were read/,
   ],
-])("a file that is %s is an error", async ([, damage, said]) => {
+])("a file that is %s is an error", async ([, damage, message]) => {
   const beforeJob = (job: Job, folder: string) => {
     if (job.kind !== "merge" || job.depth !== 2) return;
     damage(
@@ -91,6 +97,6 @@ test.for<[string, (file: string, other: string) => void, RegExp]>([
     );
   };
   expect(
-    (await byCluster(database, buildModel(commit(2)), { batch: 100, beforeJob })).ending,
-  ).toMatch(said);
+    (await runOnCluster(database, buildModel(commit(2)), { batch: 100, beforeJob })).ending,
+  ).toMatch(message);
 });

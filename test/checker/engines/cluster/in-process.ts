@@ -1,4 +1,5 @@
-// A cluster without Redis: real files, and two workers in this process that take the jobs of a round from the last to the first.
+// Runs a cluster search without Redis. It uses real files, and two workers in this process that
+// take each round's jobs in reverse order.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -15,16 +16,21 @@ import { getStateKey } from "../../../../checker/model/state/state-key.ts";
 import type { CheckOptions } from "../../../../checker/result.ts";
 import { runSearch, type SearchOutcome } from "../../../../checker/search/run-search.ts";
 import type { SearchSummary } from "../../../../checker/search/search.ts";
-import { BATCHED, PACES } from "../compiled/summary.ts";
+import { BATCHED, TUNINGS } from "../compiled/summary.ts";
 
-const told = (model: Model, search: SearchSummary, ending: SearchOutcome) => {
+const summarize = (model: Model, search: SearchSummary, ending: SearchOutcome) => {
   const keys = (run: readonly PlainState[] = []) =>
     run.map((state) => getStateKey(model.variables, state));
   if (typeof ending === "object")
     return { ending: String(ending.thrown), run: keys(search.failure?.run()) };
   const { states, generated, depth, cut, taken } = search;
   return {
-    ...{ ending, states, generated, depth, cut, taken },
+    ending,
+    states,
+    generated,
+    depth,
+    cut,
+    taken,
     findings: search.findings.map(({ run, ...finding }) => ({ ...finding, run: keys(run()) })),
     witnessed: [...search.witnessed].map(([name, witness]) => [
       name,
@@ -35,9 +41,9 @@ const told = (model: Model, search: SearchSummary, ending: SearchOutcome) => {
   };
 };
 
-export const byOneThread = async (model: Model, options: CheckOptions = {}) => {
+export const runOnOneThread = async (model: Model, options: CheckOptions = {}) => {
   const search = createCompiledSearch(model);
-  return told(model, search, (await runSearch(search, options)).ending);
+  return summarize(model, search, (await runSearch(search, options)).ending);
 };
 
 interface Options extends CheckOptions {
@@ -45,22 +51,22 @@ interface Options extends CheckOptions {
   readonly beforeJob?: (job: Job, folder: string) => void;
 }
 
-export const byCluster = async (
+export const runOnCluster = async (
   database: Database,
   model: Model,
   { batch, beforeJob, ...options }: Options,
 ) => {
-  // A name that SQL, patterns and partitions would each misread.
+  // The name has characters that are special in SQL, in globs and in partition paths.
   const folder = mkdtempSync(join(tmpdir(), "w0=quorate's [store]-"));
-  const own = new Expander(model);
-  const store = new ParquetStore(database, folder, own.stepper.layout.words);
+  const expander = new Expander(model);
+  const store = new ParquetStore(database, folder, expander.stepper.layout.words);
   const workers: (Expander | undefined)[] = [];
   let turn = 0;
   const attempt = async (job: Job) => {
     const worker = job.kind === "expand" ? turn++ % 2 : 0;
     workers[worker] ??= new Expander(
       model,
-      worker === 0 ? BATCHED.batched : PACES["never compared"],
+      worker === 0 ? BATCHED.batched : TUNINGS["never compared"],
     );
     const answer = await runJob(job, store, workers[worker]);
     if ("report" in answer && answer.report.failure) workers[worker] = undefined;
@@ -70,15 +76,15 @@ export const byCluster = async (
     const answers: JobResult<J>[] = [];
     for (const job of [...jobs].reverse()) {
       beforeJob?.(job, folder);
-      // Some answers are lost.
+      // Simulate a lost result by running the job twice.
       if (turn % 5 === 4) await attempt(job);
       answers.unshift(await attempt(job));
     }
     return answers;
   };
   try {
-    const search = new ClusterSearch(own, store, batch);
-    return told(
+    const search = new ClusterSearch(expander, store, batch);
+    return summarize(
       model,
       search,
       await search.run(dispatch, options).catch((thrown: unknown) => ({ thrown })),

@@ -1,4 +1,4 @@
-// The two commands as processes, with a Redis of their own.
+// Runs `quorate check --cluster` and `quorate worker` as processes, against a temporary Redis.
 
 import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -14,7 +14,10 @@ import { type CliResult, runCliProcess, spawnCli } from "../../cli/spawn-cli.ts"
 
 const base = temporaryFolder("suite");
 
-/** The first worker that comes to x = 3 while the file `fatal` is there is killed in the middle of its job. */
+/**
+ * If the file `fatal` exists, the first worker to reach x = 3 kills itself in the middle of its
+ * job.
+ */
 const GRID = `import { existsSync, rmSync } from "node:fs";
 import { instance, range, spec } from ${JSON.stringify(built("specs/language/index.ts"))};
 import { most } from "./most.mjs";
@@ -32,26 +35,26 @@ const grid = () => spec({
 export const one = instance(grid, {});
 `;
 
-const allow = (cwd: string, most: number) =>
-  writeFileSync(join(cwd, "most.mts"), `export const most = ${most};`);
+const setLimit = (cwd: string, max: number) =>
+  writeFileSync(join(cwd, "most.mts"), `export const most = ${max};`);
 
-const told = ({ status, stdout }: CliResult) => {
+const parseResult = ({ status, stdout }: CliResult) => {
   const { seconds, statesPerSecond, generatedPerSecond, bytesPerState, ...result } =
     JSON.parse(stdout);
   return { status, ...result };
 };
 
-const says = ({ child }: ReturnType<typeof spawnCli>, text: string) =>
+const waitForStderr = ({ child }: ReturnType<typeof spawnCli>, text: string) =>
   new Promise<void>((resolve) =>
     child.stderr!.on("data", (chunk) => String(chunk).includes(text) && resolve()),
   );
 
-const project = async () => {
+const createProject = async () => {
   const redis = await startRealServer(realServer!);
   onTestFinished(() => redis.close());
   const cwd = mkdtempSync(join(base, "project-"));
   writeFileSync(join(cwd, "grid.mts"), GRID);
-  allow(cwd, 10);
+  setLimit(cwd, 10);
   const store = join(cwd, "store");
   const flags = [
     "--cluster",
@@ -60,23 +63,26 @@ const project = async () => {
     store,
   ];
   return {
-    ...{ redis, cwd, store },
+    redis,
+    cwd,
+    store,
     worker: (at = cwd, ...args: string[]) => spawnCli(at, "worker", ...flags, ...args),
     check: (...args: string[]) => spawnCli(cwd, "check", "--json", ...flags, ...args),
-    alone: async (...args: string[]) => told(await runCliProcess(cwd, "check", "--json", ...args)),
+    checkLocally: async (...args: string[]) =>
+      parseResult(await runCliProcess(cwd, "check", "--json", ...args)),
   };
 };
 
-describe.skipIf(realServer === undefined)("with a server of Redis", () => {
-  test("two workers tell what one thread tells, leave no files, and end when they are asked to", async () => {
-    const { worker, check, alone, store } = await project();
+describe.skipIf(realServer === undefined)("a cluster with a real Redis server", () => {
+  test("two workers match one thread, leave no files, and exit on SIGTERM", async () => {
+    const { worker, check, checkLocally, store } = await createProject();
     const workers = [worker(), worker()];
     for (const args of [
       ["two-phase-commit/8"],
       ["two-phase-commit", "--constants", '{"resourceManagers":4}'],
     ])
-      expect(told(await check(...args).ended)).toEqual({
-        ...(await alone(...args)),
+      expect(parseResult(await check(...args).ended)).toEqual({
+        ...(await checkLocally(...args)),
         verdict: "verified",
       });
     expect(readdirSync(store)).toEqual([]);
@@ -86,66 +92,72 @@ describe.skipIf(realServer === undefined)("with a server of Redis", () => {
     }
   });
 
-  test("another worker does the job of one that was killed, and sees a spec that was edited since", async () => {
-    const { worker, check, alone, cwd } = await project();
+  test("a new worker takes over the job of a killed one, and picks up later edits to the spec", async () => {
+    const { worker, check, checkLocally, cwd } = await createProject();
     writeFileSync(join(cwd, "fatal"), "");
     const checking = check("grid.mts");
     expect((await worker().ended).status).toBe(null);
     expect(existsSync(join(cwd, "fatal"))).toBe(false);
     worker();
-    expect(told(await checking.ended)).toEqual({ ...(await alone("grid.mts")), states: 36 });
-    allow(cwd, 7);
-    expect(told(await check("grid.mts").ended)).toEqual({
-      ...(await alone("grid.mts")),
+    expect(parseResult(await checking.ended)).toEqual({
+      ...(await checkLocally("grid.mts")),
+      states: 36,
+    });
+    setLimit(cwd, 7);
+    expect(parseResult(await check("grid.mts").ended)).toEqual({
+      ...(await checkLocally("grid.mts")),
       verdict: "violated",
     });
   });
 
   test("jobs that Redis has lost are handed out again", async () => {
-    const { worker, check, redis } = await project();
+    const { worker, check, redis } = await createProject();
     const checking = check("grid.mts");
-    await says(checking, "waiting for a worker");
+    await waitForStderr(checking, "waiting for a worker");
     await answers(redis.address, [["FLUSHALL"], ["CLIENT", "KILL", "TYPE", "normal"]]);
     worker();
-    expect(told(await checking.ended)).toMatchObject({ verdict: "verified", states: 36 });
+    expect(parseResult(await checking.ended)).toMatchObject({ verdict: "verified", states: 36 });
   });
 
-  test("a worker in a copy of the project takes part, unless a file differs", async () => {
-    const { worker, check, cwd } = await project();
+  test("a worker can run in a copy of the project, unless a file differs", async () => {
+    const { worker, check, cwd } = await createProject();
     cpSync(cwd, `${cwd}-copy`, { recursive: true });
     worker(`${cwd}-copy`);
-    expect(told(await check("grid.mts").ended).verdict).toBe("verified");
-    allow(cwd, 7);
-    expect(told(await check("grid.mts").ended)).toMatchObject({
+    expect(parseResult(await check("grid.mts").ended).verdict).toBe("verified");
+    setLimit(cwd, 7);
+    expect(parseResult(await check("grid.mts").ended)).toMatchObject({
       status: 2,
       message: expect.stringContaining("differs from"),
     });
   });
 
   test("a worker with another store is an error", async () => {
-    const { worker, check, cwd } = await project();
+    const { worker, check, cwd } = await createProject();
     worker(cwd, "--store", "elsewhere");
-    expect(told(await check("grid.mts").ended)).toMatchObject({
+    expect(parseResult(await check("grid.mts").ended)).toMatchObject({
       status: 2,
       message: expect.stringContaining("shared folder"),
     });
   });
 
-  test("the limit on time holds without a worker, and Ctrl-C without Redis", async () => {
-    const { check, redis } = await project();
-    expect(told(await check("grid.mts", "--time", "0.2").ended)).toMatchObject({
+  test("the time limit works without a worker, and Ctrl-C works without Redis", async () => {
+    const { check, redis } = await createProject();
+    expect(parseResult(await check("grid.mts", "--time", "0.2").ended)).toMatchObject({
       status: 3,
       stoppedBy: "time",
     });
     const checking = check("grid.mts");
-    await says(checking, "waiting for a worker");
-    await Promise.all([says(checking, "lost the connection to Redis"), redis.close()]);
+    await waitForStderr(checking, "waiting for a worker");
+    await Promise.all([waitForStderr(checking, "lost the connection to Redis"), redis.close()]);
     checking.child.kill("SIGINT");
-    expect(told(await checking.ended)).toMatchObject({ status: 3, stoppedBy: "interrupted" });
+    expect(parseResult(await checking.ended)).toMatchObject({
+      status: 3,
+      stoppedBy: "interrupted",
+    });
   });
 
   test("a wrong password is an error that does not show it", async () => {
-    const { check, redis } = await project();
+    const { check, redis } = await createProject();
     const { host, port } = redis.address;
     const { stdout, stderr } = await check(
       "grid.mts",

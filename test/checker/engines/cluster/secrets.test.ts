@@ -9,7 +9,10 @@ import {
   redactRedisError,
 } from "../../../../checker/engines/cluster/redis.ts";
 
-/** Connects to a server that handles the first bytes in this way. Returns those bytes and the error. */
+/**
+ * Connects to a mock server that answers with `respond`. Returns the bytes it received and the
+ * client's error.
+ */
 const connectToMock = async (
   address: (port: number) => string,
   respond: (socket: Socket, bytes: Buffer) => void,
@@ -53,7 +56,7 @@ test("a password that the server repeats is not printed", async () => {
   expect(error).not.toContain("ses@me");
 });
 
-test("later errors lose the command and its arguments", () => {
+test("redactRedisError removes the arguments of a command", () => {
   const error = Object.assign(
     new Error("ERR unknown command 'auth', with args beginning with: 'sesa"),
     {
@@ -74,7 +77,7 @@ test.each(["1234#x", "1234?x", "1234/x", "1234%x"])(
   },
 );
 
-test("an address has the usual parts, and an IP address is no server name", () => {
+test("parseRedisAddress parses every part, and sets no TLS server name for an IP address", () => {
   expect(parseRedisAddress("rediss://ann:a%2Fb@[::1]:7000/3?tls=")).toEqual({
     label: "[::1]:7000",
     options: { host: "::1", port: 7000, username: "ann", password: "a/b", db: 3, tls: {} },

@@ -5,7 +5,7 @@ import { catalogue } from "../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { isSymbolic } from "../../../specs/protocol-of.ts";
-import { comparable, compiledGraph, referenceGraph, WAYS } from "./graph.ts";
+import { compiledGraph, referenceGraph, STEP_MODES, toComparable } from "./graph.ts";
 import { nested } from "./specimens/maps.ts";
 import { networks } from "./specimens/networks.ts";
 import { parameters } from "./specimens/parameters.ts";
@@ -14,7 +14,7 @@ import { values } from "./specimens/values.ts";
 import { wideNetworks } from "./specimens/wide-networks.ts";
 
 /** So many states are expanded; fewer of the catalogue's larger instances, which other tests explore to the end. */
-const MOST = 100;
+const MAX_STATES = 100;
 const OF_LARGE_ONES = 30;
 /** An instance of the catalogue with no more states than this is compared whole: every state and every edge. */
 const SMALL = 10_000;
@@ -27,13 +27,13 @@ const mostOf = ({ options }: Instance<AnySpec>): number =>
 const isInstance = (value: unknown): value is Instance<AnySpec> & { readonly mutant?: string } =>
   typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
 
-const agree = (instance: Instance<AnySpec>, most: number): void => {
+const expectAgreement = (instance: Instance<AnySpec>, max: number): void => {
   const model = buildModel(instance, []);
-  const reference = referenceGraph(model, most);
-  for (const way of WAYS)
-    expect({ way, ...comparable(compiledGraph(model, way, most), way) }).toEqual({
-      way,
-      ...comparable(reference, way),
+  const reference = referenceGraph(model, max);
+  for (const mode of STEP_MODES)
+    expect({ mode, ...toComparable(compiledGraph(model, mode, max), mode) }).toEqual({
+      mode,
+      ...toComparable(reference, mode),
     });
 };
 
@@ -41,9 +41,9 @@ const modules = await Promise.all(catalogue.map(({ load }) => load()));
 const instances = modules.flatMap((exported) => Object.values(exported).filter(isInstance));
 
 describe.runIf(isLarge)("the catalogue", () => {
-  const whole = instances.filter((one) => one.mutant === undefined && !isSymbolic(one));
+  const whole = instances.filter((subject) => subject.mutant === undefined && !isSymbolic(subject));
   test.for(whole.map((instance) => [instance.target, instance] as const))("%s", ([, instance]) =>
-    agree(instance, mostOf(instance)),
+    expectAgreement(instance, mostOf(instance)),
   );
 });
 
@@ -58,6 +58,6 @@ describe("the language", () => {
   ];
   test.for(specimens.map((instance) => [instance.target, instance] as const))(
     "%s",
-    ([, instance]) => agree(instance, MOST),
+    ([, instance]) => expectAgreement(instance, MAX_STATES),
   );
 });

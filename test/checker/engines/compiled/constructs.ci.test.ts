@@ -1,79 +1,83 @@
-// What recipes may do and what they may not, on both engines: what works, works alike; what is refused says why.
+// Runs the JavaScript constructs in constructs/ as guards and effects on both engines.
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { isLarge } from "../../../large.ts";
 import { COMPILED_ONLY } from "./constructs/compiled-only.ts";
-import { GUARDS, REPLACED } from "./constructs/in-place.ts";
-import { MISREAD } from "./constructs/misread.ts";
-import { COLLECTIONS, EFFECTS, VALUES } from "./constructs/outside.ts";
-import { STEADY, UNSTEADY } from "./constructs/unsteady.ts";
-import { WORKS } from "./constructs/works.ts";
-import { comparable, compiledGraph, referenceGraph, WAYS } from "./graph.ts";
+import { INVALID_ASSIGNMENTS, INVALID_GUARDS } from "./constructs/in-place.ts";
+import { INVALID_READS } from "./constructs/invalid-reads.ts";
+import {
+  INVALID_COLLECTION_WRITES,
+  INVALID_EFFECTS,
+  INVALID_VALUES,
+} from "./constructs/invalid-writes.ts";
+import { DETERMINISTIC, NONDETERMINISTIC } from "./constructs/nondeterministic.ts";
+import { SUPPORTED } from "./constructs/supported.ts";
+import { compiledGraph, referenceGraph, STEP_MODES, toComparable } from "./graph.ts";
 import { type Construct, serversWith } from "./specimens/servers.ts";
-import { byCompiled, byReference } from "./summary.ts";
+import { runCompiled, runReference } from "./summary.ts";
 
-const STATES = isLarge ? 60 : 25;
-const limits = { states: STATES, bytes: Number.POSITIVE_INFINITY };
+const MAX_STATES = isLarge ? 60 : 25;
+const limits = { states: MAX_STATES, bytes: Number.POSITIVE_INFINITY };
 const modelWith = (construct: Construct) => buildModel(serversWith(construct));
 
-describe("works alike", () => {
-  test.for(Object.entries(WORKS))("%s", ([, construct]) => {
+describe("both engines give the same graph and result for", () => {
+  test.for(Object.entries(SUPPORTED))("%s", ([, construct]) => {
     const model = modelWith(construct);
-    const reference = referenceGraph(model, STATES);
-    expect(reference.refused).toBeUndefined();
-    for (const way of WAYS) {
-      expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({
-        way,
-        ...comparable(reference, way),
+    const reference = referenceGraph(model, MAX_STATES);
+    expect(reference.failure).toBeUndefined();
+    for (const mode of STEP_MODES) {
+      expect({ mode, ...toComparable(compiledGraph(model, mode, MAX_STATES), mode) }).toEqual({
+        mode,
+        ...toComparable(reference, mode),
       });
     }
-    expect(byCompiled(model, undefined, limits)).toEqual(byReference(model, limits));
+    expect(runCompiled(model, undefined, limits)).toEqual(runReference(model, limits));
   });
 });
 
-describe("is refused", () => {
+describe("the search ends in an error for", () => {
   const tables = {
     ...COMPILED_ONLY,
-    ...REPLACED,
-    ...GUARDS,
-    ...VALUES,
-    ...COLLECTIONS,
-    ...EFFECTS,
-    ...MISREAD,
+    ...INVALID_ASSIGNMENTS,
+    ...INVALID_GUARDS,
+    ...INVALID_VALUES,
+    ...INVALID_COLLECTION_WRITES,
+    ...INVALID_EFFECTS,
+    ...INVALID_READS,
   };
-  test.for(Object.entries(tables))("%s", ([, [construct, compiled, reference, noticed]]) => {
+  test.for(Object.entries(tables))("%s", ([, [construct, compiled, reference, detectedBy]]) => {
     const model = modelWith(construct);
-    const [said, worded] = [
-      byCompiled(model, undefined, limits).came,
-      byReference(model, limits).came,
+    const [compiledStatus, referenceStatus] = [
+      runCompiled(model, undefined, limits).status,
+      runReference(model, limits).status,
     ];
-    expect(said).toMatch(compiled);
+    expect(compiledStatus).toMatch(compiled);
     if (reference === undefined) {
-      expect(worded).not.toMatch(/Error/);
+      expect(referenceStatus).not.toMatch(/Error/);
     } else {
-      expect(worded).toMatch(reference);
-      expect(said).toBe(worded);
-      if (!noticed)
-        expect(compiledGraph(model, "kernel", STATES).refused?.action).toBe("construct");
+      expect(referenceStatus).toMatch(reference);
+      expect(compiledStatus).toBe(referenceStatus);
+      if (!detectedBy)
+        expect(compiledGraph(model, "kernel", MAX_STATES).failure?.action).toBe("construct");
     }
   });
 });
 
-describe("is the same twice, or else caught", () => {
-  test.for(Object.entries(UNSTEADY))("%s", ([, construct]) => {
-    for (const came of [
-      byCompiled(modelWith(construct()), undefined, limits).came,
-      byReference(modelWith(construct()), limits).came,
+describe("the determinism check", () => {
+  test.for(Object.entries(NONDETERMINISTIC))("rejects %s", ([, construct]) => {
+    for (const status of [
+      runCompiled(modelWith(construct()), undefined, limits).status,
+      runReference(modelWith(construct()), limits).status,
     ]) {
-      expect(came).toMatch(
+      expect(status).toMatch(
         /^SpecError: servers\.construct\(i=server\d, j=server\d, m=Ask\(.*\)\):? /,
       );
     }
   });
 
-  test.for(Object.entries(STEADY))("%s", ([, construct]) => {
-    expect(byCompiled(modelWith(construct()), undefined, limits)).toEqual(
-      byReference(modelWith(construct()), limits),
+  test.for(Object.entries(DETERMINISTIC))("accepts %s", ([, construct]) => {
+    expect(runCompiled(modelWith(construct()), undefined, limits)).toEqual(
+      runReference(modelWith(construct()), limits),
     );
   });
 });

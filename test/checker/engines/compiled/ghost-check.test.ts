@@ -1,4 +1,5 @@
-// History may be written and asked about; a compiled run finds out when something that is done depends on it.
+// A ghost (history) variable may be written by effects and read by properties. It must not
+// influence the rest of the state, and the compiled engine reports an action in which it does.
 import { describe, expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import {
@@ -13,20 +14,20 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { byCompiled, byReference, UNCOMPARED } from "./summary.ts";
+import { runCompiled, runReference, UNCOMPARED } from "./summary.ts";
 
 const NODE = ids("node", 2);
 
-// biome-ignore lint/suspicious/noExplicitAny: what is under test is what the types of guards hide.
+// biome-ignore lint/suspicious/noExplicitAny: the types of guards hide ghosts, which these tests read.
 type Loose = any;
-interface Recipe {
+interface ActionUnderTest {
   readonly guard?: (state: Loose, args: Loose) => boolean;
   readonly effect?: (state: Loose, args: Loose) => void;
   readonly params?: object;
 }
 
 /** Nodes that toggle, a history of how often, and an action under test. */
-const toggles = ({ guard, effect, params }: Recipe) =>
+const toggles = ({ guard, effect, params }: ActionUnderTest) =>
   spec({
     name: "toggles",
     state: {
@@ -53,13 +54,13 @@ const toggles = ({ guard, effect, params }: Recipe) =>
   });
 
 /** Without sampling, as in nearly all states of a large search. */
-const saying = (recipe: Recipe) =>
-  byCompiled(
-    buildModel(instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose),
+const getSearchStatus = (action: ActionUnderTest) =>
+  runCompiled(
+    buildModel(instance(toggles as Loose, action as Loose, { name: "test" }) as Loose),
     UNCOMPARED,
-  ).came;
+  ).status;
 
-const DEPENDS: readonly (readonly [name: string, what: string, recipe: Recipe])[] = [
+const DEPENDS: readonly (readonly [name: string, message: string, action: ActionUnderTest])[] = [
   ["a guard", "whether it is enabled", { guard: (s) => s.past.ups.size < 2 }],
   [
     "a guard, of a ghost in a record",
@@ -102,15 +103,15 @@ const DEPENDS: readonly (readonly [name: string, what: string, recipe: Recipe])[
   ],
 ];
 
-const INDEPENDENT: readonly (readonly [name: string, recipe: Recipe])[] = [
-  ["nothing", {}],
+const INDEPENDENT: readonly (readonly [name: string, action: ActionUnderTest])[] = [
+  ["an empty action", {}],
   [
     "a ghost written from a variable",
     { effect: (s, { node }) => void (s.node[node].up && s.past.ups.add(node)) },
   ],
   ["a ghost written from a ghost", { effect: (s) => void (s.past.log = [s.node[0].kept.starts]) }],
   [
-    "a ghost asked where it is written",
+    "a ghost that is read only to update another ghost",
     { effect: (s, { node }) => void (s.past.ups.has(node) || (s.past.log = [])) },
   ],
   [
@@ -125,18 +126,18 @@ const INDEPENDENT: readonly (readonly [name: string, recipe: Recipe])[] = [
   ],
 ];
 
-describe("what is done", () => {
-  test.for(DEPENDS)("depends on a ghost: %s", ([, what, recipe]) => {
-    expect(saying(recipe)).toMatch(
+describe("the ghost check", () => {
+  test.for(DEPENDS)("rejects a dependency on a ghost through %s", ([, message, action]) => {
+    expect(getSearchStatus(action)).toMatch(
       /^SpecError: toggles\.test(\(node=node[12].*\))?: .* depends on a ghost\. /,
     );
-    expect(saying(recipe)).toContain(what);
+    expect(getSearchStatus(action)).toContain(message);
   });
 
-  test.for(INDEPENDENT)("does not: %s", ([, recipe]) => {
+  test.for(INDEPENDENT)("accepts %s", ([, action]) => {
     const model = buildModel(
-      instance(toggles as Loose, recipe as Loose, { name: "test" }) as Loose,
+      instance(toggles as Loose, action as Loose, { name: "test" }) as Loose,
     );
-    expect(byCompiled(model, undefined)).toEqual(byReference(model));
+    expect(runCompiled(model, undefined)).toEqual(runReference(model));
   });
 });

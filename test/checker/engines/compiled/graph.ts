@@ -1,4 +1,5 @@
-// The whole graph of a model, by each way of taking its steps: they must agree to the last edge.
+// Builds the state graph of a model with each engine, so that tests can compare every state and
+// edge.
 
 import { createKernel, type Kernel } from "../../../../checker/engines/compiled/kernel/kernel.ts";
 import type { KernelListener } from "../../../../checker/engines/compiled/kernel/listener.ts";
@@ -30,29 +31,33 @@ import {
   hashStateKeys,
 } from "../../../../checker/model/state/state-key.ts";
 
-/** What engines are compared by. Hashes are sums over keys: no order, but multiplicity; steps that change nothing included. */
+/**
+ * A summary of a graph. Its hashes ignore order, but count duplicates and steps that change
+ * nothing.
+ */
 export interface Graph {
   readonly states: number;
   readonly stateHash: string;
   readonly edges: string;
   readonly taken: Readonly<Record<string, number>>;
-  /** The action whose recipe was refused, and how many states were expanded until then. */
-  readonly refused: { readonly action: string; readonly expanded: number } | undefined;
+  /** The action that threw, and the number of states that were expanded before it. */
+  readonly failure: { readonly action: string; readonly expanded: number } | undefined;
 }
 
 /**
- * How the compiled engine comes by its steps: by recipes as they are, traced and walked, or traced and made code. Code tells
- * of its steps only by what it stores and counts: it is compared without edges.
+ * How the compiled engine takes steps: by calling guards and effects directly, by walking their
+ * memoized decision trees, or by running code generated from those trees. Generated code does not
+ * report its edges.
  */
-export type Way = "kernel" | "walked" | "coded";
-export const WAYS: readonly Way[] = ["kernel", "walked", "coded"];
+export type StepMode = "kernel" | "memoized" | "generated";
+export const STEP_MODES: readonly StepMode[] = ["kernel", "memoized", "generated"];
 
-class Tally {
+class GraphRecorder {
   readonly #model: Model;
   readonly #states: string[] = [];
   readonly #edges: string[] = [];
   expanded = 0;
-  refused: Graph["refused"];
+  failure: Graph["failure"];
 
   constructor(model: Model) {
     this.#model = model;
@@ -62,10 +67,10 @@ class Tally {
   }
   edge(from: string, name: string, args: Arguments, to: string): void {
     const { parameters } = this.#model.actions.find((action) => action.name === name)!;
-    const given = parameters.map((parameter) =>
+    const argumentKeys = parameters.map((parameter) =>
       getValueKey(getParameterSchema(parameter.source), args[parameter.name]),
     );
-    this.#edges.push(`${from}|${name}|${given.join("|")}|${to}`);
+    this.#edges.push(`${from}|${name}|${argumentKeys.join("|")}|${to}`);
   }
   graph(taken: Graph["taken"]): Graph {
     return {
@@ -73,7 +78,7 @@ class Tally {
       stateHash: hashStateKeys(this.#states),
       edges: `${this.#edges.length} ${hashStateKeys(this.#edges)}`,
       taken,
-      refused: this.refused,
+      failure: this.failure,
     };
   }
 }
@@ -85,21 +90,24 @@ function* listSteps(model: Model, before: PlainState) {
         yield { action: action.name, args, state: applyOrCut(model, action, before, args) };
 }
 
-/** The graph that the reference engine finds within the bounds of the model, breadth first: the steps of so many states. */
-export const referenceGraph = (model: Model, most = Number.POSITIVE_INFINITY): Graph => {
-  const tally = new Tally(model);
-  const judge = new PropertyEvaluator(model);
+/**
+ * Expands up to `maxStates` states with the reference engine, breadth first and within the model's
+ * bounds.
+ */
+export const referenceGraph = (model: Model, maxStates = Number.POSITIVE_INFINITY): Graph => {
+  const recorder = new GraphRecorder(model);
+  const evaluator = new PropertyEvaluator(model);
   const system = createTransitionSystem(model);
   const taken = Object.fromEntries(model.actions.map(({ name }) => [name, 0]));
   const known = new Map<string, PlainState>();
   const store = (key: string, state: PlainState) => {
-    if (known.has(key) || judge.findFailedWithin(state) !== undefined) return;
+    if (known.has(key) || evaluator.findFailedWithin(state) !== undefined) return;
     known.set(key, state);
   };
   for (const state of system.initial()) store(system.key(state), state);
   for (const [from, before] of known) {
-    if (tally.expanded === most) break;
-    // A state whose expansion is refused midway is not compared: the compiled engine stores what it found when it is through.
+    if (recorder.expanded === maxStates) break;
+    // Store successors only after the whole expansion succeeds, as the compiled engine does.
     const found: [string, PlainState][] = [];
     try {
       for (const { action, args, state } of listSteps(model, before)) {
@@ -108,39 +116,48 @@ export const referenceGraph = (model: Model, most = Number.POSITIVE_INFINITY): G
           continue;
         }
         const to = system.key(state);
-        tally.edge(from, action, args, to);
-        if (judge.findFailedAllow(before, state, { name: action, args }) !== undefined) continue;
+        recorder.edge(from, action, args, to);
+        if (evaluator.findFailedAllow(before, state, { name: action, args }) !== undefined)
+          continue;
         taken[action]++;
         found.push([to, state]);
       }
     } catch (error) {
       const action =
         /^.*?\.(\w+)[(:]/.exec((error as Error).message)?.[1] ?? (error as Error).message;
-      tally.refused = { action, expanded: tally.expanded };
+      recorder.failure = { action, expanded: recorder.expanded };
       break;
     }
-    tally.expanded++;
+    recorder.expanded++;
     for (const [key, state] of found) store(key, state);
   }
-  for (const key of known.keys()) tally.state(key);
-  return tally.graph(taken);
+  for (const key of known.keys()) recorder.state(key);
+  return recorder.graph(taken);
 };
 
 const isWithin = (model: Model, layout: Layout): boolean =>
   model.within.every(({ holds }) => holds(getAccessors(layout.root, currentStore).view));
 
-const start = (model: Model, layout: Layout, kernel: Kernel): void => {
+const addInitialStates = (model: Model, layout: Layout, kernel: Kernel): void => {
   for (const initial of model.initials) {
     encode(layout.root, initial, CURRENT, layout.words, "init");
     if (isWithin(model, layout)) kernel.addInitial();
   }
 };
 
-/** Code is made of nothing, of what the first states teach, and again ever later: stale code must go on to be right. */
-const isCodedAt = (head: number): boolean => [0, 1, 3, 10, 40].includes(head) || head % 300 === 299;
+/**
+ * Code is generated before anything is memoized, and then at growing intervals, to test that stale
+ * code stays correct.
+ */
+const shouldGenerateAt = (head: number): boolean =>
+  [0, 1, 3, 10, 40].includes(head) || head % 300 === 299;
 
-/** The graph that the compiled engine finds, likewise. The model's properties are not asked. */
-export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INFINITY): Graph => {
+/** Expands up to `maxStates` states with the compiled engine. It evaluates no properties. */
+export const compiledGraph = (
+  model: Model,
+  mode: StepMode,
+  maxStates = Number.POSITIVE_INFINITY,
+): Graph => {
   const bare: Model = {
     ...model,
     invariants: [],
@@ -150,28 +167,28 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
     deadlock: false,
   };
   const layout = buildLayout(bare.variables);
-  const plain = createStateDecoder(layout);
-  // Many steps lead to one state.
+  const decodeState = createStateDecoder(layout);
+  // Keys are cached, because many steps lead to the same state.
   const keys = new Map<string, string>();
   const key = (words: Int32Array): string => {
     const packed = words.join();
-    const known = keys.get(packed) ?? getStateKey(bare.variables, plain(words));
+    const known = keys.get(packed) ?? getStateKey(bare.variables, decodeState(words));
     keys.set(packed, known);
     return known;
   };
-  const tally = new Tally(bare);
+  const recorder = new GraphRecorder(bare);
   let from = "";
   const record: KernelListener["record"] = (action, args) =>
-    tally.edge(from, bare.actions[action].name, args as Arguments, key(kernel.words()));
+    recorder.edge(from, bare.actions[action].name, args as Arguments, key(kernel.words()));
   const kernel = createKernel(bare, layout, { ...NO_OP_LISTENER, record }, { isIndexed: false });
   const traced = new MemoizedActions(bare, layout, kernel);
   const walk = () => traced.steps();
-  if (way === "walked") kernel.setStepFunctions(walk, walk);
-  start(bare, layout, kernel);
+  if (mode === "memoized") kernel.setStepFunctions(walk, walk);
+  addInitialStates(bare, layout, kernel);
   try {
-    for (; kernel.head < kernel.count && tally.expanded < most; tally.expanded++) {
-      if (way === "coded") {
-        if (isCodedAt(kernel.head)) kernel.setStepFunctions(compileSteps(traced), walk);
+    for (; kernel.head < kernel.count && recorder.expanded < maxStates; recorder.expanded++) {
+      if (mode === "generated") {
+        if (shouldGenerateAt(kernel.head)) kernel.setStepFunctions(compileSteps(traced), walk);
         kernel.run(1, kernel.head + 1);
       } else {
         kernel.load(kernel.head);
@@ -181,25 +198,28 @@ export const compiledGraph = (model: Model, way: Way, most = Number.POSITIVE_INF
     }
   } catch (error) {
     discardArrays();
-    // -1 would be a property, and there is none.
-    tally.refused = {
+    // `currentAction` is -1 only in a property, and this model has none.
+    recorder.failure = {
       action: bare.actions[kernel.currentAction]?.name ?? String(error),
-      expanded: tally.expanded,
+      expanded: recorder.expanded,
     };
   }
   for (let state = 0; state < kernel.count; state++) {
     kernel.load(state);
-    tally.state(key(kernel.words()));
+    recorder.state(key(kernel.words()));
   }
-  return tally.graph(
+  return recorder.graph(
     Object.fromEntries(bare.actions.map(({ name, index }) => [name, kernel.taken[index]])),
   );
 };
 
-/** What there is to compare: code is refused in the middle of what it counts, and may not know whose it was. */
-export const comparable = (graph: Graph, way: Way): Partial<Graph> => {
+/**
+ * Drops what generated code cannot report: its edges and, after an error, its counts and the
+ * failing action.
+ */
+export const toComparable = (graph: Graph, mode: StepMode): Partial<Graph> => {
   const { edges: _, ...counted } = graph;
-  if (way !== "coded") return graph;
-  const { taken: __, refused, ...stored } = counted;
-  return refused ? { ...stored, refused: { ...refused, action: "" } } : counted;
+  if (mode !== "generated") return graph;
+  const { taken: __, failure, ...stored } = counted;
+  return failure ? { ...stored, failure: { ...failure, action: "" } } : counted;
 };

@@ -22,7 +22,7 @@ import {
   tuple,
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { byCompiled, byReference, ended, summaryOf, UNLIMITED } from "./summary.ts";
+import { runCompiled, runReference, runToEnd, summarizeSearch, UNLIMITED } from "./summary.ts";
 
 const Node = ids("node", 2);
 const deadlockAllowed = "the counters run down";
@@ -99,31 +99,31 @@ describe("a lazy list of initial states", () => {
       UNLIMITED,
       "false for all 4913 choices",
     ],
-  ] as const)("the engines agree %s", ([, one, limits, came]) => {
-    const model = buildModel(one);
-    const reference = byReference(model, limits);
-    expect(reference.came).toContain(came);
-    expect(byCompiled(model, undefined, limits)).toEqual(reference);
+  ] as const)("the engines agree %s", ([, subject, limits, status]) => {
+    const model = buildModel(subject);
+    const reference = runReference(model, limits);
+    expect(reference.status).toContain(status);
+    expect(runCompiled(model, undefined, limits)).toEqual(reference);
   });
 
-  test("the search recovers from a slice that was cut short while it added them", () => {
+  test("the search recovers if it is interrupted while it adds initial states", () => {
     const model = buildModel(create());
     const search = createCompiledSearch(model);
     while (search.states < 40) search.advance(0, UNLIMITED);
     search.recover();
-    expect(summaryOf(model, search, ended(search))).toEqual(byReference(model));
+    expect(summarizeSearch(model, search, runToEnd(search))).toEqual(runReference(model));
   });
 
-  test("a checkpoint does not add them again", () => {
+  test("is not added again when a checkpoint is resumed", () => {
     const model = buildModel(create());
     const first = createCompiledSearch(model);
     while (first.queue === first.states) first.advance(0, UNLIMITED);
     const resumed = createCompiledSearch(model);
     expect(resumed.findDifference!(first.checkpoint!()!)).toBeUndefined();
     resumed.restoreCheckpoint!(first.checkpoint!()!);
-    expect(ended(resumed)).toBe("exhausted");
+    expect(runToEnd(resumed)).toBe("exhausted");
     expect(resumed).toMatchObject({
-      states: (ended(first), first.states),
+      states: (runToEnd(first), first.states),
       generated: first.generated,
     });
   });
@@ -132,9 +132,9 @@ describe("a lazy list of initial states", () => {
     [undefined, "verified"],
     ["ordered", "error"],
   ] as const)("its symmetry is checked; the guard accepts: %s", async ([accepts, verdict]) => {
-    const one = create(accepts && { accepts }, { symmetry: true });
-    const { states, message } = await check(one, { engine: "reference" });
-    const compiled = await check(one);
+    const subject = create(accepts && { accepts }, { symmetry: true });
+    const { states, message } = await check(subject, { engine: "reference" });
+    const compiled = await check(subject);
     expect([compiled.verdict, compiled.message]).toEqual([verdict, message]);
     if (verdict === "verified") expect(compiled.states).toBe(states);
   });
@@ -172,7 +172,7 @@ describe("a billion initial states", () => {
   });
 
   describe.for([{}, { engine: "symbolic" }] as const)("with %o", (engine) => {
-    test("stop at the limit on time, which counts them", async () => {
+    test("stop at the time limit, which includes the time to list them", async () => {
       const { stoppedBy, seconds } = await stop({ ...engine, seconds: 0.02 });
       expect(stoppedBy).toBe("time");
       expect(seconds).toBeGreaterThanOrEqual(0.02);

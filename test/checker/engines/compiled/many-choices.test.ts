@@ -1,12 +1,13 @@
-// Actions with more choices than are remembered: what a guard refuses without asking for an argument is not tried for each value of it.
+// This action has too many argument combinations to be memoized. If its guard fails without reading
+// an argument, the compiled engine skips the other values of that argument.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type AnySpec, ids, instance, range, spec } from "../../../../specs/language/index.ts";
 
 const MANY = 5_000;
 
-/** `asked` counts how often a guard is asked. */
-const choosing = (asked: { times: number }) =>
+/** `guardCalls` counts the evaluations of the guard. */
+const createInstance = (guardCalls: { times: number }) =>
   instance(() => {
     const Node = ids("node", 3);
     const [first] = Node.values;
@@ -19,7 +20,7 @@ const choosing = (asked: { times: number }) =>
           params: { n: Node, to: range(1, MANY), again: range(0, 1) },
           guard: {
             unset: (s) => {
-              asked.times++;
+              guardCalls.times++;
               return s.x === 0;
             },
             byOther: (_, { n }) => n !== first,
@@ -42,14 +43,17 @@ const choosing = (asked: { times: number }) =>
     }) as AnySpec;
   }, {});
 
-test("the search finds what the reference engine does, and asks far less", async () => {
-  const [ours, theirs] = [{ times: 0 }, { times: 0 }];
-  const result = await check(choosing(ours), { hash: true });
-  const { states, generated, depth, actions, strength, stateHash } = await check(choosing(theirs), {
-    hash: true,
-    engine: "reference",
-  });
+test("the compiled engine matches the reference engine with fewer guard evaluations", async () => {
+  const [compiledCalls, referenceCalls] = [{ times: 0 }, { times: 0 }];
+  const result = await check(createInstance(compiledCalls), { hash: true });
+  const { states, generated, depth, actions, strength, stateHash } = await check(
+    createInstance(referenceCalls),
+    {
+      hash: true,
+      engine: "reference",
+    },
+  );
   expect(result).toMatchObject({ states, generated, depth, actions, strength, stateHash });
   expect(states).toBe(41);
-  expect(ours.times).toBeLessThan(theirs.times);
+  expect(compiledCalls.times).toBeLessThan(referenceCalls.times);
 });

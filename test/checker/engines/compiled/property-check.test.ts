@@ -1,4 +1,5 @@
-// A property that hangs on which object holds a value is told, by a compiled run, from one that hangs on the value.
+// A property must depend only on values. The compiled engine reports one that depends on the
+// identity or representation of objects.
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -15,7 +16,7 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { byCompiled, byReference, UNLIMITED } from "./summary.ts";
+import { runCompiled, runReference, UNLIMITED } from "./summary.ts";
 
 const NODE = ids("node", 2);
 
@@ -49,9 +50,9 @@ const logs = (properties: object) =>
 const instanceWith = (properties: object) =>
   instance(logs, properties, { deadlockAllowed: "it ends" });
 
-const [one, other] = NODE.values;
+const [first, second] = NODE.values;
 
-/** True in the reference engine alone, since the fast one has getters. */
+/** True only in the reference engine, because the compiled engine uses getters. */
 const isStoredInPlace = (latest: object) =>
   "value" in Object.getOwnPropertyDescriptor(latest, "n")!;
 
@@ -61,58 +62,67 @@ test.each<[string, string, object]>([
     "kept compares a list, a set or a record before and after a step by identity",
     {
       steps: {
-        kept: (b: Untyped, a: Untyped, { name }: Untyped) =>
-          name !== "tick" || b.node[one].log === a.node[one].log,
+        kept: (before: Untyped, after: Untyped, { name }: Untyped) =>
+          name !== "tick" || before.node[first].log === after.node[first].log,
       },
     },
   ],
   [
     "a record before and after a step",
     "kept compares a list, a set or a record before and after a step by identity",
-    { steps: { kept: (b: Untyped, a: Untyped) => b.node[other].latest === a.node[other].latest } },
+    {
+      steps: {
+        kept: (before: Untyped, after: Untyped) =>
+          before.node[second].latest === after.node[second].latest,
+      },
+    },
   ],
   [
     "a set before and after a step",
     "kept compares a list, a set or a record before and after a step by identity",
     {
       steps: {
-        kept: (b: Untyped, a: Untyped, { name }: Untyped) => name !== "tick" || b.heard === a.heard,
+        kept: (before: Untyped, after: Untyped, { name }: Untyped) =>
+          name !== "tick" || before.heard === after.heard,
       },
     },
   ],
   [
-    "a set that is another after each step",
+    "a set that is expected to differ after each step",
     "renewed compares a list, a set or a record before and after a step by identity",
     {
       steps: {
-        renewed: (b: Untyped, a: Untyped, { name }: Untyped) =>
-          name === "write" || b.heard !== a.heard,
+        renewed: (before: Untyped, after: Untyped, { name }: Untyped) =>
+          name === "write" || before.heard !== after.heard,
       },
     },
   ],
   [
     "how a record stores a field",
     "named returned both true and false for the same values at the end of a run",
-    { invariants: { named: (s: Untyped) => isStoredInPlace(s.node[one].latest) } },
+    { invariants: { named: (s: Untyped) => isStoredInPlace(s.node[first].latest) } },
   ],
   [
-    "a promise",
+    "how a record stores a field, in a liveness property",
     "named returned both true and false for the same values of a state",
-    { liveness: { named: eventually((s: Untyped) => isStoredInPlace(s.node[one].latest)) } },
+    { liveness: { named: eventually((s: Untyped) => isStoredInPlace(s.node[first].latest)) } },
   ],
   [
-    "how a record stores a field, of a witness",
+    "how a record stores a field, in a witness",
     "named returned both true and false for the same values of a state",
-    { witnesses: { named: (s: Untyped) => isStoredInPlace(s.node[one].latest) } },
+    { witnesses: { named: (s: Untyped) => isStoredInPlace(s.node[first].latest) } },
   ],
-])("%s is no value", async (_, says, properties) => {
-  const { verdict, message } = await check(instanceWith(properties));
-  expect(verdict).toBe("error");
-  expect(message).toContain(`logs: ${says}`);
-});
+])(
+  "check rejects a property that depends on identity or representation: %s",
+  async (_, expected, properties) => {
+    const { verdict, message } = await check(instanceWith(properties));
+    expect(verdict).toBe("error");
+    expect(message).toContain(`logs: ${expected}`);
+  },
+);
 
 test.each([false, true])(
-  "a mapping that hangs on which object it is given, symmetry %s",
+  "check rejects a mapping that depends on representation, with symmetry %s",
   async (symmetry) => {
     const lamp = spec({
       name: "lamp",
@@ -120,7 +130,7 @@ test.each([false, true])(
       init: { lit: 0 },
       actions: { stay: { effect: (s) => void (s.lit = 0) } },
     });
-    const named = (s: Untyped) => ({ lit: isStoredInPlace(s.node[one].latest) ? 1 : 0 });
+    const named = (s: Untyped) => ({ lit: isStoredInPlace(s.node[first].latest) ? 1 : 0 });
     const refines = { lamp: refinement(instance(() => lamp, {}) as Untyped, named as Untyped) };
     const { verdict, message } = await check(instanceWith({ symmetric: [NODE], refines }), {
       symmetry,
@@ -134,25 +144,25 @@ test.each([false, true])(
   },
 );
 
-const same = (one: readonly number[], other: readonly number[]) =>
-  one.length === other.length && one.every((n, i) => n === other[i]);
+const haveSameElements = (first: readonly number[], second: readonly number[]) =>
+  first.length === second.length && first.every((n, i) => n === second[i]);
 
 test.each<[string, object]>([
   [
-    "by their elements",
+    "compares lists by their elements",
     {
       steps: {
-        kept: (b: Untyped, a: Untyped, { name }: Untyped) =>
-          name !== "tick" || same(b.node[one].log, a.node[one].log),
+        kept: (before: Untyped, after: Untyped, { name }: Untyped) =>
+          name !== "tick" || haveSameElements(before.node[first].log, after.node[first].log),
       },
     },
   ],
   [
-    "by what they hold, wherever it is",
-    { invariants: { alike: (s: Untyped) => s.node[one].latest.n === s.node[other].latest.n } },
+    "compares records by their fields",
+    { invariants: { alike: (s: Untyped) => s.node[first].latest.n === s.node[second].latest.n } },
   ],
   [
-    "an error, in both",
+    "would throw only after it is witnessed",
     {
       witnesses: {
         early: (s: Untyped) => {
@@ -162,7 +172,7 @@ test.each<[string, object]>([
       },
     },
   ],
-])("values are compared %s", (_, properties) => {
+])("both engines accept a property that %s", (_, properties) => {
   const model = buildModel(instanceWith(properties));
-  expect(byCompiled(model, undefined, UNLIMITED)).toEqual(byReference(model, UNLIMITED));
+  expect(runCompiled(model, undefined, UNLIMITED)).toEqual(runReference(model, UNLIMITED));
 });

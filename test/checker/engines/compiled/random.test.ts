@@ -1,26 +1,27 @@
-// Random specs: both engines find the same graph and say the same of it, or refuse the same action at the same state.
+// On random specs, both engines must give the same graph and result, or fail at the same action and
+// state.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
-import { comparable, compiledGraph, referenceGraph, WAYS } from "./graph.ts";
+import { compiledGraph, referenceGraph, STEP_MODES, toComparable } from "./graph.ts";
 import { instanceOf, plans } from "./random/plan.ts";
-import { byCompiled, byReference, PACES } from "./summary.ts";
+import { runCompiled, runReference, TUNINGS } from "./summary.ts";
 
 const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? 150 : 16));
 const seed = Number(process.env.QUORATE_SEED ?? 1);
-const STATES = 40;
+const MAX_STATES = 40;
 
-test("both engines step alike", () => {
+test("both engines build the same graph for random specs", () => {
   fc.assert(
     fc.property(plans, (plan) => {
       const model = buildModel(instanceOf(plan), []);
-      const reference = referenceGraph(model, STATES);
-      for (const way of WAYS) {
-        expect({ way, ...comparable(compiledGraph(model, way, STATES), way) }).toEqual({
-          way,
-          ...comparable(reference, way),
+      const reference = referenceGraph(model, MAX_STATES);
+      for (const mode of STEP_MODES) {
+        expect({ mode, ...toComparable(compiledGraph(model, mode, MAX_STATES), mode) }).toEqual({
+          mode,
+          ...toComparable(reference, mode),
         });
       }
     }),
@@ -28,26 +29,29 @@ test("both engines step alike", () => {
   );
 });
 
-test("both searches tell the same", () => {
-  const limits = { states: STATES, bytes: Number.POSITIVE_INFINITY };
-  /** The properties that are violated. */
-  const compared = (
+test("both engines give the same search result for random specs", () => {
+  const limits = { states: MAX_STATES, bytes: Number.POSITIVE_INFINITY };
+  /** Compares the engines, and returns the violated properties. */
+  const compareEngines = (
     instance: Instance<AnySpec>,
     properties: readonly string[],
   ): readonly string[] => {
     const model = buildModel(instance, properties);
-    const reference = byReference(model, limits);
-    for (const [how, pace] of Object.entries(PACES)) {
-      expect({ how, ...byCompiled(model, pace, limits) }).toEqual({ how, ...reference });
+    const reference = runReference(model, limits);
+    for (const [tuningName, tuning] of Object.entries(TUNINGS)) {
+      expect({ tuningName, ...runCompiled(model, tuning, limits) }).toEqual({
+        tuningName,
+        ...reference,
+      });
     }
     return "findings" in reference ? reference.findings.map(({ property }) => property) : [];
   };
   fc.assert(
     fc.property(plans, (plan) => {
       const instance = instanceOf(plan);
-      // What is violated at once hides what is violated later.
+      // An early violation hides later ones, so repeat without the violated properties.
       for (let names = [...instance.spec.properties, "deadlock"]; ; ) {
-        const found = compared(instance, names);
+        const found = compareEngines(instance, names);
         if (found.length === 0) return;
         names = names.filter((name) => !found.includes(name));
       }

@@ -12,25 +12,25 @@ import { sets } from "./specimens/sets.ts";
 import { values } from "./specimens/values.ts";
 import { violations } from "./specimens/violations.ts";
 import { wideNetworks } from "./specimens/wide-networks.ts";
-import { byCompiled, byReference, PACES, UNLIMITED } from "./summary.ts";
+import { runCompiled, runReference, TUNINGS, UNLIMITED } from "./summary.ts";
 
 /** The mutants of the catalogue are explored to their ends elsewhere. */
 const FEW = { ...UNLIMITED, states: 30 };
-const MOST = { ...UNLIMITED, states: 60 };
+const LIMITS = { ...UNLIMITED, states: 60 };
 
 const isInstance = (value: unknown): value is Instance<AnySpec> & { readonly mutant?: string } =>
   typeof value === "object" && value !== null && (value as { kind?: unknown }).kind === "instance";
 
-const agree = (
+const expectAgreement = (
   instance: Instance<AnySpec>,
   properties: readonly string[] | undefined,
-  limits: typeof MOST,
+  limits: typeof LIMITS,
 ): void => {
   // Up to symmetry each engine picks its own representatives. The tests of symmetry and of each protocol compare those counts.
   const model = buildModel(instance, properties, false);
-  const reference = byReference(model, limits);
-  for (const [how, pace] of Object.entries(PACES)) {
-    expect({ how, ...byCompiled(model, pace, limits) }).toEqual({ how, ...reference });
+  const reference = runReference(model, limits);
+  for (const [how, tuning] of Object.entries(TUNINGS)) {
+    expect({ how, ...runCompiled(model, tuning, limits) }).toEqual({ how, ...reference });
   }
 };
 
@@ -39,8 +39,9 @@ const instances = modules.flatMap((exported) => Object.values(exported).filter(i
 
 describe.runIf(isLarge)("the mutants of the catalogue", () => {
   const mutants = instances.filter(({ mutant }) => mutant !== undefined);
-  test.for(mutants.map((one) => [one.target, one.mutant, one] as const))("%s: %s", ([, , one]) =>
-    agree(one, undefined, FEW),
+  test.for(mutants.map((subject) => [subject.target, subject.mutant, subject] as const))(
+    "%s: %s",
+    ([, , subject]) => expectAgreement(subject, undefined, FEW),
   );
 });
 
@@ -55,12 +56,12 @@ describe("the language", () => {
   ];
   test.for(specimens.map((instance) => [instance.target, instance] as const))(
     "%s",
-    ([, instance]) => agree(instance, undefined, MOST),
+    ([, instance]) => expectAgreement(instance, undefined, LIMITS),
   );
 });
 
 describe("what is violated", () => {
   test.for([...violations, ...refinements])("%s", ([, instance, properties]) =>
-    agree(instance, properties, UNLIMITED),
+    expectAgreement(instance, properties, UNLIMITED),
   );
 });

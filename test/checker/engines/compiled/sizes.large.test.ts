@@ -1,4 +1,5 @@
-// Sizes at which something changes: bits of a word, words of the index, batches of successors, what is remembered or listed.
+// Tests the sizes at which the compiled engine changes its method: word boundaries, batches of
+// successors, and the limits of memoization.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -13,9 +14,9 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { byCompiled, byReference, ended, PACES } from "./summary.ts";
+import { runCompiled, runReference, runToEnd, TUNINGS } from "./summary.ts";
 
-/** A state of so many bits, of which the outermost and one in the middle are turned on and off. */
+/** A bit set whose first, middle and last bits are toggled. */
 const bits = (constants: { bits: number }) => {
   const all = range(1, constants.bits);
   return spec({
@@ -35,7 +36,7 @@ const bits = (constants: { bits: number }) => {
 /** How often the effect of `fan` was called. */
 let effects = 0;
 
-/** So many successors of one state. */
+/** The initial state has `wide` successors. */
 const fan = (constants: { wide: number }) =>
   spec({
     name: "fan",
@@ -56,7 +57,7 @@ const fan = (constants: { wide: number }) =>
     terminal: () => true,
   });
 
-/** So many states in a row, all of which a recipe and the properties must know apart. */
+/** A chain of states, each of which needs its own path in the memos. */
 const chain = (constants: { long: number }) =>
   spec({
     name: "chain",
@@ -78,7 +79,7 @@ const chain = (constants: { long: number }) =>
   });
 
 const NONE = ids("none", 0);
-const nobody = () =>
+const emptyDomain = () =>
   spec({
     name: "nobody",
     state: {
@@ -89,7 +90,7 @@ const nobody = () =>
     init: { parts: { up: true }, lists: [], n: 0 },
     actions: {
       up: {
-        guard: (s) => s.n < 2 && NONE.every((one) => s.parts[one].up),
+        guard: (s) => s.n < 2 && NONE.every((subject) => s.parts[subject].up),
         effect: (s) => void (s.n += 1),
       },
       never: { params: { one: NONE }, effect: () => undefined },
@@ -108,43 +109,43 @@ const list = (constants: { most: number }) =>
     terminal: () => true,
   });
 
-describe("told alike", () => {
-  const alike = [
+describe("the engines agree at the boundary size", () => {
+  const instances = [
     ...[1, 2, 31, 32, 33, 63, 64, 65, 512].map((n) => instance(bits, { bits: n })),
     ...[255, 256, 257, 1_100].map((n) => instance(fan, { wide: n })),
     instance(chain, { long: 300 }),
-    instance(nobody, {}),
+    instance(emptyDomain, {}),
     instance(list, { most: 600 }),
   ];
-  test.for(alike.map((one) => [one.target, one] as const))("%s", ([, one]) => {
-    const model = buildModel(one);
-    const reference = byReference(model);
-    for (const [how, pace] of Object.entries(PACES))
-      expect({ how, ...byCompiled(model, pace) }).toEqual({ how, ...reference });
+  test.for(instances.map((subject) => [subject.target, subject] as const))("%s", ([, subject]) => {
+    const model = buildModel(subject);
+    const reference = runReference(model);
+    for (const [tuningName, tuning] of Object.entries(TUNINGS))
+      expect({ tuningName, ...runCompiled(model, tuning) }).toEqual({ tuningName, ...reference });
   });
 });
 
-test("what is too much to be remembered is asked anew", () => {
+test("a search stays correct when it outgrows its memos", () => {
   const search = createCompiledSearch(
     buildModel(instance(chain, { long: 60_000 })),
-    PACES["never compared"],
+    TUNINGS["never compared"],
   );
-  expect(ended(search)).toBe("exhausted");
+  expect(runToEnd(search)).toBe("exhausted");
   expect([search.states, search.generated, search.depth, search.taken.up]).toEqual([
     60_001, 60_001, 60_001, 60_000,
   ]);
   expect(search.witnessed.get("end")?.depth).toBe(60_001);
 });
 
-test("arguments that are too many to be listed are compared no more often than others", () => {
+test("an action with too many arguments to list is not cross-checked excessively", () => {
   const search = createCompiledSearch(buildModel(instance(fan, { wide: 5_000 })));
   effects = 0;
-  expect(ended(search)).toBe("exhausted");
+  expect(runToEnd(search)).toBe("exhausted");
   expect([search.states, search.generated]).toEqual([5_001, 5_002]);
   expect(effects).toBeLessThan(20 * 5_000);
 });
 
-test("a state wider than any is refused", () => {
+test("a state larger than 16,384 bytes is rejected", () => {
   expect(() => createCompiledSearch(buildModel(instance(list, { most: 6_000 })))).toThrow(
     /a state takes \d+ bytes, more than 16384/,
   );

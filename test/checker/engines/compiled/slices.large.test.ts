@@ -1,4 +1,5 @@
-// Searches run in slices, of which other searches may come in between: all models of a thread share the words of the state at hand.
+// A search runs in time slices. All searches of a thread share one buffer for the current state, so
+// interleaving them must not change their results.
 import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
@@ -11,55 +12,61 @@ import { networks } from "./specimens/networks.ts";
 import { refinements } from "./specimens/refinements.ts";
 import { sets } from "./specimens/sets.ts";
 import { wideNetworks } from "./specimens/wide-networks.ts";
-import { byReference, ended, PACES, summaryOf, UNLIMITED } from "./summary.ts";
+import { runReference, runToEnd, summarizeSearch, TUNINGS, UNLIMITED } from "./summary.ts";
 
 const LIMITS = { states: 60, bytes: Number.POSITIVE_INFINITY };
 
-/** Each advances a little, in turn; what else can be asked of a search is asked between. */
-const interleaved = (instances: readonly Instance<AnySpec>[], pace: keyof typeof PACES) => {
-  const running = instances.map((one) => {
-    const model = buildModel(one);
-    return { model, search: createCompiledSearch(model, PACES[pace]), came: "more" };
+/** Advances the searches in turn, and inspects their coverage, states and traces in between. */
+const runInterleaved = (instances: readonly Instance<AnySpec>[], tuning: keyof typeof TUNINGS) => {
+  const running = instances.map((entry) => {
+    const model = buildModel(entry);
+    return { model, search: createCompiledSearch(model, TUNINGS[tuning]), status: "more" };
   });
-  for (let round = 0; running.some(({ came }) => came === "more"); round++) {
-    for (const one of running) {
-      if (one.came === "more") one.came = one.search.advance(0, LIMITS);
+  for (let round = 0; running.some(({ status }) => status === "more"); round++) {
+    for (const entry of running) {
+      if (entry.status === "more") entry.status = entry.search.advance(0, LIMITS);
       if (round % 8 !== 0) continue;
-      one.search.coverage();
-      for (const state of one.search.stored()) void getStateKey(one.model.variables, state);
-      for (const finding of one.search.findings) finding.run();
+      entry.search.coverage();
+      for (const state of entry.search.stored()) void getStateKey(entry.model.variables, state);
+      for (const finding of entry.search.findings) finding.run();
     }
   }
-  return running.map(({ model, search, came }) => summaryOf(model, search, came));
+  return running.map(({ model, search, status }) => summarizeSearch(model, search, status));
 };
 
-describe("interleaved", () => {
-  const alike = [counting(9), counting(9), counting(40), counting(40, { within: (s) => s.n < 9 })];
-  const unlike = [
+describe("interleaved searches match the reference engine", () => {
+  const sameShape = [
+    counting(9),
+    counting(9),
+    counting(40),
+    counting(40, { within: (s) => s.n < 9 }),
+  ];
+  const differentShapes = [
     ...nested,
     ...networks.slice(4),
     ...wideNetworks.slice(0, 2),
     ...sets.slice(0, 2),
   ] as readonly Instance<AnySpec>[];
-  const refining = refinements.map(([, one]) => one).slice(0, 6);
+  const refining = refinements.map(([, entry]) => entry).slice(0, 6);
   test.for([
-    ["models of one shape", alike],
-    ["models of all shapes", unlike],
-    ["models that are held against others", [...refining, ...refining]],
+    ["models of one shape", sameShape],
+    ["models of all shapes", differentShapes],
+    ["models with refinements", [...refining, ...refining]],
   ] as const)("%s", ([, instances]) => {
-    const expected = instances.map((one) => byReference(buildModel(one), LIMITS));
-    for (const pace of Object.keys(PACES)) expect(interleaved(instances, pace)).toEqual(expected);
+    const expected = instances.map((entry) => runReference(buildModel(entry), LIMITS));
+    for (const tuning of Object.keys(TUNINGS))
+      expect(runInterleaved(instances, tuning)).toEqual(expected);
   });
 });
 
 test("a search does not depend on how long its slices are", () => {
   const model = buildModel(networks[4] as Instance<AnySpec>);
-  const told = [0, 1, 1_000].map((slice) => {
+  const summaries = [0, 1, 1_000].map((slice) => {
     const search = createCompiledSearch(model);
-    return summaryOf(model, search, ended(search, UNLIMITED, slice));
+    return summarizeSearch(model, search, runToEnd(search, UNLIMITED, slice));
   });
-  expect(told[1]).toEqual(told[0]);
-  expect(told[2]).toEqual(told[0]);
+  expect(summaries[1]).toEqual(summaries[0]);
+  expect(summaries[2]).toEqual(summaries[0]);
 });
 
 describe("limits", () => {
@@ -69,19 +76,19 @@ describe("limits", () => {
 
   test.for([1, 2, 17, 300, 1_025])("at most %i states are stored", (states) => {
     const search = createCompiledSearch(model);
-    expect(ended(search, { ...UNLIMITED, states })).toBe("states");
+    expect(runToEnd(search, { ...UNLIMITED, states })).toBe("states");
     expect(search.states).toBe(states);
     expect([...search.stored()]).toHaveLength(states);
     expect(search.generated).toBeGreaterThanOrEqual(states);
     expect(search.queue).toBeGreaterThan(0);
-    expect(summaryOf(model, search, "states")).toEqual(
-      byReference(model, { ...UNLIMITED, states }),
+    expect(summarizeSearch(model, search, "states")).toEqual(
+      runReference(model, { ...UNLIMITED, states }),
     );
   });
 
-  test("as many states as there are is no limit", () => {
+  test("a limit equal to the number of states does not stop the search", () => {
     const search = createCompiledSearch(model);
-    expect(ended(search, { ...UNLIMITED, states: 3_921 })).toBe("exhausted");
+    expect(runToEnd(search, { ...UNLIMITED, states: 3_921 })).toBe("exhausted");
     expect([search.states, search.generated, search.depth, search.queue]).toEqual([
       3_921, 22_995, 17, 0,
     ]);
@@ -89,20 +96,20 @@ describe("limits", () => {
 
   test.for([1, 40_000, 100_000, 200_000])("no more than %i bytes are allocated", (bytes) => {
     const search = createCompiledSearch(model);
-    expect(ended(search, { ...UNLIMITED, bytes })).toBe("memory");
+    expect(runToEnd(search, { ...UNLIMITED, bytes })).toBe("memory");
     expect(search.states).toBeLessThan(3_921);
-    // What there is at first is allocated before anything can be said of it.
+    // The initial allocation happens before the limit is known.
     expect(search.bytes).toBeLessThanOrEqual(Math.max(bytes, 70_000));
   });
 
-  test("a search goes on where it was stopped", () => {
+  test("a search resumes after a limit stopped it", () => {
     const search = createCompiledSearch(model);
     for (const states of [1, 2, 3, 50, 51, 1_000])
-      expect(ended(search, { ...UNLIMITED, states })).toBe("states");
+      expect(runToEnd(search, { ...UNLIMITED, states })).toBe("states");
     for (const bytes of [40_000, 100_000, 200_000])
-      expect(ended(search, { ...UNLIMITED, bytes })).toBe("memory");
+      expect(runToEnd(search, { ...UNLIMITED, bytes })).toBe("memory");
     for (const states of [3_000, 3_919])
-      expect(ended(search, { ...UNLIMITED, states })).toBe("states");
-    expect(summaryOf(model, search, ended(search))).toEqual(byReference(model));
+      expect(runToEnd(search, { ...UNLIMITED, states })).toBe("states");
+    expect(summarizeSearch(model, search, runToEnd(search))).toEqual(runReference(model));
   });
 });

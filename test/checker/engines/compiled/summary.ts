@@ -1,4 +1,4 @@
-// All that a search tells, as data: what the two engines must tell alike.
+// Runs a search and summarizes it as plain data, so that tests can compare the engines.
 
 import { createCompiledSearch } from "../../../../checker/engines/compiled/compiled-search.ts";
 import type { Tuning } from "../../../../checker/engines/compiled/kernel/tuning.ts";
@@ -11,28 +11,28 @@ import { isLarge } from "../../../large.ts";
 
 export const UNLIMITED = { states: Number.POSITIVE_INFINITY, bytes: Number.POSITIVE_INFINITY };
 
-/** Runs the search to its end, or to what it throws. */
-export const ended = (search: Search, limits = UNLIMITED, slice = 1_000): string => {
+/** Runs a search until it stops. Returns the reason, such as "exhausted", or the text of its error. */
+export const runToEnd = (search: Search, limits = UNLIMITED, sliceMs = 1_000): string => {
   try {
     for (;;) {
-      const came = search.advance(slice, limits);
-      if (came !== "more") return came;
+      const status = search.advance(sliceMs, limits);
+      if (status !== "more") return status;
     }
   } catch (error) {
     return String(error);
   }
 };
 
-/** What a search that threw had counted until then is its own affair, and so is what it did about the state that found no room. */
-export const summaryOf = (model: Model, search: Search, came: string) => {
+/** Omits the counts that may differ between the engines after an error or at the state limit. */
+export const summarizeSearch = (model: Model, search: Search, status: string) => {
   const run = (states: readonly PlainState[]) =>
     states.map((state) => getStateKey(model.variables, state));
   const { states, generated, depth, queue, cut, taken } = search;
-  if (came.startsWith("SpecError"))
-    return { came, failure: search.failure && run(search.failure.run()) };
+  if (status.startsWith("SpecError"))
+    return { status, failure: search.failure && run(search.failure.run()) };
   const { guardsAlwaysTrue, ...seen } = search.coverage();
   const stored = {
-    came,
+    status,
     states,
     depth,
     witnessed: Object.fromEntries(
@@ -44,7 +44,7 @@ export const summaryOf = (model: Model, search: Search, came: string) => {
     seen,
     stored: hashStateKeys(run([...search.stored()])),
   };
-  if (came === "states") return stored;
+  if (status === "states") return stored;
   const findings = search.findings.map(({ kind, property, depth, run: runTo }) => ({
     kind,
     property,
@@ -67,7 +67,10 @@ export const UNCOMPARED: Tuning = {
   recentCacheFrom: 0,
 };
 
-/** WebAssembly from the first state on: beside JavaScript at every state, by itself, and with memos that soon become trees. */
+/**
+ * Tunings that expand batches in WebAssembly from the first state on: cross-checked at every state,
+ * unchecked, with cached rows, and with memos that soon become trees.
+ */
 export const BATCHED = {
   "batched and compared": { ...COMPARED, wasmFrom: 0 },
   batched: { ...UNCOMPARED, wasmFrom: 0 },
@@ -75,19 +78,22 @@ export const BATCHED = {
   "batched by trees": { ...UNCOMPARED, wasmFrom: 0, memoReviewCost: 1 },
 };
 
-/** As it is; compared to the end though made code at once; and never compared, by code that is made again and again, and sifted. */
-export const PACES: Readonly<Record<string, Tuning | undefined>> = {
-  "as it is": undefined,
-  "coded and compared": COMPARED,
+/**
+ * The tunings to test with. Besides the default, code is generated early, and either every step or
+ * no step is cross-checked with the reference engine.
+ */
+export const TUNINGS: Readonly<Record<string, Tuning | undefined>> = {
+  default: undefined,
+  "always compared": COMPARED,
   "never compared": UNCOMPARED,
   ...(isLarge ? BATCHED : {}),
 };
 
-export const byReference = (model: Model, limits = UNLIMITED) => {
+export const runReference = (model: Model, limits = UNLIMITED) => {
   const search = createReferenceSearch(model);
-  return summaryOf(model, search, ended(search, limits));
+  return summarizeSearch(model, search, runToEnd(search, limits));
 };
-export const byCompiled = (model: Model, pace: Tuning | undefined, limits = UNLIMITED) => {
-  const search = createCompiledSearch(model, pace);
-  return summaryOf(model, search, ended(search, limits));
+export const runCompiled = (model: Model, tuning: Tuning | undefined, limits = UNLIMITED) => {
+  const search = createCompiledSearch(model, tuning);
+  return summarizeSearch(model, search, runToEnd(search, limits));
 };

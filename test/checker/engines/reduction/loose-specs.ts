@@ -1,4 +1,5 @@
-// Random specs of processes that share little, so that there is something to reduce. Each has few properties: one hides the next.
+// Random specs of loosely coupled processes, which partial order reduction can reduce. Each has few
+// properties, because one would hide the next.
 import fc from "fast-check";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import {
@@ -15,7 +16,7 @@ import {
 const V = range(0, 2);
 const NAMES = ["p0", "p1", "p2", "x", "y"];
 
-/** Takes any step but one. */
+/** An abstract spec that allows every step except one. */
 const pair = ({ from, to }: { from: number; to: number }) =>
   spec({
     name: "pair",
@@ -31,10 +32,10 @@ const pair = ({ from, to }: { from: number; to: number }) =>
   });
 
 export const looseSpec = (seed: number): Instance<AnySpec> => {
-  const dice = fc.sample(fc.noBias(fc.nat(999_999)), { seed, numRuns: 400 });
-  const below = (n: number) => dice.pop()! % n;
+  const randomNumbers = fc.sample(fc.noBias(fc.nat(999_999)), { seed, numRuns: 400 });
+  const below = (n: number) => randomNumbers.pop()! % n;
   const pick = <T>(...items: T[]): T => items[below(items.length)];
-  const question = (): ((s: Untyped) => boolean) => {
+  const randomCondition = (): ((s: Untyped) => boolean) => {
     const [name, v] = [pick(...NAMES), below(3)];
     if (below(6) === 0)
       return pick<(s: Untyped) => boolean>(
@@ -44,11 +45,11 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
       );
     return below(3) === 0 ? (s) => s[name] !== v : (s) => s[name] === v;
   };
-  const both = () => {
-    const [one, other] = [question(), question()];
-    return (s: Untyped) => one(s) && other(s);
+  const randomConjunction = () => {
+    const [first, second] = [randomCondition(), randomCondition()];
+    return (s: Untyped) => first(s) && second(s);
   };
-  const deed = () => {
+  const randomWrite = () => {
     const [name, from, v] = [pick("x", "y"), pick(...NAMES), below(3)];
     if (below(2) === 0) return (s: Untyped) => (s[name] = v);
     return pick<(s: Untyped) => unknown>(
@@ -62,34 +63,34 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
   };
   const action = (i: number) => {
     const [own, from] = [NAMES[i % 3], i < 6 ? Math.floor(i / 3) : below(3)];
-    const [to, asks, does] = [
+    const [to, condition, write] = [
       below(4) === 0 ? below(3) : (from + 1) % 3,
-      below(4) === 0 && question(),
-      below(2) === 0 && deed(),
+      below(4) === 0 && randomCondition(),
+      below(2) === 0 && randomWrite(),
     ];
     const effect = (s: Untyped) => {
-      if (does) does(s);
+      if (write) write(s);
       s[own] = to;
     };
     return {
       environment: below(5) === 0,
-      guard: (s: Untyped) => s[own] === from && (!asks || asks(s)),
+      guard: (s: Untyped) => s[own] === from && (!condition || condition(s)),
       effect,
     };
   };
-  const never = () => {
-    const holds = both();
+  const randomInvariant = () => {
+    const holds = randomConjunction();
     return (s: Untyped) => !holds(s);
   };
-  const ofStep = () => {
-    const [holds, name, step] = [question(), pick(...NAMES), `a${below(6)}`];
+  const randomStepProperty = () => {
+    const [holds, name, step] = [randomCondition(), pick(...NAMES), `a${below(6)}`];
     return pick<(b: Untyped, a: Untyped, taken: Untyped) => boolean>(
       (b, a) => a[name] === b[name] || holds(b),
       (b, _, taken) => taken.name !== step || holds(b),
       (b, a) => holds(b) || holds(a),
     );
   };
-  const refined = () => {
+  const randomRefinement = () => {
     const [high, low, from] = [pick(...NAMES), pick(...NAMES), below(5)];
     return refinement(instance(pair, { from, to: from + pick(1, 3) }), (s: Untyped) => ({
       n: 3 * s[high] + s[low],
@@ -108,15 +109,15 @@ export const looseSpec = (seed: number): Instance<AnySpec> => {
     actions: Object.fromEntries(
       Array.from({ length: 5 + below(4) }, (_, i) => [`a${i}`, action(i)]),
     ),
-    invariants: sometimes(2, "safe", never),
-    witnesses: sometimes(2, "seen", both),
-    steps: sometimes(4, "steady", ofStep),
-    refines: sometimes(6, "paired", refined),
-    terminal: never(),
+    invariants: sometimes(2, "safe", randomInvariant),
+    witnesses: sometimes(2, "seen", randomConjunction),
+    steps: sometimes(4, "steady", randomStepProperty),
+    refines: sometimes(6, "paired", randomRefinement),
+    terminal: randomInvariant(),
   };
   const bounds = {
-    within: sometimes(5, "inside", never),
-    allow: sometimes(6, "allowed", ofStep),
+    within: sometimes(5, "inside", randomInvariant),
+    allow: sometimes(6, "allowed", randomStepProperty),
     ...sometimes(3, "deadlockAllowed", () => "it ends"),
   };
   return instance(

@@ -1,4 +1,6 @@
-// What the reduction saves, and for each of its conditions a spec whose mistake would be missed without it.
+// Partial order reduction first proves which actions are independent, and then skips redundant
+// orders. For each of its conditions, there is a spec here that would get a wrong verdict without
+// it.
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
@@ -24,7 +26,7 @@ const up = (name: keyof State) => ({
   effect: (s: State) => void s[name]++,
 });
 
-/** Three counters that know nothing of each other, unless the parts say otherwise. */
+/** Three independent counters. `parts` replaces members of the spec. */
 const counters = (parts: object, options: object = {}): Instance<AnySpec> => {
   const usual = {
     name: "counters",
@@ -39,10 +41,10 @@ const counters = (parts: object, options: object = {}): Instance<AnySpec> => {
     options as Untyped,
   ) as Instance<AnySpec>;
 };
-const reduced = (one: Instance<AnySpec>) => check(one, { partialOrder: true });
+const checkReduced = (subject: Instance<AnySpec>) => check(subject, { partialOrder: true });
 
 test("independent steps are taken in one order, and recorded counts are not compared", async () => {
-  const result = await reduced(counters({}, { expect: { states: 27 } }));
+  const result = await checkReduced(counters({}, { expect: { states: 27 } }));
   expect(JSON.parse(formatResultJson(result))).toMatchObject({
     verdict: "verified",
     states: 7,
@@ -58,7 +60,7 @@ const late = { guard: (s: State) => s.b === 2 && s.a === 0, effect: (s: State) =
 
 test.for<[string, string, object, object?]>([
   [
-    "a read that only another order comes to",
+    "a read that occurs only in another order",
     "violated",
     { actions: { a: up("a"), b: up("b"), late }, invariants },
   ],
@@ -110,8 +112,8 @@ test.for<[string, string, object, object?]>([
       actions: { a: up("a"), b: up("b"), late: { ...late, effect: (s: State) => void (s.c = 3) } },
     },
   ],
-])("%s", async ([, verdict, parts, options]) => {
-  const result = await reduced(counters(parts, options));
+])("reduction preserves the verdict with %s", async ([, verdict, parts, options]) => {
+  const result = await checkReduced(counters(parts, options));
   expect(result.partialOrder).toEqual({ skipped: expect.any(Number) });
   expect([result.verdict, (await check(counters(parts, options))).verdict]).toEqual([
     verdict,
@@ -120,7 +122,7 @@ test.for<[string, string, object, object?]>([
 });
 
 test("liveness is decided by a full search", async () => {
-  const result = await reduced(
+  const result = await checkReduced(
     counters({ liveness: { done: eventually((s: Untyped) => s.a === 2) } }),
   );
   expect(result).toMatchObject({
@@ -129,14 +131,14 @@ test("liveness is decided by a full search", async () => {
   });
 });
 
-test("a proof that is cut short is not used, and says what is too broad", () => {
+test("a proof that needs too many cases is not used, and the result names the cause", () => {
   const model = buildModel(counters({ invariants: { sum: (s: State) => s.a + s.b + s.c < 9 } }));
   expect(createReducedSearch(model, {}, 30).reduction().unused).toBe(
     "the proof needs more than 30 cases, and sum has the most",
   );
 });
 
-describe("a proof keeps to the limits", () => {
+describe("the independence proof", () => {
   const WIDE = range(0, 20);
   const up = (name: keyof State) => ({
     guard: (s: State) => s[name] < 20,
@@ -150,19 +152,19 @@ describe("a proof keeps to the limits", () => {
     });
   const sum = (s: State) => s.a + s.b + s.c <= 60;
 
-  test("on memory", async () => {
-    const one = wide(sum);
+  test("respects the memory limit", async () => {
+    const subject = wide(sum);
     expect(
-      (await check(one, { partialOrder: true, memory: 16 })).partialOrder?.unused,
+      (await check(subject, { partialOrder: true, memory: 16 })).partialOrder?.unused,
     ).toBeUndefined();
-    const { verdict, partialOrder } = await check(one, { partialOrder: true, memory: 4 });
+    const { verdict, partialOrder } = await check(subject, { partialOrder: true, memory: 4 });
     expect([verdict, partialOrder?.unused]).toEqual([
       "verified",
       "the proof needs more than 4000 cases, and sum has the most",
     ]);
   });
 
-  test("on memory, and the search has what is left", async () => {
+  test("shares the memory limit with the search", async () => {
     // The proof is given up, so both searches are full ones. They have a million states.
     const range100 = range(0, 99);
     const step = (name: keyof State) => ({
@@ -184,8 +186,8 @@ describe("a proof keeps to the limits", () => {
     expect(reduced.states).toBeLessThan(whole.states);
   });
 
-  test("on time, and the search has what is left", async () => {
-    // The clock moves only when the invariant is asked: by 1 ms, of 9,261 cases.
+  test("shares the time limit with the search", async () => {
+    // The clock advances by 1 ms each time the invariant is evaluated. It has 9,261 cases.
     let now = 0;
     const clock = vi.spyOn(performance, "now").mockImplementation(() => now);
     onTestFinished(() => clock.mockRestore());
@@ -211,11 +213,11 @@ test("the seconds of a result include those of the proof", async () => {
     for (const until = performance.now() + 500; performance.now() < until; );
     return (hasWaited = true);
   };
-  const { seconds } = await reduced(counters({ actions: { both }, invariants: { slow } }));
+  const { seconds } = await checkReduced(counters({ actions: { both }, invariants: { slow } }));
   expect(seconds).toBeGreaterThanOrEqual(0.5);
 });
 
-test("few cases that each read very much use up the proof's budget, too", () => {
+test("a few cases that each read many bits also exhaust the proof's budget", () => {
   const state = { a: N, b: N, c: N, wide: setOf(range(0, 499)) };
   const parts = {
     state,
@@ -227,9 +229,9 @@ test("few cases that each read very much use up the proof's budget, too", () => 
   );
 });
 
-test("an initial state that is wrong is told as without the reduction", async () => {
+test("an invalid initial state gives the same error as without reduction", async () => {
   const wrong = counters({ init: { a: 3, b: 0, c: 0 } });
-  expect(await reduced(wrong)).toMatchObject({
+  expect(await checkReduced(wrong)).toMatchObject({
     verdict: "error",
     message: (await check(wrong)).message,
   });
@@ -240,7 +242,7 @@ test.for([
   { checkpoint: "kept" },
   { hash: true },
   { engine: "reference" as const },
-])("%o is refused", async (other) => {
+])("partialOrder cannot be combined with %o", async (other) => {
   expect((await check(counters({}), { partialOrder: true, ...other })).message).toContain(
     "cannot be combined",
   );

@@ -15,7 +15,7 @@ import { searchWithReference } from "../../search-with-reference.ts";
 
 const none: readonly string[] = [];
 
-describe("counts", () => {
+describe("the reference engine's counts", () => {
   test("every enabled action is generated, repeats included", () => {
     const { ended, counts, taken } = searchWithReference(counting(3), none);
     // 0: +1 +2; 1: +1 +2 -1; 2: +1 -1; 3: -1; and the initial state.
@@ -31,16 +31,17 @@ describe("counts", () => {
     expect(searchWithReference(several, none).counts).toEqual([4, 4 + 8, 2]);
   });
 
-  test("a state outside within has its invariants and its step checked, and that is all", () => {
+  test("a state outside the bounds is checked against invariants and step properties, but not stored", () => {
     const bounded = counting(4, { within: (s) => s.n < 3 });
     const { ended, counts, cut, witnessed } = searchWithReference(bounded, ["three", "small"]);
-    // 0: 1 2; 1: 2 (3) 0; 2: (3) (4) 1, and 4 is not small.
+    // Successors by state, with cut ones in parentheses: 0: 1 2; 1: 2 (3) 0; 2: (3) (4) 1. State 4
+    // violates `small`.
     expect([ended, counts, cut, witnessed]).toEqual(["violated", [3, 9, 2], { within: 3 }, {}]);
     expect(searchWithReference(bounded, ["small"]).findings).toEqual([["small", 3]]);
     expect(searchWithReference(bounded, ["slow"]).findings).toEqual([["slow", 2]]);
   });
 
-  test("an initial state outside within is cut, too", () => {
+  test("an initial state outside the bounds is cut", () => {
     const outside = counting(4, {
       init: { n: 3 },
       within: { low: (s) => s.n < 3, lower: (s) => s.n < 2 },
@@ -49,7 +50,7 @@ describe("counts", () => {
     expect([ended, counts, cut]).toEqual(["exhausted", [0, 1, 0], { low: 1, lower: 0 }]);
   });
 
-  test("what is cut is counted by the first condition that cuts it", () => {
+  test("a cut step is counted for the first bound that it violates", () => {
     const named = counting(4, {
       within: { most: (s) => s.n < 3, low: (s) => s.n < 2, least: () => true },
     });
@@ -74,7 +75,7 @@ describe("counts", () => {
 });
 
 describe("violations", () => {
-  test("the depth being expanded is finished, nothing deeper is begun, and each property is found once, at its first", () => {
+  test("the search finishes the current depth, and reports the first violation of each property", () => {
     const { ended, counts, findings, runs } = searchWithReference(counting(6), [
       "small",
       "even",
@@ -93,7 +94,7 @@ describe("violations", () => {
     expect(counts).toEqual([3, 3, 2]);
   });
 
-  test("of several at one step the properties' declared order decides: invariants, steps, refinements", () => {
+  test("violations at one step are listed in declared order, invariants first", () => {
     const { findings } = searchWithReference(counting(6, { init: { n: 2 } }), [
       "upwards",
       "even",
@@ -102,7 +103,7 @@ describe("violations", () => {
     expect(findings.map(([name]) => name)).toEqual(["even", "slow", "upwards"]);
   });
 
-  test("in an initial state ends the search before anything is expanded", () => {
+  test("a violation in an initial state ends the search before any state is expanded", () => {
     const { ended, counts, findings } = searchWithReference(counting(9, { init: { n: 5 } }), [
       "small",
       "even",
@@ -117,7 +118,7 @@ describe("violations", () => {
     ]);
   });
 
-  test("a step that changes nothing is a step", () => {
+  test("a step that changes nothing is checked against step properties", () => {
     const idle = () =>
       spec({
         name: "idle",
@@ -132,7 +133,7 @@ describe("violations", () => {
 });
 
 describe("deadlock", () => {
-  test("is a state in which only the environment can act, and a shorter run than what is found beyond it", () => {
+  test("is reported where only the environment can act, before deeper violations", () => {
     const { findings, runs } = searchWithReference(counting(3), ["deadlock", "small"]);
     expect(findings).toEqual([["deadlock", 3]]);
     // 3 cannot go up; it is reached by 1, 2 or by 2, 1.
@@ -144,7 +145,7 @@ describe("deadlock", () => {
     ]);
   });
 
-  test("is none where an action is enabled but cut, or changes nothing", () => {
+  test("is not reported if an enabled action is cut, or changes nothing", () => {
     expect(
       searchWithReference(counting(3, { within: (s) => s.n < 2, init: { n: 1 } }), ["deadlock"])
         .findings,
@@ -163,7 +164,7 @@ describe("deadlock", () => {
     expect(searchWithReference(instance(idle, {})).findings).toEqual([]);
   });
 
-  test("is none in a terminal state, nor where the instance allows it", () => {
+  test("is not reported in a terminal state, or if the instance allows it", () => {
     const ends = (constants: { right: boolean }) =>
       spec({
         name: "ends",
@@ -212,18 +213,18 @@ describe("refinement", () => {
       },
     });
 
-  test("each step is one of the other spec, whose bounds do not apply, or leaves it unchanged", () => {
+  test("holds if each step is an abstract step or stutters, ignoring the abstract instance's bounds", () => {
     const { ended, counts, findings } = searchWithReference(instance(clock, { from: 0, jump: 1 }));
     expect([ended, counts, findings]).toEqual(["exhausted", [8, 9, 8], []]);
   });
 
-  test("an initial state must be one of the other's", () => {
+  test("is violated if an initial state does not map to an abstract initial state", () => {
     expect(searchWithReference(instance(clock, { from: 4, jump: 1 })).findings).toEqual([
       ["light", 1],
     ]);
   });
 
-  test("a step that the other does not have is found", () => {
+  test("is violated by a step that the abstract spec does not allow", () => {
     const third = () =>
       spec({
         name: "third",
@@ -279,7 +280,7 @@ describe("coverage", () => {
 });
 
 describe("limits", () => {
-  test("at most so many states are stored, and what was stopped goes on where it was", () => {
+  test("a search stops at the state limit, and can resume", () => {
     const search = createReferenceSearch(buildModel(counting(9), none));
     const all = Number.POSITIVE_INFINITY;
     expect(search.advance(1_000, { states: 4, bytes: all })).toBe("states");
@@ -292,14 +293,14 @@ describe("limits", () => {
     ]);
   });
 
-  test("exactly as many states as there are is no limit", () => {
+  test("a limit equal to the number of states does not stop the search", () => {
     const search = createReferenceSearch(buildModel(counting(9), none));
     expect(search.advance(1_000, { states: 10, bytes: Number.POSITIVE_INFINITY })).toBe(
       "exhausted",
     );
   });
 
-  test("memory counts", () => {
+  test("a search stops at the memory limit", () => {
     const search = createReferenceSearch(buildModel(counting(9), none));
     expect(search.advance(1_000, { states: 100, bytes: 1_000 })).toBe("memory");
   });

@@ -1,21 +1,20 @@
 // A cache or a native object in the language would leave ordinary specs without a stable digest, and no checkpoint would resume.
+
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { describeChange, digestSpec } from "../../../../checker/loader/digest/spec-digest.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { catalogue } from "../../../../specs/index.ts";
-import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
+import { isInstance } from "../../../support/is-instance.ts";
 
 const protocols = catalogue.filter(
   ({ protocol }) => isLarge || ["two-phase-commit", "paxos"].includes(protocol),
 );
 
 test.for(protocols)("$protocol has a digest, and a search does not change it", async ({ load }) => {
-  const one = Object.values(await load()).find(
-    (value) => (value as Instance<AnySpec>)?.kind === "instance",
-  ) as Instance<AnySpec>;
-  const before = digestSpec(buildModel(one));
-  await check(one, { states: 30 });
-  expect(describeChange(before, digestSpec(buildModel(one)))).toBeUndefined();
+  const subject = Object.values(await load()).find(isInstance)!;
+  const before = digestSpec(buildModel(subject));
+  await check(subject, { states: 30 });
+  expect(describeChange(before, digestSpec(buildModel(subject)))).toBeUndefined();
 });

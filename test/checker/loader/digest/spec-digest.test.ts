@@ -7,13 +7,13 @@ import { boolean, instance, spec } from "../../../../specs/language/index.ts";
 /** The digest of a spec whose invariant is returned by this code, which no compiler has rewritten. */
 const digestOf = (code: string, n: number) => {
   const holds = new Function("n", "require", code)(n, createRequire(import.meta.url));
-  const made = spec({
+  const definition = spec({
     name: "one",
     state: { on: boolean },
     init: { on: false },
     actions: { stay: { effect: () => {} } },
   });
-  return digestSpec(buildModel(instance(() => ({ ...made, invariants: { holds } }), {})));
+  return digestSpec(buildModel(instance(() => ({ ...definition, invariants: { holds } }), {})));
 };
 
 describe("the digest depends on a value that is reached through", () => {

@@ -1,4 +1,4 @@
-// Real threads that import another spec than the one that is being checked.
+// A worker thread imports the spec again, and may join the search only if its copy is the same.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,8 +9,11 @@ import { runCliProcess } from "../../cli/spawn-cli.ts";
 
 const cwd = temporaryFolder("suite");
 
-/** Only the main thread's copy fails, and only far from the states that workers rehearse. */
-const cube = (limit: string) => `import { isMainThread } from "node:worker_threads";
+/**
+ * The invariant fails only far from the first states, on which workers are compared with the main
+ * thread.
+ */
+const cubeSource = (limit: string) => `import { isMainThread } from "node:worker_threads";
 import { instancesOf, range, spec } from ${JSON.stringify(built("specs/language/index.ts"))};
 const limit: number = ${limit};
 const each = (make: (name: string) => any) => Object.fromEntries([..."abcdefghij"].map((name) => [name, make(name)]));
@@ -24,22 +27,22 @@ const cube = () => spec({
 export const one = instancesOf(import.meta.url)(cube, {});
 `;
 
-const checked = async (file: string, limit: string) => {
-  writeFileSync(join(cwd, file), cube(limit));
+const checkWithTwoWorkers = async (file: string, limit: string) => {
+  writeFileSync(join(cwd, file), cubeSource(limit));
   return JSON.parse(
     (await runCliProcess(cwd, "check", `./${file}`, "--workers", "2", "--json")).stdout,
   );
 };
 
-test("a worker with the same spec takes part", async () => {
-  expect(await checked("same.mts", "4")).toMatchObject({
+test("a worker with the same spec joins the search", async () => {
+  expect(await checkWithTwoWorkers("same.mts", "4")).toMatchObject({
     verdict: "violated",
     workers: { used: 2 },
   });
 });
 
-test("a worker whose copy captures another value does not", async () => {
-  expect(await checked("other.mts", "isMainThread ? 4 : 99")).toMatchObject({
+test("a worker whose spec captures a different value does not join the search", async () => {
+  expect(await checkWithTwoWorkers("other.mts", "isMainThread ? 4 : 99")).toMatchObject({
     verdict: "violated",
     workers: {
       used: 1,

@@ -16,7 +16,7 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { byCompiled, byReference } from "../../engines/compiled/summary.ts";
+import { runCompiled, runReference } from "../../engines/compiled/summary.ts";
 
 const Small = range(0, 2);
 const ping = { type: "Ping", from: 0, to: 1 } as const;
@@ -82,5 +82,5 @@ test("findInitialState finds every initial state, and no other state", () => {
 
 test("both engines agree on a spec with many initial states", () => {
   expect(initials).toHaveLength(27);
-  expect(byCompiled(model, undefined)).toEqual(byReference(model));
+  expect(runCompiled(model, undefined)).toEqual(runReference(model));
 });

@@ -17,8 +17,8 @@ import {
 } from "../../../../specs/language/index.ts";
 import { isLarge } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-import { ended, summaryOf, UNLIMITED } from "../../engines/compiled/summary.ts";
-import { OneThread } from "../../engines/compiled/threads/one-thread.ts";
+import { runToEnd, summarizeSearch, UNLIMITED } from "../../engines/compiled/summary.ts";
+import { InProcessPool } from "../../engines/compiled/threads/in-process-pool.ts";
 import * as grids from "../../engines/compiled/threads/workers/grids.ts";
 
 let folder: string;
@@ -30,7 +30,11 @@ beforeEach(() => {
 const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
   const model = buildModel(subject);
   const createSearch = () =>
-    createCompiledSearch(model, undefined, threads > 1 ? new OneThread(model, threads) : undefined);
+    createCompiledSearch(
+      model,
+      undefined,
+      threads > 1 ? new InProcessPool(model, threads) : undefined,
+    );
   let stages = 0;
   for (;;) {
     const search = createSearch();
@@ -44,7 +48,7 @@ const searchInStages = (subject: Instance<AnySpec>, threads: number) => {
     const { states } = search;
     while (status === "more" && (search.states < 2 * states || search.states < 50))
       status = search.advance(0, UNLIMITED);
-    if (status !== "more") return { stages, summary: summaryOf(model, search, status) };
+    if (status !== "more") return { stages, summary: summarizeSearch(model, search, status) };
     store.write(search.checkpoint!()!, { uncheckedStates: 0 });
     // Simulate a crash while the next checkpoint is written. These states must not count.
     search.advance(0, UNLIMITED);
@@ -66,7 +70,7 @@ describe("a search that resumes from checkpoints gives the same result as an uni
     test.for(isLarge ? [1, 2] : [1])(`${name}, with %i threads`, (threads) => {
       const model = buildModel(subject);
       const search = createCompiledSearch(model);
-      const complete = summaryOf(model, search, ended(search));
+      const complete = summarizeSearch(model, search, runToEnd(search));
       const { stages, summary } = searchInStages(subject, threads);
       expect(summary).toEqual(complete);
       expect(stages).toBeGreaterThan(1);

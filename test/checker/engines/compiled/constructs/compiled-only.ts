@@ -1,18 +1,19 @@
-// Constructs that the compiled engine alone refuses: each would cost it its speed, and no spec needs them.
-import { on, type Table, when } from "./recipe.ts";
+// Constructs that only the compiled engine rejects. Supporting them would be slow, and no spec
+// needs them.
+import { type InvalidConstructs, serverEffect, serverGuard } from "./builders.ts";
 
-export const COMPILED_ONLY: Table = {
+export const COMPILED_ONLY: InvalidConstructs = {
   "the keys of a set": [
-    { guard: when((self) => Object.keys(self.votes).length > 0) },
+    { guard: serverGuard((self) => Object.keys(self.votes).length > 0) },
     /has no properties to list/,
   ],
   "a network spread into an object": [
-    { effect: on((_self, s) => ({ ...s.wire })) },
+    { effect: serverEffect((_self, s) => ({ ...s.wire })) },
     /has no properties to list/,
   ],
   "out of a domain and back": [
     {
-      effect: on((self) => {
+      effect: serverEffect((self) => {
         self.term = 3;
         self.term = 1;
       }),

@@ -1,8 +1,15 @@
-// What is edited in place is not replaced, and guards do not write.
-import { both, on, sampled, type Table, when } from "./recipe.ts";
+// Invalid constructs: replacing or aliasing a part that must be edited in place, and invalid
+// guards.
+import {
+  type InvalidConstructs,
+  rejectedByBoth,
+  rejectedBySampling,
+  serverEffect,
+  serverGuard,
+} from "./builders.ts";
 
-export const REPLACED: Table = {
-  "a record assigned without all its fields": both(
+export const INVALID_ASSIGNMENTS: InvalidConstructs = {
+  "a record assigned without all its fields": rejectedByBoth(
     {
       effect: (s) => {
         s.server[1] = { role: "leader" };
@@ -10,7 +17,7 @@ export const REPLACED: Table = {
     },
     /server\[server2\] was assigned without term/,
   ),
-  "records swapped": both(
+  "records swapped": rejectedByBoth(
     {
       effect: (s) => {
         [s.server[0], s.server[1]] = [s.server[1], s.server[0]];
@@ -18,7 +25,7 @@ export const REPLACED: Table = {
     },
     /uses the old server\[server1\]/,
   ),
-  "a set replaced": both(
+  "a set replaced": rejectedByBoth(
     {
       effect: (s) => {
         s.server[0].votes = s.server[1].votes;
@@ -26,7 +33,7 @@ export const REPLACED: Table = {
     },
     /votes|held elsewhere|another part of the state/,
   ),
-  "a network replaced": both(
+  "a network replaced": rejectedByBoth(
     {
       effect: (s) => {
         s.wire = s.line;
@@ -34,7 +41,7 @@ export const REPLACED: Table = {
     },
     /wire|edited in place/,
   ),
-  "a list given to another": both(
+  "a list given to another": rejectedByBoth(
     {
       effect: (s) => {
         s.server[1].log = s.server[0].log;
@@ -42,7 +49,7 @@ export const REPLACED: Table = {
     },
     /server\[server2\]\.log was assigned another part of the state/,
   ),
-  "one fresh list given to two": both(
+  "one fresh list given to two": rejectedByBoth(
     {
       effect: (s) => {
         s.server[0].log = s.server[1].log = [1];
@@ -50,7 +57,7 @@ export const REPLACED: Table = {
     },
     /was assigned another part of the state/,
   ),
-  "a map given to another": both(
+  "a map given to another": rejectedByBoth(
     {
       effect: (s) => {
         s.server[1].next = s.server[0].next;
@@ -58,23 +65,23 @@ export const REPLACED: Table = {
     },
     /next.* was assigned another part of the state/,
   ),
-  "a subset written to": both(
-    { effect: on((self) => (self.quorum[0] = 1)) },
+  "a subset written to": rejectedByBoth(
+    { effect: serverEffect((self) => (self.quorum[0] = 1)) },
     /modifies an immutable value/,
   ),
-  "a tuple written to": both(
-    { effect: on((self) => (self.pair[0] = 2)) },
+  "a tuple written to": rejectedByBoth(
+    { effect: serverEffect((self) => (self.pair[0] = 2)) },
     /modifies an immutable value/,
   ),
-  "a field that does not exist": both(
+  "a field that does not exist": rejectedByBoth(
     {
-      effect: on((self) => {
+      effect: serverEffect((self) => {
         self.trem = 1;
       }),
     },
     /trem/,
   ),
-  "a variable that does not exist": both(
+  "a variable that does not exist": rejectedByBoth(
     {
       effect: (s) => {
         s.trem = 1;
@@ -82,9 +89,9 @@ export const REPLACED: Table = {
     },
     /trem/,
   ),
-  "a field deleted": sampled(
+  "a field deleted": rejectedBySampling(
     {
-      effect: on((self) => {
+      effect: serverEffect((self) => {
         delete self.role;
       }),
     },
@@ -92,137 +99,137 @@ export const REPLACED: Table = {
   ),
 };
 
-export const GUARDS: Table = {
-  "a bag asked for a type that there is not": both(
-    { guard: when((_self, s) => s.wire.where({ type: "Aks" }).length === 0) },
+export const INVALID_GUARDS: InvalidConstructs = {
+  "a bag queried for an unknown type": rejectedByBoth(
+    { guard: serverGuard((_self, s) => s.wire.where({ type: "Aks" }).length === 0) },
     /wire\.where: unknown message type Aks; did you mean Ask\?/,
   ),
-  "a bag asked by a field that there is not": both(
-    { guard: when((_self, s) => s.wire.where({ type: "Ask", rond: 1 }).length === 0) },
+  "a bag queried by an unknown field": rejectedByBoth(
+    { guard: serverGuard((_self, s) => s.wire.where({ type: "Ask", rond: 1 }).length === 0) },
     /wire\.where: Ask messages have no field rond; did you mean round\?/,
   ),
-  "queues asked by a field that there is not": both(
-    { guard: when((_self, s) => s.line.where({ type: "Word", of: 1 }).length === 0) },
+  "queues queried by an unknown field": rejectedByBoth(
+    { guard: serverGuard((_self, s) => s.line.where({ type: "Word", of: 1 }).length === 0) },
     /line\.where: Word messages have no field of/,
   ),
-  "what was said asked by a field that there is not": both(
-    { guard: when((_self, s) => s.said.where({ type: "Said", m: 1 }).length === 0) },
+  "sent messages queried by an unknown field": rejectedByBoth(
+    { guard: serverGuard((_self, s) => s.said.where({ type: "Said", m: 1 }).length === 0) },
     /said\.where: Said messages have no field m/,
   ),
-  "what was said asked for a type that there is not": both(
-    { guard: when((_self, s) => s.said.where({ type: "Told" }).length === 0) },
+  "sent messages queried for an unknown type": rejectedByBoth(
+    { guard: serverGuard((_self, s) => s.said.where({ type: "Told" }).length === 0) },
     /said\.where: unknown message type Told/,
   ),
-  "few that were said asked by a field that there is not": both(
-    { guard: when((_self, s) => s.few.where({ type: "Said", m: 1 }).length === 0) },
+  "bounded sent messages queried by an unknown field": rejectedByBoth(
+    { guard: serverGuard((_self, s) => s.few.where({ type: "Said", m: 1 }).length === 0) },
     /few\.where: Said messages have no field m/,
   ),
-  "whether a bag has a type that there is not": both(
-    { guard: when((_self, s) => !s.wire.has({ type: "Aks" })) },
+  "whether a bag has an unknown type": rejectedByBoth(
+    { guard: serverGuard((_self, s) => !s.wire.has({ type: "Aks" })) },
     /wire\.has: unknown message type Aks; did you mean Ask\?/,
   ),
-  "whether a bag has a message without its fields": both(
-    { guard: when((_self, s) => !s.wire.has({ type: "Ask", from: 0, to: 1 })) },
+  "whether a bag has a message without its fields": rejectedByBoth(
+    { guard: serverGuard((_self, s) => !s.wire.has({ type: "Ask", from: 0, to: 1 })) },
     /wire\.has: the Ask message has no round; to leave out fields, use wire\.where/,
   ),
-  "whether queues have a type that there is not": both(
-    { guard: when((_self, s) => !s.line.has({ type: "Wrod" })) },
+  "whether queues have an unknown type": rejectedByBoth(
+    { guard: serverGuard((_self, s) => !s.line.has({ type: "Wrod" })) },
     /line\.has: unknown message type Wrod; did you mean Word\?/,
   ),
-  "whether something was said of a type that there is not": both(
-    { guard: when((_self, s) => !s.said.has({ type: "Told" })) },
+  "whether sent messages have an unknown type": rejectedByBoth(
+    { guard: serverGuard((_self, s) => !s.said.has({ type: "Told" })) },
     /said\.has: unknown message type Told/,
   ),
-  "whether few have said something of a type that there is not": both(
-    { guard: when((_self, s) => !s.few.has({ type: "Told" })) },
+  "whether bounded sent messages have an unknown type": rejectedByBoth(
+    { guard: serverGuard((_self, s) => !s.few.has({ type: "Told" })) },
     /few\.has: unknown message type Told/,
   ),
-  "a record cloned": both(
-    { guard: when((self) => structuredClone(self).term === 0) },
+  "a record cloned": rejectedByBoth(
+    { guard: serverGuard((self) => structuredClone(self).term === 0) },
     /could not be cloned/,
   ),
-  "a guard that assigns": both(
+  "a guard that assigns": rejectedByBoth(
     {
-      guard: when((self) => {
+      guard: serverGuard((self) => {
         self.term = 1;
         return true;
       }),
     },
     /the guard assigns/,
   ),
-  "a guard that pushes": both(
+  "a guard that pushes": rejectedByBoth(
     {
-      guard: when((self) => {
+      guard: serverGuard((self) => {
         self.log.push(1);
         return true;
       }),
     },
     /the guard modifies the state/,
   ),
-  "a guard that sorts": both(
-    { guard: when((self) => self.log.sort().length > 0) },
+  "a guard that sorts": rejectedByBoth(
+    { guard: serverGuard((self) => self.log.sort().length > 0) },
     /the guard modifies the state/,
   ),
-  "a guard that writes to a map": both(
+  "a guard that writes to a map": rejectedByBoth(
     {
-      guard: when((_self, s) => {
+      guard: serverGuard((_self, s) => {
         s.by.l = 2;
         return true;
       }),
     },
     /the guard assigns l/,
   ),
-  "a guard that adds": both(
+  "a guard that adds": rejectedByBoth(
     {
-      guard: when((self, _s, { i }) => {
+      guard: serverGuard((self, _s, { i }) => {
         self.votes.add(i);
         return true;
       }),
     },
     /construct.*guard/,
   ),
-  "a guard that adds to slots": both(
+  "a guard that adds to slots": rejectedByBoth(
     {
-      guard: when((self) => {
+      guard: serverGuard((self) => {
         self.wide.add(1);
         return true;
       }),
     },
     /construct.*guard/,
   ),
-  "a guard that sends": both(
+  "a guard that sends": rejectedByBoth(
     {
-      guard: when((_self, s, { m }) => {
+      guard: serverGuard((_self, s, { m }) => {
         s.wire.send(m);
         return true;
       }),
     },
     /construct.*guard/,
   ),
-  "a guard that says": both(
+  "a guard that adds to sent messages": rejectedByBoth(
     {
-      guard: when((_self, s) => {
+      guard: serverGuard((_self, s) => {
         s.said.add({ type: "Said", n: 1 });
         return true;
       }),
     },
     /construct.*guard/,
   ),
-  "a guard that queues": both(
+  "a guard that queues": rejectedByBoth(
     {
-      guard: when((_self, s, { m }) => {
+      guard: serverGuard((_self, s, { m }) => {
         s.line.send({ ...m, type: "Word" });
         return true;
       }),
     },
     /construct.*guard/,
   ),
-  "a guard that says maybe": both(
-    { guard: when((self) => self.log.length) },
+  "a guard that returns a number": rejectedByBoth(
+    { guard: serverGuard((self) => self.log.length) },
     /expected the guard to return true or false, got 2/,
   ),
-  "a guard that throws": both(
-    { guard: when((self) => self.log.missing.length > 0) },
+  "a guard that throws": rejectedByBoth(
+    { guard: serverGuard((self) => self.log.missing.length > 0) },
     /the guard threw TypeError/,
   ),
 };

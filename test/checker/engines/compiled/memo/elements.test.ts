@@ -1,4 +1,5 @@
-// What is remembered of a recipe that looks at one element of a map or of a list hangs on no other element.
+// The memo of an action that reads one element of a map or list must not depend on the other
+// elements.
 import { expect, test } from "vitest";
 import { createKernel } from "../../../../../checker/engines/compiled/kernel/kernel.ts";
 import { NO_OP_LISTENER } from "../../../../../checker/engines/compiled/kernel/listener.ts";
@@ -20,19 +21,19 @@ import {
 } from "../../../../../specs/language/index.ts";
 
 const COUNTERS = 4;
-const MOST = 5;
-const STATES = (MOST + 1) ** COUNTERS;
+const MAX_COUNT = 5;
+const STATES = (MAX_COUNT + 1) ** COUNTERS;
 const Counter = ids("counter", COUNTERS);
 
 const counts = () =>
   spec({
     name: "counts",
-    state: { count: mapOf(Counter, range(0, MOST)) },
+    state: { count: mapOf(Counter, range(0, MAX_COUNT)) },
     init: { count: 0 },
     actions: {
       increment: {
         params: { counter: Counter },
-        guard: (s, { counter }) => s.count[counter] < MOST,
+        guard: (s, { counter }) => s.count[counter] < MAX_COUNT,
         effect: (s, { counter }) => {
           s.count[counter]++;
         },
@@ -43,12 +44,12 @@ const counts = () =>
 const entries = () =>
   spec({
     name: "entries",
-    state: { log: listOf(record({ n: range(0, MOST) }), { atMost: COUNTERS }) },
+    state: { log: listOf(record({ n: range(0, MAX_COUNT) }), { atMost: COUNTERS }) },
     init: { log: Array.from({ length: COUNTERS }, () => ({ n: 0 })) },
     actions: {
       increment: {
         params: { place: range(0, COUNTERS - 1) },
-        guard: (s, { place }) => s.log[place].n < MOST,
+        guard: (s, { place }) => s.log[place].n < MAX_COUNT,
         effect: (s, { place }) => {
           s.log[place] = { n: s.log[place].n + 1 };
         },
@@ -56,8 +57,8 @@ const entries = () =>
     },
   });
 
-const runsOf = (made: Instance<AnySpec>) => {
-  const model = buildModel(made);
+const countActionRuns = (subject: Instance<AnySpec>) => {
+  const model = buildModel(subject);
   const layout = buildLayout(model.variables);
   const kernel = createKernel(model, layout, NO_OP_LISTENER, { isIndexed: false });
   const traced = new MemoizedActions(model, layout, kernel);
@@ -71,9 +72,9 @@ const runsOf = (made: Instance<AnySpec>) => {
 test.each([
   ["a map of numbers", instance(counts, {})],
   ["a list of records", instance(entries, {})],
-])("%s: a recipe runs once for each value of the element that it asks for", (_, made) => {
-  expect(runsOf(made as Instance<AnySpec>)).toEqual({
+])("%s: an action runs once for each value of the element that it reads", (_, subject) => {
+  expect(countActionRuns(subject as Instance<AnySpec>)).toEqual({
     states: STATES,
-    runs: COUNTERS * (MOST + 1),
+    runs: COUNTERS * (MAX_COUNT + 1),
   });
 });

@@ -1,16 +1,17 @@
-// Messages that are many, or whose places in declared order are far apart: what is remembered of them still becomes code, or not.
+// Code generation must cope with many messages, and with large ranks. A message's rank is its index
+// among all possible messages.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import { rankTableSource } from "../../../../../checker/engines/compiled/memo/rank-table-source.ts";
 import { ids, instance, range, spec, unordered } from "../../../../../specs/language/index.ts";
 import { isLarge } from "../../../../large.ts";
 
-describe("a table by rank", () => {
+describe("rankTableSource", () => {
   test.each([
-    ["of few", [2, 5]],
-    ["of ranks far apart", [2, 5_000_000]],
-    ["of none", []],
-  ])("%s", (_, ranks) => {
+    ["for small ranks", [2, 5]],
+    ["for ranks that are far apart", [2, 5_000_000]],
+    ["without entries", []],
+  ])("generates a lookup table %s", (_, ranks) => {
     const table = rankTableSource(
       "table",
       ranks.map((rank) => [rank, String(rank * 10)]),
@@ -27,16 +28,16 @@ describe("a table by rank", () => {
 interface Numbers {
   readonly from: number;
   readonly to: number;
-  readonly most: number;
-  /** Actions that look at each message in vain. */
+  readonly max: number;
+  /** The number of extra actions that consider each message but are never enabled. */
   readonly idle: number;
 }
-/** One message, which comes back with the next number. */
-const passed = ({ from, to, most, idle }: Numbers) => {
+/** One message is in flight. Receiving it sends the next number. */
+const relay = ({ from, to, max, idle }: Numbers) => {
   const Node = ids("node", 1);
-  const wire = unordered({ between: Node, messages: { Ask: { n: range(0, most) } }, atMost: 1 });
+  const wire = unordered({ between: Node, messages: { Ask: { n: range(0, max) } }, atMost: 1 });
   const [node] = Node.values;
-  const inVain = { params: { m: wire.any() }, guard: () => false, effect: () => {} };
+  const neverEnabled = { params: { m: wire.any() }, guard: () => false, effect: () => {} };
   return spec({
     name: "passed",
     state: { wire },
@@ -50,21 +51,24 @@ const passed = ({ from, to, most, idle }: Numbers) => {
           s.wire.send({ ...m, n: m.n + 1 });
         },
       },
-      ...Object.fromEntries(Array.from({ length: idle }, (_, i) => [`idle${i}`, inVain])),
+      ...Object.fromEntries(Array.from({ length: idle }, (_, i) => [`idle${i}`, neverEnabled])),
     },
   });
 };
 
 const tooMany: [string, Numbers] = [
   "too many for one function",
-  { from: 0, to: 17_000, most: 17_000, idle: 9 },
+  { from: 0, to: 17_000, max: 17_000, idle: 9 },
 ];
 
 test.each<[string, Numbers]>([
-  ["beyond as many as a call has room for", { from: 70_000, to: 72_000, most: 99_999, idle: 3 }],
-  ["drawn by one action", { from: 70_000, to: 72_000, most: 99_999, idle: 0 }],
+  [
+    "ranks above the limit on arguments of a call",
+    { from: 70_000, to: 72_000, max: 99_999, idle: 3 },
+  ],
+  ["large ranks that one action receives", { from: 70_000, to: 72_000, max: 99_999, idle: 0 }],
   ...(isLarge ? [tooMany] : []),
-])("numbers %s", async (_, numbers) => {
-  const result = await check(instance(passed, numbers, { deadlockAllowed: "the last has come" }));
+])("a search visits every message number: %s", async (_, numbers) => {
+  const result = await check(instance(relay, numbers, { deadlockAllowed: "the last has come" }));
   expect(result).toMatchObject({ verdict: "verified", states: numbers.to - numbers.from + 1 });
 });

@@ -1,3 +1,6 @@
+// After a step, only "dirty" properties are evaluated again: those that read a bit which the step
+// wrote. Reads and writes are maps from a word of the packed state to a bit mask.
+
 import { describe, expect, test } from "vitest";
 import type { MemoizedPredicate } from "../../../../../checker/engines/compiled/memo/memoized-predicates.ts";
 import {
@@ -16,65 +19,69 @@ const property = (reads: Reads): { reads: Reads } & MemoizedPredicate<unknown> =
 });
 const writing = (word: number, mask: number) => new Map([[word, mask]]);
 
-const framesOf = (...all: readonly MemoizedPredicate<unknown>[]) => {
-  const frames = new PropertyDependencies();
-  const bits = all.map((one) => frames.add(() => one));
-  frames.freeze();
-  return { frames, bits };
+const track = (...all: readonly MemoizedPredicate<unknown>[]) => {
+  const dependencies = new PropertyDependencies();
+  const bits = all.map((predicate) => dependencies.add(() => predicate));
+  dependencies.freeze();
+  return { dependencies, bits };
 };
 
-describe("a property is asked after a step", () => {
-  const { frames, bits } = framesOf(
+describe("dirtiedBy", () => {
+  const { dependencies, bits } = track(
     property(new Map([[0, 0b0110]])),
     property(new Map([[1, -1]])),
     property(undefined),
     property(new Map([[MAX_WORDS, -1]])),
   );
-  const [some, another, any] = bits;
+  const [readsWord0, readsWord1, untracked] = bits;
 
   test.each([
-    ["that writes a bit that it reads", writing(0, 0b0100), some | any],
-    ["that writes another word that it reads", writing(1, 1 << 31), another | any],
-    ["never, if that writes other bits", writing(0, 0b1001), any],
-    ["never, if that writes nothing", new Map(), any],
-    ["never, for what it reads of the state before", writing(MAX_WORDS, 1), any],
-  ])("%s", (_, writes, asked) => {
-    expect(frames.dirtiedBy(writes)).toBe(asked);
+    ["includes a property that reads a written bit", writing(0, 0b0100), readsWord0 | untracked],
+    [
+      "includes a property that reads the top bit of another word",
+      writing(1, 1 << 31),
+      readsWord1 | untracked,
+    ],
+    ["excludes a property that reads other bits", writing(0, 0b1001), untracked],
+    ["includes only untracked properties if nothing is written", new Map(), untracked],
+    ["ignores reads of the previous state", writing(MAX_WORDS, 1), untracked],
+  ])("%s", (_, writes, dirty) => {
+    expect(dependencies.dirtiedBy(writes)).toBe(dirty);
   });
 });
 
-test("all are asked until code is made for the first time", () => {
-  const frames = new PropertyDependencies();
-  frames.add(() => property(new Map()));
-  expect(frames.alwaysDirty[0]).toBe(-1);
+test("every property is dirty until the first freeze", () => {
+  const dependencies = new PropertyDependencies();
+  dependencies.add(() => property(new Map()));
+  expect(dependencies.alwaysDirty[0]).toBe(-1);
 });
 
-describe("what is read for the first time after code was made", () => {
+describe("after a freeze", () => {
   const grown = property(new Map([[0, 1]]));
   const other = property(new Map([[3, 1]]));
-  const { frames, bits } = framesOf(grown, other);
+  const { dependencies, bits } = track(grown, other);
 
-  test("makes a property unsure, and only that one, until code is made again", () => {
-    frames.onNewPath(bits[0]);
-    expect(frames.alwaysDirty[0]).toBe(0);
+  test("a property that reads new bits is always dirty until the next freeze", () => {
+    dependencies.onNewPath(bits[0]);
+    expect(dependencies.alwaysDirty[0]).toBe(0);
     grown.reads = new Map([[0, 0b11]]);
-    frames.onNewPath(bits[0]);
-    frames.onNewPath(bits[1]);
-    expect(frames.alwaysDirty[0]).toBe(bits[0]);
-    frames.freeze();
-    expect(frames.alwaysDirty[0]).toBe(0);
-    expect(frames.dirtiedBy(writing(0, 0b10))).toBe(bits[0]);
+    dependencies.onNewPath(bits[0]);
+    dependencies.onNewPath(bits[1]);
+    expect(dependencies.alwaysDirty[0]).toBe(bits[0]);
+    dependencies.freeze();
+    expect(dependencies.alwaysDirty[0]).toBe(0);
+    expect(dependencies.dirtiedBy(writing(0, 0b10))).toBe(bits[0]);
   });
 
-  test("and so does giving up to remember it", () => {
+  test("a property that is no longer memoized is always dirty", () => {
     grown.reads = undefined;
-    frames.onNewPath(bits[0]);
-    expect(frames.alwaysDirty[0]).toBe(bits[0]);
+    dependencies.onNewPath(bits[0]);
+    expect(dependencies.alwaysDirty[0]).toBe(bits[0]);
   });
 });
 
-test("more properties than there are bits have none", () => {
-  const { bits } = framesOf(
+test("properties beyond MAX_TRACKED_PROPERTIES get no bit", () => {
+  const { bits } = track(
     ...Array.from({ length: MAX_TRACKED_PROPERTIES + 2 }, () => property(new Map())),
   );
   expect(bits.filter((bit) => bit === 0)).toHaveLength(2);

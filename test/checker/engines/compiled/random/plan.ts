@@ -1,4 +1,5 @@
-// A random spec as plain data, and the instance that it stands for.
+// A plan is a random spec as plain data, which fast-check can print and shrink. `instanceOf` builds
+// its instance.
 import fc from "fast-check";
 import {
   type AnySpec,
@@ -6,21 +7,27 @@ import {
   instance,
   spec,
 } from "../../../../../specs/language/index.ts";
-import { initial } from "./constant.ts";
-import { asked, type Context, type Deed, done } from "./recipe.ts";
+import { applyWrite, type Context, evaluateCondition, type Operation } from "./interpreter.ts";
 import { KEYS, type Shape, shapes, typeOf, type Value } from "./shape.ts";
-import { isReckless } from "./ways.ts";
+import { pickInitialValue } from "./values.ts";
+import { mayBeInvalid } from "./writes.ts";
 
-/** A parameter over a domain, offered by a set or a list of the state, or drawn from a network, as far as there is one. */
+/**
+ * A parameter takes its values from a domain, from a set or list of the state ("offered"), or from
+ * a network ("drawn"). It uses a domain if the state has no such variable.
+ */
 export interface Param {
   readonly source: "domain" | "offered" | "drawn";
   readonly which: number;
 }
 export interface ActionPlan {
   readonly params: readonly Param[];
-  readonly guard: readonly Deed[];
-  /** Each is done if what stands before it is so in the draft. */
-  readonly effect: readonly { readonly when: readonly Deed[]; readonly deed: Deed }[];
+  readonly guard: readonly Operation[];
+  /** Each operation runs if its `when` conditions hold at that point of the effect. */
+  readonly effect: readonly {
+    readonly when: readonly Operation[];
+    readonly operation: Operation;
+  }[];
   readonly environment: boolean;
 }
 export interface Plan {
@@ -33,23 +40,23 @@ export interface Plan {
   readonly steps: readonly Rule[];
   readonly witnesses: readonly Rule[];
 }
-/** Holds when any of them does. */
-type Rule = readonly Deed[];
+/** A predicate that holds if any of its conditions does. */
+type Rule = readonly Operation[];
 
-// Small and great numbers mean nothing here.
+// These numbers only select among choices, so a bias toward extremes would not help.
 const number = fc.noBias(fc.nat({ max: 61 }));
-const deed: fc.Arbitrary<Deed> = fc.record({
+const operation: fc.Arbitrary<Operation> = fc.record({
   path: fc.array(number, { minLength: 1, maxLength: 4 }),
   verb: number,
   value: number,
-  more: number,
+  variant: number,
 });
-const few = (maxLength: number) => fc.array(deed, { maxLength });
+const operations = (maxLength: number) => fc.array(operation, { maxLength });
 
-const rule: fc.Arbitrary<Rule> = fc.array(deed, { minLength: 1, maxLength: 4, size: "max" });
+const rule: fc.Arbitrary<Rule> = fc.array(operation, { minLength: 1, maxLength: 4, size: "max" });
 const seldom = fc.oneof(
   { weight: 3, arbitrary: fc.constant([]) },
-  { weight: 1, arbitrary: few(1) },
+  { weight: 1, arbitrary: operations(1) },
 );
 
 export const plans: fc.Arbitrary<Plan> = fc.record({
@@ -68,7 +75,7 @@ export const plans: fc.Arbitrary<Plan> = fc.record({
         },
       ),
       guard: seldom,
-      effect: fc.array(fc.record({ when: seldom, deed }), { minLength: 1, maxLength: 3 }),
+      effect: fc.array(fc.record({ when: seldom, operation }), { minLength: 1, maxLength: 3 }),
       environment: fc.boolean(),
     }),
     { minLength: 1, maxLength: 5, size: "max" },
@@ -82,7 +89,7 @@ export const plans: fc.Arbitrary<Plan> = fc.record({
 
 // biome-ignore lint/suspicious/noExplicitAny: specs made from data have no static types.
 type Loose = any;
-type Parameter = Context["parameters"][number] & { readonly given: Loose };
+type Parameter = Context["parameters"][number] & { readonly declaration: Loose };
 
 const parameterOf = (
   types: Readonly<Record<string, Loose>>,
@@ -103,7 +110,7 @@ const parameterOf = (
     return {
       name,
       shape,
-      given: which % 3 === 0 ? type.any() : type.any(tags[which % tags.length]),
+      declaration: which % 3 === 0 ? type.any() : type.any(tags[which % tags.length]),
     };
   }
   const offering = entries.filter(
@@ -115,13 +122,13 @@ const parameterOf = (
     return {
       name,
       shape: (shape as { of: Value }).of,
-      given: { of: type.of, from: (s: Loose) => s[variable] },
+      declaration: { of: type.of, from: (s: Loose) => s[variable] },
     };
   }
-  if (which % 5 === 4) return { name, shape: undefined, given: KEYS[which % 3] };
+  if (which % 5 === 4) return { name, shape: undefined, declaration: KEYS[which % 3] };
   const domains = [...variables.flatMap(scalarsOf), { kind: "node" } as const];
   const shape = domains[which % domains.length];
-  return { name, shape, given: typeOf(shape) };
+  return { name, shape, declaration: typeOf(shape) };
 };
 
 /** The domains that occur in a shape. */
@@ -146,7 +153,7 @@ const scalarsOf = (shape: Shape): readonly Value[] => {
   }
 };
 
-/** The instance that a plan stands for; its action `a0` is the plan's first, and so on. */
+/** Builds the instance for a plan. Its actions are named a0, a1 and so on. */
 export const instanceOf = (plan: Plan): Instance<AnySpec> => {
   const types = Object.fromEntries(plan.variables.map((shape, i) => [`f${i}`, typeOf(shape)]));
   const variables = { kind: "record", of: plan.variables } as const;
@@ -160,36 +167,38 @@ export const instanceOf = (plan: Plan): Instance<AnySpec> => {
     });
     return {
       environment,
-      params: Object.fromEntries(parameters.map(({ name, given }) => [name, given])),
+      params: Object.fromEntries(parameters.map(({ name, declaration }) => [name, declaration])),
       guard: Object.fromEntries(
-        guard.map((one, i) => [
+        guard.map((item, i) => [
           `g${i}`,
-          (s: Loose, args: Loose) => asked(s, one, context(args, false)),
+          (s: Loose, args: Loose) => evaluateCondition(s, item, context(args, false)),
         ]),
       ),
       effect: (s: Loose, args: Loose) => {
-        for (const { when, deed } of effect) {
-          if (!when.every((one) => asked(s, one, context(args, false)))) continue;
-          done(s, deed, context(args, true));
-          // The reference engine sees what is wrong at the end alone: nothing may come after it that puts it right.
-          if (isReckless(deed)) return;
+        for (const { when, operation } of effect) {
+          if (!when.every((item) => evaluateCondition(s, item, context(args, false)))) continue;
+          applyWrite(s, operation, context(args, true));
+          // The reference engine validates only at the end of an effect, so no later write may
+          // repair an invalid one.
+          if (mayBeInvalid(operation)) return;
         }
       },
     };
   };
   const properties = { variables, args: {}, parameters: [], seesGhosts: true } as const;
-  const holds = (state: Loose, rule: Rule) => rule.some((one) => asked(state, one, properties));
-  const ofState = (rules: readonly Rule[], prefix: string) =>
+  const holds = (state: Loose, rule: Rule) =>
+    rule.some((item) => evaluateCondition(state, item, properties));
+  const toStatePredicates = (rules: readonly Rule[], prefix: string) =>
     Object.fromEntries(rules.map((rule, i) => [`${prefix}${i}`, (s: Loose) => holds(s, rule)]));
-  // Some ask of the state before as well, and some which action it was, with which argument.
-  const ofStep = (rules: readonly Rule[], prefix: string) =>
+  // Some step predicates also read the previous state, the action's name or its first argument.
+  const toStepPredicates = (rules: readonly Rule[], prefix: string) =>
     Object.fromEntries(
       rules.map((rule, i) => {
-        const [{ more, value }] = rule;
+        const [{ variant, value }] = rule;
         const isExcused = ({ name, args }: Loose) =>
-          more % 4 === 1 ? name === "a0" : more % 4 === 2 && args.p0 === value % 3;
+          variant % 4 === 1 ? name === "a0" : variant % 4 === 2 && args.p0 === value % 3;
         const holdsOf = (b: Loose, a: Loose, step: Loose) =>
-          (more % 3 > 0 && !holds(b, rule)) || holds(a, rule) || isExcused(step);
+          (variant % 3 > 0 && !holds(b, rule)) || holds(a, rule) || isExcused(step);
         return [`${prefix}${i}`, holdsOf];
       }),
     );
@@ -202,15 +211,18 @@ export const instanceOf = (plan: Plan): Instance<AnySpec> => {
         state: ({ start }: Loose) => {
           const seed = plan.starts[(start + 1) % plan.starts.length];
           return Object.fromEntries(
-            plan.variables.map((shape, i) => [`f${i}`, initial(shape, seed + i)]),
+            plan.variables.map((shape, i) => [`f${i}`, pickInitialValue(shape, seed + i)]),
           );
         },
       },
-      actions: Object.fromEntries(plan.actions.map((one, i) => [`a${i}`, action(one)])),
-      invariants: ofState(plan.invariants, "i"),
-      steps: ofStep(plan.steps, "s"),
-      witnesses: ofState(plan.witnesses, "w"),
+      actions: Object.fromEntries(plan.actions.map((item, i) => [`a${i}`, action(item)])),
+      invariants: toStatePredicates(plan.invariants, "i"),
+      steps: toStepPredicates(plan.steps, "s"),
+      witnesses: toStatePredicates(plan.witnesses, "w"),
     } as Loose);
-  const bounds = { within: ofState(plan.within, "in"), allow: ofStep(plan.allow, "al") };
+  const bounds = {
+    within: toStatePredicates(plan.within, "in"),
+    allow: toStepPredicates(plan.allow, "al"),
+  };
   return instance(specOf as Loose, {} as never, bounds as Loose) as Instance<AnySpec>;
 };

@@ -1,4 +1,4 @@
-// Types of variables as plain data, so that a random spec can be printed, shrunk and written down.
+// A shape is the type of a variable as plain data, so that fast-check can print and shrink it.
 import fc from "fast-check";
 import {
   boolean,
@@ -31,7 +31,7 @@ export type Value =
 export type Shape =
   | Value
   | { readonly kind: "set"; readonly of: Value; readonly atMost: number }
-  /** Of numbers up to 599, and so kept in slots. */
+  /** A set of numbers up to 599. That is too many for a bit set, so it is stored in slots. */
   | { readonly kind: "sparse"; readonly atMost: number }
   | { readonly kind: "map"; readonly by: number; readonly of: Shape }
   | { readonly kind: "record" | "ghost"; readonly of: readonly Shape[] }
@@ -131,23 +131,24 @@ const { value, shape } = fc.letrec<{ value: Value; shape: Shape }>((tie) => ({
   ) as fc.Arbitrary<Shape>,
 }));
 
-/** Networks stand at the top alone, and what stands below a map or a record has the depth left. */
-export const shapes: fc.Arbitrary<Shape> = shape.map(flattened);
+/** Shapes of variables. Networks occur only at the top level. */
+export const shapes: fc.Arbitrary<Shape> = shape.map(removeNestedNetworks);
 export const values = value;
 
-function flattened(one: Shape): Shape {
+function removeNestedNetworks(source: Shape): Shape {
   const below = (inner: Shape): Shape =>
-    inner.kind === "network" ? { kind: "boolean" } : flattened(inner);
-  if (one.kind === "map") return { ...one, of: below(one.of) };
-  if (one.kind === "record" || one.kind === "ghost") return { ...one, of: one.of.map(below) };
-  return one;
+    inner.kind === "network" ? { kind: "boolean" } : removeNestedNetworks(inner);
+  if (source.kind === "map") return { ...source, of: below(source.of) };
+  if (source.kind === "record" || source.kind === "ghost")
+    return { ...source, of: source.of.map(below) };
+  return source;
 }
 
-// biome-ignore lint/suspicious/noExplicitAny: types made from data have no static faces.
+// biome-ignore lint/suspicious/noExplicitAny: types made from data have no static types.
 type Loose = any;
 
-const named = (of: readonly Shape[]): Record<string, Loose> =>
-  Object.fromEntries(of.map((one, i) => [`f${i}`, typeOf(one)]));
+const toFields = (of: readonly Shape[]): Record<string, Loose> =>
+  Object.fromEntries(of.map((source, i) => [`f${i}`, typeOf(source)]));
 
 const scalars: Readonly<Record<string, Loose>> = {
   boolean,
@@ -159,36 +160,36 @@ const scalars: Readonly<Record<string, Loose>> = {
   entry: optional(record({ owner: NODE, inner: record({ count: range(0, 1) }) })),
 };
 
-/** The type of the language; for a network one that is this variable's own. */
-export const typeOf = (one: Shape): Loose => {
-  switch (one.kind) {
+/** Converts a shape to a type of the spec language. Each call creates a new network. */
+export const typeOf = (source: Shape): Loose => {
+  switch (source.kind) {
     case "range":
-      return range(one.least, one.least + one.size - 1);
+      return range(source.least, source.least + source.size - 1);
     case "tuple":
-      return tuple(...one.items.map(typeOf));
+      return tuple(...source.items.map(typeOf));
     case "fields":
     case "record":
-      return record(named(one.of));
+      return record(toFields(source.of));
     case "ghost":
-      return ghost(named(one.of));
+      return ghost(toFields(source.of));
     case "list":
-      return listOf(typeOf(one.of), { atMost: one.atMost });
+      return listOf(typeOf(source.of), { atMost: source.atMost });
     case "set":
-      return setOf(typeOf(one.of), { atMost: one.atMost });
+      return setOf(typeOf(source.of), { atMost: source.atMost });
     case "sparse":
-      return setOf(range(0, 599), { atMost: one.atMost });
+      return setOf(range(0, 599), { atMost: source.atMost });
     case "map":
-      return mapOf(KEYS[one.by] as Loose, typeOf(one.of));
+      return mapOf(KEYS[source.by] as Loose, typeOf(source.of));
     case "network": {
       const messages = Object.fromEntries(
-        one.messages.map((fields, i) => [`M${i}`, named(fields)]),
+        source.messages.map((fields, i) => [`M${i}`, toFields(fields)]),
       );
-      const { atMost } = one;
-      if (one.discipline === 0) return sentMessages(messages, { atMost });
-      if (one.discipline === 1) return unordered({ between: NODE, messages, atMost });
+      const { atMost } = source;
+      if (source.discipline === 0) return sentMessages(messages, { atMost });
+      if (source.discipline === 1) return unordered({ between: NODE, messages, atMost });
       return ordered({ between: NODE, messages, atMost });
     }
     default:
-      return scalars[one.kind];
+      return scalars[source.kind];
   }
 };

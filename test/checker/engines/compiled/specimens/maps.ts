@@ -21,7 +21,10 @@ const NODE = ids("node", 2);
 const SIDE = oneOf("left", "right");
 const STEP = range(-1, 1);
 
-/** Maps by ids, words and numbers from below zero, of scalars, lists, sets, records and maps. */
+/**
+ * Maps with ids, strings and negative numbers as keys, and scalars, lists, sets, records and maps
+ * as values.
+ */
 const maps = () =>
   spec({
     name: "maps",
@@ -101,7 +104,7 @@ const maps = () =>
     },
   });
 
-/** History in ghosts, at the top and in records and maps; properties alone read it. */
+/** Ghosts at the top level and inside records and maps. */
 const ghosts = () =>
   spec({
     name: "ghosts",

@@ -1,4 +1,4 @@
-// Networks of each discipline, with every verb and query, at their limits, and the faults that act upon them.
+// Specs that use every kind of network, with every method and fault, up to its capacity.
 import {
   boolean,
   duplicates,
@@ -18,7 +18,7 @@ import {
 const NODE = ids("node", 2);
 const [ONE, TWO] = NODE.values;
 
-/** A bag with copies: sent to twice, replied from, lost and duplicated; the newest is lost, or refused, when it is full. */
+/** An unordered network with duplicates, replies and loss. `full` says what happens on overflow. */
 const bag = (constants: { full: "error" | "loseNewest"; atMost: number; most: number }) => {
   const wire = unordered({
     between: NODE,
@@ -93,7 +93,7 @@ const bag = (constants: { full: "error" | "loseNewest"; atMost: number; most: nu
   });
 };
 
-/** Queues: only heads are received; sent, forwarded behind what is there, lost and duplicated. */
+/** An ordered network with replies, loss and duplication. */
 const queues = (constants: { full: "error" | "loseNewest" }) => {
   const line = ordered({
     between: NODE,
@@ -136,7 +136,10 @@ const queues = (constants: { full: "error" | "loseNewest" }) => {
 
 const PEER = ids("peer", 3);
 
-/** Queues that several actions draw from, with parameters before and after the message; asked about by sender, by receiver and by both. */
+/**
+ * Several actions receive from these queues, with parameters before and after the message. Guards
+ * query by sender, by receiver and by both.
+ */
 const lines = (constants: { atMost: number }) => {
   const line = ordered({
     between: PEER,
@@ -192,7 +195,7 @@ const lines = (constants: { atMost: number }) => {
   });
 };
 
-/** Messages that never leave, few enough for a bit each; queried by every part of their fields. */
+/** Sent messages that are few enough for a bit set, queried by each of their fields. */
 const sent = () => {
   const said = sentMessages({
     Vote: { by: NODE, for: optional(NODE), term: range(1, 2) },
@@ -243,7 +246,7 @@ const sent = () => {
   });
 };
 
-/** The members of a set and the messages of a network may be of one shape; sets are asked no queries. */
+/** A set and a network share a member type, although only the network supports queries. */
 const SHAPES = { Vote: { by: NODE, term: range(0, 1) }, Over: {} } as const;
 const twins = () => {
   const said = sentMessages(SHAPES);
@@ -267,7 +270,7 @@ const twins = () => {
 };
 
 export const networks = [
-  // The last is refused at once, where the first duplicate is one too many.
+  // The third instance fails at once, because its first duplicate overflows the network.
   instance(bag, { full: "error", atMost: 6, most: 1 }, { within: (s) => s.wire.size < 4 }),
   instance(bag, { full: "loseNewest", atMost: 3, most: 1 }),
   instance(bag, { full: "error", atMost: 3, most: 1 }),

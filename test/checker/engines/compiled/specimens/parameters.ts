@@ -1,4 +1,5 @@
-// Parameters that a function of the state offers, dependent on earlier ones, between drawn ones, and beyond what can be listed.
+// Parameters that are computed from the state, depend on earlier ones, surround a message, or have
+// very many values.
 import {
   boolean,
   ids,
@@ -71,7 +72,7 @@ const offered = () => {
           else s.log.length = m.n;
         },
       },
-      // What is asked of the earlier ones alone must not see the later.
+      // A `from` function must see only the earlier parameters.
       first: {
         params: { one: { of: boolean, from: (_s, args) => ["two" in args] }, two: boolean },
         guard: (s, { one }) => one || s.log.length === 0,
@@ -83,7 +84,7 @@ const offered = () => {
   });
 };
 
-/** More choices of arguments than are listed one by one. */
+/** This action has too many argument combinations to list in advance. */
 const numerous = () => {
   const N = range(0, 79);
   return spec({

@@ -1,4 +1,4 @@
-// Walks that are held against another spec, and that it allows, or does not, in every place.
+// Specs whose refinement holds, is violated at various points, or has an invalid mapping.
 import {
   type AnySpec,
   type Instance,
@@ -13,14 +13,14 @@ import type { Violation } from "./violation.ts";
 
 const N = range(0, 9);
 
-const seenAs = (from: number, by: number, height: (n: number) => number) =>
+const refinesUp = (from: number, by: number, height: (n: number) => number) =>
   refinement(instance(up, { from, by }), (s: { n: number }) => ({
     at: { height: height(s.n), marks: [] },
     steps: () => 0,
     seen: [],
   }));
 
-/** A walk that is held against another spec. */
+/** A counter with two refinements of `up`. */
 const refined = (constants: {
   from: number;
   by: number;
@@ -29,7 +29,7 @@ const refined = (constants: {
   init: number;
 }) =>
   spec({
-    name: "refined",
+    name: "a refinement checked with all other properties",
     state: { n: N },
     init: { n: constants.init },
     actions: {
@@ -43,10 +43,10 @@ const refined = (constants: {
     invariants: { below: (s) => s.n < 6 },
     steps: { forward: (before, after) => before.n < after.n },
     refines: {
-      climbs: seenAs(constants.from, constants.by, (n) =>
+      climbs: refinesUp(constants.from, constants.by, (n) =>
         constants.half ? n >> 1 : constants.wrong && n === 4 ? 12 : n,
       ),
-      again: seenAs(0, 2, (n) => n),
+      again: refinesUp(0, 2, (n) => n),
     },
   });
 
@@ -56,19 +56,19 @@ const refining = (
 ) =>
   instance(refined, { from: 0, by: 1, half: false, wrong: false, init: 0, ...constants }, options);
 
-const IMAGES: Readonly<Record<string, object>> = {
-  "no value": { at: { height: 10, marks: [] }, steps: 0, seen: [] },
-  "a field too many": { at: { height: 1, marks: [], width: 1 }, steps: 0, seen: [] },
-  "a field too few": { at: { height: 1 }, steps: 0, seen: [] },
+const INVALID_STATES: Readonly<Record<string, object>> = {
+  "a value outside its domain": { at: { height: 10, marks: [] }, steps: 0, seen: [] },
+  "an extra field": { at: { height: 1, marks: [], width: 1 }, steps: 0, seen: [] },
+  "a missing field": { at: { height: 1 }, steps: 0, seen: [] },
   "a list too long": { at: { height: 1, marks: [] }, steps: 0, seen: [1, 2] },
-  "no list": { at: { height: 1, marks: [] }, steps: 0, seen: 3 },
-  "no set": { at: { height: 1, marks: 3 }, steps: 0, seen: [] },
-  "a member outside": { at: { height: 1, marks: [1, 10] }, steps: 0, seen: [] },
+  "a number for a list": { at: { height: 1, marks: [] }, steps: 0, seen: 3 },
+  "a number for a set": { at: { height: 1, marks: 3 }, steps: 0, seen: [] },
+  "a member outside its domain": { at: { height: 1, marks: [1, 10] }, steps: 0, seen: [] },
   nothing: {},
 };
 
-/** A mapping that gives what is no state, from the second state on. */
-const imaged = ({ how }: { how: string }) =>
+/** The mapping returns an invalid state from the second state on. */
+const withInvalidMapping = ({ how }: { how: string }) =>
   spec({
     name: "imaged",
     state: { n: range(0, 2) },
@@ -76,29 +76,38 @@ const imaged = ({ how }: { how: string }) =>
     actions: { up: { guard: (s) => s.n < 2, effect: (s) => void (s.n += 1) } },
     refines: {
       seen: refinement(instance(up, { from: 0, by: 4 }), (s: { n: number }) =>
-        s.n < 1 ? { at: { height: 0, marks: [] }, steps: 0, seen: [] } : (IMAGES[how] as never),
+        s.n < 1
+          ? { at: { height: 0, marks: [] }, steps: 0, seen: [] }
+          : (INVALID_STATES[how] as never),
       ),
     },
   });
 
 export const refinements: readonly Violation[] = [
   ["refined", refining({ by: 2 })],
-  ["not refined by a step", refining({}), ["climbs"]],
-  ["nor by a deep one", refining({ half: true, by: 1 }), ["climbs", "again"]],
-  ["not refined at first", refining({ from: 1 })],
-  ["not refined at first, outside within", refining({ from: 1 }, { within: (s) => s.n > 0 })],
+  ["a step violates a refinement", refining({}), ["climbs"]],
+  ["a deep step violates a refinement", refining({ half: true, by: 1 }), ["climbs", "again"]],
+  ["the initial state violates a refinement", refining({ from: 1 })],
   [
-    "not refined by a step outside within",
+    "an initial state outside the bounds violates a refinement",
+    refining({ from: 1 }, { within: (s) => s.n > 0 }),
+  ],
+  [
+    "a refinement with a step that leaves the bounds",
     refining({ by: 2 }, { within: (s) => s.n < 6 && s.n > -1 }),
     ["climbs", "again"],
   ],
   [
-    "refined up to a step outside within",
+    "refinements and an invariant within a bound",
     refining({ by: 1, half: true }, { within: (s) => s.n < 5 }),
     ["again", "climbs", "below"],
   ],
-  ["seen as what is no state", refining({ by: 2, wrong: true })],
-  ...Object.keys(IMAGES).map(
-    (how) => [`seen as ${how}`, instance(imaged, { how }) as Instance<AnySpec>] as const,
+  ["a mapping returns an invalid state late", refining({ by: 2, wrong: true })],
+  ...Object.keys(INVALID_STATES).map(
+    (how) =>
+      [
+        `a mapping returns ${how}`,
+        instance(withInvalidMapping, { how }) as Instance<AnySpec>,
+      ] as const,
   ),
 ];

@@ -1,4 +1,4 @@
-// A spec that holds something of every kind, and one action whose recipe is the construct under test.
+// A spec with a variable of every kind. Its action `construct` has the guard and effect under test.
 import {
   type AnySpec,
   boolean,
@@ -20,7 +20,7 @@ import {
   unordered,
 } from "../../../../../specs/language/index.ts";
 
-// biome-ignore lint/suspicious/noExplicitAny: most constructs under test are what the compiler refuses.
+// biome-ignore lint/suspicious/noExplicitAny: most constructs under test are ill-typed on purpose.
 export type Loose = any;
 
 export interface Construct {
@@ -92,7 +92,8 @@ const servers = ({ guard, effect }: Construct) => {
       count: 0,
     },
     actions: {
-      // Before and after what is tested, so that what leaks from it shows.
+      // `before` and `after` surround the action under test, to reveal any write that leaks from
+      // it.
       before: { guard: (s) => s.count < 3, effect: (s) => void (s.count += 1) },
       construct: {
         params: { i: SERVER, j: SERVER, m: wire.any("Ask") },

@@ -12,7 +12,7 @@ import {
   variants,
 } from "../../../../../specs/language/index.ts";
 
-/** Bits of sizes around that of a word, one after the other, so that all but the first begin inside a word. */
+/** Adjacent bit sets of about a word each, so that all but the first start inside a word. */
 const bitsets = () =>
   spec({
     name: "bitsets",
@@ -67,7 +67,7 @@ const bitsets = () =>
     },
   });
 
-/** Few members of very many: narrow slots, slots of rows, and few members of few. */
+/** Bounded sets, whose members take less than a word or several words each. */
 const slots = () =>
   spec({
     name: "slots",
@@ -125,7 +125,7 @@ const slots = () =>
     },
   });
 
-/** What is full refuses one more, in every kind of set; the two engines are asked where. */
+/** Overflows each kind of set. Both engines must fail at the same step. */
 const full = (constants: { which: "bits" | "slots" | "rows" }) =>
   spec({
     name: "full",
@@ -156,7 +156,7 @@ const full = (constants: { which: "bits" | "slots" | "rows" }) =>
 
 const NODE = ids("node", 2);
 
-/** Words in plenty: states of more than sixteen, sets across many of them, and fields on either side. */
+/** A state of more than 16 words, with collections that span words and a field on either side. */
 const wide = () =>
   spec({
     name: "wide",

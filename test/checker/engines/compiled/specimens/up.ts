@@ -10,7 +10,7 @@ import {
 
 const N = range(0, 9);
 
-/** What a walk may be seen as: a height that goes up. */
+/** The abstract spec for tests of refinement: a height that only increases. */
 export const up = (constants: { from: number; by: number }) =>
   spec({
     name: "up",

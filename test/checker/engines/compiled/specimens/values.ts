@@ -22,7 +22,10 @@ const NODE = ids("node", 3);
 const RING = orderedIds("place", 3);
 const LETTER = oneOf("a", "b", "c", "d", "e", "f", "g", "h", "i", "j", "k", "l", "m", "n");
 
-/** Several initial states, two of them alike; ids in an order; ranges from below zero; optionals of all sorts; a long enumeration. */
+/**
+ * Covers duplicate initial states, ordered ids, negative ranges, optional values and a long
+ * enumeration.
+ */
 const scalars = () =>
   spec({
     name: "scalars",
@@ -87,7 +90,7 @@ const scalars = () =>
     },
   });
 
-/** Subsets as parameters, as values, in lists, and offered as arrays of the author's own. */
+/** Subsets as parameters, as values, in lists, and as fresh arrays that a `from` function returns. */
 const quorums = () =>
   spec({
     name: "quorums",

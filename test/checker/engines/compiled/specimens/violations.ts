@@ -1,4 +1,5 @@
-// Small specs that are violated in every way and place, and some that end in an error where a property is asked.
+// Small specs with every kind of violation, and some whose predicates throw or return a
+// non-boolean.
 
 import { MAX_TRACKED_PROPERTIES } from "../../../../../checker/engines/compiled/memo/property-dependencies.ts";
 import {
@@ -26,8 +27,8 @@ import type { Violation } from "./violation.ts";
 
 const N = range(0, 9);
 
-/** The last property of very many, which say nothing, is broken by a step that is known by then. */
-const crowded = (constants: { invariants: number }) =>
+/** After many trivial invariants comes a step property, which an already memoized step violates. */
+const manyProperties = (constants: { invariants: number }) =>
   spec({
     name: "crowded",
     state: { n: N, m: N },
@@ -42,7 +43,7 @@ const crowded = (constants: { invariants: number }) =>
     steps: { notToBoth: (_before, after) => after.n !== 7 || after.m !== 7 },
   });
 
-/** Walks by one and by two, or stays where it is; every kind of property has something to say. */
+/** A counter that goes up by one or two, or stays. It has properties of every kind. */
 const walk = (constants: { most: number }) =>
   spec({
     name: "walk",
@@ -89,13 +90,13 @@ const walk = (constants: { most: number }) =>
   });
 
 type Walk = ReturnType<typeof walk>;
-const walking = (most: number, options: InstanceOptions<Walk> = {}) =>
-  instance(walk, { most }, options);
+const walking = (max: number, options: InstanceOptions<Walk> = {}) =>
+  instance(walk, { most: max }, options);
 
 const NODE = ids("node", 2);
 const LONG = oneOf(...Array.from({ length: 300 }, (_, i) => `w${i}`));
 
-/** Much that never changes or is never seen, in every kind of variable. */
+/** Covers variables that never change and values that never occur, for every kind of variable. */
 const idle = () => {
   const line = ordered({ between: NODE, messages: { Word: { word: oneOf("x", "y") } }, atMost: 1 });
   return spec({
@@ -166,8 +167,11 @@ const idle = () => {
   });
 };
 
-/** Recipes that read nothing are known, and code, long before what they lead to is violated: in which order must still be right. */
-const known = (constants: { until: number }) =>
+/**
+ * The actions are memoized and compiled long before they violate anything. The order of the
+ * violations must still be right.
+ */
+const memoized = (constants: { until: number }) =>
   spec({
     name: "known",
     state: { k: range(0, constants.until), a: boolean, b: boolean },
@@ -192,9 +196,9 @@ const known = (constants: { until: number }) =>
 
 const bad = (value: unknown) => value as boolean;
 
-/** One question that gives no answer, asked as each kind there is. */
-const unanswered = (constants: { what: string; how: string }) => {
-  const says = (what: string, n: number): boolean => {
+/** The function named by `what` throws or returns a string, once n reaches 2. */
+const failingPredicate = (constants: { what: string; how: string }) => {
+  const evaluate = (what: string, n: number): boolean => {
     if (what !== constants.what || n < 2) return true;
     if (constants.how === "throws") throw new RangeError("no answer");
     return bad(constants.how);
@@ -204,32 +208,32 @@ const unanswered = (constants: { what: string; how: string }) => {
     state: { n: range(0, 4) },
     init: { n: 0 },
     actions: {
-      up: { guard: (s) => s.n < 4 && says("guard", s.n), effect: (s) => void (s.n += 1) },
+      up: { guard: (s) => s.n < 4 && evaluate("guard", s.n), effect: (s) => void (s.n += 1) },
       late: {
-        guard: { named: (s) => says("condition", s.n) && constants.what !== "terminal" },
+        guard: { named: (s) => evaluate("condition", s.n) && constants.what !== "terminal" },
         effect: (s) => void (s.n = 0),
       },
       drawn: {
-        params: { d: { of: range(0, 1), from: (s) => (says("from", s.n) ? [0] : [3]) } },
+        params: { d: { of: range(0, 1), from: (s) => (evaluate("from", s.n) ? [0] : [3]) } },
         guard: () => false,
         effect: () => undefined,
       },
     },
-    invariants: { invariant: (s) => says("invariant", s.n) },
-    steps: { step: (_before, after) => says("step", after.n) },
-    witnesses: { witness: (s) => says("witness", s.n) && s.n === 9 },
+    invariants: { invariant: (s) => evaluate("invariant", s.n) },
+    steps: { step: (_before, after) => evaluate("step", after.n) },
+    witnesses: { witness: (s) => evaluate("witness", s.n) && s.n === 9 },
     refines: {
       seen: refinement(instance(up, { from: 0, by: 4 }), (s: { n: number }) => ({
-        at: { height: says("mapping", s.n) ? 0 : 99, marks: [] },
+        at: { height: evaluate("mapping", s.n) ? 0 : 99, marks: [] },
         steps: () => 0,
         seen: [],
       })),
     },
-    terminal: (s) => says("terminal", s.n),
+    terminal: (s) => evaluate("terminal", s.n),
   });
 };
 
-const WHERE = [
+const PARTS = [
   "guard",
   "condition",
   "from",
@@ -241,25 +245,25 @@ const WHERE = [
 ] as const;
 
 export const violations: readonly Violation[] = [
-  ["all at once", walking(9)],
+  ["all properties together", walking(9)],
   [
     "the second successor breaks the first invariant",
     walking(9, { init: { n: 3, last: false } }),
     ["low", "notFive", "notFour"],
   ],
   [
-    "the same, declared the other way round",
+    "two invariants selected in reverse order",
     walking(9, { init: { n: 3, last: false } }),
     ["notFour", "notFive"],
   ],
-  ["among initial states", walking(9), ["started", "one"]],
+  ["violations in initial states", walking(9), ["started", "one"]],
   [
-    "initial states outside",
+    "violations in initial states outside the bounds",
     walking(9, { within: { notOne: (s) => s.n !== 1, notTwo: (s) => !s.last } }),
     ["started", "one"],
   ],
   [
-    "initial states outside and inside",
+    "violations in initial states outside and inside the bounds",
     walking(9, { within: { notZero: (s) => s.n > 0 } }),
     ["one", "zero"],
   ],
@@ -269,23 +273,35 @@ export const violations: readonly Violation[] = [
     walking(9, { init: { n: 3, last: false } }),
     ["short", "notByTwo", "notFive"],
   ],
-  ["steps by what was done", walking(9, { init: { n: 0, last: false } }), ["notByTwo"]],
-  ["steps by both states", walking(9, { init: { n: 0, last: false } }), ["turnsLate"]],
-  ["only deep", walking(9), ["low"]],
-  ["outside within", walking(9, { within: (s) => s.n < 5 }), ["notFive", "later", "six"]],
   [
-    "outside within, deep",
+    "a step property that reads the action",
+    walking(9, { init: { n: 0, last: false } }),
+    ["notByTwo"],
+  ],
+  [
+    "a step property that reads both states",
+    walking(9, { init: { n: 0, last: false } }),
+    ["turnsLate"],
+  ],
+  ["a deep violation", walking(9), ["low"]],
+  [
+    "a violation outside the bounds",
+    walking(9, { within: (s) => s.n < 5 }),
+    ["notFive", "later", "six"],
+  ],
+  [
+    "a deep violation outside the bounds",
     walking(9, { within: { low: (s) => s.n < 8, even: (s) => !s.last || s.n % 2 === 0 } }),
     ["low", "later"],
   ],
-  ["a step outside within", walking(9, { within: (s) => s.n < 4 }), ["short"]],
+  ["a violating step that leaves the bounds", walking(9, { within: (s) => s.n < 4 }), ["short"]],
   [
     "steps not allowed",
     walking(9, { allow: { short: (b, a) => a.n - b.n < 2, up: (b, a) => a.last === b.last } }),
     ["short", "six"],
   ],
   [
-    "allowed by name",
+    "an allow bound that reads the action",
     walking(9, { allow: (_b, _a, action) => action.name !== "by" || action.args.d === 2 }),
     ["notFive"],
   ],
@@ -293,23 +309,23 @@ export const violations: readonly Violation[] = [
   ["deadlock alone", walking(4), ["deadlock"]],
   ["a terminal state is no deadlock", walking(7), ["deadlock", "atFirst"]],
   [
-    "deadlock and more beyond",
+    "a deadlock and a later violation",
     walking(5, { init: { n: 4, last: false } }),
     ["deadlock", "turnsLate"],
   ],
-  ["nothing within", walking(9, { within: () => false })],
+  ["no state within the bounds", walking(9, { within: () => false })],
   [
-    "a step, by a property beside more than can each have a bit",
-    instance(crowded, { invariants: MAX_TRACKED_PROPERTIES + 1 }),
+    "a step property beyond MAX_TRACKED_PROPERTIES",
+    instance(manyProperties, { invariants: MAX_TRACKED_PROPERTIES + 1 }),
   ],
-  ["two by known recipes", instance(known, { until: 3 })],
-  ["two by known recipes, late", instance(known, { until: 40 })],
-  ["never changed, never seen", instance(idle, {})],
-  ["never seen within", instance(idle, {}, { within: (s) => s.n < 1 })],
-  ...WHERE.flatMap((what) =>
+  ["two violations by memoized actions", instance(memoized, { until: 3 })],
+  ["two violations by memoized actions, late", instance(memoized, { until: 40 })],
+  ["unchanged variables and unseen values", instance(idle, {})],
+  ["values that occur only outside the bounds", instance(idle, {}, { within: (s) => s.n < 1 })],
+  ...PARTS.flatMap((what) =>
     ["throws", "maybe"].map(
       (how) =>
-        [`${what} ${how}`, instance(unanswered, { what, how }) as Instance<AnySpec>] as const,
+        [`${what} ${how}`, instance(failingPredicate, { what, how }) as Instance<AnySpec>] as const,
     ),
   ),
 ];

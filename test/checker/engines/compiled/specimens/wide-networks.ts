@@ -150,7 +150,7 @@ const drawn = () => {
   });
 };
 
-/** More kinds of messages than bits, each kept once, with a bound; and the word of an enumeration in each. */
+/** Bounded sent messages, with too many possible messages for a bit set. */
 const sparse = () => {
   const said = sentMessages(
     { Say: { word: oneOf("yes", "no"), at: range(0, 499) } },

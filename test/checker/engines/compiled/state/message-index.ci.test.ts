@@ -1,3 +1,6 @@
+// A large `sentMessages` network gets an index of bits for its queries, so that a memo depends only
+// on the messages that it reads.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
@@ -21,23 +24,26 @@ import { hugeSentSet, oneSentSet } from "../../../../bench/styles.specs.ts";
 import { isLarge } from "../../../../large.ts";
 import {
   BATCHED,
-  byCompiled,
-  byReference,
-  ended,
-  PACES,
+  runCompiled,
+  runReference,
+  runToEnd,
+  TUNINGS,
   UNCOMPARED,
   UNLIMITED,
 } from "../summary.ts";
 
-const PACES_TO_COMPARE = isLarge
-  ? PACES
+const TUNINGS_TO_COMPARE = isLarge
+  ? TUNINGS
   : { "never compared": UNCOMPARED, batched: BATCHED.batched };
 
-const expectAgreement = (one: Parameters<typeof buildModel>[0], limits = UNLIMITED) => {
-  const model = buildModel(one);
-  const reference = byReference(model, limits);
-  for (const [how, pace] of Object.entries(PACES_TO_COMPARE))
-    expect({ how, ...byCompiled(model, pace, limits) }).toEqual({ how, ...reference });
+const expectAgreement = (subject: Parameters<typeof buildModel>[0], limits = UNLIMITED) => {
+  const model = buildModel(subject);
+  const reference = runReference(model, limits);
+  for (const [tuningName, tuning] of Object.entries(TUNINGS_TO_COMPARE))
+    expect({ tuningName, ...runCompiled(model, tuning, limits) }).toEqual({
+      tuningName,
+      ...reference,
+    });
   return reference;
 };
 
@@ -89,8 +95,8 @@ test.for([
       { deadlockAllowed, within: (s) => s.answers.where({ type: "Answer", seen: 0 }).length < 3 },
     ),
   ],
-] as const)("the engines agree %s", ([, one]) => {
-  expectAgreement(one);
+] as const)("the engines agree %s", ([, subject]) => {
+  expectAgreement(subject);
 });
 
 test.runIf(isLarge)("the engines agree on Multi-Paxos with 12,215 possible messages", () => {
@@ -99,7 +105,7 @@ test.runIf(isLarge)("the engines agree on Multi-Paxos with 12,215 possible messa
 
 test("actions stay memoized, so WebAssembly expands states", () => {
   const search = createCompiledSearch(buildModel(roomy), BATCHED.batched);
-  ended(search);
+  runToEnd(search);
   expect(search.batched?.()).toBeGreaterThan(0);
 });
 
@@ -176,7 +182,7 @@ describe("a million possible messages", () => {
   const endless = instance(ticks, { last: 500 });
 
   test("the engines agree on step properties, a refinement and two received messages", () => {
-    expect(expectAgreement(endless)).toMatchObject({ came: "exhausted", findings: [] });
+    expect(expectAgreement(endless)).toMatchObject({ status: "exhausted", findings: [] });
   });
 
   test.runIf(isLarge)("the engines agree on a late violation of a step property", () => {
@@ -187,9 +193,9 @@ describe("a million possible messages", () => {
 
   test.runIf(isLarge)("WebAssembly goes on when the index outgrows its module", () => {
     const search = createCompiledSearch(buildModel(endless, []), BATCHED.batched);
-    ended(search, { ...UNLIMITED, states: 150 });
+    runToEnd(search, { ...UNLIMITED, states: 150 });
     const early = search.batched!();
-    ended(search);
+    runToEnd(search);
     expect(search.batched!()).toBeGreaterThan(early);
   });
 
@@ -241,14 +247,14 @@ test.for([false, true])("memos ignore other messages; symmetry: %s", (symmetry) 
     buildModel(instance(noise(calls), {}), undefined, symmetry),
     UNCOMPARED,
   );
-  expect(ended(search)).toBe("exhausted");
+  expect(runToEnd(search)).toBe("exhausted");
   expect(search.states).toBe(symmetry ? 384 : 512);
   expect(calls.guard).toBeLessThan(60);
   expect(calls.step).toBeLessThan(100);
 });
 
 test("an action that is not memoized leaves the index of its state for the next one", () => {
-  const one = instance(
+  const subject = instance(
     () => {
       const sent = sentMessages({ Note: { n: range(0, 599) } }, { atMost: 3 });
       return spec({
@@ -272,11 +278,11 @@ test("an action that is not memoized leaves the index of its state for the next 
     {},
     { within: (s) => s.sent.where({ type: "Note" }).length < 3 },
   );
-  expect(expectAgreement(one)).toMatchObject({ taken: { second: 2 } });
+  expect(expectAgreement(subject)).toMatchObject({ taken: { second: 2 } });
 });
 
 test("a step property that compares the network by identity is rejected", async () => {
-  const one = instance(() => {
+  const subject = instance(() => {
     const sent = sentMessages({ Note: { n: range(0, 599) } }, { atMost: 2 });
     return spec({
       name: "identity",
@@ -290,7 +296,7 @@ test("a step property that compares the network by identity is rejected", async 
       },
     });
   }, {});
-  expect((await check(one)).message).toMatch(/by identity/);
+  expect((await check(subject)).message).toMatch(/by identity/);
 });
 
 test("a query that no longer fits into the index depends on the slots", () => {
@@ -355,9 +361,9 @@ const inboxes = ({ favorite }: { favorite: "guard" | "invariant" | "step" | "non
 
 describe("with symmetry", () => {
   const countStates = (model: ReturnType<typeof buildModel>, limits = UNLIMITED) =>
-    [byReference(model, limits), byCompiled(model, UNCOMPARED, limits)].map((summary) => {
-      const { came, states, depth, generated } = summary as Record<string, unknown>;
-      return { came, states, depth, generated };
+    [runReference(model, limits), runCompiled(model, UNCOMPARED, limits)].map((summary) => {
+      const { status, states, depth, generated } = summary as Record<string, unknown>;
+      return { status, states, depth, generated };
     });
   const options = { deadlockAllowed, symmetry: true };
 
@@ -365,7 +371,7 @@ describe("with symmetry", () => {
     const [reference, compiled] = countStates(
       buildModel(instance(inboxes, { favorite: "none" }, options)),
     );
-    expect(compiled).toEqual({ ...reference, came: "exhausted" });
+    expect(compiled).toEqual({ ...reference, status: "exhausted" });
   });
 
   test.runIf(isLarge)("the engines agree on Multi-Paxos", { timeout: 600_000 }, () => {
@@ -375,14 +381,14 @@ describe("with symmetry", () => {
       { ...options, within: (s) => s.sent.size <= 9 },
     );
     const [reference, compiled] = countStates(buildModel(bounded));
-    expect(compiled).toEqual({ ...reference, came: "exhausted" });
+    expect(compiled).toEqual({ ...reference, status: "exhausted" });
   });
 
   test.for(["guard", "invariant", "step"] as const)(
     "a query in the %s that names an id is rejected",
     (favorite) => {
       const model = buildModel(instance(inboxes, { favorite }, options));
-      expect(ended(createCompiledSearch(model, UNCOMPARED))).toMatch(/not symmetric/);
+      expect(runToEnd(createCompiledSearch(model, UNCOMPARED))).toMatch(/not symmetric/);
     },
   );
 });

@@ -1,4 +1,4 @@
-// Ids that say much of one another and nothing of themselves: whoever tried them in every order would not come to an end.
+// These ids differ only in their links to each other. Trying every permutation would take too long.
 import { expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import {
@@ -10,7 +10,10 @@ import {
   spec,
 } from "../../../../../specs/language/index.ts";
 
-/** Nodes are linked, each to one other that nothing is linked to, until there is nothing left to link: in paths and in rings. */
+/**
+ * Each node links to at most one other, and is the target of at most one. The links form paths and
+ * rings.
+ */
 const links = (nodes: number) =>
   instance(
     () => {
@@ -36,12 +39,12 @@ const links = (nodes: number) =>
     { deadlockAllowed: "there is nothing left to link" },
   );
 
-/** In how many ways a number is a sum of numbers that are no less than `least`, in no order. */
-const partitions = (sum: number, least: number): number => {
+/** Counts the integer partitions of `sum` whose parts are at least `minPart`. */
+const partitions = (sum: number, minPart: number): number => {
   if (sum === 0) return 1;
-  let ways = 0;
-  for (let part = least; part <= sum; part++) ways += partitions(sum - part, part);
-  return ways;
+  let count = 0;
+  for (let part = minPart; part <= sum; part++) count += partitions(sum - part, part);
+  return count;
 };
 
 /** Some nodes are in paths, of any lengths, and the others in rings of two or more. */
@@ -49,17 +52,17 @@ const pathsAndRings = (nodes: number): number =>
   Array.from(
     { length: nodes + 1 },
     (_, inPaths) => partitions(inPaths, 1) * partitions(nodes - inPaths, 2),
-  ).reduce((sum, ways) => sum + ways);
+  ).reduce((sum, count) => sum + count);
 
 test.each([
   [4, 10],
   [5, 16],
   [8, 75],
   [10, 181],
-])("%i nodes in paths and rings: %i ways up to symmetry", async (nodes, ways) => {
-  expect(pathsAndRings(nodes)).toBe(ways);
+])("%i nodes in paths and rings have %i states up to symmetry", async (nodes, count) => {
+  expect(pathsAndRings(nodes)).toBe(count);
   expect(await check(links(nodes), { symmetry: true })).toMatchObject({
     verdict: "verified",
-    states: ways,
+    states: count,
   });
 });

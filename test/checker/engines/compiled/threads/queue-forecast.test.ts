@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { QueueForecast } from "../../../../../checker/engines/compiled/threads/forecast.ts";
 
-type Moment = readonly [expanded: number, waiting: number, toCome: number];
+type Sample = readonly [expanded: number, waiting: number, remaining: number];
 
-test.each<readonly [string, readonly Moment[]]>([
-  ["nothing yet", [[0, 0, 0]]],
+test.each<readonly [string, readonly Sample[]]>([
+  ["predicts no remaining states at the start", [[0, 0, 0]]],
   [
-    "a queue that grows: as many again as were expanded",
+    "predicts the waiting plus the expanded states while the queue grows",
     [
       [100, 300, 400],
       [200, 500, 700],
@@ -14,7 +14,7 @@ test.each<readonly [string, readonly Moment[]]>([
     ],
   ],
   [
-    "one that grows no more: those that wait",
+    "predicts only the waiting states once the queue stops growing",
     [
       [1_000, 3_000, 4_000],
       [2_000, 3_050, 3_050],
@@ -23,7 +23,7 @@ test.each<readonly [string, readonly Moment[]]>([
     ],
   ],
   [
-    "a moment's pause is not taken for the end",
+    "ignores a brief pause in growth",
     [
       [1_000, 1_000, 2_000],
       [2_000, 2_000, 4_000],
@@ -31,11 +31,11 @@ test.each<readonly [string, readonly Moment[]]>([
       [2_200, 2_100, 4_300],
     ],
   ],
-])("%s", (_, moments) => {
-  const outlook = new QueueForecast();
-  const told = moments.map(([expanded, waiting]) => {
-    outlook.record(expanded, waiting);
-    return [expanded, waiting, outlook.remaining];
+])("QueueForecast %s", (_, samples) => {
+  const forecast = new QueueForecast();
+  const actual = samples.map(([expanded, waiting]) => {
+    forecast.record(expanded, waiting);
+    return [expanded, waiting, forecast.remaining];
   });
-  expect(told).toEqual(moments);
+  expect(actual).toEqual(samples);
 });

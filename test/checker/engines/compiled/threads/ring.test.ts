@@ -4,7 +4,7 @@ import { CandidateRing } from "../../../../../checker/engines/compiled/threads/p
 
 const [START, SIZE] = [40, 40];
 
-test("what is free is in the ring, is held by no chunk that waits, and is at least half of what they leave", () => {
+test("findFreeRange stays inside the ring, avoids waiting chunks, and covers at least half of the free space", () => {
   const chunks = fc.array(fc.record({ length: fc.nat(12), stored: fc.nat(2) }), {
     maxLength: 60,
     size: "max",

@@ -3,12 +3,12 @@ import { ThroughputMeter } from "../../../../../checker/engines/compiled/threads
 
 type Slice = readonly [milliseconds: number, warmUp: number, expanded: number];
 
-/** What is noted of each slice, and what is said after it. */
-const said = (slices: readonly Slice[]) => {
-  const lately = new ThroughputMeter();
+/** Records each slice, and returns the meter's readings after each. */
+const measure = (slices: readonly Slice[]) => {
+  const meter = new ThroughputMeter();
   return slices.map((slice) => {
-    lately.record(...slice);
-    return [lately.elapsedMs, lately.steadyMs, lately.rate];
+    meter.record(...slice);
+    return [meter.elapsedMs, meter.steadyMs, meter.rate];
   });
 };
 
@@ -16,13 +16,13 @@ test.each<
   readonly [
     string,
     readonly Slice[],
-    readonly (readonly [spent: number, fast: number, rate: number])[],
+    readonly (readonly [elapsedMs: number, steadyMs: number, rate: number])[],
   ]
 >([
-  ["nothing yet", [[0, 0, 0]], [[0, 0, 0]]],
-  ["one slice, short", [[100, 0, 50]], [[100, 100, 0.5]]],
+  ["starts at zero", [[0, 0, 0]], [[0, 0, 0]]],
+  ["measures a single short slice", [[100, 0, 50]], [[100, 100, 0.5]]],
   [
-    "what warming up takes is left out",
+    "excludes warm-up time",
     [
       [300, 200, 100],
       [900, 1_000, 200],
@@ -33,7 +33,7 @@ test.each<
     ],
   ],
   [
-    "a search that is slow for a moment is not taken to be slow, and one that stays slow is, a second later",
+    "lowers its rate only after a slowdown has lasted a second",
     [
       [250, 0, 250],
       [250, 0, 270],
@@ -49,4 +49,4 @@ test.each<
       [1_250, 1_250, 0.2],
     ],
   ],
-])("%s", (_, slices, expected) => expect(said(slices)).toEqual(expected));
+])("ThroughputMeter %s", (_, slices, expected) => expect(measure(slices)).toEqual(expected));

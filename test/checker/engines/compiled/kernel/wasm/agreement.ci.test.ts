@@ -1,5 +1,6 @@
-// A search in WebAssembly stores the same states in the same order as one in JavaScript, and finds the same. `npm run conformance`
-// also holds it against the reference engine, wherever tests go through PACES.
+// A search in WebAssembly must store the same states in the same order as one in JavaScript, with
+// the same findings. In the long suite, tests that use TUNINGS also compare it with the reference
+// engine.
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import type { Tuning } from "../../../../../../checker/engines/compiled/kernel/tuning.ts";
@@ -27,21 +28,24 @@ import { isSymbolic } from "../../../../../specs/protocol-of.ts";
 import { networks } from "../../specimens/networks.ts";
 import {
   BATCHED,
-  byCompiled,
-  byReference,
-  ended,
-  summaryOf,
+  runCompiled,
+  runReference,
+  runToEnd,
+  summarizeSearch,
   UNCOMPARED,
   UNLIMITED,
 } from "../../summary.ts";
-import { AT_ONCE, OneThread } from "../../threads/one-thread.ts";
+import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
 
 afterEach(() => void vi.unstubAllGlobals());
 
 type Point = { readonly x: number; readonly y: number };
 type Step = { readonly name: string };
 
-/** Both actions are known after one row and one column, so that whatever happens further in is met by WebAssembly. */
+/**
+ * Both actions are fully memoized after one row and one column, so WebAssembly expands the
+ * interior.
+ */
 const grid = (properties: object, bounds: object = {}, top = 12): Model => {
   const walk = () =>
     spec({
@@ -58,8 +62,8 @@ const grid = (properties: object, bounds: object = {}, top = 12): Model => {
   return buildModel(instance(walk, {}, bounds));
 };
 const isAt = (x: number, y: number) => (s: Point) => s.x === x && s.y === y;
-const isThere = isAt(9, 8);
-const avoids = (s: Point) => !isThere(s);
+const isTarget = isAt(9, 8);
+const avoids = (s: Point) => !isTarget(s);
 
 const GRIDS = {
   "an invariant": grid({ invariants: { avoids } }),
@@ -68,19 +72,19 @@ const GRIDS = {
     { within: { low: (s: Point) => s.x + s.y < 17 } },
   ),
   "a witness beyond the bounds": grid(
-    { witnesses: { isThere } },
+    { witnesses: { isThere: isTarget } },
     { within: { wide: () => true, avoids } },
   ),
   "witnesses close together": grid({
-    witnesses: { isThere, beside: isAt(8, 9), far: isAt(5, 12) },
+    witnesses: { isThere: isTarget, beside: isAt(8, 9), far: isAt(5, 12) },
   }),
-  "a premise that holds once": grid({ invariants: { once: implies(isThere, () => true) } }),
+  "a premise that holds once": grid({ invariants: { once: implies(isTarget, () => true) } }),
   "a deadlock": grid({ terminal: () => false }),
-  "a step": grid({
-    steps: { enters: (before: Point, after: Point) => !(isThere(after) && before.y === 8) },
+  "a step property": grid({
+    steps: { enters: (before: Point, after: Point) => !(isTarget(after) && before.y === 8) },
   }),
   "a step that changes nothing that is read": grid({ steps: { leaves: avoids } }),
-  "a step by its name": grid({
+  "a step property that reads the action's name": grid({
     steps: { leaves: (s: Point, _: Point, { name }: Step) => avoids(s) || name === "right" },
   }),
   "steps that are not allowed": grid(
@@ -92,32 +96,35 @@ const GRIDS = {
   }),
 };
 
-describe.for(Object.entries(GRIDS))("%s", ([, model]) => {
+describe.for(Object.entries(GRIDS))("WebAssembly on a grid with %s", ([, model]) => {
   test.for([
     [1, "batched"],
     [2, "batched"],
     [1, "batched by trees"],
-  ] as const)("comes out as by the reference engine, with %i threads, %s", ([threads, how]) => {
-    const crew = threads > 1 ? new OneThread(model, threads, AT_ONCE, BATCHED[how]) : undefined;
-    const search = createCompiledSearch(model, BATCHED[how], crew);
-    expect(summaryOf(model, search, ended(search, UNLIMITED, 0))).toEqual(byReference(model));
+  ] as const)("matches the reference engine with %i threads, %s", ([threads, tuningName]) => {
+    const pool =
+      threads > 1 ? new InProcessPool(model, threads, EAGER_POOL, BATCHED[tuningName]) : undefined;
+    const search = createCompiledSearch(model, BATCHED[tuningName], pool);
+    expect(summarizeSearch(model, search, runToEnd(search, UNLIMITED, 0))).toEqual(
+      runReference(model),
+    );
     if (threads === 1) expect(search.batched!()).toBeGreaterThan(50);
   });
 });
 
-test.for(networks.map((one) => [one.target, one] as const))(
-  "%s takes the same steps from each state",
-  ([, one]) => {
+test.for(networks.map((subject) => [subject.target, subject] as const))(
+  "WebAssembly takes the same steps as the reference engine in %s",
+  ([, subject]) => {
     const limits = { ...UNLIMITED, states: 40 };
-    expect(byCompiled(buildModel(one), BATCHED["batched and compared"], limits)).toEqual(
-      byReference(buildModel(one), limits),
+    expect(runCompiled(buildModel(subject), BATCHED["batched and compared"], limits)).toEqual(
+      runReference(buildModel(subject), limits),
     );
   },
 );
 
 test("a search notices when WebAssembly leaves out a step", () => {
   vi.spyOn(StepRecords.prototype, "prepend").mockImplementation((_placed, _leaf, rest) => rest);
-  expect(ended(createCompiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
+  expect(runToEnd(createCompiledSearch(grid({}), BATCHED["batched and compared"]))).toMatch(
     /bug in the checker/,
   );
 });
@@ -125,22 +132,22 @@ test("a search notices when WebAssembly leaves out a step", () => {
 test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table grows", (kind) => {
   const keep = vi.spyOn(WasmMemo.prototype, "keep");
   const top = 150;
-  ended(
+  runToEnd(
     createCompiledSearch(
       grid({ [kind]: { low: (s: Point) => s.x <= top } }, {}, top),
       BATCHED.batched,
     ),
   );
   const memos = keep.mock.contexts.filter((_, call) => keep.mock.calls[call][1] === ANSWER.holds);
-  const most = Math.max(...memos.map((memo) => memos.filter((other) => other === memo).length));
+  const max = Math.max(...memos.map((memo) => memos.filter((other) => other === memo).length));
   // Tables grow at 26 entries, and at 103. There is one answer for each value of x.
-  expect(most).toBeGreaterThan(103);
-  expect(most).toBeLessThanOrEqual(top + 1);
+  expect(max).toBeGreaterThan(103);
+  expect(max).toBeLessThanOrEqual(top + 1);
 });
 
-const searched = (model: Model, pace: Tuning, limits = UNLIMITED) => {
-  const search = createCompiledSearch(model, pace);
-  const came = ended(search, limits);
+const runAndSummarize = (model: Model, tuning: Tuning, limits = UNLIMITED) => {
+  const search = createCompiledSearch(model, tuning);
+  const status = runToEnd(search, limits);
   const { states, generated, cut, taken } = search;
   const rows = search.checkpoint!()?.rows(0, states) ?? new Int32Array();
   const findings = search.findings.map(({ property, run }) => [property, JSON.stringify(run())]);
@@ -148,8 +155,8 @@ const searched = (model: Model, pace: Tuning, limits = UNLIMITED) => {
   const stored = hashWords(rows, 0, rows.length);
   return {
     search,
-    told: {
-      came,
+    summary: {
+      status,
       states,
       generated,
       cut,
@@ -162,18 +169,18 @@ const searched = (model: Model, pace: Tuning, limits = UNLIMITED) => {
   };
 };
 
-describe("rows", () => {
-  const pace = BATCHED["batched by rows"];
+describe("the cached rows of a step property", () => {
+  const tuning = BATCHED["batched by rows"];
   type Draft = { x: number; y: number; z: number };
   const right = { guard: (s: Point) => s.x < 12, effect: (s: Draft) => void s.x++ };
   const up = { guard: (s: Point) => s.y < 12, effect: (s: Draft) => void s.y++ };
-  const MISTAKES = {
+  const VIOLATIONS = {
     "another change in the same state": {
-      steps: { not: (s: Point, t: Point) => !(isThere(s) && t.y > s.y) },
+      steps: { not: (s: Point, t: Point) => !(isTarget(s) && t.y > s.y) },
     },
     "the same change by another action": {
       actions: { right, again: right, up },
-      steps: { not: (s: Point, _: Point, { name }: Step) => !(isThere(s) && name === "again") },
+      steps: { not: (s: Point, _: Point, { name }: Step) => !(isTarget(s) && name === "again") },
     },
     // A row for x and y alone looks like one for z = 0.
     "a state that differs in what was not read before": {
@@ -184,65 +191,65 @@ describe("rows", () => {
     },
   };
 
-  test.for(Object.entries(MISTAKES))("do not hide %s", ([, parts]) => {
-    const { told } = searched(grid(parts), pace);
-    expect(told.came).toBe("violated");
-    expect(told).toEqual(searched(grid(parts), UNCOMPARED).told);
+  test.for(Object.entries(VIOLATIONS))("do not hide %s", ([, parts]) => {
+    const { summary } = runAndSummarize(grid(parts), tuning);
+    expect(summary.status).toBe("violated");
+    expect(summary).toEqual(runAndSummarize(grid(parts), UNCOMPARED).summary);
   });
 
   test.for(["bits", "changeBits"])(
-    "do not hide a mistake where places are shared, for lack of %s",
-    (few) => {
+    "do not hide a violation when too few %s make them collide",
+    (setting) => {
       const usual = { ...ROWS };
       onTestFinished(() => void Object.assign(ROWS, usual));
-      Object.assign(ROWS, { [few]: 1 });
+      Object.assign(ROWS, { [setting]: 1 });
       for (const x of [5, 6, 7]) {
         const not = (s: Point, t: Point) => s.x !== x || t.y === s.y || s.y !== 10;
-        expect(searched(grid({ steps: { not } }), pace).told.came).toBe("violated");
+        expect(runAndSummarize(grid({ steps: { not } }), tuning).summary.status).toBe("violated");
       }
     },
   );
 
-  test("answer in place of the table", () => {
-    const asked = (pace: Tuning) => {
+  test("answer most lookups without the table", () => {
+    const countMisses = (tuning: Tuning) => {
       // The table stays empty.
       const keep = vi.spyOn(WasmMemo.prototype, "keep").mockClear();
       const model = grid({ steps: { grows: (s: Point, t: Point) => t.x >= s.x } }, {}, 40);
       keep.mockImplementation(() => {});
-      ended(createCompiledSearch(model, pace));
+      runToEnd(createCompiledSearch(model, tuning));
       const calls = keep.mock.calls.filter(([, answer]) => answer === ANSWER.holds).length;
       keep.mockRestore();
       return calls;
     };
-    expect(asked(pace)).toBeLessThan(asked(BATCHED.batched) / 10);
+    expect(countMisses(tuning)).toBeLessThan(countMisses(BATCHED.batched) / 10);
   });
 });
 
 test("without WebAssembly the search is the same", () => {
-  const { told } = searched(GRIDS["an invariant"], BATCHED.batched);
+  const { summary } = runAndSummarize(GRIDS["an invariant"], BATCHED.batched);
   vi.stubGlobal("WebAssembly", undefined);
-  const without = searched(GRIDS["an invariant"], BATCHED.batched);
-  expect([without.search.batched!(), without.told]).toEqual([0, told]);
+  const without = runAndSummarize(GRIDS["an invariant"], BATCHED.batched);
+  expect([without.search.batched!(), without.summary]).toEqual([0, summary]);
 });
 
 test("WebAssembly begins once enough states are stored, though fewer are expanded", () => {
   const model = grid({}, {}, 100);
-  const pace = { ...UNCOMPARED, wasmFrom: 1_030 };
+  const tuning = { ...UNCOMPARED, wasmFrom: 1_030 };
   const limits = { ...UNLIMITED, states: 1_065 };
-  const search = createCompiledSearch(model, pace);
-  const came = ended(search, limits);
+  const search = createCompiledSearch(model, tuning);
+  const status = runToEnd(search, limits);
   expect(search.states - search.queue).toBeLessThan(1_030);
   expect(search.batched!()).toBeGreaterThan(0);
-  expect(summaryOf(model, search, came)).toEqual(byReference(model, limits));
+  expect(summarizeSearch(model, search, status)).toEqual(runReference(model, limits));
 });
 
-test("WebAssembly goes on at once after a table has grown", () => {
+test("WebAssembly resumes right after the hash table has grown", () => {
   const search = createCompiledSearch(
     buildModel(instance(twoPhaseCommit, { resourceManagers: 6 }), ["consistent"]),
     BATCHED.batched,
   );
-  expect(ended(search)).toBe("exhausted");
-  // Of 50,816 states. Before each growth, the last 256 places are filled state by state.
+  expect(runToEnd(search)).toBe("exhausted");
+  // There are 50,816 states. Before each growth, the last 256 slots are filled without WebAssembly.
   expect(search.states - search.batched!()).toBeLessThan(2_500);
 });
 
@@ -253,19 +260,19 @@ test("memos that outgrow their share of the memory are dropped, and the search i
     2_000,
   );
   const limits = { states: isLarge ? 200_000 : 20_000, bytes: 12 * 2 ** 20 };
-  const { search, told } = searched(model, BATCHED.batched, limits);
+  const { search, summary } = runAndSummarize(model, BATCHED.batched, limits);
   expect(search.bytes).toBeLessThanOrEqual(limits.bytes);
   expect(search.batched!()).toBeGreaterThan(10_000);
-  expect(told).toEqual(searched(model, UNCOMPARED, limits).told);
+  expect(summary).toEqual(runAndSummarize(model, UNCOMPARED, limits).summary);
 });
 
 test.runIf(isLarge).for(["invariants", "steps"])(
   "one of the %s that is too broad for a tree is still checked",
   (kind) => {
     const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
-    const { told } = searched(model, BATCHED.batched);
-    expect(told.came).toBe("violated");
-    expect(told).toEqual(searched(model, UNCOMPARED).told);
+    const { summary } = runAndSummarize(model, BATCHED.batched);
+    expect(summary.status).toBe("violated");
+    expect(summary).toEqual(runAndSummarize(model, UNCOMPARED).summary);
   },
 );
 
@@ -274,18 +281,21 @@ const all = modules.flatMap((exported) => Object.values(exported)) as (Instance<
   mutant?: string;
 })[];
 
-describe.runIf(isLarge)("the catalogue with its mutants, batched and compressed", () => {
-  const instances = all.filter((one) => one?.kind === "instance" && !isSymbolic(one));
-  test.for(instances.map((one) => [one.target, one.mutant ?? "", one] as const))(
-    "%s %s",
-    ([, , one]) => {
-      const limits = { ...UNLIMITED, states: 10_000 };
-      const { told } = searched(
-        buildModel(one),
-        { ...BATCHED.batched, memoReviewCost: 200, rowsFromBytes: 0, isCompressed: true },
-        limits,
-      );
-      expect(told).toEqual(searched(buildModel(one), UNCOMPARED, limits).told);
-    },
-  );
-});
+describe.runIf(isLarge)(
+  "WebAssembly with compression matches JavaScript on the catalogue and its mutants",
+  () => {
+    const instances = all.filter((subject) => subject?.kind === "instance" && !isSymbolic(subject));
+    test.for(instances.map((subject) => [subject.target, subject.mutant ?? "", subject] as const))(
+      "%s %s",
+      ([, , subject]) => {
+        const limits = { ...UNLIMITED, states: 10_000 };
+        const { summary } = runAndSummarize(
+          buildModel(subject),
+          { ...BATCHED.batched, memoReviewCost: 200, rowsFromBytes: 0, isCompressed: true },
+          limits,
+        );
+        expect(summary).toEqual(runAndSummarize(buildModel(subject), UNCOMPARED, limits).summary);
+      },
+    );
+  },
+);

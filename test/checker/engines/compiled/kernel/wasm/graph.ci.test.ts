@@ -1,4 +1,4 @@
-// The graph that liveness is decided on is the same, step for step, whether WebAssembly or the reference engine makes it.
+// WebAssembly and the reference engine must build exactly the same graph for the liveness check.
 import { describe, expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import { WasmExpander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
@@ -9,13 +9,13 @@ import { formatStep } from "../../../../../../checker/model/semantics/step.ts";
 import type { Search } from "../../../../../../checker/search/search.ts";
 import { eventually, instance, range, spec } from "../../../../../../specs/language/index.ts";
 import { isLarge } from "../../../../../large.ts";
-import { catalogued } from "../../../../catalogued.ts";
-import { BATCHED, ended, UNLIMITED } from "../../summary.ts";
-import { AT_ONCE, OneThread } from "../../threads/one-thread.ts";
+import { loadSmallInstances } from "../../../../small-instances.ts";
+import { BATCHED, runToEnd, UNLIMITED } from "../../summary.ts";
+import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
 
-/** A step is labelled with its whole text, so none can be taken for another. */
-const graphBy = (model: Model, search: Search, atPause = () => {}) => {
-  while (ended(search, UNLIMITED, 0) === "violated" && search.queue > 0)
+/** Labels each step with its full text, so that different steps cannot compare equal. */
+const searchAndBuildGraph = (model: Model, search: Search, atPause = () => {}) => {
+  while (runToEnd(search, UNLIMITED, 0) === "violated" && search.queue > 0)
     search.continueAfterViolation();
   const batched = search.batched?.() ?? 0;
   const texts: string[] = [];
@@ -37,7 +37,7 @@ const graphBy = (model: Model, search: Search, atPause = () => {}) => {
 };
 
 const TOP = 16;
-const walk = (ways: number, properties: object = {}): Model =>
+const walk = (maxStride: number, properties: object = {}): Model =>
   buildModel(
     instance(
       () =>
@@ -48,7 +48,7 @@ const walk = (ways: number, properties: object = {}): Model =>
           actions: {
             // Going by 0 changes nothing, and from 17 on two steps lead to one state.
             right: {
-              params: { by: range(0, ways) },
+              params: { by: range(0, maxStride) },
               effect: (s, { by }) => {
                 s.x = (s.x + by) % (TOP + 1);
               },
@@ -71,26 +71,26 @@ const WALKS = {
   }),
 };
 
-describe.for(Object.entries(WALKS))("%s", ([, model]) => {
-  test("by one thread, by two, and from compressed states", () => {
-    const expected = graphBy(model, createReferenceSearch(model)).graph;
+describe.for(Object.entries(WALKS))("the liveness graph of a spec with %s", ([, model]) => {
+  test("matches the reference engine with one thread, two threads and compression", () => {
+    const expected = searchAndBuildGraph(model, createReferenceSearch(model)).graph;
     for (const search of [
       createCompiledSearch(model, BATCHED.batched),
       createCompiledSearch(model, { ...BATCHED.batched, isCompressed: true }),
       createCompiledSearch(
         model,
         BATCHED.batched,
-        new OneThread(model, 2, AT_ONCE, BATCHED.batched),
+        new InProcessPool(model, 2, EAGER_POOL, BATCHED.batched),
       ),
     ]) {
-      const { graph, shareBatched } = graphBy(model, search);
+      const { graph, shareBatched } = searchAndBuildGraph(model, search);
       expect(graph).toEqual(expected);
       expect(shareBatched).toBeGreaterThan(0.8);
     }
   });
 });
 
-test("steps keep their labels when the memos are made anew, and give them other tags", () => {
+test("steps keep their labels when the memos are rebuilt with other tags", () => {
   const model = buildModel(
     instance(
       () =>
@@ -108,19 +108,26 @@ test("steps keep their labels when the memos are made anew, and give them other 
       {},
     ),
   );
-  const again = vi.spyOn(WasmExpander.prototype, "expandAgain");
-  const regroup = () => (again.mock.contexts[0] as WasmExpander).regroup();
-  const { graph } = graphBy(model, createCompiledSearch(model, BATCHED.batched), regroup);
-  expect(graph).toEqual(graphBy(model, createReferenceSearch(model)).graph);
+  const expandAgain = vi.spyOn(WasmExpander.prototype, "expandAgain");
+  const regroup = () => (expandAgain.mock.contexts[0] as WasmExpander).regroup();
+  const { graph } = searchAndBuildGraph(
+    model,
+    createCompiledSearch(model, BATCHED.batched),
+    regroup,
+  );
+  expect(graph).toEqual(searchAndBuildGraph(model, createReferenceSearch(model)).graph);
 });
 
-const live = (await catalogued(isLarge ? 20_000 : 120))
+const modelsWithLiveness = (await loadSmallInstances(isLarge ? 20_000 : 120))
   .flatMap(({ instances }) => instances)
-  .map((one) => buildModel(one))
+  .map((subject) => buildModel(subject))
   .filter(({ liveness }) => liveness.length > 0);
 
-test.for(live.map((model) => [model.target, model] as const))("%s", ([, model]) => {
-  expect(graphBy(model, createCompiledSearch(model, BATCHED.batched)).graph).toEqual(
-    graphBy(model, createReferenceSearch(model)).graph,
-  );
-});
+test.for(modelsWithLiveness.map((model) => [model.target, model] as const))(
+  "the liveness graph of %s matches the reference engine",
+  ([, model]) => {
+    expect(searchAndBuildGraph(model, createCompiledSearch(model, BATCHED.batched)).graph).toEqual(
+      searchAndBuildGraph(model, createReferenceSearch(model)).graph,
+    );
+  },
+);

@@ -16,7 +16,7 @@ const Node = ids("node", 1);
 const [node] = Node.values;
 const job = { type: "Job", from: node, to: node } as const;
 
-/** From two messages they are taken one by one, where there may be so many copies. */
+/** Jobs are taken from a network one at a time, if `mayTake` accepts their number of copies. */
 const jobs = (
   net: Untyped,
   init: Untyped,
@@ -40,25 +40,25 @@ const jobs = (
     terminal: () => true,
   }) as Untyped;
 
-const ENDS = { between: Node, atMost: 2 };
-const bag = () => unordered({ ...ENDS, messages: { Job: {} } });
+const NETWORK_OPTIONS = { between: Node, atMost: 2 };
+const bag = () => unordered({ ...NETWORK_OPTIONS, messages: { Job: {} } });
 const PRIORITIES = [0, 1].map((priority) => ({ ...job, priority }));
 
 test.each([
   [
-    "whose priorities it does not see",
-    () => unordered({ ...ENDS, messages: { Job: { priority: range(0, 1) } } }),
+    "that differ only in an unmapped field",
+    () => unordered({ ...NETWORK_OPTIONS, messages: { Job: { priority: range(0, 1) } } }),
     PRIORITIES,
   ],
-  ["in a queue", () => ordered({ ...ENDS, messages: { Job: {} } }), [job, job]],
+  ["in a queue", () => ordered({ ...NETWORK_OPTIONS, messages: { Job: {} } }), [job, job]],
   ["in a bag", bag, [job, job]],
-])("two messages %s are two copies to a refined spec", async (_, net, init) => {
+])("a refinement maps two messages %s to two copies in the abstract bag", async (_, net, init) => {
   const refining = (mayTake: (copies: number) => boolean) => {
-    const other = instance(() => jobs(bag(), [job, job], mayTake), {});
+    const abstract = instance(() => jobs(bag(), [job, job], mayTake), {});
     return instance(
       () =>
         jobs(net(), init, () => true, {
-          other: refinement(other as Untyped, ((s: Untyped) => s) as Untyped),
+          other: refinement(abstract as Untyped, ((s: Untyped) => s) as Untyped),
         }),
       {},
     );

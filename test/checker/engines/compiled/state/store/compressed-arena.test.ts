@@ -9,9 +9,9 @@ import {
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../../../specs/language/index.ts";
-import { ended, UNCOMPARED } from "../../summary.ts";
+import { runToEnd, UNCOMPARED } from "../../summary.ts";
 
-test("every row of a block comes back as it was", () => {
+test("unpackRow restores every row that packBlock packed", () => {
   const extremes = fc.constantFrom(-(2 ** 31), -1, 0, 2 ** 31 - 1);
   const row = fc.tuple(
     fc.integer({ min: -3, max: 3 }),
@@ -38,17 +38,17 @@ const five = instance(twoPhaseCommit, { resourceManagers: 5 });
 test("a compressed search stores the same states with the same parents, in less memory", () => {
   const [plain, compressed] = [false, true].map((isCompressed) => {
     const search = createCompiledSearch(buildModel(five), { ...UNCOMPARED, isCompressed });
-    const came = ended(search);
+    const status = runToEnd(search);
     return {
       bytes: search.bytes,
-      told: [came, search.checkpoint!()!.rows(0, search.states).join(), search.coverage()],
+      summary: [status, search.checkpoint!()!.rows(0, search.states).join(), search.coverage()],
     };
   });
-  expect(compressed.told).toEqual(plain.told);
+  expect(compressed.summary).toEqual(plain.summary);
   expect(compressed.bytes).toBeLessThan(plain.bytes);
 });
 
-test("check takes the option, and refuses it with several workers", async () => {
+test("check accepts compress, except with several workers", async () => {
   const [plain, compressed] = [
     await check(five, { hash: true }),
     await check(five, { hash: true, compress: true }),

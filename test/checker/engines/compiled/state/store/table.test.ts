@@ -1,4 +1,4 @@
-// The index grows in place, and must find every state afterwards.
+// The hash table of visited states grows in place, and must still find every state afterward.
 import { describe, expect, test } from "vitest";
 import {
   allocateInts,
@@ -7,8 +7,8 @@ import {
 import { nextCapacity } from "../../../../../../checker/engines/compiled/state/store/arena-source.ts";
 import { tableSource } from "../../../../../../checker/engines/compiled/state/store/table-source.ts";
 
-const tableOf = (words: number, isIndexed: boolean) => {
-  const keeping = {
+const createTable = (words: number, isIndexed: boolean) => {
+  const options = {
     isIndexed,
     isSymmetric: false,
     isShared: false,
@@ -16,7 +16,7 @@ const tableOf = (words: number, isIndexed: boolean) => {
     recentCacheFrom: 2 ** 30,
   };
   const source = `let ordinal = 0;
-    ${tableSource({ words, bits: words * 32 - 1 } as never, keeping)}
+    ${tableSource({ words, bits: words * 32 - 1 } as never, options)}
     const put = (n) => { staged = 0; stage(${words === 1 ? "n" : "~n, n"}); };
     return {
       hash(n) { put(n); return stagedHashes[0]; },
@@ -33,10 +33,10 @@ const tableOf = (words: number, isIndexed: boolean) => {
 describe.each([
   ["states of one word", 1, false],
   ["states of two words", 2, false],
-  ["places in the arena", 2, true],
-])("an index of %s", (_, words, isIndexed) => {
-  test("finds all that it held, and once it is large leaves no old one behind", () => {
-    const table = tableOf(words, isIndexed);
+  ["offsets into the arena", 2, true],
+])("a hash table of %s", (_, words, isIndexed) => {
+  test("finds every state after growing, and reuses its buffer once it is large", () => {
+    const table = createTable(words, isIndexed);
     for (let n = 0; n < 50_000; n++) table.add(n);
     const { buffer } = table;
     for (let n = 0; n < 800_000; n++) table.add(n);
@@ -46,9 +46,10 @@ describe.each([
     expect(table.add(0)).toBe(800_000);
   });
 
-  // With 16,384 slots it grows at 11,469 states. Here they all have their homes in one quarter, and fill two more.
+  // A table of 16,384 slots grows at 11,469 states. These all hash to one quarter, and spill into
+  // two more.
   test.for([0, 1, 2, 3])("finds states that were crowded out of quarter %i", (quarter) => {
-    const table = tableOf(words, isIndexed);
+    const table = createTable(words, isIndexed);
     const states: number[] = [];
     for (let n = 0; states.length < 11_500; n++)
       if (((table.hash(n) >>> 12) & 3) === quarter) states.push(n);

@@ -1,23 +1,23 @@
-// Specs that are searched by threads: some of them behave otherwise in a thread that is not the first.
+// Specs for tests with real threads. Some of them misbehave only in a worker.
 import { writeFileSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import { ids, instancesOf, mapOf, range, spec } from "../../../../../../specs/language/index.ts";
 
 const instance = instancesOf(import.meta.url);
 
-export type Trouble =
+export type Fault =
   | "none"
   | "throws"
   | "throws in a worker"
   | "ends a worker"
-  | "holds a worker"
-  | "holds the first worker"
-  | "counts in a worker"
+  | "hangs a worker"
+  | "hangs the first worker"
+  | "differs in a worker"
   | "is random";
 
 let calls = 0;
 
-/** Workers have nothing in common but files. The first to make this one goes on being the first. */
+/** Workers share only files, so the first one is the one that creates this file. */
 let first: boolean | undefined;
 const isFirst = (): boolean => {
   try {
@@ -29,28 +29,23 @@ const isFirst = (): boolean => {
   return first;
 };
 
-/** Counters that go up; when they stand at `at` in sum, there is trouble. */
-export const grid = (constants: {
-  counters: number;
-  most: number;
-  trouble: Trouble;
-  at: number;
-}) => {
-  const { most, trouble, at } = constants;
+/** Counters that go up. The fault occurs in states where their sum is `at`. */
+export const grid = (constants: { counters: number; max: number; fault: Fault; at: number }) => {
+  const { max, fault, at } = constants;
   const Counter = ids("counter", constants.counters);
-  const isTroubled = (sum: number) => {
+  const injectFault = (sum: number) => {
     if (sum !== at) return false;
-    if (trouble === "throws" || (trouble === "throws in a worker" && !isMainThread))
+    if (fault === "throws" || (fault === "throws in a worker" && !isMainThread))
       throw new Error("there is trouble");
-    if (trouble === "ends a worker" && !isMainThread) process.exit(3);
-    while (trouble === "holds a worker" && !isMainThread);
-    while (trouble === "holds the first worker" && !isMainThread && isFirst());
-    if (trouble === "is random") return calls++ % 2 === 0;
-    return trouble === "counts in a worker" && !isMainThread;
+    if (fault === "ends a worker" && !isMainThread) process.exit(3);
+    while (fault === "hangs a worker" && !isMainThread);
+    while (fault === "hangs the first worker" && !isMainThread && isFirst());
+    if (fault === "is random") return calls++ % 2 === 0;
+    return fault === "differs in a worker" && !isMainThread;
   };
   return spec({
     name: "grid",
-    state: { count: mapOf(Counter, range(0, most)) },
+    state: { count: mapOf(Counter, range(0, max)) },
     init: { count: 0 },
     actions: {
       up: {
@@ -58,47 +53,48 @@ export const grid = (constants: {
         guard: (s, { counter }) => {
           let sum = 0;
           for (const each of Counter) sum += s.count[each];
-          return s.count[counter] < most && !isTroubled(sum);
+          return s.count[counter] < max && !injectFault(sum);
         },
         effect: (s, { counter }) => {
           s.count[counter]++;
         },
       },
     },
-    terminal: (s) => Counter.every((counter) => s.count[counter] === most),
+    terminal: (s) => Counter.every((counter) => s.count[counter] === max),
     invariants: {
       low: (s) =>
-        Counter.some((counter) => s.count[counter] < most - 1) || constants.trouble !== "none",
+        Counter.some((counter) => s.count[counter] < max - 1) || constants.fault !== "none",
     },
-    witnesses: { top: (s) => Counter.every((counter) => s.count[counter] === most) },
+    witnesses: { top: (s) => Counter.every((counter) => s.count[counter] === max) },
   });
 };
 
-const troubled = (trouble: Trouble, at: number) =>
-  instance(grid, { counters: 5, most: 4, trouble, at });
-export const violated = troubled("none", -1);
-export const throwing = troubled("throws", 10);
-export const throwingInAWorker = troubled("throws in a worker", 10);
-export const ending = troubled("ends a worker", 10);
-export const holding = troubled("holds a worker", 10);
-export const holdingOnce = instance(grid, {
+const withFault = (fault: Fault, at: number) => instance(grid, { counters: 5, max: 4, fault, at });
+export const violated = withFault("none", -1);
+export const throwing = withFault("throws", 10);
+export const throwingInAWorker = withFault("throws in a worker", 10);
+export const exiting = withFault("ends a worker", 10);
+export const hanging = withFault("hangs a worker", 10);
+export const hangingOnce = instance(grid, {
   counters: 6,
-  most: 4,
-  trouble: "holds the first worker",
+  max: 4,
+  fault: "hangs the first worker",
   at: 10,
 });
-export const another = troubled("counts in a worker", 10);
-export const random = troubled("is random", 10);
+export const differing = withFault("differs in a worker", 10);
+export const random = withFault("is random", 10);
 
-/** Exported under no name of its own, and bounded by a function: nobody can make it again. */
+/** A worker cannot rebuild this instance: it is not a direct export, and its bound is a function. */
 const hidden = instance(
   grid,
-  { counters: 5, most: 3, trouble: "none", at: -2 },
+  { counters: 5, max: 3, fault: "none", at: -2 },
   { within: () => true },
 );
 export const unexported = { hidden };
 
-const made = ({ most }: { most: () => number }) =>
-  grid({ counters: 2, most: most(), trouble: "none", at: -1 });
-/** One of its constants is no value that could be handed over. */
-export const functional = instance(made, { most: () => 3 } as never, { name: "functional" });
+const gridFromFunction = ({ max }: { max: () => number }) =>
+  grid({ counters: 2, max: max(), fault: "none", at: -1 });
+/** Its constant is a function, which cannot be sent to a worker. */
+export const uncloneable = instance(gridFromFunction, { max: () => 3 } as never, {
+  name: "functional",
+});

@@ -10,7 +10,7 @@ import {
 } from "../../../../../../checker/engines/compiled/threads/workers/messages.ts";
 
 // Pages that are not written take no memory.
-test("arrays of 4 GiB and more arrive whole, and are shared", () => {
+test("shared arrays of 4 GiB and more keep their length and stay shared when sent to a worker", () => {
   const memory = {
     arena: allocateSharedInts(2 ** 30 + 5),
     parents: allocateGrowableInts(7),

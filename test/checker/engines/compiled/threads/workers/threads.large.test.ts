@@ -1,6 +1,6 @@
-// Searches by threads: they tell what one tells, and where a thread fails it is an error, never a verdict.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+// Searches with real worker threads must match one thread. A failing worker must never cause a
+// wrong verdict.
+
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../../../checker/check/check.ts";
@@ -20,7 +20,9 @@ import {
 } from "../../../../../../specs/commit/two-phase-commit.instances.ts";
 import { twoBallots } from "../../../../../../specs/consensus/paxos.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../../../../specs/language/index.ts";
-import { byCompiled, summaryOf, UNLIMITED } from "../../summary.ts";
+import { temporaryFolder } from "../../../../../support/temporary-folder.ts";
+import { until } from "../../../../../support/until.ts";
+import { runCompiled, summarizeSearch, UNLIMITED } from "../../summary.ts";
 import * as grids from "./grids.ts";
 
 const EARLY: PoolTuning = {
@@ -44,117 +46,125 @@ const EARLY: PoolTuning = {
 };
 
 const pause = () => new Promise((resolve) => setTimeout(resolve, 2));
-const until = async (isSo: () => boolean) => {
-  while (!isSo()) await pause();
-};
 
-const crewOf = (
-  one: Instance<AnySpec>,
+const createPool = (
+  subject: Instance<AnySpec>,
   threads: number,
-  { properties, patience, pace = EARLY }: Options,
+  { properties, timeoutMs, tuning = EARLY }: Options,
 ) =>
   new ThreadPool(
     threads - 1,
-    { where: createLocator(one)!, properties, symmetry: undefined },
-    pace,
-    patience,
+    { where: createLocator(subject)!, properties, symmetry: undefined },
+    tuning,
+    timeoutMs,
   );
 
-/** Tells when it is waited for, and who takes its place. */
-class Awaited extends ThreadPool {
-  #isAsked = () => true;
-  readonly #again: () => ThreadPool;
+/** A pool that shows whether its workers are ready, and reports its replacement. */
+class ObservedPool extends ThreadPool {
+  #hasAnswered = () => true;
+  readonly #replace: () => ThreadPool;
 
-  constructor(one: Instance<AnySpec>, patience: number, replaced: (crew: Awaited) => void) {
+  constructor(
+    subject: Instance<AnySpec>,
+    timeoutMs: number,
+    onReplace: (pool: ObservedPool) => void,
+  ) {
     super(
       1,
-      { where: createLocator(one)!, properties: undefined, symmetry: undefined },
+      { where: createLocator(subject)!, properties: undefined, symmetry: undefined },
       EARLY,
-      patience,
+      timeoutMs,
     );
-    this.#again = () => {
-      const crew = new Awaited(one, patience, replaced);
-      replaced(crew);
-      return crew;
+    this.#replace = () => {
+      const pool = new ObservedPool(subject, timeoutMs, onReplace);
+      onReplace(pool);
+      return pool;
     };
   }
   override createReplacement(): ThreadPool {
-    return this.#again();
+    return this.#replace();
   }
   override start(): void {
     super.start();
-    this.#isAsked = () => this.pollBuilds() !== undefined;
+    this.#hasAnswered = () => this.pollBuilds() !== undefined;
   }
   override join(...args: Parameters<ThreadPool["join"]>): void {
     super.join(...args);
-    this.#isAsked = () => this.pollProbes() !== undefined;
+    this.#hasAnswered = () => this.pollProbes() !== undefined;
   }
   get isReady(): boolean {
     try {
-      return this.#isAsked();
+      return this.#hasAnswered();
     } catch {
-      // The search is to hear of it itself.
+      // Let the search run into the error itself.
       return true;
     }
   }
 }
 
-const advanced = (search: Search, milliseconds: number, limits: typeof UNLIMITED) => {
-  const came = search.advance(milliseconds, limits);
-  if (came !== "broken") return came;
+const advanceOrRecover = (search: Search, milliseconds: number, limits: typeof UNLIMITED) => {
+  const status = search.advance(milliseconds, limits);
+  if (status !== "broken") return status;
   search.recover();
   return "more";
 };
 
-/** The search waits for the threads when it has just begun. */
-const searched = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
+/** Runs a parallel search, and waits at its start until the workers have joined. */
+const runParallel = async (subject: Instance<AnySpec>, threads: number, options: Options = {}) => {
   const { limits = UNLIMITED, properties } = options;
-  const model = buildModel(one, properties);
-  const crew = crewOf(one, threads, options);
-  const search = createCompiledSearch(model, undefined, crew);
-  let came = "more";
+  const model = buildModel(subject, properties);
+  const pool = createPool(subject, threads, options);
+  const search = createCompiledSearch(model, undefined, pool);
+  let status = "more";
   try {
-    came = search.advance(0, limits);
-    await until(() => crew.pollBuilds() !== undefined);
-    if (came === "more") came = search.advance(0, limits);
+    status = search.advance(0, limits);
+    await until("the workers to answer", () => pool.pollBuilds() !== undefined);
+    if (status === "more") status = search.advance(0, limits);
     if (search.threads?.alone?.why !== "unbuilt")
-      await until(() => crew.pollProbes() !== undefined);
-    while (came === "more") {
-      came = advanced(search, 1, limits);
+      await until("the workers to answer", () => pool.pollProbes() !== undefined);
+    while (status === "more") {
+      status = advanceOrRecover(search, 1, limits);
       await pause();
     }
   } catch (error) {
-    came = String(error);
+    status = String(error);
   }
-  const told = { ...summaryOf(model, search, came), threads: search.threads };
+  const summary = { ...summarizeSearch(model, search, status), threads: search.threads };
   await search.end?.();
-  return told;
+  return summary;
 };
 interface Options {
   readonly limits?: typeof UNLIMITED;
   readonly properties?: readonly string[];
-  readonly patience?: number;
-  readonly pace?: PoolTuning;
+  readonly timeoutMs?: number;
+  readonly tuning?: PoolTuning;
 }
 
-const agree = async (one: Instance<AnySpec>, threads: number, options: Options = {}) => {
-  const alone = byCompiled(buildModel(one, options.properties), undefined, options.limits);
-  expect(await searched(one, threads, options)).toEqual({ ...alone, threads: { threads } });
+const expectAgreement = async (
+  subject: Instance<AnySpec>,
+  threads: number,
+  options: Options = {},
+) => {
+  const expected = runCompiled(buildModel(subject, options.properties), undefined, options.limits);
+  expect(await runParallel(subject, threads, options)).toEqual({
+    ...expected,
+    threads: { threads },
+  });
 };
 
-describe("what is told", () => {
-  test.for([2, 3, 4])("by %i threads", (threads) => agree(six, threads));
-  test("by two, with refinement, witnesses and what was never seen", () => agree(five, 2));
-  test("of states wider than a word or two", () => agree(twoBallots, 2));
-  // Its states lie in the index themselves, which becomes larger on the way.
-  test.for([2, 3, 4])("of some properties alone, by %i", (threads) =>
-    agree(six, threads, { properties: ["consistent"] }),
+describe("real threads match a single-threaded search", () => {
+  test.for([2, 3, 4])("with %i threads", (threads) => expectAgreement(six, threads));
+  test("on refinements, witnesses and coverage", () => expectAgreement(five, 2));
+  test("on states wider than two words", () => expectAgreement(twoBallots, 2));
+  // These states are stored inline in the hash table, which grows during the search.
+  test.for([2, 3, 4])("on a single property, with %i threads", (threads) =>
+    expectAgreement(six, threads, { properties: ["consistent"] }),
   );
   test.for([300, 3_000])(
-    "of windows that use the room for %i candidates many times over",
+    "when a window reuses a buffer of %i candidates many times",
     (maxCandidates) =>
-      agree(six, 2, {
-        pace: {
+      expectAgreement(six, 2, {
+        tuning: {
           ...EARLY,
           firstWindow: 4_096,
           minWindowMs: Number.POSITIVE_INFINITY,
@@ -162,77 +172,85 @@ describe("what is told", () => {
         },
       }),
   );
-  test("of states up to symmetry", () =>
-    agree({ ...six, options: { ...six.options, symmetry: true } }, 2));
-  test("of a counterexample", () => agree(grids.violated, 3));
-  test("of a mutant", () => agree(commitsEarly, 2));
-  test.for([100, 1_000, 4_097])("of a search that stops at %i states", (states) =>
-    agree(six, 2, { limits: { ...UNLIMITED, states } }),
+  test("with symmetry", () =>
+    expectAgreement({ ...six, options: { ...six.options, symmetry: true } }, 2));
+  test("on a counterexample", () => expectAgreement(grids.violated, 3));
+  test("on a mutant", () => expectAgreement(commitsEarly, 2));
+  test.for([100, 1_000, 4_097])("at a limit of %i states", (states) =>
+    expectAgreement(six, 2, { limits: { ...UNLIMITED, states } }),
   );
-  test("of a recipe that throws", () => agree(grids.throwing, 2));
+  test("on a guard that throws", () => expectAgreement(grids.throwing, 2));
 });
 
-describe("threads that fail", () => {
-  test("one that throws where the search does not is an error: with what it threw, or as another model if it joins late", async () => {
-    const { came } = await searched(grids.throwingInAWorker, 2);
-    expect(came).toMatch(/^SpecError: .*(there is trouble|got a different model)/s);
+describe("worker failures", () => {
+  test("an exception that occurs only in a worker is an error", async () => {
+    const { status } = await runParallel(grids.throwingInAWorker, 2);
+    expect(status).toMatch(/^SpecError: .*(there is trouble|got a different model)/s);
   });
 
-  test("one that ends is an error", async () => {
-    const { came } = await searched(grids.ending, 2);
-    expect(came).toMatch(/a worker exited with status 3 during the search/);
+  test("a worker that exits is an error", async () => {
+    const { status } = await runParallel(grids.exiting, 2);
+    expect(status).toMatch(/a worker exited with status 3 during the search/);
   });
 
-  test("one that never comes back is left, and its share done again", async () => {
-    const found = await searched(grids.holding, 2, { patience: 2_000 });
+  test("a worker that always hangs is abandoned, and its work is redone", async () => {
+    const found = await runParallel(grids.hanging, 2, { timeoutMs: 2_000 });
     expect(found).toMatchObject({
-      came: "exhausted",
+      status: "exhausted",
       states: 5 ** 5,
       threads: { threads: 1, alone: { why: "stuck" } },
     });
   });
 
-  test("one that did not come back once is replaced, and all go on", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "quorate-first-"));
+  test("a worker that hangs once is replaced, and the search continues", async () => {
+    const folder = temporaryFolder();
     process.env.FIRST_WORKER = join(folder, "worker");
-    const crews: Awaited[] = [new Awaited(grids.holdingOnce, 5_000, (crew) => crews.push(crew))];
-    const search = createCompiledSearch(buildModel(grids.holdingOnce), undefined, crews[0]);
+    const pools: ObservedPool[] = [
+      new ObservedPool(grids.hangingOnce, 5_000, (pool) => pools.push(pool)),
+    ];
+    const search = createCompiledSearch(buildModel(grids.hangingOnce), undefined, pools[0]);
     try {
-      let came = "more";
-      while (came === "more") {
-        came = advanced(search, 0, UNLIMITED);
-        await until(() => crews.at(-1)!.isReady);
+      let status = "more";
+      while (status === "more") {
+        status = advanceOrRecover(search, 0, UNLIMITED);
+        await until("the workers to answer", () => pools.at(-1)!.isReady);
       }
-      expect([came, search.states, search.threads]).toEqual(["exhausted", 5 ** 6, { threads: 2 }]);
-      expect(crews.length).toBeGreaterThan(1);
+      expect([status, search.states, search.threads]).toEqual([
+        "exhausted",
+        5 ** 6,
+        { threads: 2 },
+      ]);
+      expect(pools.length).toBeGreaterThan(1);
     } finally {
       await search.end?.();
-      rmSync(folder, { recursive: true });
     }
   });
 
-  test("one that takes other steps is found out before it takes part", async () => {
-    const { came } = await searched(grids.another, 2);
-    expect(came).toMatch(
+  test("a worker that takes different steps is detected before it joins", async () => {
+    const { status } = await runParallel(grids.differing, 2);
+    expect(status).toMatch(
       /grid\/.*: a worker thread imported the spec again and got a different model/,
     );
   });
 
-  test("a random recipe is an error", async () => {
-    const { came } = await searched(grids.random, 2);
-    expect(came).toMatch(/^SpecError: grid\.up/);
+  test("a nondeterministic guard is an error", async () => {
+    const { status } = await runParallel(grids.random, 2);
+    expect(status).toMatch(/^SpecError: grid\.up/);
   });
 
-  test("an instance that is not exported is searched alone, and it is said why", async () => {
-    const { came, threads } = await searched(grids.unexported.hidden, 2);
-    expect([came, threads]).toMatchObject(["violated", { threads: 1, alone: { why: "unbuilt" } }]);
+  test("an instance that is not exported is searched by one thread, and the reason is given", async () => {
+    const { status, threads } = await runParallel(grids.unexported.hidden, 2);
+    expect([status, threads]).toMatchObject([
+      "violated",
+      { threads: 1, alone: { why: "unbuilt" } },
+    ]);
   });
 });
 
 describe("a check", () => {
   const workersOf = async (...args: Parameters<typeof check>) => (await check(...args)).workers;
 
-  test("says how many searched, and why no more", async () => {
+  test("reports how many threads it used, and why not more", async () => {
     expect(await workersOf(six)).toBeUndefined();
     expect(await workersOf(two, { workers: 1 })).toBeUndefined();
     expect(await workersOf(two, { workers: 2 })).toEqual({
@@ -251,14 +269,14 @@ describe("a check", () => {
       used: 1,
       alone: { why: "unaddressed" },
     });
-    expect(await workersOf(grids.functional, { workers: 2 })).toEqual({
+    expect(await workersOf(grids.uncloneable, { workers: 2 })).toEqual({
       asked: 2,
       used: 1,
       alone: { why: "uncloneable" },
     });
   });
 
-  test("is interrupted, and leaves no thread behind", async () => {
+  test("can be interrupted while it uses workers", async () => {
     const controller = new AbortController();
     const running = check(nine, {
       workers: 2,

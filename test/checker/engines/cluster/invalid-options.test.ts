@@ -16,10 +16,10 @@ import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const cluster = { redis: "no address", store: temporaryFolder("suite") };
 const two = instancesOf(import.meta.url)(twoPhaseCommit, { resourceManagers: 2 });
-const refusal = (said: string) => ({
+const errorWith = (message: string) => ({
   verdict: "error",
   states: 0,
-  message: expect.stringContaining(said),
+  message: expect.stringContaining(message),
 });
 const file = join(temporaryFolder("suite"), "file");
 writeFileSync(file, "");
@@ -33,18 +33,18 @@ test.for<[string, CheckOptions]>([
   ["needs a Redis address and a shared folder", { cluster: { ...cluster, store: "" } }],
   ["cannot write to the store", { cluster: { ...cluster, store: file } }],
   ["not a valid Redis URL", {}],
-])("%s", async ([said, options]) => {
-  expect(await check(two, { cluster, ...options })).toMatchObject(refusal(said));
+])("a cluster check fails early with the message: %s", async ([message, options]) => {
+  expect(await check(two, { cluster, ...options })).toMatchObject(errorWith(message));
   expect(readdirSync(cluster.store)).toEqual([]);
 });
 
-test("an instance that workers cannot import", async () => {
+test("a cluster check rejects an instance that workers cannot import", async () => {
   expect(await check(instance(twoPhaseCommit, { resourceManagers: 2 }), { cluster })).toMatchObject(
-    refusal("cannot be imported by workers"),
+    errorWith("cannot be imported by workers"),
   );
 });
 
-test("liveness, with the flags that check the rest", async () => {
+test("a cluster check rejects liveness, and suggests flags that check the other properties", async () => {
   const lamp = () =>
     spec({
       name: "lamp",
@@ -57,7 +57,7 @@ test("liveness, with the flags that check the rest", async () => {
   expect(message).toMatch(/^a cluster cannot check liveness: lit .* --property deadlock$/);
 });
 
-test("a package that is missing", async () => {
+test("importPeer says how to install a missing package", async () => {
   const missing = Object.assign(new Error("Cannot find package"), { code: "ERR_MODULE_NOT_FOUND" });
   await expect(importPeer("bullmq", () => Promise.reject(missing))).rejects.toThrow(
     /^bullmq is not installed.* npm install bullmq/,

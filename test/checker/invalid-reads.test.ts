@@ -1,4 +1,4 @@
-// Whoever reads what the state does not have is told so by name, whichever part of a spec it is, on both engines.
+// Reading a key or member that the state does not have is an error that names the part of the spec.
 import { describe, expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
@@ -16,10 +16,10 @@ import {
 } from "../../specs/language/index.ts";
 
 const Lamp = range(1, 3);
-// biome-ignore lint/suspicious/noExplicitAny: what is read here is what the compiler refuses.
+// biome-ignore lint/suspicious/noExplicitAny: these reads are ill-typed on purpose.
 type Loose = any;
 
-/** Three lamps, of which each can be lit; `parts` are of no type, since the compiler would refuse them. */
+/** Three lamps that can each be lit. `parts` is untyped, because the compiler would reject it. */
 const lamps = (parts: object) => () =>
   spec({
     name: "lamps",
@@ -44,51 +44,56 @@ const lamps = (parts: object) => () =>
     ...(parts as object),
   });
 
-const made = (parts: object, options: object = {}): Instance<AnySpec> =>
+const createInstance = (parts: object, options: object = {}): Instance<AnySpec> =>
   instance(lamps(parts), {}, { name: "three", ...options }) as unknown as Instance<AnySpec>;
 
 const next = (s: Loose) => Lamp.every((l) => s.on[l + 1] !== 2);
-const OF_STATES = {
-  "an invariant": [made({ invariants: { next } }), "invariant next"],
-  "a witness": [made({ witnesses: { next: (s: Loose) => s.on[0] === 1 } }), "witness next"],
+const INVALID_READS = {
+  "an invariant": [createInstance({ invariants: { next } }), "invariant next"],
+  "a witness": [
+    createInstance({ witnesses: { next: (s: Loose) => s.on[0] === 1 } }),
+    "witness next",
+  ],
   "a property of steps": [
-    made({ steps: { next: (_: Loose, s: Loose) => next(s) } }),
+    createInstance({ steps: { next: (_: Loose, s: Loose) => next(s) } }),
     "step property next",
   ],
-  "what is terminal": [made({ terminal: next }), "terminal"],
-  "a bound": [made({}, { within: { next } }), "within next"],
+  "the terminal predicate": [createInstance({ terminal: next }), "terminal"],
+  "a bound": [createInstance({}, { within: { next } }), "within next"],
   "a bound of steps": [
-    made({}, { allow: { next: (_: Loose, s: Loose) => next(s) } }),
+    createInstance({}, { allow: { next: (_: Loose, s: Loose) => next(s) } }),
     "allow next",
   ],
-  "a promise": [
-    made({ liveness: { next: eventually(next) }, fairness: { light: "weak" } }),
+  "a liveness property": [
+    createInstance({ liveness: { next: eventually(next) }, fairness: { light: "weak" } }),
     "liveness property next",
   ],
   "a mapping": [
-    made({
-      refines: { other: refinement(made({}) as Loose, (s: Loose) => ({ ...s.room, on: s.on[4] })) },
+    createInstance({
+      refines: {
+        other: refinement(createInstance({}) as Loose, (s: Loose) => ({ ...s.room, on: s.on[4] })),
+      },
     }),
     "refinement other",
   ],
 } as const;
 
-describe.for(["compiled", "reference"] as const)("to the %s engine", (engine) => {
-  test.for(Object.entries(OF_STATES))(
+describe.for(["compiled", "reference"] as const)("with the %s engine", (engine) => {
+  test.for(Object.entries(INVALID_READS))(
     "%s that reads outside a map is an error",
-    async ([, [of, place]]) => {
-      const { verdict, message } = await check(of, { engine });
+    async ([, [subject, location]]) => {
+      const { verdict, message } = await check(subject, { engine });
       expect([verdict, message]).toEqual([
         "error",
         expect.stringMatching(/on has no key [04]\. It has one value for each of range\(1, 3\)\./),
       ]);
-      expect(message).toContain(place);
+      expect(message).toContain(location);
     },
   );
 
-  test("a list beyond its length is undefined, as in all TypeScript", async () => {
+  test("reading past the end of a list gives undefined, as for any array", async () => {
     const empty = (s: Loose) => s.room.log[0] === undefined && s.room.log.at(-1) === undefined;
-    expect(await check(made({ invariants: { empty } }), { engine })).toMatchObject({
+    expect(await check(createInstance({ invariants: { empty } }), { engine })).toMatchObject({
       verdict: "verified",
     });
   });
@@ -96,10 +101,10 @@ describe.for(["compiled", "reference"] as const)("to the %s engine", (engine) =>
   test.for([
     ["a set", (s: Loose) => !(s.room.seen.length > 3), /seen has no length/],
     ["a network", (s: Loose) => !(s.said.length > 3), /said has no length/],
-  ] as const)("%s asked for what it never has is an error", async ([, holds, says]) => {
-    expect(await check(made({ invariants: { holds } }), { engine })).toMatchObject({
+  ] as const)("reading length of %s is an error", async ([, holds, message]) => {
+    expect(await check(createInstance({ invariants: { holds } }), { engine })).toMatchObject({
       verdict: "error",
-      message: expect.stringMatching(says),
+      message: expect.stringMatching(message),
     });
   });
 });

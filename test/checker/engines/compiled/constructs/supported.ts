@@ -1,18 +1,18 @@
-// Constructs that both engines understand alike.
+// Constructs that both engines support, with the same results.
 import type { Construct, Loose } from "../specimens/servers.ts";
-import { on, when } from "./recipe.ts";
+import { serverEffect, serverGuard } from "./builders.ts";
 
 const EMPTY: readonly number[] = Object.freeze([]);
 
-export const WORKS: Readonly<Record<string, Construct>> = {
+export const SUPPORTED: Readonly<Record<string, Construct>> = {
   "queries that leave a field undefined": {
-    guard: when((_self, s) => {
+    guard: serverGuard((_self, s) => {
       const asked = s.wire.where({ type: "Ask", round: undefined }).length;
       const words = s.line.where({ type: "Word", from: undefined }).length;
-      const said =
+      const sent =
         s.said.where({ type: "Said", n: undefined }).length +
         s.few.where({ type: "Said", n: undefined }).length;
-      return asked > 0 && words === 0 && said <= s.count;
+      return asked > 0 && words === 0 && sent <= s.count;
     }),
     effect: (s) => {
       s.said.add({ type: "Said", n: 1 });
@@ -32,58 +32,58 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     },
   },
   "queries by a value that nothing has": {
-    guard: when(
+    guard: serverGuard(
       (_self, s) =>
         s.wire.where({ type: "Ask", round: 9 }).length +
           s.said.where({ type: "Said", n: "0" }).length ===
         0,
     ),
-    effect: on((self) => (self.term = 1)),
+    effect: serverEffect((self) => (self.term = 1)),
   },
   "a record spread, listed and serialised": {
-    guard: when(
+    guard: serverGuard(
       (self) =>
         ({ ...self }).term === 0 &&
         Object.hasOwn(self, "role") &&
         Object.values(self).length === 13,
     ),
-    effect: on((self, s) => {
+    effect: serverEffect((self, s) => {
       const { log, ...rest } = self;
       log[0] = rest.term;
       self.term = (JSON.stringify(self).length + String(s.wire).length) % 3;
     }),
   },
   "destructuring, parts held in constants": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       const { term, log, latest } = self;
       if (log.length > term) latest.term = log.at(-1);
     }),
   },
   "at, length, includes, reduce in a guard": {
-    guard: when(
+    guard: serverGuard(
       ({ log, term }) =>
         log.at(-1) === 0 &&
         log.length > term &&
         !log.includes(1) &&
         log.reduce((a: number, b: number) => a + b, 0) === 2,
     ),
-    effect: on((self) => (self.term = 1)),
+    effect: serverEffect((self) => (self.term = 1)),
   },
   "push, pop, unshift, shift": {
-    effect: on(({ log }) => {
+    effect: serverEffect(({ log }) => {
       log.push(log.shift());
       log.unshift(log.pop());
       if (log.length < 3) log.push(0);
     }),
   },
   "an element assigned, a length assigned": {
-    effect: on(({ log }) => {
+    effect: serverEffect(({ log }) => {
       log[0] = 1;
       log.length = 1;
     }),
   },
   "splice, sort, reverse, fill, copyWithin": {
-    effect: on(({ log }) => {
+    effect: serverEffect(({ log }) => {
       log.sort();
       log.reverse();
       log.splice(1, 1, 0);
@@ -92,7 +92,7 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "toSorted, with, toSpliced, flatMap, slice": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       self.log = self.log
         .toSorted()
         .with(0, 1)
@@ -102,7 +102,7 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "entries, keys, for of, forEach, find": {
-    guard: when(({ log }) => {
+    guard: serverGuard(({ log }) => {
       let sum = 0;
       for (const [i, x] of log.entries()) sum += i * x;
       log.forEach((x: number) => {
@@ -110,10 +110,10 @@ export const WORKS: Readonly<Record<string, Construct>> = {
       });
       return sum + [...log.keys()].length + (log.find((x: number) => x === 0) ?? 5) < 6;
     }),
-    effect: on((self) => (self.term = 2)),
+    effect: serverEffect((self) => (self.term = 2)),
   },
   "a fresh list assigned, then changed": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       const next = [...self.log, 1].slice(-2);
       self.log = next;
       next.push(0);
@@ -121,7 +121,7 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "a list replaced, the old one changed": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       const old = self.log;
       self.log = [1];
       old.pop();
@@ -129,23 +129,23 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "a frozen list of its own, or of a message, assigned": {
-    effect: on((self, s, { i, m }) => {
+    effect: serverEffect((self, s, { i, m }) => {
       self.log = i === m.from ? m.log : EMPTY;
       s.count = 0;
     }),
   },
   "Object.assign onto a record": {
-    effect: on((self) => Object.assign(self, { term: 1, role: "leader", log: [2] })),
+    effect: serverEffect((self) => Object.assign(self, { term: 1, role: "leader", log: [2] })),
   },
   "a map of values mapped, assigned, spread": {
-    effect: on((self, s) => {
+    effect: serverEffect((self, s) => {
       self.next = self.next.map((n: number) => 2 - n);
       s.by = { ...s.by, r: 2 };
       s.by.l = Object.values(s.by).length;
     }),
   },
   "an element deleted and set anew, a length that grows again": {
-    effect: on(({ log, next }, s) => {
+    effect: serverEffect(({ log, next }, s) => {
       const { r } = s.by;
       delete s.by.r;
       s.by.r = 2 - r;
@@ -154,8 +154,8 @@ export const WORKS: Readonly<Record<string, Construct>> = {
       next.reverse();
     }),
   },
-  "elements asked of as of any object": {
-    guard: when(
+  "reflection on maps and lists": {
+    guard: serverGuard(
       ({ next, log, entries }, s) =>
         "l" in s.by &&
         Object.hasOwn(s.by, "r") &&
@@ -166,14 +166,14 @@ export const WORKS: Readonly<Record<string, Construct>> = {
         Array.isArray(next) &&
         Object.isFrozen(log),
     ),
-    effect: on(({ next, entries }, s) => {
+    effect: serverEffect(({ next, entries }, s) => {
       s.by.l = Object.keys(s.by).length;
       next.fill(next.concat(0).length - 1);
       entries[0] = { term: entries[0] === entries.at(0) ? 2 : 1, by: null };
     }),
   },
-  "an element changed for a while only": {
-    effect: on(({ next }, s, { j }) => {
+  "an element that leaves its domain temporarily": {
+    effect: serverEffect(({ next }, s, { j }) => {
       next[j] += 7;
       s.by.l -= 9;
       next[j] -= 7;
@@ -181,22 +181,22 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "a map of lists assigned": {
-    effect: on((self, _s, { j }) => {
+    effect: serverEffect((self, _s, { j }) => {
       self.logs = [[true], []];
       self.logs[j].length = 0;
     }),
   },
   "a map of records iterated": {
-    effect: on((_self, s) => {
-      for (const one of s.server) one.term = 1;
-      s.server.forEach((one: Loose) => {
-        one.up = !one.up;
+    effect: serverEffect((_self, s) => {
+      for (const server of s.server) server.term = 1;
+      s.server.forEach((server: Loose) => {
+        server.up = !server.up;
       });
       s.count = Object.values(s.server).length;
     }),
   },
-  "sets spread, copied, asked": {
-    effect: on((self, s, { i, j }) => {
+  "sets spread, copied and queried": {
+    effect: serverEffect((self, s, { i, j }) => {
       self.wide.clear();
       self.votes.assign([...self.votes, j]);
       s.server[j].votes.assign(self.votes);
@@ -204,52 +204,52 @@ export const WORKS: Readonly<Record<string, Construct>> = {
     }),
   },
   "a record of the state as an element": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       if (self.entries.length < 2) self.entries.push(self.latest);
       self.latest.term = self.entries.length;
     }),
   },
   "an element spread with a change": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       self.entries = self.entries.map((e: Loose) => ({ ...e, term: 2 }));
     }),
   },
   "a message spread, sent, consumed by an equal literal": {
-    effect: on((_self, s, { m }) => {
+    effect: serverEffect((_self, s, { m }) => {
       s.wire.consume({ type: "Ask", from: m.from, to: m.to, round: m.round, log: [...m.log] });
       s.wire.send({ ...m, from: m.to, to: m.from, extra: 7 });
     }),
   },
   "a message sent, and its list changed afterwards": {
-    effect: on((self, s) => {
+    effect: serverEffect((self, s) => {
       if (s.wire.size > 1) return;
       const log = [0];
       s.wire.send({ type: "Ask", from: self.votedFor ?? 0, to: 0, round: 0, log });
       log.push(2);
     }),
   },
-  "a network asked after it was changed": {
-    effect: on((_self, s, { m }) => {
+  "a network queried after it was changed": {
+    effect: serverEffect((_self, s, { m }) => {
       s.wire.consume(m);
       if (s.wire.size === 0) s.wire.send({ ...m, round: 2 });
     }),
   },
   "a composite value assigned": {
-    effect: on((self, _s, { j }) => {
+    effect: serverEffect((self, _s, { j }) => {
       self.pair = [self.term, !self.pair[1]];
       self.quorum = [j];
       self.votedFor = self.votedFor === null ? j : null;
     }),
   },
   "lists compared by identity": {
-    guard: when(
+    guard: serverGuard(
       ({ log }, s, { i }) => s.server[0].log !== s.server[1].log && s.server[i].log === log,
     ),
-    effect: on((self) => (self.term = 2)),
+    effect: serverEffect((self) => (self.term = 2)),
   },
-  "nothing at all": { effect: () => undefined },
+  "an empty effect": { effect: () => undefined },
   "an exception caught": {
-    effect: on((self) => {
+    effect: serverEffect((self) => {
       try {
         self.term = 1;
         throw new Error("mine");

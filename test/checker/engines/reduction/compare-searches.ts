@@ -2,18 +2,21 @@ import { createCompiledSearch } from "../../../../checker/engines/compiled/compi
 import { createReducedSearch } from "../../../../checker/engines/reduction/reduced-search.ts";
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import type { Search } from "../../../../checker/search/search.ts";
-import { ended, PACES, UNLIMITED } from "../compiled/summary.ts";
+import { runToEnd, TUNINGS, UNLIMITED } from "../compiled/summary.ts";
 
 /** The result of a reduced search that met a cut step which does not fit the types. */
 export const REFUSED = "refused";
 
-/** What a reduction must keep, when every property is decided. Of several errors either may come first. */
-const kept = (search: Search, states: number) => {
+/**
+ * Decides every property, and returns what a reduction must preserve. Only the type of an error is
+ * kept, since any of several may come first.
+ */
+const summarize = (search: Search, states: number) => {
   const limits = { ...UNLIMITED, states };
-  let came = ended(search, limits);
-  for (; came === "violated"; came = ended(search, limits)) search.continueAfterViolation();
-  if (came.includes("which partial order reduction needs")) return REFUSED;
-  if (came !== "exhausted") return came.split(":")[0];
+  let status = runToEnd(search, limits);
+  for (; status === "violated"; status = runToEnd(search, limits)) search.continueAfterViolation();
+  if (status.includes("which partial order reduction needs")) return REFUSED;
+  if (status !== "exhausted") return status.split(":")[0];
   const { valuesNeverSeen, variablesNeverChanged, mappingsNeverChanged } = search.coverage();
   const never = (counts: Search["cut"]) => Object.keys(counts).filter((name) => counts[name] === 0);
   return {
@@ -29,18 +32,21 @@ const kept = (search: Search, states: number) => {
   };
 };
 
-/** Both searches of a model; undefined if there is no proof, or the full search is too large. */
-export const compared = (model: Model, states: number, mostRuns?: number) => {
-  const { search, reduction } = createReducedSearch(model, {}, mostRuns);
+/**
+ * Runs the full and the reduced search. Returns undefined if independence is not proved, or the
+ * model is too large.
+ */
+export const compareSearches = (model: Model, states: number, maxProofCases?: number) => {
+  const { search, reduction } = createReducedSearch(model, {}, maxProofCases);
   if (reduction().unused !== undefined) return undefined;
-  const whole = createCompiledSearch(model, PACES["never compared"]);
-  const full = kept(whole, states);
+  const fullSearch = createCompiledSearch(model, TUNINGS["never compared"]);
+  const full = summarize(fullSearch, states);
   if (full === "states") return undefined;
   return {
     full,
-    reduced: kept(search, states),
-    hasCuts: Object.values(whole.cut).some((count) => count > 0),
-    states: [whole.states, search.states],
+    reduced: summarize(search, states),
+    hasCuts: Object.values(fullSearch.cut).some((count) => count > 0),
+    states: [fullSearch.states, search.states],
     ...reduction(),
   };
 };

@@ -1,4 +1,4 @@
-// What is found: the same promises as a search finds broken, by runs that are hardly longer, and which the reference engine confirms.
+// A simulation must find the same violations as a search, and shrink them to traces that replay.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
@@ -15,8 +15,8 @@ import { violations } from "../engines/compiled/specimens/violations.ts";
 
 const mutants = [paxos, twoPhaseCommit, raft].flatMap((exported) => protocolOf(exported).mutants);
 
-describe("mutants of the catalogue are found, and their runs are made shortest", () => {
-  const named = [
+describe("simulate finds a catalogue mutant, and shrinks the trace to the shortest", () => {
+  const names = [
     "ballot reused",
     "quorums that do not meet",
     "promise forgotten on restart",
@@ -31,8 +31,8 @@ describe("mutants of the catalogue are found, and their runs are made shortest",
     "a follower acknowledges its whole log, not what it was sent",
     "a server votes though it has promised not to",
   ];
-  test.for(isLarge ? named : named.filter((_, i) => i % 3 === 0))("%s", async (name) => {
-    const mutant = mutants.find((one) => one.mutant === name)!;
+  test.for(isLarge ? names : names.filter((_, i) => i % 3 === 0))("%s", async (name) => {
+    const mutant = mutants.find((candidate) => candidate.mutant === name)!;
     const result = await simulate(mutant, { seed: 1, runs: 20_000, properties: [mutant.breaks] });
     expect(result).toMatchObject({ verdict: "violated", mutant: name });
     const [trace] = result.violations;
@@ -43,9 +43,9 @@ describe("mutants of the catalogue are found, and their runs are made shortest",
     expect(replay(trace, mutant)).toMatchObject({ confirmed: true });
   });
 
-  test.runIf(isLarge)("a long run to it is made short", async () => {
+  test.runIf(isLarge)("a long run is shrunk to less than half its length", async () => {
     const mutant = mutants.find(
-      (one) => one.mutant === "a snapshot is taken of what is not committed",
+      (candidate) => candidate.mutant === "a snapshot is taken of what is not committed",
     )!;
     const result = await simulate(mutant, { seed: 1, guide: "rare", properties: [mutant.breaks] });
     expect(result.found!.actions).toBeGreaterThan(2 * mutant.after!);
@@ -53,7 +53,7 @@ describe("mutants of the catalogue are found, and their runs are made shortest",
   });
 });
 
-test("of a witness that cannot be asked the run is made shortest, too, each time that it is met", async () => {
+test("the trace to a witness that throws is shrunk to the shortest, for every seed", async () => {
   const leaping = () =>
     spec({
       name: "leaping",
@@ -100,16 +100,16 @@ test("of a witness that cannot be asked the run is made shortest, too, each time
   }
 });
 
-describe.runIf(isLarge)("making a run short can be interrupted", () => {
-  test("and what there is by then is shown, and confirmed", async () => {
+describe.runIf(isLarge)("interrupted shrinking", () => {
+  test("returns the shortest trace so far, which replays", async () => {
     const mutant = mutants.find(
-      (one) => one.mutant === "a snapshot is taken of what is not committed",
+      (candidate) => candidate.mutant === "a snapshot is taken of what is not committed",
     )!;
     const controller = new AbortController();
-    const told: NonNullable<SimulateProgress["shrinking"]>[] = [];
+    const reports: NonNullable<SimulateProgress["shrinking"]>[] = [];
     const onProgress = ({ shrinking }: SimulateProgress) => {
       if (shrinking === undefined) return;
-      told.push(shrinking);
+      reports.push(shrinking);
       controller.abort();
     };
     const options = {
@@ -125,34 +125,34 @@ describe.runIf(isLarge)("making a run short can be interrupted", () => {
       stoppedBy: "interrupted",
       isShortest: false,
     });
-    expect(told).toHaveLength(1);
-    expect(told[0].actions).toBe(found!.actions);
-    expect(told[0].shown).toBeGreaterThanOrEqual(found!.shown);
+    expect(reports).toHaveLength(1);
+    expect(reports[0].actions).toBe(found!.actions);
+    expect(reports[0].shown).toBeGreaterThanOrEqual(found!.shown);
     expect(violations[0].steps.length - 1).toBe(found!.shown);
     expect(replay(violations[0], mutant)).toMatchObject({ confirmed: true });
   });
 });
 
-describe("whatever is violated in a small spec", () => {
+describe("simulate finds the same violations as check in a small spec", () => {
   test.for([...violations, ...refinements])("%s", async ([, instance, properties]) => {
-    const only = properties === undefined ? {} : { properties };
-    const searched = await check(instance, { ...only, all: true });
-    if (searched.verdict === "error") {
-      const { verdict, message } = await simulate(instance, { ...only, seed: 1 });
+    const selection = properties === undefined ? {} : { properties };
+    const exhaustive = await check(instance, { ...selection, all: true });
+    if (exhaustive.verdict === "error") {
+      const { verdict, message } = await simulate(instance, { ...selection, seed: 1 });
       expect(verdict).toBe("error");
       expect(message).toBeTruthy();
       return;
     }
-    for (const { property, kind, verdict, steps } of searched.violations) {
-      const alone = await simulate(instance, { seed: 1, properties: [property!] });
-      expect(alone).toMatchObject({ verdict, violations: [{ property, kind, verdict }] });
-      const [found] = alone.violations;
+    for (const { property, kind, verdict, steps } of exhaustive.violations) {
+      const simulated = await simulate(instance, { seed: 1, properties: [property!] });
+      expect(simulated).toMatchObject({ verdict, violations: [{ property, kind, verdict }] });
+      const [found] = simulated.violations;
       expect(found.steps.length).toBeGreaterThanOrEqual(steps.length);
-      if (alone.found!.isShortest) expect(found.steps.length).toBe(steps.length);
+      if (simulated.found!.isShortest) expect(found.steps.length).toBe(steps.length);
       expect(replay(found, instance)).toMatchObject({ confirmed: true });
     }
-    if (searched.violations.length === 0) {
-      const { violations: found } = await simulate(instance, { ...only, seed: 1 });
+    if (exhaustive.violations.length === 0) {
+      const { violations: found } = await simulate(instance, { ...selection, seed: 1 });
       expect(found).toEqual([]);
     }
   });

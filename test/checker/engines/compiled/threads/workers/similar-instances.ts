@@ -1,12 +1,16 @@
-// A module in which an instance is hard to find again: some are alike, and not all that it exports is a spec or an instance.
+// A module in which a worker has trouble finding an instance: several look the same, and some
+// exports are not specs.
 import { check } from "../../../../../../checker/check/check.ts";
 import { instancesOf, range, spec } from "../../../../../../specs/language/index.ts";
 
 const instance = instancesOf(import.meta.url);
 
-/** Whoever calls all that is exported with the constants of an instance hears of it. */
+/**
+ * This rejects if a loader mistakes it for a spec function, and calls it with an instance's
+ * constants.
+ */
 export const helper = async ({ times }: { readonly times: number }) => {
-  if (times === undefined) throw new Error("called with what is none of its business");
+  if (times === undefined) throw new Error("helper was called as a spec function");
 };
 
 export const counter = ({ most }: { readonly most: number }) =>
@@ -28,15 +32,18 @@ export const counter = ({ most }: { readonly most: number }) =>
 const upTo = (count: number) => instance(counter, { most: 6 }, { within: (s) => s.count <= count });
 export const narrow = instance(counter, { most: 6 }, { within: (s) => s.count < 3 });
 export const wide = instance(counter, { most: 6 }, { within: () => true });
-/** Alike to whoever cannot see what their bound encloses. */
-export const alike = upTo(2);
-export const other = upTo(4);
-export const twice = other;
-export const once = instance(counter, { most: 7 }, { within: () => true });
-export const again = once;
+/** These two differ only in the value that their bound captures. */
+export const upToTwo = upTo(2);
+export const upToFour = upTo(4);
+export const upToFourAlias = upToFour;
+export const aliased = instance(counter, { most: 7 }, { within: () => true });
+export const alias = aliased;
 
-const made = instance(counter, { most: 5 }, { name: "made" });
-export const unexported = { made };
+const hidden = instance(counter, { most: 5 }, { name: "made" });
+export const unexported = { hidden };
 
-/** Settled by whoever runs this module, and by no worker that imports it. */
-export const checked = check(once);
+/**
+ * A check at the top level. It settles in the main thread, but not in a worker that imports the
+ * module.
+ */
+export const checked = check(aliased);

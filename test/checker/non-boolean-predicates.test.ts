@@ -1,4 +1,5 @@
-// A predicate inside a property says true or false, too: what is taken for true because something stands there is green for ever.
+// Predicates inside a property must return booleans. If truthy values were accepted, a mistyped
+// property would always pass.
 import { expect, test } from "vitest";
 import { check } from "../../checker/check/check.ts";
 import type { Untyped } from "../../checker/model/schema/schema.ts";
@@ -26,11 +27,11 @@ const state = {
   client: mapOf(Client, record({ state: oneOf("idle", "busy"), done: range(0, 1) })),
 };
 
-/** By kind and name. */
-type Promises = Record<string, Record<string, (...given: Untyped[]) => unknown>>;
+/** Properties by kind and name. */
+type Properties = Record<string, Record<string, (...args: Untyped[]) => unknown>>;
 
-/** Clients that become busy, with promises that the types would refuse. */
-const clients = (promises: Promises) =>
+/** A spec of clients that become busy. Its properties may be ill-typed. */
+const clients = (properties: Properties) =>
   spec({
     name: "clients",
     state,
@@ -45,10 +46,10 @@ const clients = (promises: Promises) =>
       },
     },
     terminal: () => true,
-    ...promises,
+    ...properties,
   });
 
-const TABLE: Record<string, [() => Promises, RegExp]> = {
+const CASES: Record<string, [() => Properties, RegExp]> = {
   "implies inside every": [
     () => ({
       invariants: {
@@ -58,11 +59,11 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     }),
     /^clients: invariant no: implies: expected two functions of the state/,
   ],
-  "a word for some": [
+  "a string returned to some": [
     () => ({ invariants: { no: (s: Untyped) => Client.some((c) => s.client[c].state) } }),
     /^clients: invariant no: the predicate given to some of client returned "idle"\./,
   ],
-  "a function for filter": [
+  "a function returned to filter": [
     () => ({
       invariants: {
         no: (s: Untyped) =>
@@ -71,7 +72,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     }),
     /^clients: invariant no: the predicate given to filter of client returned a function\./,
   ],
-  "nothing for every": [
+  "undefined returned to every": [
     () => ({
       witnesses: {
         no: (s: Untyped) => Client.every((c) => void (s.client[c].done === 0) as never),
@@ -79,13 +80,13 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     }),
     /^clients: witness no: the predicate given to every of client returned nothing\./,
   ],
-  "a number for count, of steps": [
+  "a number returned to count in a step property": [
     () => ({
       steps: { no: (_: Untyped, s: Untyped) => Client.count((c) => s.client[c].done) === 0 },
     }),
     /^clients: step property no: the predicate given to count of client returned 0\./,
   ],
-  "a word for a premise": [
+  "a premise that returns a number": [
     () => ({
       invariants: {
         no: implies(((s: Untyped) => s.client[Client.values[0]].done) as never, () => true),
@@ -93,7 +94,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     }),
     /^clients: invariant no: the premise returned 0\./,
   ],
-  "a word for what raises an obligation": [
+  "a trigger of leadsTo that returns a string": [
     () => ({
       liveness: {
         no: leadsTo(((s: Untyped) => s.client[Client.values[0]].state) as never, () => false),
@@ -101,7 +102,7 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     }),
     /^liveness property no: the trigger returned "idle"\./,
   ],
-  "a number for what meets one": [
+  "a liveness goal that returns a number": [
     () => ({
       liveness: {
         no: infinitelyOften(((s: Untyped) => s.client[Client.values[0]].done + 1) as never),
@@ -109,15 +110,15 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
     }),
     /^liveness property no: the goal returned 1\./,
   ],
-  "a predicate for an obligation": [
+  "a predicate in place of a liveness property": [
     () => ({ liveness: { no: ((s: Untyped) => s.client[Client.values[0]].done === 0) as never } }),
     /^liveness property no: it returned true\. A liveness property must return eventually\(p\)/,
   ],
-  "an obligation that was never asked of the state": [
+  "a liveness property wrapped in a function": [
     () => ({ liveness: { no: (() => eventually(() => true)) as never } }),
     /^liveness property no: it returned a function\. A liveness property must return eventually\(p\)/,
   ],
-  "another obligation in another state": [
+  "a liveness property whose kind depends on the state": [
     () => ({
       liveness: {
         no: (s: Untyped) =>
@@ -130,21 +131,24 @@ const TABLE: Record<string, [() => Promises, RegExp]> = {
   ],
 };
 
-test.each(Object.entries(TABLE))("%s", async (_name, [promises, message]) => {
-  for (const engine of ["compiled", "reference"] as const) {
-    const result: Result = await check(
-      instance(() => clients(promises()), {}),
-      { engine },
-    );
-    expect([engine, result.verdict, result.message]).toEqual([
-      engine,
-      "error",
-      expect.stringMatching(message),
-    ]);
-  }
-});
+test.each(Object.entries(CASES))(
+  "both engines return an error for %s",
+  async (_name, [properties, message]) => {
+    for (const engine of ["compiled", "reference"] as const) {
+      const result: Result = await check(
+        instance(() => clients(properties()), {}),
+        { engine },
+      );
+      expect([engine, result.verdict, result.message]).toEqual([
+        engine,
+        "error",
+        expect.stringMatching(message),
+      ]);
+    }
+  },
+);
 
-const Collections = {
+const COLLECTIONS = {
   "a set in bits": { held: setOf(Client) },
   "a set in slots": { held: setOf(range(0, 1_000), { atMost: 2 }) },
   "messages ever sent": { held: sentMessages({ Ask: {} }) },
@@ -156,14 +160,14 @@ const Collections = {
   },
 };
 
-test.each(Object.entries(Collections))(
-  "the quantifiers of %s take no other word either",
+test.each(Object.entries(COLLECTIONS))(
+  "the quantifiers of %s reject a predicate that returns a string",
   async (name, held: Untyped) => {
     const first = name.startsWith("a set")
       ? Client.values[0]
       : { type: "Ask", from: Client.values[0], to: Client.values[0] };
     for (const quantifier of ["every", "some", "filter", "count"]) {
-      const of = () =>
+      const definition = () =>
         spec({
           name: "held",
           state: held,
@@ -174,7 +178,7 @@ test.each(Object.entries(Collections))(
           },
         });
       for (const engine of ["compiled", "reference"] as const) {
-        const { verdict, message } = await check(instance(of, {}), { engine });
+        const { verdict, message } = await check(instance(definition, {}), { engine });
         expect([engine, verdict, message]).toEqual([
           engine,
           "error",

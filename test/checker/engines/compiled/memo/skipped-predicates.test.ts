@@ -1,5 +1,6 @@
-// What bounds a state, or maps it to one of another spec, is asked after a step unless the step leaves alone all that this reads, in
-// states that it was never asked of, too: of initial ones, and of those that stand for others like them.
+// A bound or a refinement mapping is skipped after a step that writes nothing that it reads. That
+// must be sound even for states that its memo has not seen: initial states, and representatives
+// under symmetry.
 import { expect, test } from "vitest";
 import { check } from "../../../../../checker/check/check.ts";
 import {
@@ -18,7 +19,7 @@ import {
 
 const deadlockAllowed = "there is nothing more to count";
 
-/** Where nothing ever happens. */
+/** An abstract spec whose state never changes. */
 const still = () =>
   spec({
     name: "still",
@@ -27,7 +28,7 @@ const still = () =>
     actions: { stay: { effect: () => {} } },
   });
 
-/** Many initial states; of the later ones `low` reads what it never read of the earlier ones, and so does `still`. */
+/** The bound `low` and the mapping to `still` read `b` only in the later of many initial states. */
 const modes = ({ early, all }: { readonly early: number; readonly all: number }) =>
   spec({
     name: "modes",
@@ -54,7 +55,10 @@ const modes = ({ early, all }: { readonly early: number; readonly all: number })
     refines: { still: refinement(instance(still, {}), (s) => ({ n: s.mode === 0 ? 0 : s.b })) },
   });
 
-/** One node is marked, and elected after so many ticks; the state that stands for it may call it by the other's name. */
+/**
+ * A node is marked, and elected after `ticks` steps. The state's representative may swap the two
+ * nodes.
+ */
 const elects = ({ ticks }: { readonly ticks: number }) => {
   const Node = ids("node", 2);
   return spec({
@@ -123,23 +127,28 @@ const CASES: Readonly<Record<string, Instance<AnySpec>>> = {
   ),
 };
 
-const told = async (
-  one: Instance<AnySpec>,
+const checkWith = async (
+  subject: Instance<AnySpec>,
   properties: readonly string[],
   engine: "compiled" | "reference",
 ) => {
-  const { verdict, states, generated, cut } = await check(one, { engine, properties });
+  const { verdict, states, generated, cut } = await check(subject, { engine, properties });
   return { verdict, states, generated, cut };
 };
 
-test.each(Object.entries(CASES))("both engines find the same within bounds: %s", async (_, one) => {
-  const witnesses = Object.keys(one.spec.witnesses ?? {});
-  expect(await told(one, witnesses, "compiled")).toEqual(await told(one, witnesses, "reference"));
-});
+test.each(Object.entries(CASES))(
+  "both engines apply a bound in the same way to %s",
+  async (_, subject) => {
+    const witnesses = Object.keys(subject.spec.witnesses ?? {});
+    expect(await checkWith(subject, witnesses, "compiled")).toEqual(
+      await checkWith(subject, witnesses, "reference"),
+    );
+  },
+);
 
-test("both engines find the same where another spec is refined", async () => {
-  const one = instance(modes, { early: 1_300, all: 3_000 }, { deadlockAllowed });
-  const compiled = await told(one, ["still"], "compiled");
+test("both engines find a refinement violation that starts from a late initial state", async () => {
+  const subject = instance(modes, { early: 1_300, all: 3_000 }, { deadlockAllowed });
+  const compiled = await checkWith(subject, ["still"], "compiled");
   expect(compiled).toMatchObject({ verdict: "violated" });
-  expect(compiled).toEqual(await told(one, ["still"], "reference"));
+  expect(compiled).toEqual(await checkWith(subject, ["still"], "reference"));
 });

@@ -1,4 +1,5 @@
-// A crew whose threads are all this one: they do their duties in turn, so that what each does first can be chosen.
+// A worker pool whose workers run in turn on the calling thread, which makes parallel searches
+// deterministic.
 
 import {
   DEFAULT_TUNING,
@@ -19,8 +20,8 @@ import type {
 } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import type { Model } from "../../../../../checker/model/definition/model.ts";
 
-/** From the first state on, in windows and chunks of few states. */
-export const AT_ONCE: PoolTuning = {
+/** Starts the workers at the first state, with very small windows and chunks. */
+export const EAGER_POOL: PoolTuning = {
   minQueue: 0,
   minSteadyMs: 0,
   longQueue: Number.POSITIVE_INFINITY,
@@ -40,86 +41,89 @@ export const AT_ONCE: PoolTuning = {
   maxCandidates: 1_000,
 };
 
-export class OneThread implements WorkerPool {
+export class InProcessPool implements WorkerPool {
   readonly workerCount: number;
   readonly tuning: PoolTuning;
-  /** The index that all share. */
+  /** The shared hash table. */
   table: Int32Array = new Int32Array();
   storedEarly = 0;
   readonly #model: Model;
-  readonly #ofMembers: Tuning;
+  readonly #workerTuning: Tuning;
   readonly #share: number;
-  #board: ControlBlock | undefined;
-  #members: readonly SearchWorker[] = [];
-  #numbers: number[][] = [];
-  #mishaps: ExpansionError[] = [];
+  #controlBlock: ControlBlock | undefined;
+  #workers: readonly SearchWorker[] = [];
+  #probeResults: number[][] = [];
+  #errors: ExpansionError[] = [];
 
-  /** The members survey this share of each window. If they leave a chunk to the search's own thread, it stores chunks early. */
+  /**
+   * The workers expand `share` of each window. If they leave chunks to the main thread, it stores
+   * chunks early.
+   */
   constructor(
     model: Model,
     threads: number,
-    pace = AT_ONCE,
-    ofMembers = DEFAULT_TUNING,
+    tuning = EAGER_POOL,
+    workerTuning = DEFAULT_TUNING,
     share = 1,
   ) {
     this.#share = share;
     this.#model = model;
     this.workerCount = threads - 1;
-    this.tuning = pace;
-    this.#ofMembers = ofMembers;
+    this.tuning = tuning;
+    this.#workerTuning = workerTuning;
   }
 
   start(): void {
-    this.#members = Array.from(
+    this.#workers = Array.from(
       { length: this.workerCount },
-      () => new SearchWorker(this.#model, this.#ofMembers),
+      () => new SearchWorker(this.#model, this.#workerTuning),
     );
   }
   pollBuilds(): readonly BuildResult[] {
-    return this.#members.map(({ fingerprint }) => ({ fingerprint }));
+    return this.#workers.map(({ fingerprint }) => ({ fingerprint }));
   }
-  join(invitation: JoinRequest): void {
-    this.table = invitation.memory.table;
-    this.#board = invitation.block;
-    this.#numbers = this.#members.map((member, i) => member.join(invitation, i + 1));
+  join(request: JoinRequest): void {
+    this.table = request.memory.table;
+    this.#controlBlock = request.block;
+    this.#probeResults = this.#workers.map((worker, i) => worker.join(request, i + 1));
   }
   pollProbes(): readonly (readonly number[])[] {
-    return this.#numbers;
+    return this.#probeResults;
   }
   sendMemory(memory: SharedTable): void {
     this.table = memory.table;
-    for (const member of this.#members) member.adopt(memory);
+    for (const worker of this.#workers) worker.adopt(memory);
   }
-  startPhase(duty: Parameters<WorkerPool["startPhase"]>[0]): void {
-    const { control } = this.#board!;
-    const kept = control[CONTROL.activeChunks];
-    if (duty === "expand") control[CONTROL.activeChunks] = Math.floor(kept * this.#share);
-    else if (duty === "probe")
+  startPhase(phase: Parameters<WorkerPool["startPhase"]>[0]): void {
+    const { control } = this.#controlBlock!;
+    const activeChunks = control[CONTROL.activeChunks];
+    if (phase === "expand") control[CONTROL.activeChunks] = Math.floor(activeChunks * this.#share);
+    else if (phase === "probe")
       this.storedEarly += control[CONTROL.storedEarly] - control[CONTROL.stored];
-    for (const member of this.#members) this.#mishaps.push(...member.runPhase(duty));
-    if (control[CONTROL.activeChunks] < kept)
+    for (const worker of this.#workers) this.#errors.push(...worker.runPhase(phase));
+    if (control[CONTROL.activeChunks] < activeChunks)
       [control[CONTROL.cursor], control[CONTROL.activeChunks]] = [
         control[CONTROL.activeChunks],
-        kept,
+        activeChunks,
       ];
   }
   waitForPhase(): boolean {
     return true;
   }
   sampled(): readonly string[] {
-    return this.#members.flatMap((member) => member.sampled);
+    return this.#workers.flatMap((worker) => worker.sampled);
   }
-  createReplacement(): OneThread {
-    return new OneThread(
+  createReplacement(): InProcessPool {
+    return new InProcessPool(
       this.#model,
       this.workerCount + 1,
       this.tuning,
-      this.#ofMembers,
+      this.#workerTuning,
       this.#share,
     );
   }
   takeErrors(): readonly ExpansionError[] {
-    return this.#mishaps.splice(0);
+    return this.#errors.splice(0);
   }
   async end(): Promise<void> {}
 }

@@ -1,0 +1,36 @@
+import { buildModel } from "../../checker/model/definition/build-model.ts";
+import type { Model } from "../../checker/model/definition/model.ts";
+import { catalogue } from "../../specs/index.ts";
+import type { AnySpec, Instance } from "../../specs/language/index.ts";
+import { isInstance } from "../support/is-instance.ts";
+
+type CatalogueInstance = Instance<AnySpec> & { readonly mutant?: string };
+
+/**
+ * For each protocol, lists the instances with at most `maxStates` states, smallest first, and their
+ * mutants.
+ */
+export const loadSmallInstances = (
+  maxStates: number,
+): Promise<{ instances: CatalogueInstance[]; mutants: CatalogueInstance[] }[]> =>
+  Promise.all(
+    catalogue.map(async ({ load }) => {
+      const all = Object.values(await load()).filter(isInstance);
+      const size = ({ options }: CatalogueInstance) =>
+        options.expect?.states ?? Number.POSITIVE_INFINITY;
+      const instances = all
+        .filter((instance) => instance.mutant === undefined && size(instance) <= maxStates)
+        .sort((a, b) => size(a) - size(b));
+      const mutants = all.filter(
+        (instance) =>
+          instance.mutant !== undefined &&
+          instances.some(({ target }) => target === instance.target),
+      );
+      return { instances, mutants };
+    }),
+  );
+
+export const withoutLiveness = (instance: Instance<AnySpec>): Model => ({
+  ...buildModel(instance),
+  liveness: [],
+});
