@@ -4,6 +4,15 @@ import type * as node from "./files.ts";
 /** Texts by absolute path. The playground adds a spec's files, so that reports can quote them. */
 export const memoryFiles: Map<string, string> = new Map();
 
+let parser: ReturnType<typeof node.loadParser>;
+
+/** The parser is too large for every bundle, so the playground supplies it along with its files. */
+export const setParser = (parse: typeof parser): void => {
+  parser = parse;
+};
+
+export const loadParser: typeof node.loadParser = () => parser;
+
 export const PACKAGE_ROOT: typeof node.PACKAGE_ROOT = "/node_modules/quorate/";
 
 export const getWorkingDirectory: typeof node.getWorkingDirectory = () => "/";

@@ -1,6 +1,8 @@
 // Paths and files, for reports that quote a spec's source. Browsers get files.browser.ts instead.
 import { existsSync, readFileSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
 import { fileURLToPath } from "node:url";
+import type { parse } from "@babel/parser";
 
 export { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
 
@@ -15,3 +17,7 @@ export const isFile = (path: string): boolean => existsSync(path) && statSync(pa
 
 /** Throws if the file cannot be read. */
 export const readTextFile = (path: string): string => readFileSync(path, "utf8");
+
+/** The parser is slow to load, so only a report that quotes source loads it. */
+export const loadParser = (): typeof parse | undefined =>
+  createRequire(import.meta.url)("@babel/parser").parse;

@@ -1,62 +1,40 @@
 // Recovers source text as its author wrote it. The text of a running function has been through a
 // compiler, which changes spacing, quotes and names.
+
+import type { Node } from "@babel/types";
 import { readModuleSources } from "../../loader/source-text.ts";
-
-const OPENING = "([{";
-const CLOSING = ")]}";
-
-/** Returns an entry of an object literal, from its key to the comma or bracket that ends it. */
-export const sliceEntry = (text: string, start: number): string =>
-  text.slice(start, findEntryEnd(text, start));
-
-/** Like `sliceEntry`, but removes the indentation of the entry's first line from the others. */
-export const sliceDedentedEntry = (text: string, start: number): string => {
-  const line = text.slice(text.lastIndexOf("\n", start) + 1);
-  return dedent(sliceEntry(text, start), line.length - line.trimStart().length);
-};
-
-const findEntryEnd = (text: string, start: number): number => {
-  let depth = 0;
-  for (let i = start; i < text.length; i++) {
-    const skipped = skipStringOrComment(text, i);
-    if (skipped > i) i = skipped - 1;
-    else if (OPENING.includes(text[i])) depth++;
-    else if (CLOSING.includes(text[i]) && --depth < 0) return i;
-    else if (depth === 0 && (text[i] === "," || text[i] === ";")) return i;
-  }
-  return text.length;
-};
-
-/**
- * Returns the end of the string or comment that starts at `i`, or `i` if there is none. Regular
- * expression literals are not recognized.
- */
-const skipStringOrComment = (text: string, i: number): number => {
-  const end = (mark: string, from: number) => {
-    const found = text.indexOf(mark, from);
-    return found < 0 ? text.length : found + mark.length;
-  };
-  if (text.startsWith("//", i)) return end("\n", i);
-  if (text.startsWith("/*", i)) return end("*/", i + 2);
-  if (!"\"'`".includes(text[i])) return i;
-  let close = i + 1;
-  while (close < text.length && text[close] !== text[i]) close += text[close] === "\\" ? 2 : 1;
-  return close + 1;
-};
-
-const dedent = (text: string, indent: number): string =>
-  text
-    .trimEnd()
-    .split("\n")
-    .map((line, i) => (i > 0 && line.slice(0, indent).trim() === "" ? line.slice(indent) : line))
-    .join("\n");
+import { listChildren, parseSource } from "./syntax-tree.ts";
 
 /**
  * Finds the body of a compiled arrow function in the source. The comparison ignores what a compiler
  * changes: whitespace, parentheses, the kind of quotes, and trailing commas.
  */
-export const findOriginalText = (predicate: string, source: string): string | undefined =>
-  findBody(predicate, source) ?? findBody(undoRenaming(predicate, source), source);
+export const findOriginalText = (
+  predicate: string,
+  source: string,
+  within?: Node,
+): string | undefined => {
+  const base = within?.start ?? 0;
+  const searched = source.slice(base, within?.end ?? source.length);
+  const { text, offsets } = normalize(searched);
+  for (const variant of new Set([predicate, undoRenaming(predicate, searched)])) {
+    const body = normalize(variant.replace(ARROW_PARAMETERS, "")).text;
+    if (body === "") continue;
+    for (let at = text.indexOf(body); at >= 0; at = text.indexOf(body, at + 1)) {
+      const end = at + body.length;
+      const node = findMatchedNode(within ?? parseSource(source), {
+        before: base + (offsets[at - 1] ?? -1),
+        first: base + offsets[at],
+        last: base + offsets[end - 1],
+        after: base + (offsets[end] ?? searched.length),
+      });
+      if (node) return source.slice(node.start!, node.end!).replace(/\s+/g, " ");
+    }
+  }
+  return undefined;
+};
+
+const ARROW_PARAMETERS = /^(?:\([^=]*\)|[^\s=(]+)\s*=>/;
 
 /** A compiler renames a parameter `n` to `n2` if another `n` is in scope. */
 const undoRenaming = (predicate: string, source: string): string =>
@@ -64,12 +42,18 @@ const undoRenaming = (predicate: string, source: string): string =>
     new RegExp(`\\b${name}\\b`).test(source) ? name : written,
   );
 
-const findBody = (predicate: string, source: string): string | undefined => {
-  const body = normalize(predicate.replace(/^[^=]*=>/, "")).text;
-  const whole = normalize(source);
-  const at = body === "" ? -1 : whole.text.indexOf(body);
-  if (at < 0) return undefined;
-  return sliceBalanced(source, whole.offsets[at], whole.offsets[at + body.length - 1] + 1);
+/** The offsets of a match's first and last characters, and of the compared characters around it. */
+type Match = Readonly<Record<"before" | "first" | "last" | "after", number>>;
+
+/** Finds the largest expression or block that is exactly the match. A match in a comment has none. */
+const findMatchedNode = (node: Node | undefined, match: Match): Node | undefined => {
+  if (node === undefined) return undefined;
+  const isExact = match.before < node.start! && node.end! <= match.after;
+  if (isExact && node.type !== "ExpressionStatement") return node;
+  const child = listChildren(node).find(
+    ({ start, end }) => start! <= match.first && match.last < end!,
+  );
+  return findMatchedNode(child, match);
 };
 
 /** Strips what a compiler may change. `offsets` maps each remaining character back to `text`. */
@@ -111,17 +95,6 @@ export const decodeEscapes = (text: string): string =>
 const isNonNullAssertion = (text: string, i: number): boolean =>
   text[i] === "!" && /[\w)\]]/.test(text[i - 1] ?? "") && /[\s.,;)\]]/.test(text[i + 1] ?? " ");
 
-/** Extends a slice on either side until its parentheses are balanced. */
-const sliceBalanced = (text: string, start: number, end: number): string => {
-  let [from, to] = [start, end];
-  const count = (mark: string) => text.slice(from, to).split(mark).length - 1;
-  while (count("(") > count(")") && /^[\s,!]*\)/.test(text.slice(to)))
-    to = text.indexOf(")", to) + 1;
-  while (count(")") > count("(") && /\(\s*$/.test(text.slice(0, from)))
-    from = text.lastIndexOf("(", from - 1);
-  return text.slice(from, to).replace(/\s+/g, " ").trim();
-};
-
 /** Returns the source text of a compiled condition, or undefined if it is not found. */
 export type OriginalTextFinder = (condition: string) => string | undefined;
 
@@ -131,10 +104,14 @@ export const createOriginalTextFinder = (module: string | undefined): OriginalTe
   let texts: readonly string[] | undefined;
   return (condition) => {
     texts ??= readModuleSources(module).map(({ text }) => text);
-    for (const text of texts) {
-      const found = findOriginalText(condition, text);
-      if (found !== undefined) return found;
-    }
-    return undefined;
+    return findInAnyText(condition, texts);
   };
+};
+
+export const findInAnyText = (condition: string, texts: readonly string[]): string | undefined => {
+  for (const text of texts) {
+    const found = findOriginalText(condition, text);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 };

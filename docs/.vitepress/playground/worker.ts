@@ -1,7 +1,8 @@
 // The Web Worker that runs one check. sandbox.ts starts it, and prepare.ts bundles it.
+import { parse } from "@babel/parser";
 import { check } from "../../../checker/check/check.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
-import { memoryFiles, resolve } from "../../../checker/platform/files.browser.ts";
+import { memoryFiles, resolve, setParser } from "../../../checker/platform/files.browser.ts";
 import { NO_COLORS } from "../../../checker/report/colors.ts";
 import { createReportContext } from "../../../checker/report/context.ts";
 import { buildTraceData, createPageSources } from "../../../checker/report/page/trace-data.ts";
@@ -15,6 +16,8 @@ import type { CheckRequest, Outcome, SourceLocation, WorkerMessage } from "./typ
 
 /** Ends a search as incomplete before the browser ends the tab. */
 const MAX_MEMORY_MIB = 1_024;
+
+setParser(parse);
 
 const send = (message: WorkerMessage): void => postMessage(message);
 

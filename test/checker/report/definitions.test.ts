@@ -148,7 +148,7 @@ describe("a property is found where it is written", () => {
         { name: "vote" },
         house,
       )("agreement")?.text,
-    ).toBe("agreement: (((");
+    ).toBeUndefined();
     expect(
       createDefinitionFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment"),
     ).toBeUndefined();
