@@ -34,3 +34,9 @@ export const withoutLiveness = (instance: Instance<AnySpec>): Model => ({
   ...buildModel(instance),
   liveness: [],
 });
+
+/** Lists every instance and mutant of the catalogue. */
+export const loadAllInstances = async (): Promise<CatalogueInstance[]> => {
+  const modules = await Promise.all(catalogue.map(({ load }) => load()));
+  return modules.flatMap((exported) => Object.values(exported).filter(isInstance));
+};

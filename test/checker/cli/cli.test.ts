@@ -7,7 +7,6 @@ import { describe, expect, test } from "vitest";
 import { catalogue } from "../../../specs/index.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { expectGolden } from "../../golden.ts";
-import { isLarge } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { LIGHT_SPEC, transcript } from "./fixtures.ts";
@@ -286,21 +285,6 @@ const started = (name) => {
     expect(stdout).toMatch(/^incomplete counters\/endless0 states=\d+/m);
     expect(stderr).toMatch(/^interrupted: /m);
     expect(stderr).toMatch(new RegExp(`^not started: .*counters/${endless.at(-1)}$`, "m"));
-    expect(status).toBe(3);
-  });
-
-  // The second thread joins only after a few seconds.
-  test.runIf(isLarge)("stops all threads of a parallel search", async () => {
-    const target = ["two-phase-commit", "--constants", '{"resourceManagers":11}'];
-    const { child, ended } = spawnCli(cwd, "check", ...target, "--workers", "2", "--json");
-    setTimeout(() => child.kill("SIGINT"), 10_000);
-    const { status, stdout, stderr } = await ended;
-    expect(JSON.parse(stdout)).toMatchObject({
-      verdict: "incomplete",
-      stoppedBy: "interrupted",
-      workers: { asked: 2, used: 2 },
-    });
-    expect(stderr).toMatch(/^interrupted: .*\n$/);
     expect(status).toBe(3);
   });
 });

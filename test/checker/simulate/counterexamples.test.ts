@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
-import type { SimulateProgress } from "../../../checker/simulate/simulate-result.ts";
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
@@ -41,15 +40,6 @@ describe("simulate finds a catalogue mutant, and shrinks the trace to the shorte
     expect(result.found).toMatchObject({ shown: mutant.after, isShortest: true });
     expect(result.found!.actions).toBeGreaterThanOrEqual(mutant.after!);
     expect(replay(trace, mutant)).toMatchObject({ confirmed: true });
-  });
-
-  test.runIf(isLarge)("a long run is shrunk to less than half its length", async () => {
-    const mutant = mutants.find(
-      (candidate) => candidate.mutant === "a snapshot is taken of what is not committed",
-    )!;
-    const result = await simulate(mutant, { seed: 1, guide: "rare", properties: [mutant.breaks] });
-    expect(result.found!.actions).toBeGreaterThan(2 * mutant.after!);
-    expect(result.found!.shown).toBe(mutant.after);
   });
 });
 
@@ -98,39 +88,6 @@ test("the trace to a witness that throws is shrunk to the shortest, for every se
     });
     expect(violations[0].steps.map(({ action }) => action)).toEqual(["init", "leap", "up"]);
   }
-});
-
-describe.runIf(isLarge)("interrupted shrinking", () => {
-  test("returns the shortest trace so far, which replays", async () => {
-    const mutant = mutants.find(
-      (candidate) => candidate.mutant === "a snapshot is taken of what is not committed",
-    )!;
-    const controller = new AbortController();
-    const reports: NonNullable<SimulateProgress["shrinking"]>[] = [];
-    const onProgress = ({ shrinking }: SimulateProgress) => {
-      if (shrinking === undefined) return;
-      reports.push(shrinking);
-      controller.abort();
-    };
-    const options = {
-      seed: 1,
-      guide: "rare",
-      properties: [mutant.breaks],
-      signal: controller.signal,
-      onProgress,
-    } as const;
-    const { verdict, found, violations } = await simulate(mutant, options);
-    expect({ verdict, stoppedBy: found?.stoppedBy, isShortest: found?.isShortest }).toEqual({
-      verdict: "violated",
-      stoppedBy: "interrupted",
-      isShortest: false,
-    });
-    expect(reports).toHaveLength(1);
-    expect(reports[0].actions).toBe(found!.actions);
-    expect(reports[0].shown).toBeGreaterThanOrEqual(found!.shown);
-    expect(violations[0].steps.length - 1).toBe(found!.shown);
-    expect(replay(violations[0], mutant)).toMatchObject({ confirmed: true });
-  });
 });
 
 describe("simulate finds the same violations as check in a small spec", () => {

@@ -1,11 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { replay } from "../../../checker/check/replay.ts";
-import type { Guide } from "../../../checker/simulate/guide.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import type { SimulateResult } from "../../../checker/simulate/simulate-result.ts";
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
-import * as raft from "../../../specs/consensus/raft/raft.instances.ts";
 import { instance, oneOf, range, record, spec } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
 import { endless, erroneous, good } from "../cli/specs/counters.ts";
@@ -112,29 +110,6 @@ describe("the uniform guide", () => {
       }
     },
   );
-});
-
-describe.runIf(isLarge)("guides", () => {
-  test("rare reaches a witness that uniform runs seldom reach", async () => {
-    const share = async (guide: "uniform" | "rare") => {
-      const { witnesses, runs } = await simulate(raft.three, { seed: 1, runs: 2_000, guide });
-      return witnesses.committed / runs;
-    };
-    expect(await share("uniform")).toBeLessThan(0.02);
-    expect(await share("rare")).toBeGreaterThan(0.05);
-  });
-
-  test("fresh visits more states than uniform, and swarm at least half as many", async () => {
-    const distinct = async (guide: Guide) =>
-      (await simulate(raft.readIndex, { seed: 1, runs: 2_000, guide })).distinct;
-    const [uniform, swarm, fresh] = [
-      await distinct("uniform"),
-      await distinct("swarm"),
-      await distinct("fresh"),
-    ];
-    expect(swarm).toBeGreaterThan(0.5 * uniform);
-    expect(fresh).toBeGreaterThan(1.2 * uniform);
-  });
 });
 
 describe("simulate", () => {

@@ -7,7 +7,6 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { Simulator } from "../../../checker/simulate/simulator.ts";
 import { catalogue } from "../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
 import { isInstance } from "../../support/is-instance.ts";
 import { instanceOf, plans } from "../engines/compiled/random/plan.ts";
 import { nested } from "../engines/compiled/specimens/maps.ts";
@@ -59,24 +58,21 @@ describe("the simulator agrees with the reference engine on each language featur
   );
 });
 
-describe.runIf(isLarge)(
-  "the simulator agrees with the reference engine on the catalogue, with generated code",
-  async () => {
-    const modules = await Promise.all(catalogue.map(({ load }) => load()));
-    const instances = modules
-      .map((exported) => Object.values(exported).find(isInstance))
-      .filter((value): value is Instance<AnySpec> => value !== undefined);
-    test.for(instances.map((subject) => [subject.target, subject] as const))(
-      "%s",
-      { timeout: 120_000 },
-      ([, subject]) => {
-        const { failingRun, sampler } = simulateAndCompare(subject, 200, 25, COMPARE_SOME);
-        expect(failingRun?.failure).toBeUndefined();
-        expect(sampler.states).toBeGreaterThan(10);
-      },
-    );
-  },
-);
+describe("the simulator agrees with the reference engine on the catalogue, with generated code", async () => {
+  const modules = await Promise.all(catalogue.map(({ load }) => load()));
+  const instances = modules
+    .map((exported) => Object.values(exported).find(isInstance))
+    .filter((value): value is Instance<AnySpec> => value !== undefined);
+  test.for(instances.map((subject) => [subject.target, subject] as const))(
+    "%s",
+    { timeout: 120_000 },
+    ([, subject]) => {
+      const { failingRun, sampler } = simulateAndCompare(subject, 200, 25, COMPARE_SOME);
+      expect(failingRun?.failure).toBeUndefined();
+      expect(sampler.states).toBeGreaterThan(10);
+    },
+  );
+});
 
 test("the simulator agrees with the reference engine on random specs", {
   timeout: 600_000,

@@ -25,7 +25,9 @@ afterAll(() => database.close());
 const expectAgreement = async (model: Model, keepGoing = false) => {
   const expected = await runOnOneThread(model, { keepGoing });
   const batch =
-    expected.states !== undefined ? Math.max(2, Math.ceil(expected.states / (expected.depth + 1) / 2)) : 8;
+    expected.states !== undefined
+      ? Math.max(2, Math.ceil(expected.states / (expected.depth + 1) / 2))
+      : 8;
   expect(await runOnCluster(database, model, { batch, keepGoing })).toEqual(expected);
 };
 
@@ -45,9 +47,8 @@ test("a worker that repeats a job finds the same successors", () => {
   }
 });
 
-test.runIf(isLarge)("a cluster matches one thread with symmetry", () =>
-  expectAgreement(buildModel(commit(5), undefined, true)),
-);
+test("a cluster matches one thread with symmetry", () =>
+  expectAgreement(buildModel(commit(isLarge ? 5 : 2), undefined, true)));
 
 test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 0))(
   "a cluster matches one thread: %s",
@@ -62,13 +63,13 @@ for (const { instances, mutants } of isLarge ? await loadSmallInstances(2_000) :
     test(`a cluster matches one thread on ${subject.target} ${subject.mutant ?? ""}`, () =>
       expectAgreement(withoutLiveness(subject)));
 
-test.runIf(isLarge)("a cluster matches one thread on random specs", async () => {
+test("a cluster matches one thread on random specs", async () => {
   const agrees = fc.asyncProperty(plans, async (plan) => {
     const model = buildModel(instanceOf(plan));
     fc.pre((await runOnOneThread(model, { keepGoing: true, states: 500 })).ending !== "states");
     await expectAgreement(model, true);
   });
-  await fc.assert(agrees, { numRuns: 60, seed: 1, endOnFailure: true });
+  await fc.assert(agrees, { numRuns: isLarge ? 60 : 2, seed: 1, endOnFailure: true });
 });
 
 test("the limit on states ends the search after the depth that passes it", async () => {

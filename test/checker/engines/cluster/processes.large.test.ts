@@ -1,6 +1,6 @@
 // Runs `quorate check --cluster` and `quorate worker` as processes, against a temporary Redis.
 
-import { cpSync, existsSync, mkdtempSync, readdirSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { built } from "../../../build.setup.ts";
@@ -50,9 +50,10 @@ const waitForStderr = ({ child }: ReturnType<typeof spawnCli>, text: string) =>
   );
 
 const createProject = async () => {
-  const redis = await startRealServer(realServer!);
+  if (realServer === undefined) throw new Error("Install redis-server to run this test.");
+  const redis = await startRealServer(realServer);
   onTestFinished(() => redis.close());
-  const cwd = mkdtempSync(join(base, "project-"));
+  const cwd = temporaryFolder("test", base);
   writeFileSync(join(cwd, "grid.mts"), GRID);
   setLimit(cwd, 10);
   const store = join(cwd, "store");
@@ -73,7 +74,7 @@ const createProject = async () => {
   };
 };
 
-describe.skipIf(realServer === undefined)("a cluster with a real Redis server", () => {
+describe("a cluster with a real Redis server", () => {
   test("two workers match one thread, leave no files, and exit on SIGTERM", async () => {
     const { worker, check, checkLocally, store } = await createProject();
     const workers = [worker(), worker()];

@@ -1,6 +1,7 @@
 // Builds the state graph of a model with each engine, so that tests can compare every state and
 // edge.
 
+import { expect } from "vitest";
 import { createKernel, type Kernel } from "../../../../checker/engines/compiled/kernel/kernel.ts";
 import type { KernelListener } from "../../../../checker/engines/compiled/kernel/listener.ts";
 import { NO_OP_LISTENER } from "../../../../checker/engines/compiled/kernel/listener.ts";
@@ -222,4 +223,13 @@ export const toComparable = (graph: Graph, mode: StepMode): Partial<Graph> => {
   if (mode !== "generated") return graph;
   const { taken: __, failure, ...stored } = counted;
   return failure ? { ...stored, failure: { ...failure, action: "" } } : counted;
+};
+
+/** Asserts that every step mode of the compiled engine builds the reference engine's graph. */
+export const expectSameGraph = (model: Model, maxStates: number): void => {
+  const reference = referenceGraph(model, maxStates);
+  for (const mode of STEP_MODES)
+    expect(toComparable(compiledGraph(model, mode, maxStates), mode), mode).toEqual(
+      toComparable(reference, mode),
+    );
 };

@@ -9,7 +9,6 @@ import { getLoader } from "../../../../checker/model/definition/initial-list.ts"
 import type { CheckOptions, Progress } from "../../../../checker/result.ts";
 import {
   boolean,
-  ids,
   instance,
   listOf,
   mapOf,
@@ -21,54 +20,12 @@ import {
   spec,
   tuple,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { createCounters, Digit, Node } from "./many-initial-states.ts";
 import { runCompiled, runReference, runToEnd, summarizeSearch, UNLIMITED } from "./summary.ts";
-
-const Node = ids("node", 2);
-const deadlockAllowed = "the counters run down";
-const Digit = range(0, 16);
-
-interface Flaws {
-  /** The sum of the counters that the invariant forbids. */
-  readonly forbidden?: number;
-  readonly isLastInvalid?: boolean;
-  readonly accepts?: "none" | "ordered";
-}
-
-/** 4,913 choices, of which the guard accepts a few hundred, with duplicates. */
-const counters = ({ forbidden, isLastInvalid, accepts }: Flaws) =>
-  spec({
-    name: "counters",
-    symmetric: [Node],
-    state: { count: mapOf(Node, Digit), isOdd: boolean },
-    init: {
-      params: { a: Digit, b: Digit, c: Digit },
-      guard: (s, { a, b, c }) =>
-        c > 13 &&
-        s.count[Node.values[0]] + b > 22 &&
-        accepts !== "none" &&
-        (accepts !== "ordered" || a <= b),
-      state: ({ a, b, c }) => ({
-        count: (node) => (node === Node.values[0] ? a : b),
-        isOdd: isLastInvalid && a + b + c === 48 ? (2 as never) : c % 2 === 1,
-      }),
-    },
-    actions: {
-      down: {
-        params: { node: Node },
-        guard: (s, { node }) => s.count[node] > 10,
-        effect: (s, { node }) => void s.count[node]--,
-      },
-    },
-    invariants: { allowed: (s) => s.count[Node.values[0]] + s.count[Node.values[1]] !== forbidden },
-  });
-
-const create = (flaws: Flaws = {}, options = {}) =>
-  instance(counters, flaws, { deadlockAllowed, ...options });
 
 describe("a lazy list of initial states", () => {
   test("has the states in declared order, whether it is iterated or indexed", () => {
-    const { initials } = buildModel(create());
+    const { initials } = buildModel(createCounters());
     const digits = Digit.values;
     const expected = digits.flatMap((a) =>
       digits.flatMap((b) => (a + b > 22 ? [14, 15, 16].map((c) => [a, b, c % 2 === 1]) : [])),
@@ -83,19 +40,19 @@ describe("a lazy list of initial states", () => {
   });
 
   test.for([
-    ["to the end", create(), UNLIMITED, "exhausted"],
-    ["on a violation", create({ forbidden: 30 }), UNLIMITED, "violated"],
+    ["to the end", createCounters(), UNLIMITED, "exhausted"],
+    ["on a violation", createCounters({ forbidden: 30 }), UNLIMITED, "violated"],
     [
       "within a bound",
-      create({}, { within: (s: { isOdd: boolean }) => s.isOdd }),
+      createCounters({}, { within: (s: { isOdd: boolean }) => s.isOdd }),
       UNLIMITED,
       "exhausted",
     ],
-    ["at a limit on states", create(), { ...UNLIMITED, states: 50 }, "states"],
-    ["on an invalid state", create({ isLastInvalid: true }), UNLIMITED, "gives isOdd as 2"],
+    ["at a limit on states", createCounters(), { ...UNLIMITED, states: 50 }, "states"],
+    ["on an invalid state", createCounters({ isLastInvalid: true }), UNLIMITED, "gives isOdd as 2"],
     [
       "on a guard that is never true",
-      create({ accepts: "none" }),
+      createCounters({ accepts: "none" }),
       UNLIMITED,
       "false for all 4913 choices",
     ],
@@ -107,7 +64,7 @@ describe("a lazy list of initial states", () => {
   });
 
   test("the search recovers if it is interrupted while it adds initial states", () => {
-    const model = buildModel(create());
+    const model = buildModel(createCounters());
     const search = createCompiledSearch(model);
     while (search.states < 40) search.advance(0, UNLIMITED);
     search.recover();
@@ -115,7 +72,7 @@ describe("a lazy list of initial states", () => {
   });
 
   test("is not added again when a checkpoint is resumed", () => {
-    const model = buildModel(create());
+    const model = buildModel(createCounters());
     const first = createCompiledSearch(model);
     while (first.queue === first.states) first.advance(0, UNLIMITED);
     const resumed = createCompiledSearch(model);
@@ -132,21 +89,12 @@ describe("a lazy list of initial states", () => {
     [undefined, "verified"],
     ["ordered", "error"],
   ] as const)("its symmetry is checked; the guard accepts: %s", async ([accepts, verdict]) => {
-    const subject = create(accepts && { accepts }, { symmetry: true });
+    const subject = createCounters(accepts && { accepts }, { symmetry: true });
     const { states, message } = await check(subject, { engine: "reference" });
     const compiled = await check(subject);
     expect([compiled.verdict, compiled.message]).toEqual([verdict, message]);
     if (verdict === "verified") expect(compiled.states).toBe(states);
   });
-
-  test.runIf(isLarge).for([{ engine: "symbolic" }, { partialOrder: true }] as const)(
-    "is listed first for %o",
-    async (options) => {
-      expect(await check(create({ forbidden: 20 }), options)).toMatchObject({
-        verdict: "violated",
-      });
-    },
-  );
 });
 
 describe("a billion initial states", () => {

@@ -20,7 +20,7 @@ import {
   sentMessages,
   spec,
 } from "../../../../../specs/language/index.ts";
-import { hugeSentSet, oneSentSet } from "../../../../bench/styles.specs.ts";
+import { oneSentSet } from "../../../../bench/styles.specs.ts";
 import { isLarge } from "../../../../large.ts";
 import {
   BATCHED,
@@ -97,10 +97,6 @@ test.for([
   ],
 ] as const)("the engines agree %s", ([, subject]) => {
   expectAgreement(subject);
-});
-
-test.runIf(isLarge)("the engines agree on Multi-Paxos with 12,215 possible messages", () => {
-  expectAgreement(hugeSentSet, { ...UNLIMITED, states: 3_000 });
 });
 
 test("actions stay memoized, so WebAssembly expands states", () => {
@@ -185,13 +181,13 @@ describe("a million possible messages", () => {
     expect(expectAgreement(endless)).toMatchObject({ status: "exhausted", findings: [] });
   });
 
-  test.runIf(isLarge)("the engines agree on a late violation of a step property", () => {
+  test("the engines agree on a late violation of a step property", () => {
     expect(expectAgreement(instance(ticks, { last: 33 }))).toMatchObject({
       findings: [{ property: "lastIsNeverSent" }],
     });
   });
 
-  test.runIf(isLarge)("WebAssembly goes on when the index outgrows its module", () => {
+  test("WebAssembly goes on when the index outgrows its module", () => {
     const search = createCompiledSearch(buildModel(endless, []), BATCHED.batched);
     runToEnd(search, { ...UNLIMITED, states: 150 });
     const early = search.batched!();
@@ -371,16 +367,6 @@ describe("with symmetry", () => {
     const [reference, compiled] = countStates(
       buildModel(instance(inboxes, { favorite: "none" }, options)),
     );
-    expect(compiled).toEqual({ ...reference, status: "exhausted" });
-  });
-
-  test.runIf(isLarge)("the engines agree on Multi-Paxos", { timeout: 600_000 }, () => {
-    const bounded = instance(
-      () => oneSentSet.spec,
-      {},
-      { ...options, within: (s) => s.sent.size <= 9 },
-    );
-    const [reference, compiled] = countStates(buildModel(bounded));
     expect(compiled).toEqual({ ...reference, status: "exhausted" });
   });
 

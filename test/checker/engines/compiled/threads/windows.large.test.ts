@@ -6,9 +6,8 @@ import { describe, expect, test } from "vitest";
 import { createCompiledSearch } from "../../../../../checker/engines/compiled/compiled-search.ts";
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
-import { catalogue } from "../../../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";
-import { isInstance } from "../../../../support/is-instance.ts";
+import { loadAllInstances } from "../../../small-instances.ts";
 import { instanceOf, plans } from "../random/plan.ts";
 import { nested } from "../specimens/maps.ts";
 import { networks } from "../specimens/networks.ts";
@@ -21,8 +20,7 @@ import { wideNetworks } from "../specimens/wide-networks.ts";
 import { runCompiled, runToEnd, summarizeSearch, TUNINGS, UNLIMITED } from "../summary.ts";
 import { EAGER_POOL, InProcessPool } from "./in-process-pool.ts";
 
-const modules = await Promise.all(catalogue.map(({ load }) => load()));
-const instances = modules.flatMap((exported) => Object.values(exported).filter(isInstance));
+const instances = await loadAllInstances();
 
 /**
  * In order: small chunks, one state per chunk, one chunk with little space for successors, and

@@ -1,6 +1,7 @@
 // A search in WebAssembly must store the same states in the same order as one in JavaScript, with
 // the same findings. In the long suite, tests that use TUNINGS also compare it with the reference
 // engine.
+
 import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import type { Tuning } from "../../../../../../checker/engines/compiled/kernel/tuning.ts";
@@ -10,21 +11,11 @@ import {
   ROWS,
 } from "../../../../../../checker/engines/compiled/kernel/wasm/memory-layout.ts";
 import { StepRecords } from "../../../../../../checker/engines/compiled/kernel/wasm/step-records.ts";
-import { hashWords } from "../../../../../../checker/engines/compiled/state/encoding/words.ts";
 import { buildModel } from "../../../../../../checker/model/definition/build-model.ts";
 import type { Model } from "../../../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../../../specs/commit/two-phase-commit.ts";
-import { catalogue } from "../../../../../../specs/index.ts";
-import {
-  type AnySpec,
-  type Instance,
-  implies,
-  instance,
-  range,
-  spec,
-} from "../../../../../../specs/language/index.ts";
+import { implies, instance, range, spec } from "../../../../../../specs/language/index.ts";
 import { isLarge } from "../../../../../large.ts";
-import { isSymbolic } from "../../../../../specs/protocol-of.ts";
 import { networks } from "../../specimens/networks.ts";
 import {
   BATCHED,
@@ -36,6 +27,7 @@ import {
   UNLIMITED,
 } from "../../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
+import { runAndSummarize } from "./run-and-summarize.ts";
 
 afterEach(() => void vi.unstubAllGlobals());
 
@@ -145,30 +137,6 @@ test.for(["invariants", "steps"])("a memo of %s keeps its answers when its table
   expect(max).toBeLessThanOrEqual(top + 1);
 });
 
-const runAndSummarize = (model: Model, tuning: Tuning, limits = UNLIMITED) => {
-  const search = createCompiledSearch(model, tuning);
-  const status = runToEnd(search, limits);
-  const { states, generated, cut, taken } = search;
-  const rows = search.checkpoint!()?.rows(0, states) ?? new Int32Array();
-  const findings = search.findings.map(({ property, run }) => [property, JSON.stringify(run())]);
-  const witnessed = [...search.witnessed].map(([name, { depth }]) => [name, depth]);
-  const stored = hashWords(rows, 0, rows.length);
-  return {
-    search,
-    summary: {
-      status,
-      states,
-      generated,
-      cut,
-      taken,
-      findings,
-      witnessed,
-      stored,
-      ...search.coverage(),
-    },
-  };
-};
-
 describe("the cached rows of a step property", () => {
   const tuning = BATCHED["batched by rows"];
   type Draft = { x: number; y: number; z: number };
@@ -266,36 +234,12 @@ test("memos that outgrow their share of the memory are dropped, and the search i
   expect(summary).toEqual(runAndSummarize(model, UNCOMPARED, limits).summary);
 });
 
-test.runIf(isLarge).for(["invariants", "steps"])(
+test.for(["invariants", "steps"])(
   "one of the %s that is too broad for a tree is still checked",
   (kind) => {
     const model = grid({ [kind]: { broad: (s: Point) => s.x * 1_000 + s.y !== 300_301 } }, {}, 400);
     const { summary } = runAndSummarize(model, BATCHED.batched);
     expect(summary.status).toBe("violated");
     expect(summary).toEqual(runAndSummarize(model, UNCOMPARED).summary);
-  },
-);
-
-const modules = isLarge ? await Promise.all(catalogue.map(({ load }) => load())) : [];
-const all = modules.flatMap((exported) => Object.values(exported)) as (Instance<AnySpec> & {
-  mutant?: string;
-})[];
-
-describe.runIf(isLarge)(
-  "WebAssembly with compression matches JavaScript on the catalogue and its mutants",
-  () => {
-    const instances = all.filter((subject) => subject?.kind === "instance" && !isSymbolic(subject));
-    test.for(instances.map((subject) => [subject.target, subject.mutant ?? "", subject] as const))(
-      "%s %s",
-      ([, , subject]) => {
-        const limits = { ...UNLIMITED, states: 10_000 };
-        const { summary } = runAndSummarize(
-          buildModel(subject),
-          { ...BATCHED.batched, memoReviewCost: 200, rowsFromBytes: 0, isCompressed: true },
-          limits,
-        );
-        expect(summary).toEqual(runAndSummarize(buildModel(subject), UNCOMPARED, limits).summary);
-      },
-    );
   },
 );

@@ -1,0 +1,26 @@
+import { test } from "vitest";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
+import { isSymbolic } from "../../../specs/protocol-of.ts";
+import { loadAllInstances } from "../../small-instances.ts";
+import { expectSameGraph } from "./graph.ts";
+
+/** Instances up to this size are compared in full: every state and every edge. */
+const MAX_FULL_STATES = 10_000;
+/** Only this many states of a larger instance are expanded. Other tests search it to the end. */
+const MAX_PARTIAL_STATES = 30;
+
+const instances = (await loadAllInstances()).filter(
+  (instance) => instance.mutant === undefined && !isSymbolic(instance),
+);
+const isSmall = (instance: Instance<AnySpec>) =>
+  (instance.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_FULL_STATES;
+
+for (const instance of instances.filter(isSmall))
+  test(`both engines build the same full graph for ${instance.target}`, () =>
+    expectSameGraph(buildModel(instance, []), Number.POSITIVE_INFINITY));
+
+const larger = instances.filter((instance) => !isSmall(instance));
+for (const instance of larger)
+  test(`both engines build the same partial graph for ${instance.target}`, () =>
+    expectSameGraph(buildModel(instance, []), MAX_PARTIAL_STATES));

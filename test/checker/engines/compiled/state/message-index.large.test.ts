@@ -1,0 +1,33 @@
+// Tests the index of a large `sentMessages` network on a real protocol.
+
+import { expect, test } from "vitest";
+import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
+import { instance } from "../../../../../specs/language/index.ts";
+import { hugeSentSet, oneSentSet } from "../../../../bench/styles.specs.ts";
+import { expectSameSearch } from "../compare-searches.ts";
+import { runCompiled, runReference, UNCOMPARED, UNLIMITED } from "../summary.ts";
+
+test("the engines agree on Multi-Paxos with 12,215 possible messages", () => {
+  expectSameSearch(hugeSentSet, undefined, { ...UNLIMITED, states: 3_000 });
+});
+
+test("the engines agree on Multi-Paxos with symmetry", () => {
+  const model = buildModel(
+    instance(
+      () => oneSentSet.spec,
+      {},
+      {
+        deadlockAllowed: "everything is answered",
+        symmetry: true,
+        within: (s) => s.sent.size <= 9,
+      },
+    ),
+  );
+  const [reference, compiled] = [runReference(model), runCompiled(model, UNCOMPARED)].map(
+    (summary) => {
+      const { status, states, depth, generated } = summary as Record<string, unknown>;
+      return { status, states, depth, generated };
+    },
+  );
+  expect(compiled).toEqual({ ...reference, status: "exhausted" });
+});

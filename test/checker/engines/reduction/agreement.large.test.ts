@@ -1,0 +1,42 @@
+// Partial order reduction must not change any verdict.
+
+import fc from "fast-check";
+import { expect, test } from "vitest";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { loadSmallInstances, withoutLiveness } from "../../small-instances.ts";
+import { instanceOf, plans } from "../compiled/random/plan.ts";
+import { nested } from "../compiled/specimens/maps.ts";
+import { networks } from "../compiled/specimens/networks.ts";
+import { parameters } from "../compiled/specimens/parameters.ts";
+import { refinements } from "../compiled/specimens/refinements.ts";
+import { sets } from "../compiled/specimens/sets.ts";
+import { values } from "../compiled/specimens/values.ts";
+import { violations } from "../compiled/specimens/violations.ts";
+import { expectAgreement, MAX_STATES } from "./expect-agreement.ts";
+
+test("reduction preserves the results of random specs", () => {
+  const instances = fc.sample(plans, { numRuns: 150, seed: 1 }).map(instanceOf);
+  expect(
+    expectAgreement(
+      instances.flatMap((subject) => [buildModel(subject), buildModel(subject, ["deadlock"])]),
+    ).reduced,
+  ).toBeGreaterThan(5);
+});
+
+test("reduction preserves the results for each language feature", () => {
+  const plain = [...values, ...sets, ...nested, ...networks, ...parameters].map((subject) =>
+    buildModel(subject),
+  );
+  const violated = [...violations, ...refinements].map(([, subject, properties]) =>
+    buildModel(subject, properties),
+  );
+  expect(expectAgreement([...plain, ...violated]).proven).toBeGreaterThan(30);
+});
+
+test.for(["instances", "mutants"] as const)(
+  "reduction preserves the results of the catalogue's %s",
+  async (kind) => {
+    const all = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => protocol[kind]);
+    expect(expectAgreement(all.map(withoutLiveness)).reduced).toBeGreaterThan(20);
+  },
+);

@@ -1,0 +1,19 @@
+import { expect, test } from "vitest";
+import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { catalogue } from "../../../../specs/index.ts";
+import { isSymbolic } from "../../../specs/protocol-of.ts";
+import { isInstance } from "../../../support/is-instance.ts";
+import { walkTogether } from "./walk-together.ts";
+
+test.each(catalogue)(
+  "$protocol takes the same steps in place as in the reference engine",
+  async (entry) => {
+    const instances = Object.values(await entry.load())
+      .filter(isInstance)
+      .filter((candidate) => !candidate.mutant && !isSymbolic(candidate));
+    const steps = instances.map((candidate, seed) =>
+      walkTogether(buildModel(candidate, [], false), seed, 60),
+    );
+    expect(Math.max(...steps)).toBeGreaterThan(0);
+  },
+);
