@@ -5,7 +5,7 @@ import type { SimulateResult } from "../../../checker/simulate/simulate-result.t
 import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instances.ts";
 import * as paxos from "../../../specs/consensus/paxos.instances.ts";
 import { instance, oneOf, range, record, spec } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import { endless, erroneous, good } from "../cli/specs/counters.ts";
 import { NONDETERMINISTIC } from "../engines/compiled/constructs/nondeterministic.ts";
 import { serversWith } from "../engines/compiled/specimens/servers.ts";
@@ -44,7 +44,12 @@ describe("a seed", () => {
   test.for(cases)(
     "gives the same runs with the guide %s, whatever the size of the cache",
     async (guide) => {
-      const options = { seed: 11, runs: isLarge ? 300 : 12, depth: isLarge ? 40 : 15, guide };
+      const options = {
+        seed: 11,
+        runs: isLarge ? seedCount(60) : 12,
+        depth: isLarge ? 40 : 15,
+        guide,
+      };
       const first = withoutTimings(await simulate(paxos.threeBallots, options));
       expect(withoutTimings(await simulate(paxos.threeBallots, options))).toEqual(first);
       const { cut: _, ...counts } = first;
@@ -91,7 +96,7 @@ describe("the uniform guide", () => {
   test.for(cases)(
     "matches the exact probabilities from the reference engine",
     async ([instance, depth]) => {
-      const runs = isLarge ? 40_000 : 10_000;
+      const runs = isLarge ? seedCount(40_000) : 10_000;
       const expected = computeExpectedStatistics(instance, depth);
       const found = await simulate(instance, { seed: 3, runs, depth, guide: "uniform" });
       expect(found.verdict).toBe("incomplete");

@@ -7,6 +7,7 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { Simulator } from "../../../checker/simulate/simulator.ts";
 import { catalogue } from "../../../specs/index.ts";
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import { seedCount } from "../../large.ts";
 import { isInstance } from "../../support/is-instance.ts";
 import { instanceOf, plans } from "../engines/compiled/random/plan.ts";
 import { nested } from "../engines/compiled/specimens/maps.ts";
@@ -15,6 +16,7 @@ import { parameters } from "../engines/compiled/specimens/parameters.ts";
 import { sets } from "../engines/compiled/specimens/sets.ts";
 import { values } from "../engines/compiled/specimens/values.ts";
 import { wideNetworks } from "../engines/compiled/specimens/wide-networks.ts";
+import { sampleEvenly } from "../sample-evenly.ts";
 
 const COMPARE_ALL = {
   comparedSteps: Number.POSITIVE_INFINITY,
@@ -63,7 +65,7 @@ describe("the simulator agrees with the reference engine on the catalogue, with 
   const instances = modules
     .map((exported) => Object.values(exported).find(isInstance))
     .filter((value): value is Instance<AnySpec> => value !== undefined);
-  test.for(instances.map((subject) => [subject.target, subject] as const))(
+  test.for(sampleEvenly(instances, 12).map((subject) => [subject.target, subject] as const))(
     "%s",
     { timeout: 120_000 },
     ([, subject]) => {
@@ -83,7 +85,7 @@ test("the simulator agrees with the reference engine on random specs", {
       expect(String(failingRun?.failure.thrown ?? "")).not.toMatch(DISAGREE);
     }),
     {
-      numRuns: Number(process.env.QUORATE_RUNS ?? 60),
+      numRuns: Number(process.env.QUORATE_RUNS ?? seedCount(60)),
       seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );

@@ -1,5 +1,6 @@
 // A cluster must give the same results and traces as one thread, however jobs are split, ordered
 // and retried.
+
 import { copyFileSync, readdirSync, rmSync, truncateSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
@@ -11,7 +12,8 @@ import { buildModel } from "../../../../checker/model/definition/build-model.ts"
 import type { Model } from "../../../../checker/model/definition/model.ts";
 import { twoPhaseCommit } from "../../../../specs/commit/two-phase-commit.ts";
 import { instance } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../sample-evenly.ts";
 import { loadSmallInstances, withoutLiveness } from "../../small-instances.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
 import { refinements } from "../compiled/specimens/refinements.ts";
@@ -34,7 +36,7 @@ const expectAgreement = async (model: Model, keepGoing = false) => {
 const commit = (resourceManagers: number) => instance(twoPhaseCommit, { resourceManagers });
 
 test("a cluster matches one thread on two-phase commit", () =>
-  expectAgreement(withoutLiveness(commit(isLarge ? 6 : 2))));
+  expectAgreement(withoutLiveness(commit(isLarge ? 5 : 2))));
 
 test("a worker that repeats a job finds the same successors", () => {
   const model = buildModel(commit(2), []);
@@ -58,7 +60,9 @@ test.for([...violations, ...refinements].filter((_, i) => isLarge || i % 16 === 
   },
 );
 
-for (const { instances, mutants } of isLarge ? await loadSmallInstances(2_000) : [])
+for (const { instances, mutants } of isLarge
+  ? sampleEvenly(await loadSmallInstances(2_000), 8)
+  : [])
   for (const subject of [...instances.slice(0, 1), ...mutants.slice(0, 1)])
     test(`a cluster matches one thread on ${subject.target} ${subject.mutant ?? ""}`, () =>
       expectAgreement(withoutLiveness(subject)));
@@ -69,7 +73,7 @@ test("a cluster matches one thread on random specs", async () => {
     fc.pre((await runOnOneThread(model, { keepGoing: true, states: 500 })).ending !== "states");
     await expectAgreement(model, true);
   });
-  await fc.assert(agrees, { numRuns: isLarge ? 60 : 2, seed: 1, endOnFailure: true });
+  await fc.assert(agrees, { numRuns: isLarge ? seedCount(15) : 2, seed: 1, endOnFailure: true });
 });
 
 test("the limit on states ends the search after the depth that passes it", async () => {

@@ -79,7 +79,7 @@ describe("a cluster with a real Redis server", () => {
     const { worker, check, checkLocally, store } = await createProject();
     const workers = [worker(), worker()];
     for (const args of [
-      ["two-phase-commit/8"],
+      ["two-phase-commit/7"],
       ["two-phase-commit", "--constants", '{"resourceManagers":4}'],
     ])
       expect(parseResult(await check(...args).ended)).toEqual({

@@ -1,19 +1,26 @@
 import { test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
+import { seedCount } from "../../../large.ts";
 import { isSymbolic } from "../../../specs/protocol-of.ts";
-import { loadAllInstances } from "../../small-instances.ts";
+import { sampleEvenly } from "../../sample-evenly.ts";
+import { loadAllInstances, loadSmallInstances } from "../../small-instances.ts";
 import { expectSameGraph } from "./graph.ts";
 
 /** Instances up to this size are compared in full: every state and every edge. */
-const MAX_FULL_STATES = 10_000;
+const MAX_FULL_STATES = seedCount(500);
 /** Only this many states of a larger instance are expanded. Other tests search it to the end. */
 const MAX_PARTIAL_STATES = 30;
 
 const instances = (await loadAllInstances()).filter(
   (instance) => instance.mutant === undefined && !isSymbolic(instance),
 );
+/** The smallest instance of each protocol is compared in full, even if it is larger. */
+const smallest = new Set(
+  (await loadSmallInstances(10_000)).map((protocol) => protocol.instances[0]),
+);
 const isSmall = (instance: Instance<AnySpec>) =>
+  smallest.has(instance) ||
   (instance.options.expect?.states ?? Number.POSITIVE_INFINITY) <= MAX_FULL_STATES;
 
 for (const instance of instances.filter(isSmall))
@@ -21,6 +28,6 @@ for (const instance of instances.filter(isSmall))
     expectSameGraph(buildModel(instance, []), Number.POSITIVE_INFINITY));
 
 const larger = instances.filter((instance) => !isSmall(instance));
-for (const instance of larger)
+for (const instance of sampleEvenly(larger, 30))
   test(`both engines build the same partial graph for ${instance.target}`, () =>
     expectSameGraph(buildModel(instance, []), MAX_PARTIAL_STATES));

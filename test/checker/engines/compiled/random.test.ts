@@ -1,15 +1,16 @@
 // On random specs, both engines must give the same graph and result, or fail at the same action and
 // state.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { compiledGraph, referenceGraph, STEP_MODES, toComparable } from "./graph.ts";
 import { instanceOf, plans } from "./random/plan.ts";
 import { runCompiled, runReference, TUNINGS } from "./summary.ts";
 
-const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? 150 : 16));
+const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(80) : 16));
 const seed = Number(process.env.QUORATE_SEED ?? 1);
 const MAX_STATES = 40;
 

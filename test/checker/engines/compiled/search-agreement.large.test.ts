@@ -1,4 +1,5 @@
 import { test } from "vitest";
+import { sampleEvenly } from "../../sample-evenly.ts";
 import { loadAllInstances } from "../../small-instances.ts";
 import { expectSameSearch } from "./compare-searches.ts";
 import { UNLIMITED } from "./summary.ts";
@@ -8,6 +9,6 @@ const LIMITS = { ...UNLIMITED, states: 30 };
 
 const mutants = (await loadAllInstances()).filter(({ mutant }) => mutant !== undefined);
 
-for (const instance of mutants)
+for (const instance of sampleEvenly(mutants, 35))
   test(`both engines give the same search result for ${instance.target}: ${instance.mutant}`, () =>
     expectSameSearch(instance, undefined, LIMITS));

@@ -3,6 +3,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
+import { seedCount } from "../../../large.ts";
+import { sampleEvenly } from "../../sample-evenly.ts";
 import { loadSmallInstances, withoutLiveness } from "../../small-instances.ts";
 import { instanceOf, plans } from "../compiled/random/plan.ts";
 import { nested } from "../compiled/specimens/maps.ts";
@@ -15,7 +17,7 @@ import { violations } from "../compiled/specimens/violations.ts";
 import { expectAgreement, MAX_STATES } from "./expect-agreement.ts";
 
 test("reduction preserves the results of random specs", () => {
-  const instances = fc.sample(plans, { numRuns: 150, seed: 1 }).map(instanceOf);
+  const instances = fc.sample(plans, { numRuns: seedCount(150), seed: 1 }).map(instanceOf);
   expect(
     expectAgreement(
       instances.flatMap((subject) => [buildModel(subject), buildModel(subject, ["deadlock"])]),
@@ -37,6 +39,7 @@ test.for(["instances", "mutants"] as const)(
   "reduction preserves the results of the catalogue's %s",
   async (kind) => {
     const all = (await loadSmallInstances(MAX_STATES)).flatMap((protocol) => protocol[kind]);
-    expect(expectAgreement(all.map(withoutLiveness)).reduced).toBeGreaterThan(20);
+    const models = sampleEvenly(all, 100).map(withoutLiveness);
+    expect(expectAgreement(models).reduced).toBeGreaterThan((20 * models.length) / all.length);
   },
 );

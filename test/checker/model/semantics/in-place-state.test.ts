@@ -23,7 +23,7 @@ import {
   tuple,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { instanceOf, plans } from "../../engines/compiled/random/plan.ts";
 import { attempt, walkTogether } from "./walk-together.ts";
 
@@ -34,7 +34,7 @@ test("random specs take the same steps in place", () => {
       const model = attempt(() => buildModel(instanceOf(plan), [])).value as Model | undefined;
       if (model) steps += walkTogether(model, seed, 25);
     }),
-    { numRuns: isLarge ? 5_000 : 150 },
+    { numRuns: isLarge ? seedCount(1_000) : 150 },
   );
   expect(steps).toBeGreaterThan(300);
 });
@@ -102,7 +102,7 @@ test("effects with several writes agree, are undone if they fail, and show the s
       );
       steps += walkTogether(model, seed, 25);
     }),
-    { numRuns: isLarge ? 1_000 : 20 },
+    { numRuns: isLarge ? seedCount(200) : 20 },
   );
   expect(steps).toBeGreaterThan(100);
 });

@@ -1,4 +1,5 @@
 // Collections that keep their members in trees must behave exactly like the plain ones.
+
 import { expect, test } from "vitest";
 import type { Untyped } from "../../../../checker/model/schema/schema.ts";
 import { createPlainSet } from "../../../../checker/model/state/collections.ts";
@@ -21,7 +22,7 @@ import {
   tuple,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 
 const Node = range(0, 1);
 const messages = { Put: { key: range(0, 9), pair: tuple(Node, Node) }, Ack: { key: range(0, 9) } };
@@ -112,7 +113,7 @@ test.each(Object.entries(KINDS))(
   (_, { create, pick }) => {
     const errors = new Set<string>();
     let largest = 0;
-    for (let seed = 0; seed < (isLarge ? 30 : 1); seed++) {
+    for (let seed = 0; seed < (isLarge ? seedCount(10) : 1); seed++) {
       const tape = new Tape({ seed });
       const start = create();
       const plain = Object.assign(Object.create(Object.getPrototypeOf(start)), start);

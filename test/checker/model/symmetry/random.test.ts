@@ -26,7 +26,7 @@ import {
 } from "../../../../checker/model/symmetry/permutation.ts";
 import { permuteState } from "../../../../checker/model/symmetry/permute.ts";
 import { getPermutedKey } from "../../../../checker/model/symmetry/permuted-key.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { instanceOf, plans } from "./random-specs.ts";
 
 const MAX_STATES = 250;
@@ -146,7 +146,7 @@ test("with symmetry, both engines count one state for each orbit of a random spe
       if (orbits * 2 < states.length) totals.reduced++;
     }),
     {
-      numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 12)),
+      numRuns: Number(process.env.QUORATE_RUNS ?? (isLarge ? seedCount(100) : 12)),
       seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );

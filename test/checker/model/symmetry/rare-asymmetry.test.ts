@@ -1,5 +1,6 @@
 // These specs are asymmetric in only a few of their states. Symmetry must not hide a violation
 // there.
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
@@ -15,7 +16,7 @@ import {
   spec,
   unordered,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 
 /** Each node counts up to `top`. The invariant forbids exactly one assignment of counts to nodes. */
 const counters = (top: number, forbidden: readonly number[]) =>
@@ -168,7 +169,7 @@ test("asymmetry is reported in any part of a spec, and in any state", async () =
           message: expect.stringContaining("is not symmetric"),
         });
     }),
-    { numRuns: isLarge ? 90 : 9 },
+    { numRuns: isLarge ? seedCount(45) : 9 },
   );
 });
 

@@ -29,7 +29,7 @@ import {
   oneOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { sampleInstances } from "./sample-specs.ts";
 
 const COMMIT_PROPERTIES = [
@@ -159,7 +159,7 @@ describe("a representative", () => {
             expect(new Set(representatives.map(String)).size).toBe(1);
           }
         }),
-        { numRuns: isLarge ? 40 : 8 },
+        { numRuns: isLarge ? seedCount(40) : 8 },
       );
     },
   );

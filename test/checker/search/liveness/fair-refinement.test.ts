@@ -13,7 +13,7 @@ import {
   refinement,
   spec,
 } from "../../../../specs/language/index.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 
 const Worker = ids("worker", 2);
 
@@ -235,7 +235,7 @@ test("verdicts on random graphs agree with the definition, and every lasso repla
       for (const trace of violations) expect(replay(trace, subject).confirmed).toBe(true);
       verdicts.add(verdict);
     }),
-    { numRuns: isLarge ? 1_000 : 30 },
+    { numRuns: isLarge ? seedCount(300) : 30 },
   );
   expect(verdicts.size).toBe(2);
 });

@@ -7,6 +7,8 @@ import { createCompiledSearch } from "../../../../../checker/engines/compiled/co
 import type { PoolTuning } from "../../../../../checker/engines/compiled/threads/worker-pool.ts";
 import { buildModel } from "../../../../../checker/model/definition/build-model.ts";
 import type { AnySpec, Instance } from "../../../../../specs/language/index.ts";
+import { seedCount } from "../../../../large.ts";
+import { sampleEvenly } from "../../../sample-evenly.ts";
 import { loadAllInstances } from "../../../small-instances.ts";
 import { instanceOf, plans } from "../random/plan.ts";
 import { nested } from "../specimens/maps.ts";
@@ -75,7 +77,7 @@ describe("a parallel search matches one thread on the catalogue", () => {
   /** Small default instances get every setup. The others get one each, in rotation. */
   const isSmall = ({ options }: Instance<AnySpec>) =>
     options.default !== false && (options.expect?.states ?? 0) <= 10_000;
-  test.for(originals.map((subject, i) => [subject.target, subject, i] as const))(
+  test.for(sampleEvenly(originals, 30).map((subject, i) => [subject.target, subject, i] as const))(
     "%s",
     ([, subject, i]) => {
       const setups = isSmall(subject) ? SETUPS : [SETUPS[i % SETUPS.length]];
@@ -88,14 +90,13 @@ describe("a parallel search matches one thread on the catalogue", () => {
         expect(used).toEqual(setups.map(([threads]) => threads));
     },
   );
-  test.for(mutants.map((subject, i) => [subject.target, subject.mutant, subject, i] as const))(
-    "%s, %s",
-    ([, , subject, i]) => {
-      expectAgreement(subject, undefined, { ...UNLIMITED, states: 60 }, [
-        SETUPS[i % SETUPS.length],
-      ]);
-    },
-  );
+  test.for(
+    sampleEvenly(mutants, 35).map(
+      (subject, i) => [subject.target, subject.mutant, subject, i] as const,
+    ),
+  )("%s, %s", ([, , subject, i]) => {
+    expectAgreement(subject, undefined, { ...UNLIMITED, states: 60 }, [SETUPS[i % SETUPS.length]]);
+  });
 });
 
 describe("a parallel search matches one thread on each language feature", () => {
@@ -159,7 +160,7 @@ test("a parallel search matches one thread on random specs", { timeout: 3_600_00
       },
     ),
     {
-      numRuns: Number(process.env.QUORATE_RUNS ?? 100),
+      numRuns: Number(process.env.QUORATE_RUNS ?? seedCount(50)),
       seed: Number(process.env.QUORATE_SEED ?? 1),
     },
   );

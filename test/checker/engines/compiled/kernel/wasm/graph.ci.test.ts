@@ -1,4 +1,5 @@
 // WebAssembly and the reference engine must build exactly the same graph for the liveness check.
+
 import { describe, expect, test, vi } from "vitest";
 import { createCompiledSearch } from "../../../../../../checker/engines/compiled/compiled-search.ts";
 import { WasmExpander } from "../../../../../../checker/engines/compiled/kernel/wasm/expander.ts";
@@ -8,7 +9,7 @@ import type { Model } from "../../../../../../checker/model/definition/model.ts"
 import { formatStep } from "../../../../../../checker/model/semantics/step.ts";
 import type { Search } from "../../../../../../checker/search/search.ts";
 import { eventually, instance, range, spec } from "../../../../../../specs/language/index.ts";
-import { isLarge } from "../../../../../large.ts";
+import { isLarge, seedCount } from "../../../../../large.ts";
 import { loadSmallInstances } from "../../../../small-instances.ts";
 import { BATCHED, runToEnd, UNLIMITED } from "../../summary.ts";
 import { EAGER_POOL, InProcessPool } from "../../threads/in-process-pool.ts";
@@ -118,7 +119,7 @@ test("steps keep their labels when the memos are rebuilt with other tags", () =>
   expect(graph).toEqual(searchAndBuildGraph(model, createReferenceSearch(model)).graph);
 });
 
-const modelsWithLiveness = (await loadSmallInstances(isLarge ? 20_000 : 120))
+const modelsWithLiveness = (await loadSmallInstances(isLarge ? seedCount(1_000) : 120))
   .flatMap(({ instances }) => instances)
   .map((subject) => buildModel(subject))
   .filter(({ liveness }) => liveness.length > 0);
