@@ -1,22 +1,12 @@
 // Builds the package into `dist/`. Arguments go to the compiler: `npm run build -- --noCheck`.
 // This is plain JavaScript, because it runs when the package is installed from git, before anything is compiled.
 import { spawnSync } from "node:child_process";
-import {
-  chmodSync,
-  copyFileSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { compactDeclarations } from "./declarations.js";
 import { writeForwardingModules } from "./forwarding.js";
 import { indentWithTabs } from "./indentation.js";
-
-const PAGE_FOLDER = "checker/report/page";
 
 const listFiles = (folder, pattern) =>
   readdirSync(folder, { recursive: true })
@@ -39,7 +29,6 @@ rmSync("dist", { recursive: true, force: true });
 mkdirSync("dist");
 compile(process.argv.slice(2));
 chmodSync("dist/checker/cli/main.js", 0o755);
-for (const file of listFiles(PAGE_FOLDER, /\.(js|css)$/)) copyFileSync(file, join("dist", file));
 
 // Reports quote a spec's TypeScript through its source map. The other modules keep their names and comments when they are
 // compiled, so their maps are not worth doubling the size of the package.
@@ -50,3 +39,6 @@ for (const folder of ["dist/checker", "dist/impl"])
   }
 listFiles("dist/specs", /\.d\.ts$/).forEach(compactDeclarations);
 writeForwardingModules();
+
+const { writePageAssets } = await import("../dist/checker/report/page/assets.js");
+writePageAssets(".", "dist");

@@ -1,5 +1,6 @@
 // Compiles what tests start as processes, unless that is done: it starts in a third of the time that its sources take. Types are not
 // checked here; `npm run typecheck` does that.
+
 import { spawnSync } from "node:child_process";
 import {
   copyFileSync,
@@ -11,6 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join, relative, resolve } from "node:path";
+import { writePageAssets } from "../checker/report/page/assets.ts";
 
 export const top: string = resolve(import.meta.dirname, "..");
 const folder = join(top, "node_modules/.cache/quorate");
@@ -56,13 +58,6 @@ const isBuilt = (): boolean => {
   return SOURCES.every(isOld) && programs().every(isOld);
 };
 
-/** Copies what the compiler leaves out: the scripts and styles of pages. */
-export const copyPage = (dist: string): void => {
-  const page = "checker/report/page";
-  for (const file of readdirSync(join(top, page)).filter((name) => /\.(js|css)$/.test(name)))
-    copyFileSync(join(top, page, file), join(dist, page, file));
-};
-
 export const setup = (): void => {
   if (isBuilt()) return;
   const began = new Date();
@@ -75,7 +70,7 @@ export const setup = (): void => {
   ];
   const { status, stdout } = spawnSync(process.execPath, args, { cwd: top, encoding: "utf8" });
   if (status !== 0) throw new Error(`the package does not build:\n${stdout}`);
-  copyPage(join(folder, "dist"));
+  writePageAssets(top, join(folder, "dist"));
   writeFileSync(stamp, "");
   utimesSync(stamp, began, began);
 };

@@ -4,7 +4,7 @@ import { type PreviewServer, preview } from "vite";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { classifyExports } from "../../checker/cli/targets/module-exports.ts";
 import { catalogue } from "../../specs/index.ts";
-import { browserPath, openBrowser } from "../checker/report/browser.ts";
+import { openBrowser } from "../checker/report/browser.ts";
 import { blocksOf, textOf } from "../docs/pages.ts";
 import { BASE, SITE } from "./built-site.ts";
 
@@ -24,7 +24,6 @@ const served: string[] = [];
 let problems: string[];
 
 beforeAll(async () => {
-  if (browserPath === undefined) throw new Error("Install chromium, or set CHROMIUM to its path.");
   server = await preview({
     configFile: false,
     appType: "mpa",

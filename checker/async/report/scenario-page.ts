@@ -1,10 +1,10 @@
 // Draws a counterexample of a scenario with the trace page of specs. Each actor gets a lane.
 
 import { readFileSync } from "node:fs";
-import { renderDocument, TRACE_SCRIPTS } from "../../report/page/document.ts";
+import { renderDocument } from "../../report/page/document.ts";
+import type { State, TraceData } from "../../report/page/page-data.ts";
 import { diffJson } from "../../report/page/trace-data.ts";
 import type { StepEvent, TracedMessage } from "../../report/trace-events.ts";
-import type { Json } from "../../result.ts";
 import type { Counterexample, ScheduleStep, SourceLocation } from "../result.ts";
 import { formatLocation, shorten } from "./scenario-text.ts";
 
@@ -49,10 +49,10 @@ export const renderScenarioPage = (
     command: replayCommand,
   };
   const title = `${counterexample.property ?? counterexample.kind} – ${target}`;
-  return renderDocument(data, title, TRACE_SCRIPTS);
+  return renderDocument(data, title, "trace");
 };
 
-const describeFailure = ({ kind, property, message }: Counterexample): object => {
+const describeFailure = ({ kind, property, message }: Counterexample): Partial<TraceData> => {
   if (kind === "deadlocked") return { kind: "deadlock" };
   if (kind !== "violated") return { why: { error: message } };
   return property === undefined
@@ -60,7 +60,7 @@ const describeFailure = ({ kind, property, message }: Counterexample): object =>
     : { kind: "invariant", property };
 };
 
-const listLaneStates = ({ state }: ScheduleStep, lanes: readonly string[]): Json =>
+const listLaneStates = ({ state }: ScheduleStep, lanes: readonly string[]): State =>
   Object.fromEntries(
     lanes.map((name) => [name, Object.hasOwn(state, name) ? { state: state[name] } : {}]),
   );

@@ -38,7 +38,7 @@ export const renderDivergencePage = (
     command,
     steps,
   };
-  return renderDocument(data, `${divergence.class} – ${title}`, ["parts.js", "divergence.js"]);
+  return renderDocument(data, `${divergence.class} – ${title}`, "divergence");
 };
 
 /** Finds the node at which a step happens, and describes the step without it. */

@@ -1,26 +1,23 @@
 // Builds the HTML pages of `--html` and `quorate explore`. A page is one self-contained file: it
 // embeds its data as JSON, page.css, and the scripts that render the data in the browser.
 //
-// trace-data.ts prepares the data for page.js, explore-page.ts for page.js and explore.js,
-// results-page.ts for results.js and graph.js, and divergence-page.ts for divergence.js. parts.js
-// has the helpers that all scripts share. page.js draws with diagram.js, which takes its texts from
-// captions.js, its geometry from layout.js and its messages from arrows.js.
+// The files named *-page.ts prepare the data, and page-data.ts has its types. The scripts are in
+// browser/, where each kind of page starts at a file named *-main.ts. assets.ts bundles them.
 import { createHash } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { type PageKind, readScript, readStyle } from "./assets.ts";
+import type { PageData } from "./page-data.ts";
 
-/** The scripts of a page that shows a trace. */
-export const TRACE_SCRIPTS: readonly string[] = [
-  "parts.js",
-  "captions.js",
-  "layout.js",
-  "arrows.js",
-  "diagram.js",
-  "page.js",
-];
-
-/** `scripts` names files in this folder, which are concatenated in that order. */
-export const renderDocument = (data: object, title: string, scripts: readonly string[]): string => {
-  const [style, script] = [readAsset("page.css"), scripts.map(readAsset).join("\n")];
+/** `extraScript` runs after the page's own script. */
+export const renderDocument = <Kind extends PageKind>(
+  data: PageData[Kind],
+  title: string,
+  kind: Kind,
+  extraScript = "",
+): string => {
+  // A browser normalizes line ends before it compares the hashes.
+  const [style, script] = [readStyle(), readScript(kind) + extraScript].map((text) =>
+    text.replaceAll("\r\n", "\n"),
+  );
   const policy = `default-src 'none'; style-src ${formatCspHash(style)}; script-src ${formatCspHash(script)}; base-uri 'none'; form-action 'none'`;
   return `<!doctype html>
 <html lang="en">
@@ -39,7 +36,6 @@ export const renderDocument = (data: object, title: string, scripts: readonly st
 `;
 };
 
-const readAsset = (name: string): string => readFileSync(new URL(name, import.meta.url), "utf8");
 const formatCspHash = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 const escapeHtml = (text: string): string =>

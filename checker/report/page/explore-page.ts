@@ -6,22 +6,10 @@ import type { Json } from "../../result.ts";
 import { listRouteSegments } from "../../trace/route.ts";
 import { toNamedStep, type Walker } from "../../trace/walker.ts";
 import { formatAction } from "../value-text.ts";
-import { renderDocument, TRACE_SCRIPTS } from "./document.ts";
+import { renderDocument } from "./document.ts";
+import type { DisabledGroup, ExplorePosition } from "./page-data.ts";
 import type { PageSources } from "./trace-data.ts";
 import { buildTraceData, diffJson } from "./trace-data.ts";
-
-export interface ExplorePosition {
-  /** The URL path of the instance, to which the `run` and `from` parameters are added. */
-  readonly base: string;
-  /** The URL segments of the steps taken so far. */
-  readonly taken: readonly string[];
-  /** The index of the initial state. */
-  readonly from: number;
-  /** Why the steps in the URL could not all be taken. */
-  readonly error?: string;
-  /** The other instances that this server offers. */
-  readonly others: readonly { readonly name: string; readonly href: string }[];
-}
 
 /** The page lists at most this many initial states. */
 const MAX_INITIAL_STATES = 60;
@@ -50,10 +38,7 @@ export const renderExplorePage = (
     isTerminal: walker.isTerminal,
   };
   const title = `${position.taken.length === 0 ? "explore" : `step ${position.taken.length}`} – ${trace.target}`;
-  return renderDocument({ ...buildTraceData(trace, model, sources), explore }, title, [
-    "explore.js",
-    ...TRACE_SCRIPTS,
-  ]);
+  return renderDocument({ ...buildTraceData(trace, model, sources), explore }, title, "trace");
 };
 
 interface DisabledStep {
@@ -65,10 +50,7 @@ interface DisabledStep {
 
 /** Groups disabled steps by action and reason, so that each reason takes one row. */
 const groupDisabledSteps = (refused: readonly DisabledStep[]) => {
-  const groups = new Map<
-    string,
-    { action: string; reason: string; text?: string; calls: string[] }
-  >();
+  const groups = new Map<string, DisabledGroup>();
   for (const { action, args, reason, text } of refused) {
     const key = JSON.stringify([action, reason]);
     const group = groups.get(key) ?? {

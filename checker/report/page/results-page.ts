@@ -33,7 +33,7 @@ export const renderResultsPage = (checked: readonly CheckedInstance[], cwd: stri
     results.length === 1
       ? `${results[0].verdict} – ${results[0].target}`
       : `${results.length} targets`;
-  return renderDocument({ results }, title, ["parts.js", "graph.js", "results.js"]);
+  return renderDocument({ results }, title, "results");
 };
 
 const buildResultData = (

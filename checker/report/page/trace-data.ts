@@ -1,4 +1,5 @@
 // The data that the page of a trace shows. It can also be built in a browser.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import type { Model } from "../../model/definition/model.ts";
 import type { Json, Trace } from "../../result.ts";
@@ -9,18 +10,19 @@ import { describeFairnessAdvice } from "../fairness-text.ts";
 import { createDefinitionFinder, type DefinitionFinder } from "../source/definitions.ts";
 import { getVariableShapes, isSameJson } from "../state-shape.ts";
 import { findLanes } from "./lanes.ts";
+import type { Patch, TraceData } from "./page-data.ts";
 import { buildReasons } from "./reasons.ts";
 
-/** Builds the data that page.js renders. */
-export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): object => {
+/** Builds the data that browser/trace-main.ts renders. */
+export const buildTraceData = (trace: Trace, model: Model, sources: PageSources): TraceData => {
   const [{ state: initial }] = trace.steps;
   const shapes = getVariableShapes(model);
   const { processes, events, messages } = findLanes(trace, model, shapes);
   const definition = trace.property === undefined ? undefined : sources.property(trace.property);
   const actionNames = new Set(trace.steps.slice(1).map(({ action }) => action));
   const actions = [...actionNames].flatMap((name) => {
-    const { at, text } = sources.action(name) ?? {};
-    return text === undefined ? [] : [[name, { at, text }] as const];
+    const found = sources.action(name);
+    return found === undefined ? [] : [[name, { at: found.at, text: found.text }] as const];
   });
   const facts = {
     processes,
@@ -47,11 +49,7 @@ export const buildTraceData = (trace: Trace, model: Model, sources: PageSources)
  * Lists the changed paths with their new values. The page stores these patches, because a full
  * state for each step would make long traces huge.
  */
-export const diffJson = (
-  before: Json,
-  after: Json,
-  path: readonly string[] = [],
-): readonly (readonly [readonly string[], Json])[] => {
+export const diffJson = (before: Json, after: Json, path: readonly string[] = []): Patch => {
   if (isSameJson(before, after)) return [];
   const [old, now] = [listKeys(before), listKeys(after)];
   if (old === undefined || now === undefined || old.join("\0") !== now.join("\0"))

@@ -3,7 +3,7 @@
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import type { Trace } from "../../result.ts";
-import { renderDocument, TRACE_SCRIPTS } from "./document.ts";
+import { renderDocument } from "./document.ts";
 import { buildTraceData, type PageSources } from "./trace-data.ts";
 
 export const renderTracePage = (
@@ -21,6 +21,6 @@ export const renderTracePage = (
   return renderDocument(
     { ...buildTraceData(trace, model, sources), command: replayCommand },
     title,
-    TRACE_SCRIPTS,
+    "trace",
   );
 };

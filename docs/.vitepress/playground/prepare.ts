@@ -5,7 +5,7 @@ import { createRequire } from "node:module";
 import { basename, join, resolve } from "node:path";
 import type { Plugin } from "esbuild";
 import { readCatalogueSources } from "../../../checker/cli/catalogue-sources.ts";
-import { renderDocument, TRACE_SCRIPTS } from "../../../checker/report/page/document.ts";
+import { renderDocument } from "../../../checker/report/page/document.ts";
 import { catalogue } from "../../../specs/index.ts";
 import { DOCS, REPOSITORY } from "../paths.ts";
 import { listChoices } from "./choices.ts";
@@ -106,10 +106,13 @@ const bundleWorker = async (): Promise<void> => {
 };
 
 const renderViewerTemplate = (): string =>
-  renderDocument({ trace: "placeholder" }, "Counterexample", [
-    ...TRACE_SCRIPTS,
-    new URL("viewer-frame.js", import.meta.url).href,
-  ]);
+  renderDocument(
+    // viewer.ts replaces this with the data of a trace.
+    { trace: "placeholder" } as never,
+    "Counterexample",
+    "trace",
+    readFileSync(join(FOLDER, "viewer-frame.js"), "utf8"),
+  );
 
 mkdirSync(OUTPUT, { recursive: true });
 writeFileSync(join(OUTPUT, "examples.json"), JSON.stringify(await readExamples()));

@@ -1,11 +1,11 @@
-// A real browser for pages: Chromium, as Debian and others install it.
+// Opens pages in the Chromium that is installed on this machine.
 import { accessSync, constants } from "node:fs";
 import { delimiter, join } from "node:path";
 import { type Browser, chromium, type Page } from "playwright-core";
 
 const NAMES = ["chromium", "chromium-browser", "google-chrome", "chrome"];
 
-const isProgram = (path: string): boolean => {
+const isExecutable = (path: string): boolean => {
   try {
     accessSync(path, constants.X_OK);
     return true;
@@ -15,20 +15,15 @@ const isProgram = (path: string): boolean => {
 };
 
 /** Undefined where none is installed. The variable CHROMIUM names one that is not on the PATH. */
-export const browserPath: string | undefined =
+const browserPath: string | undefined =
   process.env.CHROMIUM ||
   (process.env.PATH ?? "")
     .split(delimiter)
     .flatMap((folder) => NAMES.map((name) => join(folder, name)))
-    .find(isProgram);
+    .find(isExecutable);
 
-if (browserPath === undefined)
-  console.warn(
-    "No Chromium is installed, so that pages are not tested. Install chromium, or name one by the variable CHROMIUM.",
-  );
-
-/** What would ask for other hosts at every start. */
-const QUIET = [
+/** These flags stop Chromium from contacting other hosts when it starts. */
+const OFFLINE_FLAGS = [
   "--disable-gpu",
   "--disable-quic",
   "--no-first-run",
@@ -37,33 +32,41 @@ const QUIET = [
   "--disable-sync",
 ];
 
-export const openBrowser = (): Promise<Browser> =>
-  chromium.launch({ executablePath: browserPath!, args: QUIET });
+export const openBrowser = (): Promise<Browser> => {
+  if (browserPath === undefined) throw new Error("Install chromium, or set CHROMIUM to its path.");
+  return chromium.launch({ executablePath: browserPath, args: OFFLINE_FLAGS });
+};
 
-export interface Watched {
+export interface OpenPage {
   readonly page: Page;
-  /** Errors, dialogs, and whatever the page asked for beside itself. */
-  readonly wrong: string[];
+  /** Errors, dialogs, and requests for other resources. */
+  readonly problems: string[];
 }
 
 export const openPage = async (
   browser: Browser,
   url: string,
   colorScheme: "light" | "dark" = "light",
-): Promise<Watched> => {
+): Promise<OpenPage> => {
   const page = await browser.newPage({ viewport: { width: 1280, height: 800 }, colorScheme });
-  const wrong: string[] = [];
-  page.on("pageerror", ({ message }) => wrong.push(message));
-  page.on("console", (message) => message.type() === "error" && wrong.push(message.text()));
+  const problems: string[] = [];
+  let startupError: Error | undefined;
+  page.on("pageerror", (error) => {
+    startupError ??= error;
+    problems.push(error.message);
+  });
+  page.on("console", (message) => message.type() === "error" && problems.push(message.text()));
   page.on("dialog", (dialog) => {
-    wrong.push(`dialog: ${dialog.message()}`);
+    problems.push(`dialog: ${dialog.message()}`);
     void dialog.dismiss();
   });
   const [origin] = url.split("?");
   page.on("request", (request) => {
     if (!request.isNavigationRequest() && request.url() !== url)
-      wrong.push(`${request.url()} is not ${origin}`);
+      problems.push(`${request.url()} is not ${origin}`);
   });
   await page.goto(url);
-  return { page, wrong };
+  // Without this, a script that throws at startup would only show as a timeout.
+  if (startupError) throw startupError;
+  return { page, problems };
 };

@@ -1,7 +1,12 @@
-// The texts of a page's diagram, without a browser. pages.large.test.ts tests that they are drawn.
-import { readFileSync } from "node:fs";
+// The texts of a page's diagram, without a browser. pages.ci.test.ts tests that they are drawn.
+
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
+import {
+  buildColumns,
+  describeStep,
+  wrapLines,
+} from "../../../checker/report/page/browser/captions.ts";
 import { NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
 import { renderTracePage } from "../../../checker/report/page/trace-page.ts";
 import {
@@ -16,12 +21,6 @@ import {
 } from "../../../specs/language/index.ts";
 import { withActions, withProcesses } from "./lost-update.ts";
 
-const readScript = (name: string) =>
-  readFileSync(new URL(`../../../checker/report/page/${name}`, import.meta.url), "utf8");
-const captions = new Function(
-  `${readScript("parts.js")}${readScript("captions.js")}return captions`,
-)();
-
 const loadPage = async (of: Instance<AnySpec>) => {
   const [trace] = (await check(of)).violations;
   const page = renderTracePage(trace, of, NO_SOURCES, "replay");
@@ -35,7 +34,7 @@ describe.each([
 ] as const)("a lost update with %s", (_, of) => {
   test("has a column for each shared variable, with its value where it changes", async () => {
     const { data, states } = await loadPage(of);
-    expect(captions.buildColumns(data, states)).toEqual([
+    expect(buildColumns(data, states)).toEqual([
       { name: "audit.writes", cells: [["0"], [], [], ["1"], ["2"]], reads: ["2"] },
       { name: "balance", cells: [["0"], [], [], ["1"], []], reads: ["1"] },
     ]);
@@ -47,12 +46,12 @@ describe.each([
 
   test("labels a dot with the step taken and its data, and not with the next step", async () => {
     const { data, states } = await loadPage(of);
-    expect(captions.describeStep(data, states, 1, "client1")).toMatchObject({
+    expect(describeStep(data, states, 1, "client1")).toMatchObject({
       action: "read",
       args: [],
       locals: [{ text: "seen=0" }],
     });
-    expect(captions.describeStep(data, states, 4, "client2")).toEqual({
+    expect(describeStep(data, states, 4, "client2")).toEqual({
       action: "write",
       args: [],
       locals: [],
@@ -73,14 +72,14 @@ test("a map shows the entries that changed, and a large set the members", () => 
     { job: { a: { tries: 0 }, b: { tries: 0 } }, seen: [1, 2, 3, 4], network: [] },
     { job: { a: { tries: 0 }, b: { tries: 1 } }, seen: [2, 3, 4, 5], network: [] },
   ];
-  expect(captions.buildColumns({ facts }, states)).toEqual([
+  expect(buildColumns({ facts } as never, states)).toEqual([
     { name: "job", cells: [["each {tries: 0}"], ["b.tries: 1"]], reads: [] },
     { name: "seen", cells: [["{1, 2, 3, 4}"], ["− 1", "+ 5"]], reads: [] },
   ]);
 });
 
 test("a text that is cut short says so", () => {
-  expect(captions.wrapLines(["one two three four"], 8, 2)).toEqual(["one two", " three …"]);
+  expect(wrapLines(["one two three four"], 8, 2)).toEqual(["one two", " three …"]);
 });
 
 test("a table that processes write to is a column, and not a group of processes", async () => {
@@ -105,7 +104,5 @@ test("a table that processes write to is a column, and not a group of processes"
     });
   const { data, states } = await loadPage(instance(jobs, {}));
   expect(data.facts.processes).toEqual([{ name: "worker1", at: ["worker", "worker1"] }]);
-  expect(captions.buildColumns(data, states)).toMatchObject([
-    { name: "job", reads: ["job1.runs: 1"] },
-  ]);
+  expect(buildColumns(data, states)).toMatchObject([{ name: "job", reads: ["job1.runs: 1"] }]);
 });

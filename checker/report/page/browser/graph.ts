@@ -1,19 +1,34 @@
 // Renders the state graph of a small instance on the results page, and the selected state's
 // details.
-// biome-ignore lint/correctness/noUnusedVariables: results.js uses it.
-const renderStateGraph = ({ graph, shapes, target }, detail) => {
-  const { el, svg, stateTable } = parts;
+
+import type { GraphData, ResultData } from "../page-data.ts";
+import { type Child, el, svg } from "./dom.ts";
+import type { Point } from "./occupied-space.ts";
+import { renderVariable } from "./state-table.ts";
+
+export interface GraphView {
+  readonly frame: HTMLElement;
+  select(index: number): void;
+  /** A digit takes that step, and Backspace or b goes back. Returns whether the key was handled. */
+  handleKey(key: string): boolean;
+}
+
+export const renderStateGraph = (
+  graph: GraphData,
+  { shapes = {}, target }: ResultData,
+  detail: HTMLElement,
+): GraphView => {
   const { states, places: positions, lines, width, height } = graph;
   /** Returns a shortest path to a state, by following each state's predecessor. */
-  const getPathTo = (index) =>
+  const getPathTo = (index: number): number[] =>
     states[index].before === undefined ? [index] : [...getPathTo(states[index].before), index];
-  const curve = (points) => {
+  const curve = (points: readonly Point[]) => {
     const [[x, y], ...rest] = points;
-    const middle = ([x1, y1], [x2, y2]) => `${(x1 + x2) / 2} ${(y1 + y2) / 2}`;
+    const middle = ([x1, y1]: Point, [x2, y2]: Point) => `${(x1 + x2) / 2} ${(y1 + y2) / 2}`;
     const bends = rest
       .slice(0, -1)
       .map((point, i) => `Q${point.join(" ")} ${middle(point, rest[i + 1])}`);
-    return `M${x} ${y}${bends.join("")}L${rest.at(-1).join(" ")}`;
+    return `M${x} ${y}${bends.join("")}L${rest.at(-1)!.join(" ")}`;
   };
   const drawnLines = lines.map(({ points }) => svg("path", { class: "way", d: curve(points) }));
   const nodes = states.map(({ before, steps, witnesses }, index) => {
@@ -43,10 +58,11 @@ const renderStateGraph = ({ graph, shapes, target }, detail) => {
   const frame = el("div", { class: "scroll" }, canvas);
 
   let selected = 0;
-  const getStepLabel = (from, to) => states[from].steps.find((step) => step.to === to)?.call;
-  const button = (index, text) =>
+  const getStepLabel = (from: number, to: number) =>
+    states[from].steps.find((step) => step.to === to)?.call;
+  const button = (index: number, text: Child) =>
     el("button", { type: "button", class: "link", click: () => select(index) }, text);
-  const select = (index) => {
+  const select = (index: number): void => {
     selected = index;
     const path = getPathTo(index);
     nodes.forEach((node, i) => {
@@ -69,7 +85,7 @@ const renderStateGraph = ({ graph, shapes, target }, detail) => {
         el("span", {}, target),
         el(
           "button",
-          { type: "button", disabled: before === undefined, click: () => select(before) },
+          { type: "button", disabled: before === undefined, click: () => select(before ?? index) },
           "Back",
         ),
       ),
@@ -105,20 +121,16 @@ const renderStateGraph = ({ graph, shapes, target }, detail) => {
           ),
       el("h3", {}, "Full state"),
       ...Object.keys(state).map((name) =>
-        stateTable(name, state, states[before ?? index].state, shapes[name]),
+        renderVariable(name, state, states[before ?? index].state, shapes[name]),
       ),
     );
-    const [x, y] = positions[index];
+    const [x] = positions[index];
     if (x < frame.scrollLeft || x > frame.scrollLeft + frame.clientWidth)
       frame.scrollLeft = x - frame.clientWidth / 2;
-    return y;
   };
   return {
     frame,
     select,
-    /**
-     * A digit takes that step, and Backspace or b goes back. Returns whether the key was handled.
-     */
     handleKey: (key) => {
       const { steps, before } = states[selected];
       const to =

@@ -1,39 +1,53 @@
 // Renders the panel of enabled and disabled steps on the page of `quorate explore`. Each step is a
 // link, because the URL contains the whole path.
-// biome-ignore lint/correctness/noUnusedVariables: page.js uses it.
-const createExplorePanel = ({ explore, facts }, states) => {
-  const { el, code, show, callText, changes, put } = parts;
+
+import type { EnabledStep, ExploreData, Patch, State, TraceFacts } from "../page-data.ts";
+import { code, el } from "./dom.ts";
+import { applyPatch, formatAction, formatValue, listChanges, subtract } from "./values.ts";
+
+export interface ExplorePanel {
+  readonly panel: HTMLElement;
+  /** Returns the URL of the state after the given number of steps. */
+  urlAfter(steps: number): string;
+  /** Returns the URL that a key navigates to, or undefined if the key is not a shortcut. */
+  urlForKey(key: string): string | undefined;
+}
+
+export const createExplorePanel = (
+  explore: ExploreData,
+  facts: TraceFacts,
+  current: State,
+): ExplorePanel => {
   const { base, taken, from, choices, refused, starts, others, error, violated, isTerminal } =
     explore;
-  const buildUrl = (segments, start = from) => {
+  const buildUrl = (segments: readonly string[], start = from) => {
     const query = [
       ...(start === 0 ? [] : [`from=${start}`]),
       ...(segments.length === 0 ? [] : [`run=${segments.join(".")}`]),
     ];
     return query.length === 0 ? base : `${base}?${query.join("&")}`;
   };
-  const current = states.at(-1);
 
   /** Summarizes the changes that a step would make. */
-  const describeChanges = (patch) => {
-    const after = patch.reduce((state, [path, value]) => put(state, path, value), current);
+  const describeChanges = (patch: Patch) => {
+    const after = applyPatch(current, patch);
     const found = Object.keys(current).flatMap((name) =>
-      changes(name, current[name], after[name], facts.shapes[name]),
+      listChanges(name, current[name], after[name], facts.shapes[name]),
     );
     // Consecutive fields of one process name it only once: `server2.role = candidate, term = 2`.
-    let owner;
+    let owner: string | undefined;
     const texts = found.map(([whole, old, value, shape]) => {
       const [, process, field] = /^[^.[]+\[([^\]]+)\](\..+)$/s.exec(whole) ?? [];
       const path =
         process === undefined ? whole : process === owner ? field.slice(1) : `${process}${field}`;
       owner = process;
       if (!Array.isArray(old) || !Array.isArray(value) || shape?.kind === "list")
-        return `${path} = ${show(value, shape)}`;
-      const [removed, added] = [parts.without(old, value), parts.without(value, old)];
+        return `${path} = ${formatValue(value, shape)}`;
+      const [removed, added] = [subtract(old, value), subtract(value, old)];
       return [
         path,
-        ...removed.map((one) => `− ${show(one, shape.of)}`),
-        ...added.map((one) => `+ ${show(one, shape.of)}`),
+        ...removed.map((one) => `− ${formatValue(one, shape?.of)}`),
+        ...added.map((one) => `+ ${formatValue(one, shape?.of)}`),
       ].join(" ");
     });
     if (texts.length === 0) return "changes nothing";
@@ -42,7 +56,7 @@ const createExplorePanel = ({ explore, facts }, states) => {
       : texts.join(", ");
   };
 
-  const renderChoice = ({ turn, action, args, environment, patch }, i) =>
+  const renderChoice = ({ turn, action, args, environment, patch }: EnabledStep, i: number) =>
     el(
       "li",
       {},
@@ -50,7 +64,7 @@ const createExplorePanel = ({ explore, facts }, states) => {
         "a",
         { href: buildUrl([...taken, turn]) },
         el("kbd", {}, i < 9 && i + 1),
-        code(callText({ action, args })),
+        code(formatAction({ action, args })),
         el("small", {}, environment && "environment: ", describeChanges(patch)),
       ),
     );
@@ -126,9 +140,7 @@ const createExplorePanel = ({ explore, facts }, states) => {
 
   return {
     panel,
-    /** Returns the URL of the state after the given number of steps. */
     urlAfter: (steps) => buildUrl(taken.slice(0, steps)),
-    /** Returns the URL that a key navigates to, or undefined if the key is not a shortcut. */
     urlForKey: (key) => {
       if (key === "Backspace" || key === "b")
         return taken.length === 0 ? undefined : buildUrl(taken.slice(0, -1));

@@ -1,7 +1,8 @@
-// The pages in a real browser: from disk, in light and dark, by keyboard alone.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+// Loads each kind of page in Chromium. ../async/page.ci.test.ts loads the page of a scenario.
+
+import { execFileSync } from "node:child_process";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Browser, Page } from "playwright-core";
@@ -12,8 +13,11 @@ import {
   getPort,
   startExploreServer,
 } from "../../../checker/cli/explore/explore-server.ts";
+import { conforms } from "../../../checker/conform/conforms.ts";
 import { buildModel } from "../../../checker/model/definition/build-model.ts";
+import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { formatSequenceDiagram } from "../../../checker/report/formats/mermaid.ts";
+import { renderDivergencePage } from "../../../checker/report/page/divergence-page.ts";
 import { renderResultsPage } from "../../../checker/report/page/results-page.ts";
 import { createPageSources, NO_SOURCES } from "../../../checker/report/page/trace-data.ts";
 import { renderTracePage } from "../../../checker/report/page/trace-page.ts";
@@ -21,24 +25,27 @@ import type { Trace } from "../../../checker/result.ts";
 import { Walker } from "../../../checker/trace/walker.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { type AnySpec, type Instance, instance } from "../../../specs/language/index.ts";
-import { browserPath, openBrowser, openPage } from "./browser.ts";
+import { builtCommand } from "../../build.setup.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { lock, server as lockServer, mapping } from "../conform/example/lock.ts";
+import { openBrowser, openPage } from "./browser.ts";
 import { withActions } from "./lost-update.ts";
 import { ring } from "./ring.ts";
 import { sending } from "./sending.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-pages-"));
-const saved = (name: string, text: string): string => {
+const folder = temporaryFolder("suite");
+const savePage = (name: string, text: string): string => {
   writeFileSync(join(folder, name), text);
   return pathToFileURL(join(folder, name)).href;
 };
 
-const ODD = '</script><img src=x onerror="alert(1)">\u0007\u202eשלום é ';
-const odd = instance(sending, { node: ODD, messages: 2 });
-const firstRun = async (of: Instance<AnySpec>, property: string): Promise<Trace> =>
+const MARKUP_NAME = '</script><img src=x onerror="alert(1)">\u0007\u202eשלום é ';
+const withMarkup = instance(sending, { node: MARKUP_NAME, messages: 2 });
+const findTrace = async (of: Instance<AnySpec>, property: string): Promise<Trace> =>
   (await check(of, { properties: [property] })).violations[0];
 
-/** Steps chosen by a rule, so that the run is the same each time. */
-const longRun = (of: Instance<AnySpec>, steps: number): Trace => {
+/** Chooses steps by a fixed rule, so that the trace is the same each time. */
+const buildLongTrace = (of: Instance<AnySpec>, steps: number): Trace => {
   const walker = new Walker(buildModel(of, undefined, false), 0);
   for (let i = 0; i < steps; i++) {
     const { possible } = walker.choices();
@@ -47,7 +54,7 @@ const longRun = (of: Instance<AnySpec>, steps: number): Trace => {
   return walker.trace();
 };
 
-const lightOf = (color: string): number => {
+const getLuminance = (color: string): number => {
   const [r, g, b] = color.match(/[\d.]+/g)!.map((part) => {
     const value = Number(part) / 255;
     return value <= 0.04045 ? value / 12.92 : ((value + 0.055) / 1.055) ** 2.4;
@@ -55,42 +62,39 @@ const lightOf = (color: string): number => {
   return 0.2126 * r + 0.7152 * g + 0.0722 * b;
 };
 
-/** The ratio of contrast by WCAG between a text's colour and the ground of the page. */
-const contrastOf = async (page: Page, selector: string): Promise<number> => {
+/** Returns the WCAG contrast ratio between a text and the page's background. */
+const measureContrast = async (page: Page, selector: string): Promise<number> => {
   const colors = `[getComputedStyle(document.querySelector(${JSON.stringify(selector)})).color, getComputedStyle(document.body).backgroundColor]`;
   const [darker, lighter] = ((await page.evaluate(colors)) as string[])
-    .map(lightOf)
+    .map(getLuminance)
     .sort((one, other) => one - other);
   return (lighter + 0.05) / (darker + 0.05);
 };
 
-describe.skipIf(browserPath === undefined)("in Chromium", () => {
+describe("in Chromium", () => {
   let browser: Browser;
   beforeAll(async () => {
     browser = await openBrowser();
-  }, 60_000);
-  afterAll(async () => {
-    await browser.close();
-    rmSync(folder, { recursive: true });
   });
+  afterAll(() => browser?.close());
 
-  test("a run is stepped through by keyboard, and can be read in light and dark", async () => {
-    const url = saved(
+  test("the trace page works by keyboard, and has enough contrast in both themes", async () => {
+    const url = savePage(
       "run.html",
       renderTracePage(
-        await firstRun(commitsEarly, "consistent"),
+        await findTrace(commitsEarly, "consistent"),
         commitsEarly,
         createPageSources(commitsEarly, process.cwd()),
-        "again",
+        "quorate replay",
       ),
     );
     for (const scheme of ["light", "dark"] as const) {
-      const { page, wrong } = await openPage(browser, url, scheme);
+      const { page, problems } = await openPage(browser, url, scheme);
       expect(await page.locator("h1").innerText()).toContain(
         "consistent does not hold after step 5",
       );
       for (const text of ["h1 .wrong", "header p", "li .name", ".step h3"])
-        expect(await contrastOf(page, text), `${text} in ${scheme}`).toBeGreaterThan(4.5);
+        expect(await measureContrast(page, text), `${text} in ${scheme}`).toBeGreaterThan(4.5);
       expect(await page.locator("svg .value").allTextContents()).toContain("tmCommit");
       await page.keyboard.press("Home");
       await page.keyboard.press("ArrowDown");
@@ -101,15 +105,18 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
       expect(await page.locator(".step").innerText()).toContain("because");
       await page.keyboard.press("?");
       expect(await page.locator("dialog").isVisible()).toBe(true);
-      expect(wrong).toEqual([]);
+      expect(problems).toEqual([]);
       await page.close();
     }
-  }, 120_000);
+  });
 
   test("a race is drawn with its steps in the lanes and its variables in columns", async () => {
-    const trace = await firstRun(withActions, "counted");
-    const url = saved("race.html", renderTracePage(trace, withActions, NO_SOURCES, "again"));
-    const { page, wrong } = await openPage(browser, url);
+    const trace = await findTrace(withActions, "counted");
+    const url = savePage(
+      "race.html",
+      renderTracePage(trace, withActions, NO_SOURCES, "quorate replay"),
+    );
+    const { page, problems } = await openPage(browser, url);
     const texts = (selector: string) => page.locator(selector).allInnerTexts();
     expect(await texts(".heads span")).toEqual(["client1", "client2", "audit.writes", "balance"]);
     expect(await texts("[data-name=client2] .cell")).toEqual(["read\nseen=0", "write"]);
@@ -117,71 +124,74 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     expect(await texts(".reads .cell")).toEqual(["2", "1"]);
     const cell = await page.locator("[data-name=balance] .cell").last().boundingBox();
     expect(cell?.y).toBe((await page.locator("#step-3").boundingBox())?.y);
-    expect(wrong).toEqual([]);
+    expect(problems).toEqual([]);
     await page.close();
-  }, 120_000);
+  });
 
   test("a run of 700 steps and 9 processes is drawn whole", async () => {
     const of = instance(ring, { nodes: 9 });
-    const { page, wrong } = await openPage(
+    const { page, problems } = await openPage(
       browser,
-      saved("long.html", renderTracePage(longRun(of, 700), of, NO_SOURCES, "again")),
+      savePage(
+        "long.html",
+        renderTracePage(buildLongTrace(of, 700), of, NO_SOURCES, "quorate replay"),
+      ),
     );
     expect(await page.locator("li[role=option]").count()).toBe(701);
     expect(await page.locator(".heads span").count()).toBe(9);
     expect(await page.locator("#step-700").isVisible()).toBe(true);
     await page.keyboard.press("Home");
     expect(await page.locator(".step nav span").innerText()).toBe("Step 0 of 700");
-    expect(wrong).toEqual([]);
+    expect(problems).toEqual([]);
     await page.close();
-  }, 120_000);
+  });
 
-  test("names of any signs stay text", async () => {
-    const run = await firstRun(odd, "allArrive");
+  test("names that contain markup are shown as text", async () => {
+    const run = await findTrace(withMarkup, "allArrive");
     const pages = [
-      renderTracePage(run, odd, NO_SOURCES, `quorate check "${ODD}"`),
+      renderTracePage(run, withMarkup, NO_SOURCES, `quorate check "${MARKUP_NAME}"`),
       renderResultsPage(
-        [{ instance: odd, result: await check(odd, { properties: ["deadlock"] }) }],
+        [{ instance: withMarkup, result: await check(withMarkup, { properties: ["deadlock"] }) }],
         process.cwd(),
       ),
     ];
     for (const [i, text] of pages.entries()) {
-      const { page, wrong } = await openPage(browser, saved(`odd-${i}.html`, text));
+      const { page, problems } = await openPage(browser, savePage(`withMarkup-${i}.html`, text));
       expect(await page.locator("img").count()).toBe(0);
       expect(await page.locator("body").innerText()).toContain("</script><img src=x");
-      expect(wrong).toEqual([]);
+      expect(problems).toEqual([]);
       await page.close();
     }
-  }, 120_000);
+  });
 
-  test("a spec is explored by keyboard, back and forth", async () => {
-    const server = await startExploreServer([two, odd], 0, process.cwd());
+  test("the explore page takes and undoes steps by keyboard", async () => {
+    const server = await startExploreServer([two, withMarkup], 0, process.cwd());
     const base = `http://localhost:${getPort(server)}`;
-    const { page, wrong } = await openPage(browser, `${base}${getInstancePath(two)}`);
-    const pressed = async (key: string) => {
+    const { page, problems } = await openPage(browser, `${base}${getInstancePath(two)}`);
+    const pressKey = async (key: string) => {
       await Promise.all([page.waitForNavigation(), page.keyboard.press(key)]);
       return page.url().split("?")[1];
     };
-    expect(await pressed("1")).toBe("run=rmPrepare");
-    expect(await pressed("1")).toBe("run=rmPrepare.rmPrepare");
-    expect(await pressed("Backspace")).toBe("run=rmPrepare");
+    expect(await pressKey("1")).toBe("run=rmPrepare");
+    expect(await pressKey("1")).toBe("run=rmPrepare.rmPrepare");
+    expect(await pressKey("Backspace")).toBe("run=rmPrepare");
     await page.locator("summary", { hasText: "Disabled steps" }).press("Enter");
     expect(await page.locator(".next table").innerText()).toContain(
       "everyonePrepared does not hold",
     );
     await page.goBack();
     expect(page.url()).toMatch(/run=rmPrepare\.rmPrepare$/);
-    await page.goto(`${base}${getInstancePath(odd)}`);
-    expect(await pressed("1")).toBe("run=send");
-    expect(wrong.filter((one) => !one.includes("favicon"))).toEqual([]);
+    await page.goto(`${base}${getInstancePath(withMarkup)}`);
+    expect(await pressKey("1")).toBe("run=send");
+    expect(problems.filter((one) => !one.includes("favicon"))).toEqual([]);
     await page.close();
     server.close();
-  }, 120_000);
+  });
 
-  test("the states of a small instance are walked through by keyboard", async () => {
-    const { page, wrong } = await openPage(
+  test("the results page has a state graph that works by keyboard", async () => {
+    const { page, problems } = await openPage(
       browser,
-      saved(
+      savePage(
         "states.html",
         renderResultsPage([{ instance: two, result: await check(two) }], process.cwd()),
       ),
@@ -192,19 +202,42 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
     expect(await page.locator(".step h2").innerText()).toBe("State 1");
     await page.keyboard.press("b");
     expect(await page.locator(".step h2").innerText()).toBe("State 0");
-    expect(wrong).toEqual([]);
+    expect(problems).toEqual([]);
     await page.close();
-  }, 120_000);
+  });
+
+  test("the divergence page marks the step that the spec does not allow", async () => {
+    const target = instance(lock, { clients: 3 });
+    const { divergence } = await conforms(target, lockServer(3, true), mapping(target));
+    const context = { ...EMPTY_CONFORMANCE_CONTEXT, spec: target.spec };
+    const html = renderDivergencePage("lock", divergence!, context, { facts: "3 clients" });
+    const { page, problems } = await openPage(browser, savePage("divergence.html", html));
+    expect(await page.locator("tbody tr").count()).toBe(divergence!.run.length + 1);
+    expect(await page.locator("tr.wrong").innerText()).toContain("cannot follow this step");
+    expect(problems).toEqual([]);
+    await page.close();
+  });
+
+  test("the built command writes a working page from its bundled script", async () => {
+    const file = join(folder, "built.html");
+    execFileSync(process.execPath, [builtCommand, "check", "two-phase-commit/2", "--html", file]);
+    const { page } = await openPage(browser, pathToFileURL(file).href);
+    expect(await page.locator("h1").innerText()).toBe("Every property holds.");
+    await page.close();
+  });
 
   test("Mermaid reads and draws the sequence diagrams", async () => {
-    const { page } = await openPage(browser, saved("mermaid.html", "<!doctype html><body></body>"));
+    const { page } = await openPage(
+      browser,
+      savePage("mermaid.html", "<!doctype html><body></body>"),
+    );
     const script = createRequire(import.meta.url)
       .resolve("mermaid")
       .replace(/[^/\\]*$/, "mermaid.min.js");
     await page.addScriptTag({ content: readFileSync(script, "utf8") });
     for (const text of [
-      formatSequenceDiagram(await firstRun(commitsEarly, "consistent"), commitsEarly),
-      formatSequenceDiagram(await firstRun(odd, "allArrive"), odd),
+      formatSequenceDiagram(await findTrace(commitsEarly, "consistent"), commitsEarly),
+      formatSequenceDiagram(await findTrace(withMarkup, "allArrive"), withMarkup),
     ]) {
       await page.evaluate(
         `mermaid.render("drawn", ${JSON.stringify(text)}).then(({ svg }) => { document.body.innerHTML = svg; })`,
@@ -213,5 +246,5 @@ describe.skipIf(browserPath === undefined)("in Chromium", () => {
       expect(await page.locator("svg").first().textContent()).toContain("violated: ");
     }
     await page.close();
-  }, 120_000);
+  });
 });

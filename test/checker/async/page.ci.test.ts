@@ -5,17 +5,17 @@ import { expect, onTestFinished, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
 import { renderScenarioPage } from "../../../checker/async/report/scenario-page.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { browserPath, openBrowser, openPage } from "../report/browser.ts";
+import { openBrowser, openPage } from "../report/browser.ts";
 import { checkout, claimThenCharge } from "./payments.ts";
 
 const file = join(temporaryFolder("suite"), "trace.html");
 
-test.runIf(browserPath)("the page shows each step with its source and its changes", async () => {
+test("the page shows each step with its source and its changes", async () => {
   const { counterexample } = await explore(checkout(claimThenCharge), { faults: { lose: 1 } });
   writeFileSync(file, renderScenarioPage("checkout", counterexample!, "quorate check"));
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
-  const { page, wrong } = await openPage(browser, pathToFileURL(file).href);
+  const { page, problems } = await openPage(browser, pathToFileURL(file).href);
   expect(await page.textContent("h1")).toMatch(/^chargedOnce does not hold after step \d+\.$/);
   expect(await page.locator(".message.lost").count()).toBe(1);
   const detail = await page.textContent(".step");
@@ -23,5 +23,5 @@ test.runIf(browserPath)("the page shows each step with its source and its change
   expect(detail).toContain("[undefined] → [undefined, undefined]");
   for (const _ of counterexample!.steps) await page.keyboard.press("k");
   expect(await page.textContent(".step h2")).toBe("initially");
-  expect(wrong).toEqual([]);
+  expect(problems).toEqual([]);
 });

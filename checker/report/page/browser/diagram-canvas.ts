@@ -1,0 +1,162 @@
+// Draws the SVG layer of a diagram: the lanes, the steps with their labels, and the arrows.
+
+import type { State, TraceData } from "../page-data.ts";
+import { type ArrowHandler, drawArrow, listArrows, routeArrow } from "./arrows.ts";
+import { describeStep } from "./captions.ts";
+import { isFault, listParticipants } from "./diagram-content.ts";
+import { svg } from "./dom.ts";
+import { type DiagramContent, type Layout, measure, measureLines } from "./layout.ts";
+import type { OccupiedSpace, Segment } from "./occupied-space.ts";
+
+interface Scene extends DiagramContent {
+  readonly data: TraceData;
+  readonly states: readonly State[];
+  readonly layout: Layout;
+  readonly space: OccupiedSpace;
+}
+
+const drawRing = (cx: number, cy: number) => svg("circle", { class: "ring", cx, cy, r: 4 });
+
+/** Draws a step that belongs to no lane as a line across all of them. */
+const drawGlobalEvent = ({ data, getLane, layout: { x, y, lanes } }: Scene, step: number) => {
+  const { also = [], environment } = data.facts.steps[step];
+  // For a network partition, the arguments may name the processes on one side.
+  const named = [...also, ...Object.values(data.steps[step].args).flat()];
+  const affected = [...new Set(named.map(getLane))].filter((lane) => lane >= 0);
+  return svg(
+    "g",
+    { class: environment && "outside" },
+    svg("path", {
+      class: "tie",
+      "stroke-dasharray": environment ? "6 4" : "1 4",
+      d: `M${x(0) - 16} ${y(step)}H${x(lanes.length - 1) + 16}`,
+    }),
+    affected.map((lane) => drawRing(x(lane), y(step))),
+  );
+};
+
+/** Draws a dot or a cross on the acting process, and a ring on each other one that changes. */
+const drawEvent = (scene: Scene, step: number) => {
+  const { data, getLane, isRace, layout, space } = scene;
+  const event = data.facts.steps[step];
+  const { by, fault, environment } = event;
+  if (by === undefined && !isRace && (environment || getLane(undefined) < 0))
+    return drawGlobalEvent(scene, step);
+  const xs = listParticipants(event).map((name) => layout.x(getLane(name)));
+  const [[cx, ...others], cy] = [xs, layout.y(step)];
+  const tie: Segment = [Math.min(...xs), cy, Math.max(...xs), cy];
+  // In a race diagram, the tie would strike through the labels.
+  const isTied = others.length > 0 && !isRace;
+  if (isTied) space.addSegment(tie);
+  for (const x of xs) space.addBox([x - 7, cy - 7, x + 7, cy + 7]);
+  return svg(
+    "g",
+    { class: environment && "outside" },
+    isTied && svg("path", { class: "tie", d: `M${tie[0]} ${cy}H${tie[2]}` }),
+    others.map((x) => drawRing(x, cy)),
+    fault === "crashes" || fault === "restarts"
+      ? [
+          svg("rect", { class: "patch", x: cx - 7, y: cy - 7, width: 14, height: 14 }),
+          svg("path", { class: "mark", d: `M${cx - 5} ${cy - 5}l10 10m0 -10l-10 10` }),
+        ]
+      : svg("circle", { class: "dot", cx, cy, r: 4 }),
+  );
+};
+
+/** Draws the lanes, which are dashed from a crash to the recovery. */
+const drawLanes = ({ data: { facts }, getLane, layout: { lanes, x, y, height } }: Scene) => [
+  ...lanes.map((_, lane) => svg("path", { class: "lane", d: `M${x(lane)} ${y(0)}V${height}` })),
+  ...facts.steps.flatMap(({ by, fault }, step) => {
+    if (fault !== "crashes" || by === undefined) return [];
+    const recovery = facts.steps.findIndex(
+      (later, i) => i > step && later.by === by && later.fault === "recovers",
+    );
+    const d = `M${x(getLane(by))} ${y(step)}V${recovery < 0 ? height : y(recovery)}`;
+    return [svg("path", { class: "down", d })];
+  }),
+];
+
+/** Writes lines beside a dot, or returns undefined if there is no room. */
+const drawLabel = (
+  { layout, space }: Scene,
+  step: number,
+  lane: number,
+  lines: readonly string[],
+  className: string,
+) => {
+  const [width, height] = [measureLines(lines), lines.length * 12];
+  if (lines.some((line) => measure(line, "code") > Math.min(width, (layout.gap ?? 0) * 1.4)))
+    return undefined;
+  const [cx, cy] = [layout.x(lane), layout.y(step)];
+  const spot = [0, -10, 10]
+    .flatMap((dy) => [cx + 10, cx - 10 - width].map((x) => [x, cy + dy - height / 2]))
+    .find(([x, y]) => space.isFree([x - 1, y, x + width + 1, y + height]));
+  if (spot === undefined) return undefined;
+  const [x, y] = spot;
+  space.addBox([x - 3, y, x + width + 3, y + height]);
+  return lines.map((line, i) => svg("text", { class: className, x, y: y + 10 + 12 * i }, line));
+};
+
+/** Labels a step of a sequence diagram with its name and the new phase, as far as they fit. */
+const drawStepLabels = (scene: Scene, step: number) => {
+  const { data, states, getLane } = scene;
+  const event = data.facts.steps[step];
+  return listParticipants(event).flatMap((name) => {
+    if (name === undefined) return [];
+    const { action = "", locals } = describeStep(data, states, step, name);
+    const phases = locals.filter(({ isPhase }) => isPhase);
+    const numbers = locals.filter(({ value }) => typeof value !== "object").slice(-1);
+    const value = (phases.length > 0 ? phases : numbers).map(({ text }) => text).join(" ");
+    const className = name === event.by && isFault(event) ? "value fault" : "value";
+    for (const texts of [[action, value], [action], [value]]) {
+      const lines = texts.filter((text) => text !== "");
+      const label = lines.length > 0 && drawLabel(scene, step, getLane(name), lines, className);
+      if (label) return label;
+    }
+    return [];
+  });
+};
+
+/** Draws an arrow from the end of the trace back to the start of its loop. */
+const drawLoop = ({ data: { loop, steps }, layout: { canvasWidth, tops, height } }: Scene) => {
+  if (loop === undefined) return [];
+  const right = canvasWidth - 14;
+  const [top, bottom] = [tops[Math.min(loop + 1, steps.length - 1)] + 4.5, height - 0.5];
+  return [
+    svg("path", { class: "loop", d: `M${right - 17} ${bottom}H${right}V${top}H${right - 10}` }),
+    svg("path", { class: "loop head", d: `M${right - 17} ${top}l9 -4v8z` }),
+  ];
+};
+
+/** Returns the nodes in drawing order, and for each step those that its selection highlights. */
+export const drawCanvas = (
+  scene: Scene,
+  followArrow: ArrowHandler,
+): { nodes: SVGElement[]; marks: SVGElement[][] } => {
+  const { data, getLane, isRace, layout, space } = scene;
+  const { steps: events, messages } = data.facts;
+  const marks = events.map((): SVGElement[] => []);
+  const dots = events.map((event) =>
+    listParticipants(event)
+      .map(getLane)
+      .filter((lane) => lane >= 0)
+      .map(layout.x),
+  );
+  // Arrows and dots have fixed places, so they take their space before the labels do.
+  const routed = listArrows(messages, getLane).map((arrow) =>
+    routeArrow(arrow, dots, layout, space),
+  );
+  const drawnSteps = [...events.keys()].filter(
+    (step) => step > 0 && (isRace || events[step].fault !== "loses"),
+  );
+  for (const step of drawnSteps) marks[step].push(drawEvent(scene, step));
+  const eventNodes = marks.flat();
+  const arrowNodes = routed.map((arrow) => {
+    const node = drawArrow(arrow, layout, space, followArrow);
+    for (const step of new Set([arrow.message.sent, arrow.step])) marks[step].push(node);
+    return node;
+  });
+  const labels = isRace ? [] : drawnSteps.flatMap((step) => drawStepLabels(scene, step));
+  const nodes = [...drawLanes(scene), ...arrowNodes, ...eventNodes, ...labels, ...drawLoop(scene)];
+  return { nodes, marks };
+};

@@ -1,0 +1,225 @@
+// Draws a trace with a row for each step, a lane for each process and a column for each shared
+// variable. A trace with messages is a sequence diagram, with its steps listed on the left. A trace
+// without is a race diagram, in which the steps are written in the lanes.
+
+import type { StepEvent } from "../../trace-events.ts";
+import type { State, TraceData } from "../page-data.ts";
+import type { ArrowHandler } from "./arrows.ts";
+import { drawCanvas } from "./diagram-canvas.ts";
+import { buildContent, formatExtraArgs, isFault } from "./diagram-content.ts";
+import { type Attributes, el, svg } from "./dom.ts";
+import { LANE_INSET, type Layout, LINE_HEIGHT, layOut, type SizedTrack } from "./layout.ts";
+import { OccupiedSpace } from "./occupied-space.ts";
+import { formatAction } from "./values.ts";
+
+export interface Diagram {
+  readonly nodes: readonly HTMLElement[];
+  readonly rows: readonly HTMLElement[];
+  readonly hasColumns: boolean;
+  draw(width: number, freeHeight: number): void;
+  highlight(step: number): void;
+}
+
+interface PlacedTrack extends SizedTrack {
+  readonly left: number;
+  /** The CSS classes of its texts. */
+  readonly kind: string;
+}
+
+/** Sets lengths in pixels. The page's security policy forbids `style` attributes. */
+const place = <E extends ElementCSSInlineStyle>(
+  node: E,
+  lengths: Readonly<Record<string, number>>,
+): E => {
+  for (const [name, length] of Object.entries(lengths)) node.style.setProperty(name, `${length}px`);
+  return node;
+};
+
+const createRow = (data: TraceData, step: number, select: (step: number) => void) =>
+  el(
+    "li",
+    {
+      role: "option",
+      id: `step-${step}`,
+      "aria-selected": "false",
+      "aria-label": `${step} ${step === 0 ? "initially" : (data.steps[step].title ?? formatAction(data.steps[step]))}`,
+      class: isFault(data.facts.steps[step]) && "fault",
+      click: () => select(step),
+    },
+    el(
+      "span",
+      {},
+      el("span", { class: "number" }, step),
+      el(
+        "span",
+        { class: "name" },
+        step === 0 ? "initially" : data.steps[step].action,
+        step > 0 && el("i", {}, formatExtraArgs(data, step)),
+      ),
+    ),
+  );
+
+const sizeRows = (rows: readonly HTMLElement[], { width, left, gutter, heights }: Layout) =>
+  rows.forEach((row, step) => {
+    row.style.setProperty("--row", `${heights[step]}px`);
+    place(row, { width });
+    place(row.querySelector("span")!, { width: left });
+    place(row.querySelector<HTMLElement>(".number")!, { width: gutter });
+  });
+
+const createEnding = ({ loop, kind, why, property, steps }: TraceData) => {
+  if (loop === steps.length - 1)
+    return el("div", { class: "end wrong" }, "stays in this state forever");
+  if (loop !== undefined) {
+    const link = el("a", { href: `#step-${loop + 1}` }, `step ${loop + 1}`);
+    return el("div", { class: "end wrong" }, "repeats forever from ", link);
+  }
+  if (kind === "deadlock") return el("div", { class: "end wrong" }, "no action is enabled");
+  if (why?.error !== undefined) return el("div", { class: "end wrong" }, "an error occurs here");
+  if (kind === undefined) return el("div", { class: "end" });
+  return el("div", { class: "end wrong" }, `${property} is violated here`);
+};
+
+/** Lists the lanes and then the columns, each with the left edge of its texts. */
+const listTracks = ({ lanes, columns, left, columnsLeft, gap, x }: Layout): PlacedTrack[] => {
+  let next = columnsLeft;
+  return [
+    ...lanes.map((lane, i) =>
+      gap === undefined
+        ? { ...lane, left: left + x(i) + LANE_INSET - 8, kind: "lane-text" }
+        : { ...lane, left: left + x(i) - gap / 2, kind: "lane-text centered" },
+    ),
+    ...columns.map((column) => {
+      next += column.width;
+      return { ...column, left: next - column.width, kind: "variable" };
+    }),
+  ];
+};
+
+const createHeading = (
+  { name, left, width, kind, reads }: PlacedTrack,
+  culprits: ReadonlySet<string>,
+) => {
+  const isVariable = kind === "variable";
+  const isWrong = isVariable ? reads.length > 0 : culprits.has(name);
+  // A long name may break after a dot or before its number.
+  const words = name.split(/(?<=\.)|(?<=\D)(?=\d+$)/);
+  const heading = el(
+    "span",
+    { title: name, class: isWrong ? `${kind} wrong` : kind },
+    words.map((word) => [word, el("wbr")]),
+  );
+  return place(heading, { left, width });
+};
+
+const createLines = (lines: readonly string[], attributes: Attributes) =>
+  el(
+    "div",
+    attributes,
+    lines.map((line) => el("code", {}, line)),
+  );
+
+/** Writes the texts of a column, or of a lane in a race diagram. */
+const createTrack = (
+  { name, cells, left, width, kind }: PlacedTrack,
+  { tops, heights, height }: Layout,
+  events: readonly StepEvent[],
+) => {
+  const nodes = cells.flatMap((lines, step) => {
+    if (lines.length === 0) return [];
+    const isStep = kind !== "variable" && (events[step].by ?? name) === name;
+    const classes = ["cell", isStep && "action", isStep && isFault(events[step]) && "fault"];
+    const cell = createLines(lines, {
+      class: classes.filter(Boolean).join(" "),
+      "data-step": step,
+    });
+    return [place(cell, { top: tops[step], height: heights[step] })];
+  });
+  return place(el("div", { class: `track ${kind}`, "data-name": name }, nodes), {
+    left,
+    width,
+    height,
+  });
+};
+
+/** Repeats below each lane and column the values that the violated property read there. */
+const fillReads = (footer: HTMLElement, tracks: readonly PlacedTrack[]) => {
+  const read = tracks.filter(({ reads }) => reads.length > 0);
+  const lines = Math.max(0, ...read.map(({ reads }) => reads.length));
+  footer.replaceChildren(
+    ...read.map(({ reads, left, width, kind }) =>
+      place(createLines(reads, { class: `cell ${kind}` }), { left, width }),
+    ),
+  );
+  place(footer, { height: lines === 0 ? 0 : lines * LINE_HEIGHT + 8 });
+};
+
+/** `select(step)` is called when the reader chooses a step. */
+export const createDiagram = (
+  data: TraceData,
+  states: readonly State[],
+  select: (step: number) => void,
+): Diagram => {
+  const content = buildContent(data, states);
+  const culprits = new Set(data.facts.because.flatMap(({ names }) => names));
+  const rows = data.steps.map((_, step) => createRow(data, step, select));
+  const list = el("ol", { role: "listbox", tabindex: 0, "aria-label": "Steps of the trace" }, rows);
+  const heads = el("div", { class: "heads" });
+  const canvas = svg("svg", { class: "lanes" });
+  const texts = el("div", { class: "tracks" });
+  const band = el("div", { class: "band" });
+  const footer = el("div", { class: "reads" });
+  const body = el(
+    "div",
+    { class: content.isRace ? "steps race" : "steps" },
+    list,
+    canvas,
+    texts,
+    band,
+  );
+  let layout: Layout;
+  let marks: SVGElement[][] = [];
+  let selected = rows.length - 1;
+
+  const followArrow: ArrowHandler = ({ message, step }, isByKeyboard) => {
+    select(selected === step ? message.sent : step);
+    if (isByKeyboard) list.focus();
+  };
+  const markSelection = (isOn: boolean) => {
+    rows[selected].setAttribute("aria-selected", String(isOn));
+    for (const node of marks[selected]) {
+      const isMessage = node.classList.contains("message");
+      node.classList.toggle(isMessage ? "near" : "chosen", isOn);
+      if (isMessage) node.setAttribute("tabindex", isOn ? "0" : "-1");
+    }
+  };
+  const highlight = (step: number) => {
+    markSelection(false);
+    selected = step;
+    markSelection(true);
+    list.setAttribute("aria-activedescendant", `step-${step}`);
+    place(band, { top: layout.tops[step], height: layout.heights[step] });
+  };
+  const draw = (width: number, freeHeight: number) => {
+    layout = layOut(content, width, freeHeight);
+    sizeRows(rows, layout);
+    for (const node of [heads, band, footer]) place(node, { width: layout.width });
+    const tracks = listTracks(layout);
+    heads.replaceChildren(...tracks.map((track) => createHeading(track, culprits)));
+    texts.replaceChildren(...tracks.map((track) => createTrack(track, layout, data.facts.steps)));
+    fillReads(footer, tracks);
+    const scene = { ...content, data, states, layout, space: new OccupiedSpace(layout) };
+    const drawn = drawCanvas(scene, followArrow);
+    place(canvas, { left: layout.left, width: layout.canvasWidth, height: layout.height });
+    canvas.replaceChildren(...drawn.nodes);
+    marks = drawn.marks;
+    highlight(selected);
+  };
+  return {
+    nodes: [heads, body, footer, createEnding(data)],
+    rows,
+    hasColumns: content.columns.length > 0,
+    draw,
+    highlight,
+  };
+};

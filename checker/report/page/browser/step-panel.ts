@@ -1,0 +1,199 @@
+// The panel with the details of the selected step: its messages, changes, source and state.
+
+import type { Json } from "../../../result.ts";
+import type { Shape } from "../../state-shape.ts";
+import type { StepEvent, TracedMessage } from "../../trace-events.ts";
+import type { PageStep, State, TraceData, TraceFacts } from "../page-data.ts";
+import { type Child, code, el, toNodes } from "./dom.ts";
+import type { ExplorePanel } from "./explore-panel.ts";
+import { renderVariable } from "./state-table.ts";
+import { formatAction, formatValue, getAtPath, listChanges, subtract } from "./values.ts";
+
+export interface StepPanel {
+  readonly element: HTMLElement;
+  showStep(step: number): void;
+  toggleFullState(): void;
+}
+
+const link = (step: number) => el("a", { href: `#step-${step}` }, `step ${step}`);
+
+/** Renders the changes grouped by process or variable, so that each name appears once. */
+const renderChanges = ({ processes, shapes }: TraceFacts, before: State, now: State) => {
+  const groups = [
+    ...processes,
+    ...Object.keys(now)
+      .filter((name) => !processes.some(({ at }) => at[0] === name))
+      .map((name) => ({ name, at: [name] })),
+  ];
+  return groups.flatMap(({ name, at: path }) => {
+    const shape = path.length === 2 ? shapes[path[0]].of : shapes[path[0]];
+    if (shape?.kind === "network") return [];
+    const found = listChanges("", getAtPath(before, path), getAtPath(now, path), shape);
+    return found.length === 0
+      ? []
+      : [
+          el(
+            "tbody",
+            {},
+            found.map(([field, old, value, inner], i) =>
+              el(
+                "tr",
+                {},
+                el("th", { scope: "row" }, i === 0 && el("b", {}, name), " "),
+                el("th", { scope: "row" }, field.replace(/^\./, "")),
+                el("td", {}, renderDifference(old, value, inner)),
+              ),
+            ),
+          ),
+        ];
+  });
+};
+
+const renderDifference = (old: Json, now: Json, shape?: Shape) => {
+  if (shape?.kind !== "set" || !Array.isArray(old) || !Array.isArray(now))
+    return [el("del", {}, formatValue(old, shape)), " → ", el("ins", {}, formatValue(now, shape))];
+  return [
+    ...subtract(old, now).map((value) =>
+      el("div", {}, el("del", {}, `− ${formatValue(value, shape.of)}`)),
+    ),
+    ...subtract(now, old).map((value) =>
+      el("div", {}, el("ins", {}, `+ ${formatValue(value, shape.of)}`)),
+    ),
+  ];
+};
+
+const describeFate = ({ received, lost, kept }: TracedMessage): Child => {
+  if (lost !== undefined) return ["lost in ", link(lost)];
+  if (received.length > 0) return ["received in ", link(received[0].step)];
+  return kept ? "never received" : "still in flight at the end";
+};
+
+const describeOrigin = ({ sent }: TracedMessage): Child =>
+  sent === 0 ? "in the initial state" : ["sent in ", link(sent)];
+
+const describeActor = ({ by, environment }: StepEvent): string =>
+  environment
+    ? `by the environment${by === undefined ? "" : `, to ${by}`}`
+    : `by ${by ?? "no process"}`;
+
+const renderMessage = (verb: string, { value }: TracedMessage, note: Child) =>
+  el(
+    "tr",
+    {},
+    el("th", { scope: "row" }, verb),
+    el("td", {}, formatValue(value), el("small", {}, note)),
+  );
+
+/** Renders what a step did. The initial state, at index 0, is not a step. */
+const renderEffects = (
+  { facts, steps }: TraceData,
+  states: readonly State[],
+  index: number,
+): Child => {
+  const received = facts.messages.filter((message) =>
+    message.received.some(({ step }) => step === index),
+  );
+  const lost = facts.messages.filter((message) => message.lost === index);
+  const sent = facts.messages.filter((message) => message.sent === index);
+  const messageRows = [
+    ...received.map((message) => renderMessage("received", message, describeOrigin(message))),
+    ...lost.map((message) => renderMessage("lost", message, describeOrigin(message))),
+    ...sent.map((message) => renderMessage("sent", message, describeFate(message))),
+  ];
+  const changeRows = renderChanges(facts, states[index - 1], states[index]);
+  return [
+    el(
+      "h2",
+      {},
+      steps[index].title ?? formatAction(steps[index], received.length + lost.length > 0),
+    ),
+    el("p", {}, describeActor(facts.steps[index])),
+    messageRows.length > 0 && [
+      el("h3", {}, "Messages"),
+      el("table", { class: "messages" }, messageRows),
+    ],
+    el("h3", {}, "Changed"),
+    changeRows.length === 0
+      ? el("p", {}, messageRows.length > 0 ? "nothing else" : "nothing")
+      : el("table", { class: "changes" }, changeRows),
+  ];
+};
+
+export const createStepPanel = (
+  data: TraceData,
+  states: readonly State[],
+  select: (step: number) => void,
+  explorer: ExplorePanel | undefined,
+): StepPanel => {
+  const { facts, steps } = data;
+  const last = steps.length - 1;
+  const element = el("section", { class: "step", tabindex: 0, "aria-label": "The selected step" });
+  // An expanded section stays expanded when another step is selected.
+  let isSourceOpen = false;
+  let isStateOpen = false;
+
+  const renderButton = (label: string, step: number) =>
+    el(
+      "button",
+      { type: "button", disabled: step < 0 || step > last, click: () => select(step) },
+      label,
+    );
+
+  const renderNavigation = (index: number) =>
+    el(
+      "nav",
+      {},
+      el("span", {}, `Step ${index} of ${last}`),
+      renderButton("Previous", index - 1),
+      renderButton("Next", index + 1),
+      explorer && index < last && el("a", { href: explorer.urlAfter(index) }, "Continue from here"),
+    );
+
+  const renderSource = ({ action, source = facts.actions[action] }: PageStep): Child => {
+    if (source === undefined) return undefined;
+    const details = el(
+      "details",
+      { open: isSourceOpen },
+      el("summary", {}, "Source"),
+      el("small", {}, code(source.at)),
+      el("pre", {}, source.text),
+    );
+    details.addEventListener("toggle", () => {
+      isSourceOpen = details.open;
+    });
+    return details;
+  };
+
+  const renderState = (index: number) => {
+    const [before, now] = [states[Math.max(0, index - 1)], states[index]];
+    const details = el(
+      "details",
+      { open: isStateOpen || index === 0 },
+      el("summary", {}, "Full state"),
+      Object.keys(now).map((name) => renderVariable(name, now, before, facts.shapes[name])),
+    );
+    details.addEventListener("toggle", () => {
+      if (index > 0) isStateOpen = details.open;
+    });
+    return details;
+  };
+
+  return {
+    element,
+    showStep: (index) => {
+      const sections = toNodes([
+        renderNavigation(index),
+        index === 0 ? el("h2", {}, "initially") : renderEffects(data, states, index),
+        index === last &&
+          facts.why.length > 0 && [el("h3", {}, "Why"), el("pre", {}, facts.why.join("\n"))],
+        renderSource(steps[index]),
+        renderState(index),
+      ]);
+      element.replaceChildren(...sections);
+      element.scrollTop = 0;
+    },
+    toggleFullState: () => {
+      isStateOpen = element.querySelector("details:last-of-type")!.toggleAttribute("open");
+    },
+  };
+};

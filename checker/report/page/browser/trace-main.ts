@@ -1,0 +1,123 @@
+// Renders the trace in #data as three parts: a header with the verdict, a diagram, and a panel with
+// the selected step's details. This file connects them to the keyboard, the URL and the window.
+
+import { hideTooltip } from "./arrows.ts";
+import { createDiagram } from "./diagram.ts";
+import { el, readPageData } from "./dom.ts";
+import { createExplorePanel } from "./explore-panel.ts";
+import { createHeader } from "./header.ts";
+import { createHelpDialog } from "./help.ts";
+import { createStepPanel } from "./step-panel.ts";
+import { applyPatch } from "./values.ts";
+
+const data = readPageData<"trace">();
+const last = data.steps.length - 1;
+
+// Each state shares its unchanged parts with the previous one.
+const states = [data.initial];
+for (let i = 1; i <= last; i++) states.push(applyPatch(states[i - 1], data.steps[i].patch));
+
+/** The panel of enabled steps, which only the explore page has. */
+const explorer = data.explore && createExplorePanel(data.explore, data.facts, states[last]);
+const help = createHelpDialog(explorer !== undefined);
+const header = createHeader(data, () => help.showModal());
+
+// The diagram
+
+const phone = matchMedia("(max-width: 960px)");
+
+const diagram = createDiagram(data, states, (step) => select(step));
+const run = el(
+  "section",
+  { class: "run", "aria-label": "The trace" },
+  diagram.nodes,
+  explorer?.panel,
+);
+const draw = () => diagram.draw(run.clientWidth, phone.matches ? 0 : run.clientHeight - 140);
+
+// The selected step
+
+let selected = last;
+const stepPanel = createStepPanel(data, states, (step) => select(step), explorer);
+
+const select = (step: number, url: "replace" | "keep" = "replace"): void => {
+  selected = Math.max(0, Math.min(last, step));
+  diagram.highlight(selected);
+  if (url === "replace") updateUrl();
+  scrollToSelection();
+  stepPanel.showStep(selected);
+  hideTooltip();
+};
+
+const updateUrl = () => {
+  try {
+    history.replaceState(null, "", `#step-${selected}`);
+  } catch {
+    // A sandboxed frame may forbid this. The URL then does not track the selection.
+  }
+};
+
+/** Scrolls vertically, just far enough to show the selected step. */
+const scrollToSelection = () => {
+  if (isFirst && phone.matches) return;
+  const row = diagram.rows[selected];
+  const [box, frame] = [row.getBoundingClientRect(), run.getBoundingClientRect()];
+  // Leave room for the headings and a row above, and for the verdict below the last row.
+  const top = frame.top + 80;
+  const bottom = frame.bottom - (selected === last ? 110 : 36);
+  if (box.top < top) run.scrollTop += box.top - top;
+  else if (box.bottom > bottom) run.scrollTop += box.bottom - bottom;
+  if (explorer === undefined || selected < last) return;
+  // Show as much of the enabled steps as possible while the last step stays visible.
+  const below = explorer.panel.getBoundingClientRect().bottom - frame.bottom;
+  const above = row.getBoundingClientRect().top - top;
+  if (below > 0 && above > 0) run.scrollTop += Math.min(below, above);
+};
+
+// The keyboard, the URL and the window
+
+document.addEventListener("keydown", (event) => {
+  if (event.ctrlKey || event.metaKey || event.altKey || help.open) return;
+  if (event.key === "Escape") return hideTooltip();
+  if (event.key === "?") return help.showModal();
+  const url = explorer?.urlForKey(event.key);
+  if (url !== undefined) {
+    event.preventDefault();
+    location.assign(url);
+    return;
+  }
+  // The arrow keys scroll the details panel while it has the focus. j and k always change the
+  // step.
+  const isInDetail = stepPanel.element.contains(document.activeElement);
+  const to = {
+    j: selected + 1,
+    k: selected - 1,
+    ...(!isInDetail && { ArrowDown: selected + 1, ArrowUp: selected - 1, Home: 0, End: last }),
+  }[event.key];
+  if (to !== undefined) {
+    event.preventDefault();
+    select(to);
+  } else if (event.key === "s") {
+    stepPanel.toggleFullState();
+  }
+});
+
+const fromUrl = () => /^#step-(\d+)$/.exec(location.hash)?.[1];
+addEventListener("hashchange", () => fromUrl() !== undefined && select(Number(fromUrl()), "keep"));
+const arrange = () => (phone.matches ? run : document.body).prepend(header);
+document.body.classList.toggle("has-columns", diagram.hasColumns);
+document.body.append(run, stepPanel.element, help);
+arrange();
+phone.addEventListener("change", arrange);
+draw();
+let size = run.clientWidth;
+new ResizeObserver(() => {
+  if (run.clientWidth !== size) {
+    size = run.clientWidth;
+    draw();
+  }
+}).observe(run);
+// On a phone, start at the header and not at the last step.
+let isFirst = fromUrl() === undefined;
+select(Number(fromUrl() ?? last), "keep");
+isFirst = false;

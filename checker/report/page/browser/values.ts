@@ -1,0 +1,112 @@
+// Compares JSON values, and formats them as the command line does. Nothing here touches the DOM.
+
+import type { Json } from "../../../result.ts";
+import type { Shape } from "../../state-shape.ts";
+import type { TracedMessage } from "../../trace-events.ts";
+import type { PageStep, Patch, State } from "../page-data.ts";
+
+export type JsonObject = { readonly [name: string]: Json };
+export type Change = readonly [path: string, before: Json, after: Json, shape: Shape | undefined];
+type Value = Json | undefined;
+
+export const isObject = (value: Value): value is JsonObject =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
+
+export const isSame = (one: Value, other: Value): boolean =>
+  one === other || JSON.stringify(one) === JSON.stringify(other);
+
+/** Isolates right-to-left text and direction marks, so that they do not reorder nearby text. */
+const isolateDirection = (text: string) =>
+  /[\u0590-\u08ff\u200e\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufefc]/.test(text)
+    ? `\u2068${text}\u2069`
+    : text;
+
+const formatFields = (fields: JsonObject) =>
+  Object.entries(fields).map(([name, value]) => `${name}=${formatValue(value)}`);
+
+export const formatValue = (value: Value, shape?: Shape): string => {
+  if (Array.isArray(value)) {
+    const inner = value.map((each) => formatValue(each, shape?.of)).join(", ");
+    return shape?.kind === "set" || shape?.kind === "network" ? `{${inner}}` : `[${inner}]`;
+  }
+  if (!isObject(value)) return isolateDirection(String(value));
+  if (typeof value.type === "string" && shape?.kind !== "record") return formatMessage(value);
+  const all = Object.values(value);
+  if (shape?.kind === "map" && all.length > 1 && all.every((each) => isSame(each, all[0])))
+    return `each ${formatValue(all[0], shape.of)}`;
+  const inside = (name: string) => (shape?.kind === "map" ? shape.of : shape?.fields?.[name]);
+  return `{${Object.entries(value)
+    .map(([name, each]) => `${name}: ${formatValue(each, inside(name))}`)
+    .join(", ")}}`;
+};
+
+const formatMessage = ({ type, from, to, ...rest }: JsonObject): string => {
+  const ends =
+    from !== undefined && to !== undefined
+      ? [`${formatValue(from)} → ${formatValue(to)}`]
+      : formatFields({ ...(from !== undefined && { from }), ...(to !== undefined && { to }) });
+  const inner = [...ends, ...formatFields(rest)].join(", ");
+  return inner === "" ? String(type) : `${type}(${inner})`;
+};
+
+/** Formats an action. With `short`, a message argument is reduced to its type. */
+export const formatAction = (
+  { action, args }: Pick<PageStep, "action" | "args">,
+  short = false,
+): string => {
+  const inner = Object.entries(args).map(([name, value]) => [
+    name,
+    short && isObject(value) && typeof value.type === "string" ? value.type : formatValue(value),
+  ]);
+  return `${action}(${inner.length === 1 ? inner[0][1] : inner.map(([name, text]) => (name === "self" ? text : `${name}=${text}`)).join(", ")})`;
+};
+
+export const getMessageType = (message: TracedMessage): string =>
+  isObject(message.value) ? String(message.value.type ?? "message") : formatValue(message.value);
+
+export const listMessageFields = (message: TracedMessage): [string, Json][] =>
+  isObject(message.value)
+    ? Object.entries(message.value).filter(([name]) => !["type", "from", "to"].includes(name))
+    : [];
+
+export const getAtPath = (state: State, path: readonly string[]): Json =>
+  path.reduce<Json>((value, name) => (value as JsonObject)?.[name], state);
+
+/** Returns a copy of `value` in which the given path is set to `newValue`. */
+const setAtPath = (value: Json, [name, ...rest]: readonly string[], newValue: Json): Json =>
+  name === undefined
+    ? newValue
+    : { ...(value as JsonObject), [name]: setAtPath((value as JsonObject)[name], rest, newValue) };
+
+export const applyPatch = (state: State, patch: Patch): State =>
+  patch.reduce((patched, [path, value]) => setAtPath(patched, path, value) as State, state);
+
+/** Lists the changed fields of records and maps. */
+export const listChanges = (path: string, before: Json, after: Json, shape?: Shape): Change[] => {
+  if (isSame(before, after)) return [];
+  const isMap = shape?.kind === "map";
+  if (
+    isObject(before) &&
+    isObject(after) &&
+    (isMap || shape?.kind === "record" || shape?.kind === "ghost")
+  )
+    return Object.keys(after).flatMap((name) =>
+      listChanges(
+        isMap ? `${path}[${name}]` : `${path}.${name}`,
+        before[name],
+        after[name],
+        isMap ? shape.of : shape.fields?.[name],
+      ),
+    );
+  return [[path, before, after, shape]];
+};
+
+/** Multiset difference: each element of `others` removes one equal element of `values`. */
+export const subtract = (values: readonly Json[], others: readonly Json[]): Json[] => {
+  const remaining = others.map((each) => JSON.stringify(each));
+  return values.filter((value) => {
+    const found = remaining.indexOf(JSON.stringify(value));
+    if (found >= 0) remaining.splice(found, 1);
+    return found < 0;
+  });
+};

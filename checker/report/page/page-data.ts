@@ -1,0 +1,158 @@
+// The JSON that each kind of page embeds. Both its builders and the scripts in browser/ use these types.
+import type {
+  Json,
+  PropertyResult,
+  Result,
+  Trace,
+  TraceStep,
+  ViolationExplanation,
+} from "../../result.ts";
+import type { FairnessAdvice } from "../fairness-text.ts";
+import type { Process, Shape } from "../state-shape.ts";
+import type { StepEvent, TracedMessage } from "../trace-events.ts";
+import type { Reason } from "./reasons.ts";
+import type { GraphLayout, StateGraph } from "./state-graph.ts";
+
+export interface PageData {
+  readonly trace: TraceData;
+  readonly results: { readonly results: readonly ResultData[] };
+  readonly divergence: DivergenceData;
+}
+
+export type State = TraceStep["state"];
+
+/** The changed paths of a state, with their new values. */
+export type Patch = readonly (readonly [path: readonly string[], value: Json])[];
+
+export interface SourceQuote {
+  readonly at: string;
+  readonly text?: string;
+  /** The comment above the quoted text. */
+  readonly says?: string | undefined;
+}
+
+export interface PageStep extends Pick<TraceStep, "action" | "args"> {
+  readonly patch: Patch;
+  /** Replaces the action and its arguments in headings. */
+  readonly title?: string;
+  /** Replaces the source of the action. */
+  readonly source?: SourceQuote | undefined;
+}
+
+/** What was derived from a trace and its spec. */
+export interface TraceFacts {
+  readonly processes: readonly Process[];
+  readonly shapes: Readonly<Record<string, Shape>>;
+  readonly messages: readonly TracedMessage[];
+  readonly steps: readonly StepEvent[];
+  /** The source of the violated property. */
+  readonly source?: SourceQuote;
+  readonly actions: Readonly<Record<string, SourceQuote>>;
+  /** The lines of the command line's explanation. */
+  readonly why: readonly string[];
+  readonly because: readonly Reason[];
+  readonly fairness?: FairnessAdvice | undefined;
+}
+
+export interface TraceData extends Pick<Trace, "target" | "mutant" | "kind" | "property" | "loop"> {
+  readonly why?: Partial<ViolationExplanation>;
+  readonly facts: TraceFacts;
+  readonly initial: State;
+  readonly steps: readonly PageStep[];
+  /** The command that replays the trace. */
+  readonly command?: string;
+  readonly explore?: ExploreData;
+}
+
+export interface ExplorePosition {
+  /** The URL path of the instance, to which the `run` and `from` parameters are added. */
+  readonly base: string;
+  /** The URL segments of the steps taken so far. */
+  readonly taken: readonly string[];
+  /** The index of the initial state. */
+  readonly from: number;
+  /** Why the steps in the URL could not all be taken. */
+  readonly error?: string;
+  /** The other instances that this server offers. */
+  readonly others: readonly { readonly name: string; readonly href: string }[];
+}
+
+export interface EnabledStep extends PageStep {
+  /** The URL segment that takes this step. */
+  readonly turn: string;
+  readonly environment?: boolean;
+}
+
+/** The steps of one action that are disabled for the same reason. */
+export interface DisabledGroup {
+  readonly action: string;
+  readonly reason: string;
+  readonly text?: string;
+  readonly calls: string[];
+}
+
+export interface ExploreData extends ExplorePosition {
+  readonly choices: readonly EnabledStep[];
+  readonly refused: readonly DisabledGroup[];
+  /** The initial states, as changes to the current one. */
+  readonly starts: readonly { readonly patch: Patch }[];
+  readonly violated: readonly string[];
+  readonly isTerminal: boolean;
+}
+
+export interface PropertyData extends Pick<PropertyResult, "kind" | "verdict"> {
+  readonly name: string;
+  /** The number of steps to a witness. */
+  readonly after?: number;
+  readonly at: string | undefined;
+  readonly says: string | undefined;
+}
+
+export interface ConditionData {
+  readonly name: string;
+  /** How many steps it disabled. It is known only if there is a graph. */
+  readonly refused?: number;
+  readonly neverFalse: boolean;
+}
+
+export interface ActionData {
+  readonly name: string;
+  readonly environment: boolean;
+  readonly taken: number;
+  readonly conditions: readonly ConditionData[];
+}
+
+export type GraphData = GraphLayout & Pick<StateGraph, "states">;
+
+export interface ResultData
+  extends Pick<Result, "target" | "verdict" | "expected" | "states" | "depth"> {
+  readonly mutant: string | undefined;
+  readonly message: string | undefined;
+  readonly isAsExpected: boolean;
+  readonly properties: readonly PropertyData[];
+  readonly actions: readonly ActionData[];
+  /** Each note is a title and a text. */
+  readonly notes: readonly (readonly (string | undefined)[])[];
+  readonly graph?: GraphData;
+  readonly shapes?: Readonly<Record<string, Shape>>;
+}
+
+export interface DivergenceStep {
+  readonly number: number;
+  readonly node: string;
+  readonly text: string;
+  readonly isFault: boolean;
+  readonly isLast: boolean;
+  /** The actions of the spec that matched this step. */
+  readonly spec: readonly string[];
+  readonly changes: readonly string[];
+}
+
+export interface DivergenceData {
+  readonly title: string;
+  readonly headline: string;
+  readonly reasons: readonly string[];
+  readonly facts: string;
+  readonly command: string | undefined;
+  readonly steps: readonly DivergenceStep[];
+}
