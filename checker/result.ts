@@ -368,6 +368,8 @@ export interface Result {
   readonly actions: { readonly [name: string]: number };
   /** Coverage of a successful check. The symbolic engine does not measure it. */
   readonly strength?: SpecCoverage;
+  /** Assumptions that the verdict relies on and that the spec does not state, as sentences. */
+  readonly assumptions?: readonly string[];
   /** The counterexamples. See the options `all` and `keepGoing` for more than one. */
   readonly violations: readonly Trace[];
   /** The limit or signal that ended the search early. */

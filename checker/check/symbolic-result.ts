@@ -1,7 +1,7 @@
 // Adapts a check to the symbolic engine, which decides only safety properties and counts beyond
 // what a JavaScript number holds.
 import type { SymbolicSearch } from "../engines/symbolic/symbolic-search.ts";
-import type { Model } from "../model/definition/model.ts";
+import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { Mismatch, PropertyKind, PropertyResult, Result } from "../result.ts";
 
@@ -31,7 +31,7 @@ const listKinds = (model: Model): [name: string, kind: PropertyKind][] => {
   return [
     ...list("invariant", model.invariants),
     ...list("step", model.steps),
-    ...list("witness", model.witnesses),
+    ...list("witness", listDeclaredWitnesses(model)),
     ...list("refinement", model.refinements),
     ...list("liveness", model.liveness),
     ...list("deadlock", model.deadlock ? [{ name: DEADLOCK }] : []),
@@ -53,6 +53,8 @@ export const completeSymbolicResult = (
     ]),
   );
   const names = Object.keys(properties).filter((name) => !Object.hasOwn(result.properties, name));
+  // The checks that the checker added are not properties, but must be decided too.
+  names.push(...search.tooWide.filter((name) => !Object.hasOwn(properties, name)));
   // Spreading would drop the non-enumerable `stack` of an error result.
   return Object.assign(
     result,

@@ -1,6 +1,13 @@
 // Turns the findings of a search into the parts of a `Result`: the overall verdict, a verdict for
 // each property, counterexamples, coverage, and differences from the instance's `expect`.
-import type { Model } from "../model/definition/model.ts";
+
+import {
+  getProgramChecks,
+  INTERNAL,
+  isImplicitAction,
+} from "../../specs/language/process-metadata.ts";
+import { listDeclaredWitnesses, type Model } from "../model/definition/model.ts";
+import { listPartsWithInternals } from "../model/definition/part-internals.ts";
 import { DEADLOCK } from "../model/definition/properties.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey, hashStateKeys } from "../model/state/state-key.ts";
@@ -14,8 +21,12 @@ import type {
   Trace,
   Verdict,
 } from "../result.ts";
-import type { LivenessOutcome, SearchOutcome } from "../search/run-search.ts";
-import type { Finding, SearchCoverage, SearchSummary } from "../search/search.ts";
+import {
+  LIVENESS_NOT_CHECKED,
+  type LivenessOutcome,
+  type SearchOutcome,
+} from "../search/run-search.ts";
+import type { Finding, ProgramMistake, SearchCoverage, SearchSummary } from "../search/search.ts";
 import { buildTrace } from "../trace/build-trace.ts";
 
 /** Measures what a complete search did not exercise, which shows how much its verdict is worth. */
@@ -25,17 +36,23 @@ export const measureStrength = (
   coverage: SearchCoverage,
   unmetLivenessPremises: readonly string[],
 ): SpecCoverage => {
-  return {
+  const isDeclared = (action: string) => !isImplicitAction(model.spec.actions[action]);
+  const internals = listPartsWithInternals(model.spec).map((part) => `${part}.${INTERNAL}`);
+  const isPublic = (path: string) => !internals.some((prefix) => path.startsWith(prefix));
+  const strength: SpecCoverage = {
     actionsNeverTaken: Object.entries(search.taken)
-      .filter(([, times]) => times === 0)
+      .filter(([name, times]) => times === 0 && isDeclared(name))
       .map(([name]) => name),
     ...coverage,
     premisesNeverHeld: [...coverage.premisesNeverHeld, ...unmetLivenessPremises],
     ...(model.symmetric.length > 0 ? adjustForSymmetry(model, coverage, search.stateAt!(0)) : {}),
     witnesses: Object.fromEntries(
-      [...search.witnessed].map(([name, { depth }]) => [name, depth! - 1]),
+      [...search.witnessed]
+        .filter(([name]) => listDeclaredWitnesses(model).some((witness) => witness.name === name))
+        .map(([name, { depth }]) => [name, depth! - 1]),
     ),
   };
+  return { ...strength, variablesNeverChanged: strength.variablesNeverChanged.filter(isPublic) };
 };
 
 /** A value that is constant among the representatives may still vary within their orbits. */
@@ -51,14 +68,7 @@ const adjustForSymmetry = (
 type Conclusion = Pick<Result, "verdict"> & Partial<Result>;
 
 /** How a check ended, and its violations in the order in which they are reported. */
-interface SearchFindings {
-  readonly ending: SearchOutcome;
-  readonly findings: readonly Finding[];
-  /** The `leadsTo` properties whose premise held in no state. */
-  readonly premisesNeverHeld: readonly string[];
-  /** The liveness properties that the bounds leave undecided. */
-  readonly undecided: readonly string[];
-}
+type SearchFindings = Omit<LivenessOutcome, "seconds">;
 
 /**
  * Decides the verdict of a finished search. A violation takes precedence over any limit or error
@@ -71,9 +81,47 @@ export const concludeSearch = (
   options: CheckOptions,
 ): Conclusion => ({
   ...decideVerdict(model, search, outcome, options),
+  ...listAssumptions(model, outcome),
   ...(options.hash && search.stored
     ? { stateHash: hashStateKeys(generateStateKeys(model, search.stored())) }
     : {}),
+});
+
+const listAssumptions = (model: Model, outcome: SearchFindings): Pick<Result, "assumptions"> => {
+  if (outcome.ending !== "exhausted") return {};
+  const checks = getProgramChecks(model.spec);
+  const unchecked = model.clocks !== undefined && outcome.isComplete ? [] : checks.clocks;
+  const assumptions = [
+    ...checks.assumptions,
+    ...unchecked.map(
+      ({ part }) =>
+        `no deadline of ${part} stops time forever; to check that, use the default engine on one machine, with all properties and no symmetry`,
+    ),
+    ...(outcome.assumptions ?? []),
+  ];
+  return assumptions.length === 0 ? {} : { assumptions };
+};
+
+const findForbiddenState = (model: Model, search: SearchSummary): ProgramMistake | undefined => {
+  for (const { name, mistake } of model.witnesses) {
+    const reached = search.witnessed.get(name);
+    if (mistake !== undefined && reached !== undefined)
+      return { message: mistake, run: reached.run() };
+  }
+  return undefined;
+};
+
+/** Runs are missing from the search, so no property counts as verified. */
+const reportMistake = (
+  model: Model,
+  search: SearchSummary,
+  { message, run }: ProgramMistake,
+): Conclusion => ({
+  verdict: "error",
+  message,
+  properties: buildPropertyResults(model, search, false, LIVENESS_NOT_CHECKED),
+  violations:
+    run.length === 0 ? [] : [buildTrace(model, run, { verdict: "error", error: message })],
 });
 
 const decideVerdict = (
@@ -100,13 +148,15 @@ const decideVerdict = (
   if (reachedWitness !== undefined) return reportReachedWitness(model, search, reachedWitness);
   if (ending !== "exhausted")
     return { verdict: "incomplete", ...describeStop(ending, search.engine !== "symbolic") };
-  const missing = model.witnesses.find(
+  const missing = listDeclaredWitnesses(model).find(
     ({ name }) => !search.witnessed.has(name) && !outOfReach.includes(name),
   )?.name;
+  const mistake = findForbiddenState(model, search) ?? outcome.mistake;
+  if (missing === undefined && mistake !== undefined) return reportMistake(model, search, mistake);
   if (missing === undefined && undecided.length > 0)
     return {
       verdict: "incomplete",
-      message: `every fair run leaves the bounds, so nothing is known about ${undecided.join(", ")}. Limit the spec with a guard instead, or assume less fairness`,
+      message: `${outcome.undecidedReason}. Limit the spec with a guard instead, or assume less fairness`,
     };
   const verdict = missing === undefined ? "verified" : "unwitnessed";
   const coverage = search.coverage?.();
@@ -254,7 +304,7 @@ export const buildPropertyResults = (
   return Object.fromEntries([
     ...model.invariants.map(({ name }) => buildEntry("invariant", "violated", name)),
     ...model.steps.map(({ name }) => buildEntry("step", "violated", name)),
-    ...model.witnesses.map(({ name }) => witness(name)),
+    ...listDeclaredWitnesses(model).map(({ name }) => witness(name)),
     ...model.refinements.map(({ name }) => refinement(name)),
     ...model.liveness.map(({ name }) => overFairRuns("liveness", name)),
     ...(model.deadlock ? [buildEntry("deadlock", "deadlocked", DEADLOCK)] : []),

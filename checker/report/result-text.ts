@@ -31,7 +31,7 @@ import {
   indent,
   type Row,
 } from "./text-layout.ts";
-import { formatTrace, omitHiddenVariables } from "./trace-text.ts";
+import { formatTrace, omitHiddenVariables, omitInternals } from "./trace-text.ts";
 
 /**
  * Shows how strong a result is: the distance to each witness, what never happened, and what the
@@ -198,6 +198,7 @@ const NON_WITNESS_KINDS: readonly PropertyKind[] = [
 
 const buildPropertyRows = (result: Result): Row[] => [
   ["holds", formatList(listProperties(result, "verified", NON_WITNESS_KINDS), 12)],
+  ...buildAssumptionRows(result),
   ["not decided", formatList(listProperties(result, "incomplete"), 12)],
   ["symmetry", formatSymmetry(result)],
   ["sampled", formatSampled(result)],
@@ -207,6 +208,9 @@ const buildPropertyRows = (result: Result): Row[] => [
   ...buildProfileRows(result),
   ["state size", formatStateSize(result)],
 ];
+
+const buildAssumptionRows = ({ assumptions = [] }: Result): Row[] =>
+  assumptions.map((assumption) => ["assumes", assumption]);
 
 const buildReductionRow = ({ partialOrder }: Result): Row => {
   if (partialOrder === undefined) return ["partial order", ""];
@@ -335,7 +339,7 @@ export const formatCounterexample = (
     (kind === "deadlock" ||
       verdict === "error" ||
       (loop === undefined && steps.length - 1 > MAX_STEPS_WITHOUT_FINAL_STATE));
-  const last = steps[steps.length - 1];
+  const last = omitInternals(trace, spec).steps[steps.length - 1];
   return [
     ...formatTrace(trace, spec, formatReceived?.(fullTrace, hidden)),
     ...(showsFinalState
@@ -370,6 +374,7 @@ const buildKeepGoingRows = (result: Result): Row[] => {
   if (!isDecided) return [];
   return [
     ["holds", formatList(listProperties(result, "verified", NON_WITNESS_KINDS), 12)],
+    ...buildAssumptionRows(result),
     buildReachedRow(result.properties),
     ["never reached", formatList(listProperties(result, "unwitnessed"), 12)],
     ["not decided", formatList(listProperties(result, "incomplete"), 12)],

@@ -1,9 +1,11 @@
 // Formats a trace as numbered steps, and implements `--hide`.
+
 import type { AnySpec, Instance } from "../../specs/language/index.ts";
 import { suggestion } from "../../specs/language/nearest.ts";
-import { AT, DONE, getRole } from "../../specs/language/process-metadata.ts";
+import { AT, DONE, getRole, INTERNAL } from "../../specs/language/process-metadata.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { buildModel } from "../model/definition/build-model.ts";
+import { listPartsWithInternals } from "../model/definition/part-internals.ts";
 import type { Schema } from "../model/schema/schema.ts";
 import type { Json, Trace } from "../result.ts";
 import { findProcesses, getVariableShapes, isSameJson } from "./state-shape.ts";
@@ -24,14 +26,15 @@ export const formatTrace = (
   received: ReceivedLines = () => [],
 ): string[] => {
   const width = String(trace.steps.length - 1).length;
-  const steps = trace.steps.flatMap((step, i) => {
-    const before = i === 0 ? undefined : trace.steps[i - 1].state;
+  const steps = omitInternals(trace, spec).steps.flatMap((step, i, all) => {
+    const before = i === 0 ? undefined : all[i - 1].state;
     const title = before === undefined ? "initially" : formatAction(step.action, step.args);
     const lines =
       before === undefined
         ? formatState(step.state, spec?.state)
         : formatStateChanges(skipControlFlow(before, step.state, spec), step.state, spec?.state);
-    const changesNothing = lines.length === 0 && isSameJson(before ?? step.state, step.state);
+    const changesNothing =
+      lines.length === 0 && isSameJson(trace.steps[Math.max(i - 1, 0)].state, trace.steps[i].state);
     const shown = [...received(i), ...(changesNothing ? ["(changes nothing)"] : lines)];
     // Map keys come from users, so they are escaped.
     return [`  ${String(i).padStart(width)}  ${title}`, ...indent(shown, 6 + width)].map(
@@ -64,7 +67,18 @@ const moveProcesses = (before: Json, after: Json | undefined, schema: Schema | u
   if (schema?.kind !== "record" || getRole(schema) !== "process" || !(AT in after)) return before;
   const [first] = (schema.fields[AT] as { readonly values: readonly unknown[] }).values;
   const clearsLocals = after[AT] === first || after[AT] === DONE;
-  return clearsLocals ? after : { ...before, [AT]: after[AT] };
+  const isEmpty = (value: Json) => value === null || isSameJson(value, []);
+  const cleared = Object.entries(after).filter(([, value]) => clearsLocals && isEmpty(value));
+  return { ...before, ...Object.fromEntries(cleared), [AT]: after[AT] };
+};
+
+/** Removes the internal fields of a program's parts. */
+export const omitInternals = (trace: Trace, spec: AnySpec | undefined): Trace => {
+  const parts = spec === undefined ? [] : listPartsWithInternals(spec);
+  return omitHiddenVariables(
+    trace,
+    parts.map((part) => `${part}.${INTERNAL}`),
+  );
 };
 
 const formatLoop = (loop: number, last: number): string =>

@@ -3,9 +3,10 @@
 
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Model } from "../model/definition/model.ts";
-import { hasLiveness } from "../model/definition/model.ts";
+import { needsStateGraph } from "../model/definition/model.ts";
 import { yieldToEventLoop } from "../platform/runtime.ts";
 import type { CheckOptions, Progress, StopReason } from "../result.ts";
+import type { LivenessFindings } from "./liveness/check-liveness.ts";
 import type { Finding, RunnableSearch, Search, SearchSummary } from "./search.ts";
 import { runWithWatchdog, Suspended, WATCHDOG_MS, WatchdogTimeout } from "./watchdog.ts";
 
@@ -81,14 +82,7 @@ export const buildProgress = (
 });
 
 /** The outcome of the liveness check, which a limit or an error may have cut short. */
-export interface LivenessOutcome {
-  readonly findings: readonly Finding[];
-  /** The `leadsTo` properties whose premise held in no state. */
-  readonly premisesNeverHeld: readonly string[];
-  /** Whether bounds cut the search, so that only the runs within them were checked. */
-  readonly isBounded: boolean;
-  /** The properties about which nothing is known, because every fair run leaves the bounds. */
-  readonly undecided: readonly string[];
+export interface LivenessOutcome extends LivenessFindings {
   /** Whether every liveness property was checked. */
   readonly isComplete: boolean;
   readonly ending: SearchOutcome;
@@ -116,7 +110,7 @@ export const runLiveness = async (
   options: CheckOptions,
   watchdogMs = WATCHDOG_MS,
 ): Promise<LivenessOutcome> => {
-  if (!hasLiveness(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
+  if (!needsStateGraph(model)) return { ...LIVENESS_NOT_CHECKED, isComplete: true };
   const { checkLiveness } = await import("./liveness/check-liveness.ts");
   let checking = checkLiveness(model, search);
   let elapsedMs = 0;

@@ -11,7 +11,7 @@
 //   the steps of one state for interactive use.
 
 import type { SpecError } from "../../specs/language/spec-error.ts";
-import type { Arguments } from "../model/definition/model.ts";
+import type { Arguments, LivenessProperty } from "../model/definition/model.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import type { PropertyKind, Result, SingleThreadReason, ViolationExplanation } from "../result.ts";
 import type { LivenessTable } from "./liveness-table.ts";
@@ -140,10 +140,16 @@ export interface Search {
    */
   buildGraph(labelOf: StepLabeler): Generator<GraphBuilder, GraphBuilder>;
   /** Evaluates each liveness property in each stored state. */
-  evaluateLiveness(): readonly LivenessTable[];
+  evaluateLiveness(properties?: readonly LivenessProperty[]): readonly LivenessTable[];
   stateAt(index: number): PlainState;
   /** Stops the worker threads, if there are any. The search cannot continue afterwards. */
   end?(): Promise<void>;
+}
+
+/** A mistake that makes runs of a program disappear, with a run to a state that shows it. */
+export interface ProgramMistake {
+  readonly message: string;
+  readonly run: readonly PlainState[];
 }
 
 /** A witness that was reached. The symbolic engine may not know its depth, or a trace to it. */

@@ -26,6 +26,9 @@ export class GraphBuilder {
   #labels = new Int32Array(1 << 12);
   #states = 0;
   #edges = 0;
+  #loopOffsets = new Float64Array(1 << 10);
+  #loopLabels = new Int32Array(1 << 10);
+  #loops = 0;
 
   constructor(initial: readonly number[]) {
     this.#initial = initial;
@@ -33,7 +36,10 @@ export class GraphBuilder {
 
   /** Adds an edge from the current state. */
   addEdge(target: number, label: number): void {
-    if (target === this.#states) return;
+    if (target === this.#states) {
+      this.#addSelfLoop(label);
+      return;
+    }
     if (this.#edges === this.#targets.length) {
       this.#targets = copyInto(this.#targets, new Int32Array(2 * this.#edges));
       this.#labels = copyInto(this.#labels, new Int32Array(2 * this.#edges));
@@ -42,15 +48,42 @@ export class GraphBuilder {
     this.#labels[this.#edges++] = label;
   }
 
+  #addSelfLoop(label: number): void {
+    const isFirst = this.#loops === this.#loopOffsets[this.#states];
+    if (!isFirst && this.#loopLabels[this.#loops - 1] === label) return;
+    if (this.#loops === this.#loopLabels.length)
+      this.#loopLabels = copyInto(this.#loopLabels, new Int32Array(2 * this.#loops));
+    this.#loopLabels[this.#loops++] = label;
+  }
+
   /** Finishes the current state and moves on to the next. */
   endState(): void {
-    if (this.#states + 2 > this.#offsets.length)
+    if (this.#states + 2 > this.#offsets.length) {
       this.#offsets = copyInto(this.#offsets, new Float64Array(2 * this.#offsets.length));
+      this.#loopOffsets = copyInto(this.#loopOffsets, new Float64Array(this.#offsets.length));
+    }
     this.#offsets[++this.#states] = this.#edges;
+    this.#loopOffsets[this.#states] = this.#loops;
   }
 
   get bytes(): number {
-    return this.#offsets.byteLength + this.#targets.byteLength + this.#labels.byteLength;
+    const arrays = [
+      this.#offsets,
+      this.#targets,
+      this.#labels,
+      this.#loopOffsets,
+      this.#loopLabels,
+    ];
+    return arrays.reduce((sum, { byteLength }) => sum + byteLength, 0);
+  }
+
+  /** Returns the labels of the steps that change nothing, which `build` omits. */
+  buildSelfLoops(): Pick<StateGraph, "states" | "offsets" | "labels"> {
+    return {
+      states: this.#states,
+      offsets: this.#loopOffsets.subarray(0, this.#states + 1),
+      labels: this.#loopLabels.subarray(0, this.#loops),
+    };
   }
 
   build(): StateGraph {

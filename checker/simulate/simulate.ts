@@ -11,6 +11,7 @@ import { SpecError } from "../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../specs/language/unknown-members.ts";
 import { buildModel } from "../model/definition/build-model.ts";
 import type { Model } from "../model/definition/model.ts";
+import { listDeclaredWitnesses } from "../model/definition/model.ts";
 import { MEBIBYTE, SLICE_MS } from "../search/run-search.ts";
 import {
   formatOptionValue,
@@ -114,7 +115,8 @@ export const simulateWithWatchdog = async (
   let simulator: Simulator;
   try {
     resolved = resolveOptions(options);
-    model = buildModel(instance, options.properties, false);
+    const built = buildModel(instance, options.properties, false);
+    model = { ...built, witnesses: listDeclaredWitnesses(built) };
     const { Simulator } = await import("./simulator.ts");
     simulator = new Simulator(model, { ...resolved, bytes: resolved.memory * MEBIBYTE });
   } catch (error) {

@@ -1,9 +1,12 @@
 // Replays a trace in the reference engine, using only its JSON. `replaySteps` confirms that it is a
 // run of the spec, and `confirmEnd` that it shows the failure that it claims.
 
+import { INTERNAL } from "../../specs/language/process-metadata.ts";
 import type { Obligation } from "../../specs/language/property.ts";
 import { SpecError } from "../../specs/language/spec-error.ts";
 import type { Arguments, Model, ModelAction } from "../model/definition/model.ts";
+import { addInternals } from "../model/definition/part-internals.ts";
+import type { Untyped } from "../model/schema/schema.ts";
 import { canProtocolAct, isWaitingForClock } from "../model/semantics/clocks.ts";
 import {
   argumentsFromJson,
@@ -12,6 +15,7 @@ import {
   stateToJson,
 } from "../model/semantics/json.ts";
 import { applyOrCut, CutStep } from "../model/semantics/overflow.ts";
+import { findProgramMistake } from "../model/semantics/program-mistakes.ts";
 import type { PropertyEvaluator } from "../model/semantics/property-evaluator.ts";
 import {
   findFailedCondition,
@@ -19,6 +23,7 @@ import {
   isActionEnabled,
   listArguments,
 } from "../model/semantics/step.ts";
+import { buildState } from "../model/state/build-state.ts";
 import { findInitialState } from "../model/state/find-initial.ts";
 import type { PlainState } from "../model/state/plain-state.ts";
 import { getStateKey } from "../model/state/state-key.ts";
@@ -70,9 +75,22 @@ const withStepNumber = <T>(step: number, run: () => T): T => {
   }
 };
 
+/** Traces of earlier releases lack the internal fields of parts, so the replay supplies them. */
+const readRecordedState = (
+  { spec, variables }: Model,
+  json: TraceStep["state"],
+  getReplayed: () => PlainState,
+): PlainState => {
+  const getInternal = (part: string) =>
+    (stateToJson(variables, getReplayed())[part] as Untyped)[INTERNAL];
+  return stateFromJson(variables, addInternals(spec, json, getInternal));
+};
+
 const confirmInitialState = (model: Model, { state }: TraceStep): PlainState =>
   withStepNumber(0, () => {
-    const recorded = stateFromJson(model.variables, state);
+    const recorded = readRecordedState(model, state, () =>
+      buildState(model.variables, model.initials[0], "init"),
+    );
     const found = findInitialState(model.variables, model.initials, recorded);
     if (!found) throw new ReplayMismatch("the state is not an initial state.", 0);
     return found;
@@ -130,12 +148,13 @@ const findRecordedArguments = (
 };
 
 const compareWithRecorded = (
-  { variables }: Model,
+  model: Model,
   after: PlainState,
   { action, state }: TraceStep,
   i: number,
 ): void => {
-  const recorded = stateFromJson(variables, state);
+  const { variables } = model;
+  const recorded = readRecordedState(model, state, () => after);
   if (getStateKey(variables, recorded) === getStateKey(variables, after)) return;
   const [found, expected] = [stateToJson(variables, after), stateToJson(variables, recorded)];
   const { name } =
@@ -364,7 +383,7 @@ const findSpecError = (
       }
     }
     evaluator.isTerminal(state);
-    return undefined;
+    return findProgramMistake(model, state);
   } catch (error) {
     if (error instanceof SpecError) return error.message;
     throw error;

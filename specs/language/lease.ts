@@ -1,6 +1,6 @@
 // A ready-made part: a lock that expires.
 import { type Domain, optional } from "./domain.ts";
-import { type Part, requireDomain } from "./part.ts";
+import { type Part, readSharedOption, requireDomain } from "./part.ts";
 import { StepError } from "./step-error.ts";
 import { rejectUnknownMembers } from "./unknown-members.ts";
 
@@ -8,7 +8,7 @@ import { rejectUnknownMembers } from "./unknown-members.ts";
 export interface LeaseReads {
   /** Whether nobody holds it. */
   isFree(): boolean;
-  /** Whether this process holds it now. Testing it in the step that writes models a fencing token. */
+  /** Whether this process holds it now. Testing it in the step that writes assumes that one store has the lease and the data. */
   isMine(): boolean;
 }
 
@@ -29,14 +29,18 @@ export interface LeaseWrites {
 export const lease = <Id>(options: {
   /** The processes that can hold it. */
   readonly by: Domain<Id>;
+  /** Lets processes of different kinds that have the same id act as one client. */
+  readonly shared?: boolean;
 }): Part<{ holder: Domain<Id | null> }, LeaseReads, LeaseWrites, { Expires: unknown }> => {
-  rejectUnknownMembers("lease", options, ["by"]);
+  rejectUnknownMembers("lease", options, ["by", "shared"]);
   requireDomain("lease: by", options?.by);
   const free = (lock: { holder: Id | null }): void => {
     lock.holder = null;
   };
   return {
     by: options.by,
+    shared: readSharedOption("lease", options),
+    isHeldBy: (lock, id) => lock.holder === id,
     fields: { holder: optional(options.by) },
     init: { holder: null },
     actions: { Expires: { guard: (lock) => lock.holder !== null, effect: free } },

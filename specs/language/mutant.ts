@@ -1,6 +1,6 @@
 // Mutants: instances with a deliberate bug. If the checker finds the bug, the spec's properties are strong enough to catch it.
 import type { ActionsOf, Instance, PropertyOf } from "./instance.ts";
-import { getProcessAction, type ProcessAction } from "./process-metadata.ts";
+import { getProcessAction, IMPLICIT_ACTION, type ProcessAction } from "./process-metadata.ts";
 import type { Action, AnySpec, Choice, Fair, FairTogether } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import type { Initial } from "./type.ts";
@@ -114,6 +114,11 @@ const overrideActions = (mutant: string, actions: UntypedRecord, changes: Untype
     const { guard } = actions[name];
     changed[name] = { ...actions[name], ...change };
     if ("guard" in change) changed[name].guard = overrideGuard(mutant, name, guard, change.guard);
+  }
+  // The steps of a part can depend on the guards that were just replaced.
+  for (const [name, action] of Object.entries(actions)) {
+    if (IMPLICIT_ACTION in action && !Object.hasOwn(changes, name))
+      changed[name] = { ...action, ...action[IMPLICIT_ACTION](changed) };
   }
   return changed;
 };

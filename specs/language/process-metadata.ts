@@ -1,5 +1,6 @@
 // The marks that `program` leaves on a spec. The engines ignore them. Mutants and reports use them to work with the author's
 // steps instead of the generated actions.
+import type { Deadlines } from "./part.ts";
 
 /** The key of an action's `ProcessAction`. It is registered, because a spec may be loaded with another copy of this module. */
 export const PROCESS_ACTION: unique symbol = Symbol.for("quorate.processAction") as never;
@@ -37,3 +38,33 @@ export const getProcessAction = (action: unknown): ProcessAction | undefined =>
 
 /** Whether a record is the state of a process or of a part. It is undefined for the author's own records. */
 export const getRole = (type: object): "process" | "part" | undefined => (type as { readonly role?: "process" | "part" }).role;
+
+/** The field of a part's variable that only the part uses. Reports omit it, and so may an `init` or a saved trace. */
+export const INTERNAL = "_internal";
+
+/** Marks a step that a part may never need to take. Its value compiles the step again for a mutant's actions. */
+export const IMPLICIT_ACTION: unique symbol = Symbol.for("quorate.implicitAction") as never;
+
+export const isImplicitAction = (action: object | undefined): boolean => action !== undefined && IMPLICIT_ACTION in action;
+
+/** The key of a spec's `ProgramChecks`. */
+export const PROGRAM_CHECKS: unique symbol = Symbol.for("quorate.programChecks") as never;
+
+/** A state that shows a mistake in the program. */
+export interface ForbiddenState {
+  readonly name: string;
+  readonly message: string;
+  readonly holds: (state: any) => boolean;
+}
+
+/** The checks that a program must pass, beside its properties, before it is verified. */
+export interface ProgramChecks {
+  readonly forbidden: readonly ForbiddenState[];
+  /** The parts that must not stop time forever. */
+  readonly clocks: readonly { readonly part: string; readonly deadlines: Deadlines }[];
+  /** Sentences to print beside the verdict. */
+  readonly assumptions: readonly string[];
+}
+
+export const getProgramChecks = (spec: object): ProgramChecks =>
+  (spec as { readonly [PROGRAM_CHECKS]?: ProgramChecks })[PROGRAM_CHECKS] ?? { forbidden: [], clocks: [], assumptions: [] };

@@ -97,11 +97,14 @@ export type DeclareProcess<S, P extends Parts> = <
   L extends Fields = {},
   Loop extends string = never,
   Once extends string = never,
+  Initialized extends string = never,
 >(process: {
   /** Runs one process for each id, which it reads as `me.id`. Without it there is a single process. */
   readonly each?: Domain<Id>;
-  /** Private variables, used as `me.name`. They are cleared at the first step and at the end. */
+  /** Private variables, used as `me.name`. Those without an `init` are cleared after the last step. */
   readonly locals?: L;
+  /** The initial values of some locals: `{ tries: 0 }`. Only a crash resets these. */
+  readonly init?: { readonly [K in Initialized]: NoInfer<K extends keyof L ? Initial<L>[K] : never> };
   /** Atomic steps in order. The first follows the last. */
   readonly loop?: Steps<NoInfer<ScopeOf<S, P, Id, L, Loop, Once>>, Loop, C>;
   /** Atomic steps in order. After the last, the process is at `"done"`. */
@@ -112,12 +115,15 @@ export type DeclareProcess<S, P extends Parts> = <
     | NoInfer<(state: Write<S>, me: EffectContext<ScopeOf<S, P, Id, L, Loop, Once>, unknown>) => Nothing>;
   /** The fairness of each step, separately for each id. */
   readonly fair?: StepFairness;
-}) => Process<ScopeOf<S, P, Id, L, Loop, Once>, C>;
+}) => Process<ScopeOf<S, P, Id, L, Loop, Once> & { initialized: Initialized }, C>;
 
 type PlainRecord<F> = RecordOf<F, GuardState<F>>;
 type StoredLocal<T> = T extends { kind: "set" | "list" } ? T : Domain<ValueOf<T> | null>;
+type InitializedLocal<X> = X extends { initialized: infer K } ? K : never;
 type Frame<X extends StepScope> = PlainRecord<
-  { at: Domain<X["position"]> } & { [K in keyof X["locals"]]: StoredLocal<X["locals"][K]> }
+  { at: Domain<X["position"]> } & {
+    [K in keyof X["locals"]]: K extends InitializedLocal<X> ? X["locals"][K] : StoredLocal<X["locals"][K]>;
+  }
 >;
 type FrameMap<Id, T> = T extends Type<infer R, infer W, infer I, infer V, any> ? MapOf<Id, R, W, I, V, T> : never;
 type ProcessVariable<R> =

@@ -1,5 +1,8 @@
 // Compiles one process to a variable, an action for each step, and their fairness.
+
 import { oneOf, optional } from "./domain.ts";
+import { equal } from "./equal.ts";
+import { initialise } from "./fault.ts";
 import { suggestion } from "./nearest.ts";
 import type { Parts } from "./part.ts";
 import {
@@ -20,6 +23,9 @@ import type { AnyType } from "./type.ts";
 import { rejectUnknownMembers } from "./unknown-members.ts";
 
 export interface CompiledProcess {
+  readonly scope: ProcessScope;
+  /** Whether it runs `once`. */
+  readonly ends: boolean;
   readonly type: AnyType;
   readonly init: Untyped;
   readonly actions: Untyped;
@@ -35,11 +41,13 @@ interface Process extends ProcessScope {
   readonly positions: readonly string[];
   /** The position that `goto` reaches for each name. A step that is left out falls through to the next. */
   readonly targets: Readonly<Record<string, string>>;
+  /** The omitted steps at the end. Going to one of them ends the process, or the iteration of its loop. */
+  readonly trailing: readonly string[];
 }
 
 type Callback = (state: Untyped, args: Untyped) => unknown;
 
-const PROCESS_MEMBERS = ["each", "locals", "loop", "once", "crashes", "fair"];
+const PROCESS_MEMBERS = ["each", "locals", "init", "loop", "once", "crashes", "fair"];
 const STEP_MEMBERS = ["when", "choose", "guard", "effect", "fair"];
 const RESERVED_NAMES = [AT, SELF, "id", "goto"];
 
@@ -49,27 +57,27 @@ export const mapValues = <T>(object: object, map: (value: any, name: string) => 
 export const isRecord = (value: unknown): value is Untyped =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** `location` starts the messages of errors, as in `webhook.handler`. */
+/** Compiles a validated process. `location` starts the messages of errors, as in `webhook.handler`. */
 export const compileProcess = (location: string, name: string, declared: Untyped, parts: Parts): CompiledProcess => {
-  validateProcess(location, declared);
-  const { each, locals = {}, loop, once, crashes = false, fair = false } = declared;
+  const { each, locals = {}, init: initial = {}, loop, once, crashes = false, fair = false } = declared;
   const steps = mapValues(loop ?? once, (step): Untyped => (typeof step === "function" ? { effect: step } : step));
   for (const [label, step] of Object.entries(steps)) validateStep(`${location}.${label}`, label, step, parts);
   validateNames(location, Object.keys(locals), parts);
-  const process: Process = { name, each, locals, parts, ...planControlFlow(location, steps, once !== undefined) };
+  const process: Process = { name, each, locals, initial, parts, ...planControlFlow(location, steps, once !== undefined) };
 
-  const fields = mapValues(locals, (type, local) => createLocalType(`${location}.locals.${local}`, type));
+  const fields = mapValues(locals, (type, local) =>
+    createLocalType(`${location}.locals.${local}`, type, Object.hasOwn(initial, local)),
+  );
   const frame = { ...record({ [AT]: oneOf(...process.positions), ...fields }), role: "process" };
   const labels = Object.keys(steps);
-  const actions = mapValues(steps, (step, label): Untyped => {
-    const following = labels[labels.indexOf(label) + 1] ?? (once === undefined ? labels[0] : DONE);
-    return createStepAction(process, label, process.targets[following], step);
-  });
+  const actions = mapValues(steps, (step, label) => createStepAction(process, label, labels[labels.indexOf(label) + 1], step));
   if (crashes !== false) actions[`${name}Crashes`] = createCrashAction(process, crashes);
   const fairSteps = labels.filter((label) => steps[label].fair ?? fair);
   return {
+    scope: process,
+    ends: once !== undefined,
     type: each === undefined ? frame : mapOf(each, frame),
-    init: { [AT]: process.first, ...mapValues(locals, (type) => (startsEmpty(type) ? [] : null)) },
+    init: { [AT]: process.first, ...mapValues(locals, (_, local) => getInitialValue(process, local)) },
     actions,
     fairness: Object.fromEntries(fairSteps.map((label) => [label, { [steps[label].fair ?? fair]: each ? [SELF] : [] }])),
     isDone: (state) =>
@@ -86,28 +94,55 @@ const planControlFlow = (location: string, steps: Record<string, Untyped>, ends:
     steps,
     (_, label) => labels.slice(labels.indexOf(label)).find((later) => included.includes(later)) ?? (ends ? DONE : included[0]),
   );
+  const trailing = labels.slice(labels.indexOf(included[included.length - 1]) + 1);
   return ends
-    ? { first: included[0], positions: [...included, DONE], targets: { ...targets, [DONE]: DONE } }
-    : { first: included[0], positions: included, targets };
+    ? { first: included[0], trailing, positions: [...included, DONE], targets: { ...targets, [DONE]: DONE } }
+    : { first: included[0], trailing, positions: included, targets };
 };
 
-const createLocalType = (location: string, type: AnyType): AnyType => {
+const createLocalType = (location: string, type: AnyType, isInitialized: boolean): AnyType => {
   if (type?.kind === "map")
     throw new SpecError(`${location}: a local cannot be a map. Use a set, a list or a shared variable.`);
   try {
-    return isRecord(type) && !canBeUnset(type) ? type : optional(type);
+    return isRecord(type) && (isInitialized || !canBeUnset(type)) ? type : optional(type);
   } catch (error) {
     throw error instanceof SpecError ? new SpecError(`${location}: ${error.message}`) : error;
   }
 };
 
-/** Clearing the locals at the start and the end keeps stale values from multiplying the states. */
-const moveTo = ({ first, locals }: Process, frame: Untyped, position: string): void => {
+const getInitialValue = ({ locals, initial }: Process, local: string): any => {
+  if (Object.hasOwn(initial, local)) return initial[local];
+  return startsEmpty(locals[local]) ? [] : null;
+};
+
+const resetLocal = (process: Process, frame: Untyped, local: string): void => {
+  const value = getInitialValue(process, local);
+  if (value === null) frame[local] = null;
+  else initialise(process.locals[local], frame, local, value);
+};
+
+const hasInitialValue = (type: Untyped, value: any, initial: any): boolean => {
+  if (initial === null || typeof value !== "object") return value === initial;
+  if (type.kind === "set") return [...initial].every((member) => value.has(member)) && value.size <= [...initial].length;
+  if (type.kind === "record")
+    return Object.entries<Untyped>(type.fields).every(([name, field]) => hasInitialValue(field, value[name], initial[name]));
+  return equal(value, initial);
+};
+
+/** A jump to the first step clears the other locals. That loses nothing silently, because reading one is then an error. */
+const survivesRetry = ({ locals, initial }: Process, local: string): boolean =>
+  Object.hasOwn(initial, local) || !canBeUnset(locals[local]);
+
+/** Moves to a step, or past the last one. Clearing locals keeps stale values from multiplying the states. */
+const moveTo = (process: Process, frame: Untyped, step: string | undefined): void => {
+  const { first, targets, trailing, locals, initial } = process;
+  const isEnd = step === undefined || step === DONE || trailing.includes(step);
+  const position = targets[step ?? DONE] ?? first;
   frame[AT] = position;
-  if (position !== first && position !== DONE) return;
-  for (const [local, { kind }] of Object.entries(locals)) {
-    if (kind === "set") frame[local].clear();
-    else frame[local] = kind === "list" ? [] : null;
+  if (!isEnd && position !== first) return;
+  for (const local of Object.keys(locals)) {
+    const isKept = isEnd ? Object.hasOwn(initial, local) : survivesRetry(process, local);
+    if (!isKept) resetLocal(process, frame, local);
   }
 };
 
@@ -118,11 +153,11 @@ const withSourceOf = (written: unknown, wrapper: Callback): Callback =>
 const declareActor = ({ each }: Process, choices: Untyped = {}) =>
   each === undefined ? { params: choices } : { params: { [SELF]: each, ...choices }, by: SELF };
 
-const createStepAction = (process: Process, label: string, following: string, step: Untyped): Untyped => {
+const createStepAction = (process: Process, label: string, following: string | undefined, step: Untyped): Untyped => {
   const choices = Object.keys(step.choose ?? {});
   const compile = (written: Callbacks): Callbacks =>
     ({
-      guard: compileGuard(process, label, choices, written.guard),
+      guard: compileGuard(process, label, choices, written),
       effect: compileEffect(process, following, choices, written.effect as Callback | undefined),
       [PROCESS_ACTION]: { process: process.name, step: { written, compile } },
     }) as Callbacks;
@@ -135,21 +170,21 @@ const createStepAction = (process: Process, label: string, following: string, st
 
 const pick = (args: Untyped, names: readonly string[]): Untyped => Object.fromEntries(names.map((name) => [name, args[name]]));
 
-const compileGuard = (process: Process, label: string, choices: readonly string[], guard: unknown): Untyped => {
+const compileGuard = (process: Process, label: string, choices: readonly string[], { guard, effect }: Callbacks): Untyped => {
   const conditions = typeof guard === "function" ? { [UNNAMED_GUARD]: guard } : (guard ?? {});
   const isAtStep: Callback = (state, args) => getFrame(process, state, args)[AT] === label;
   return {
     // With a single position the test would be reported as a condition that is never false.
     ...(process.positions.length > 1 && { [AT]: Object.assign(isAtStep, { toString: () => `me.${AT} === "${label}"` }) }),
     ...mapValues(conditions, (holds) =>
-      withSourceOf(holds, (state, args) => holds(state, createContext(process, state, args, pick(args, choices)))),
+      withSourceOf(holds, (state, args) => holds(state, createContext(process, state, args, pick(args, choices), { effect }))),
     ),
   };
 };
 
 const compileEffect = (
   process: Process,
-  following: string,
+  following: string | undefined,
   choices: readonly string[],
   effect: Callback | undefined,
 ): Callback => {
@@ -162,7 +197,7 @@ const compileEffect = (
         throw new StepError(
           `me.goto: unknown step "${String(target)}" of ${process.name}; ${suggestion(String(target), Object.keys(process.targets), "steps")}`,
         );
-      next = process.targets[target];
+      next = target;
     };
     const frame = getFrame(process, state, args);
     for (const choice of kept) frame[choice] = args[choice];
@@ -174,14 +209,19 @@ const compileEffect = (
 };
 
 const createCrashAction = (process: Process, crashes: true | Callback): Untyped => {
-  const { each, parts, first } = process;
+  const { each, locals, parts, first } = process;
   const listAffectedParts = (self: unknown) =>
     Object.keys(parts).filter((part) => parts[part].onCrash && findClientId(process, parts[part], self) !== undefined);
-  // At the first step a crash matters only if it has an effect, or if the process may still hold something in a part.
+  // At the first step a crash matters only if it has an effect, or if the process may hold something in a part or a local.
   const mattersAtStart = crashes !== true || (each?.values ?? [undefined]).some((self) => listAffectedParts(self).length > 0);
+  const surviving = Object.keys(locals).filter((local) => survivesRetry(process, local));
   const canCrash: Callback = (state, args) => {
-    const position = getFrame(process, state, args)[AT];
-    return position !== DONE && (mattersAtStart || position !== first);
+    const frame = getFrame(process, state, args);
+    if (frame[AT] !== first) return frame[AT] !== DONE;
+    return (
+      mattersAtStart ||
+      surviving.some((local) => !hasInitialValue(locals[local], frame[local], getInitialValue(process, local)))
+    );
   };
   const isAlwaysPossible = mattersAtStart && !process.positions.includes(DONE);
   return {
@@ -192,23 +232,29 @@ const createCrashAction = (process: Process, crashes: true | Callback): Untyped 
     effect: withSourceOf(crashes, (state, args) => {
       const returned = crashes === true ? undefined : crashes(state, createContext(process, state, args, {}));
       for (const part of listAffectedParts(args[SELF])) parts[part].onCrash?.(state[part], createClient(process, part, args));
-      moveTo(process, getFrame(process, state, args), first);
+      const frame = getFrame(process, state, args);
+      frame[AT] = first;
+      for (const local of Object.keys(locals)) resetLocal(process, frame, local);
       return returned;
     }),
     [PROCESS_ACTION]: { process: process.name },
   };
 };
 
-const validateProcess = (location: string, declared: Untyped): void => {
+export const validateProcess = (location: string, declared: Untyped): void => {
   if (!isRecord(declared)) throw new SpecError(`${location}: expected a process: process({ loop: { ... } }).`);
   rejectUnknownMembers(location, declared, PROCESS_MEMBERS);
-  const { each, locals, loop, once, crashes, fair } = declared;
+  const { each, locals, init = {}, loop, once, crashes, fair } = declared;
   if ((loop === undefined) === (once === undefined) || !isRecord(loop ?? once))
     throw new SpecError(`${location}: give it either loop or once, as an object of named steps.`);
   if (Object.hasOwn(declared, "each") && !Array.isArray(each?.values))
     throw new SpecError(`${location}.each: expected a domain, such as ids("worker", 2).`);
   if (locals !== undefined && !isRecord(locals))
     throw new SpecError(`${location}.locals: expected an object of types, such as { seen: range(0, 3) }.`);
+  if (!isRecord(init)) throw new SpecError(`${location}.init: expected the initial values of locals, such as { tries: 0 }.`);
+  const undeclared = Object.keys(init).find((local) => !Object.hasOwn(locals ?? {}, local));
+  if (undeclared !== undefined)
+    throw new SpecError(`${location}.init: "${undeclared}" is not a local. Declare its type under locals.`);
   if (!["undefined", "boolean", "function"].includes(typeof crashes))
     throw new SpecError(`${location}.crashes: expected true, false or a function.`);
   validateFairness(location, fair);

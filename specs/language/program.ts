@@ -3,11 +3,15 @@
 //
 // process.ts compiles one process, process-context.ts builds the `me` that steps are given, and process-types.ts has the
 // TypeScript types. process-metadata.ts has the marks that mutants and reports read. part.ts is the interface of the ready-made
-// parts: database.ts, queue.ts, lease.ts and timers.ts.
+// parts: database.ts, queue.ts, lease.ts and timers.ts. part-actions.ts and part-holders.ts connect them to the processes, and
+// program-checks.ts lists the mistakes that the checker looks for in every program.
 import type { MutableSteps } from "./mutant.ts";
 import type { Parts } from "./part.ts";
-import { compileProcess, isRecord, mapValues } from "./process.ts";
+import { compilePartActions } from "./part-actions.ts";
+import { listRivalKinds, trackHolders } from "./part-holders.ts";
+import { compileProcess, isRecord, mapValues, validateProcess } from "./process.ts";
 import type { Untyped } from "./process-context.ts";
+import { PROGRAM_CHECKS } from "./process-metadata.ts";
 import type {
   Process,
   ProgramActions,
@@ -16,6 +20,7 @@ import type {
   ProgramState,
   StepBodies,
 } from "./process-types.ts";
+import { listProgramChecks } from "./program-checks.ts";
 import { type Spec, spec } from "./spec.ts";
 import { SpecError } from "./spec-error.ts";
 import { record } from "./state.ts";
@@ -56,22 +61,30 @@ export const program = <
   spec(compileProgram(definition) as never) as never;
 
 const compileProgram = (definition: Untyped): Untyped => {
-  const { state, init, parts = {}, processes, actions = {}, fairness = {}, terminal, ...others } = definition;
+  const { state, init, parts: declaredParts = {}, processes, actions = {}, fairness = {}, terminal, ...others } = definition;
   const { name } = others;
-  for (const [member, value] of Object.entries({ state, init, parts, actions, fairness })) {
+  for (const [member, value] of Object.entries({ state, init, parts: declaredParts, actions, fairness })) {
     if (!isRecord(value)) throw new SpecError(`${name}.${member}: expected an object with named entries: { name: ... }.`);
   }
   if (terminal !== undefined && typeof terminal !== "function")
     throw new SpecError(`${name}.terminal: expected a function of the state.`);
-  validateParts(name, parts);
-  const compiled = mapValues(declareProcesses(name, processes), (declared, process) =>
-    compileProcess(`${name}.${process}`, process, declared, parts),
-  );
+  validateParts(name, declaredParts);
+  const declared = declareProcesses(name, processes);
+  const kinds = Object.entries(declared).map(([kind, { each }]) => ({ name: kind, each }));
+  const parts = mapValues(declaredParts, (part, key) => trackHolders(key, part, listRivalKinds(part, kinds)));
+  const compiled = mapValues(declared, (process, kind) => compileProcess(`${name}.${kind}`, kind, process, parts));
   const all = Object.values(compiled);
-  const partActions = compilePartActions(parts);
+  const steps = merge(
+    name,
+    "steps or actions",
+    all.map((process) => process.actions),
+  );
+  const partActions = compilePartActions(parts, { variables: state, processes: all.map(({ scope }) => scope), steps });
+  const fairPartActions = Object.entries(partActions).filter(([, { environment }]) => !environment);
   const isDone = (s: Untyped) => all.every((process) => process.isDone(s));
   return {
     ...others,
+    [PROGRAM_CHECKS]: listProgramChecks(parts, all),
     state: merge(name, "variables, parts or processes", [
       state,
       mapValues(parts, ({ fields }) => ({ ...record(fields), role: "part" })),
@@ -82,9 +95,9 @@ const compileProgram = (definition: Untyped): Untyped => {
       init,
       mapValues({ ...parts, ...compiled }, (one) => one.init),
     ),
-    actions: merge(name, "steps or actions", [actions, ...all.map((process) => process.actions), partActions]),
+    actions: merge(name, "steps or actions", [actions, steps, partActions]),
     fairness: Object.assign(
-      mapValues(partActions, ({ params }) => ({ weak: Object.keys(params) })),
+      mapValues(Object.fromEntries(fairPartActions), ({ params }) => ({ weak: Object.keys(params) })),
       ...all.map((process) => process.fairness),
       fairness,
     ),
@@ -102,6 +115,7 @@ const declareProcesses = (name: string, processes: unknown): Untyped => {
       : undefined;
   if (!isRecord(declared) || Object.keys(declared).length === 0)
     throw new SpecError(`${name}.processes: expected at least one process: (process) => ({ worker: process({ ... }) }).`);
+  for (const [kind, process] of Object.entries(declared)) validateProcess(`${name}.${kind}`, process);
   return declared;
 };
 
@@ -112,20 +126,6 @@ const validateParts = (name: string, parts: Untyped): void => {
     if (key === "id" || key === "goto") throw new SpecError(`${name}.parts: a part cannot be called "${key}". Rename it.`);
   }
 };
-
-const compilePartActions = (parts: Parts): Untyped =>
-  Object.fromEntries(
-    Object.entries(parts).flatMap(([part, { actions = {} }]) =>
-      Object.entries<Untyped>(actions).map(([suffix, { params = {}, guard, effect }]) => [
-        `${part}${suffix}`,
-        {
-          params,
-          guard: (s: Untyped, args: Untyped) => guard(s[part], args),
-          effect: (s: Untyped, args: Untyped) => effect(s[part], args),
-        },
-      ]),
-    ),
-  );
 
 /** Adds the initial values of parts and processes to one initial state, or to each of several. */
 const extendInit = (state: Fields, init: Untyped, generated: Untyped): Untyped => {

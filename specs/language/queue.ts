@@ -1,7 +1,7 @@
 // A ready-made part: a message queue that delivers at least once.
 import { type Domain, optional } from "./domain.ts";
 import { equal } from "./equal.ts";
-import { type Part, requireCount, requireDomain } from "./part.ts";
+import { type Part, readSharedOption, requireCount, requireDomain } from "./part.ts";
 import type { Untyped } from "./process-context.ts";
 import { SpecError } from "./spec-error.ts";
 import { type ListOf, listOf, type MapOf, mapOf } from "./state.ts";
@@ -19,6 +19,8 @@ export interface QueueOptions<V, Id> {
   readonly atMost: number;
   /** Whether a message can be delivered again while its consumer is still working on it (default: true). */
   readonly visibilityTimeout?: boolean;
+  /** Lets processes of different kinds that have the same id act as one client. */
+  readonly shared?: boolean;
 }
 
 /** What guards and effects can ask a queue. */
@@ -58,7 +60,7 @@ export type QueueFields<V, Id> = {
 export const queue = <V, Id extends PropertyKey>(
   options: QueueOptions<V, Id>,
 ): Part<QueueFields<V, Id>, QueueReads<V>, QueueWrites<V>, { Expires: { consumer: Id } }> => {
-  rejectUnknownMembers("queue", options, ["of", "by", "atMost", "visibilityTimeout"]);
+  rejectUnknownMembers("queue", options, ["of", "by", "atMost", "visibilityTimeout", "shared"]);
   requireDomain("queue: by", options?.by);
   const { of, by, atMost, visibilityTimeout = true } = options;
   requireCount("queue: atMost", atMost);
@@ -76,6 +78,8 @@ export const queue = <V, Id extends PropertyKey>(
   };
   return {
     by,
+    shared: readSharedOption("queue", options),
+    isHeldBy: (q, id) => q.inFlight[id] !== null,
     fields: { waiting: listOf(of, { atMost }), inFlight: mapOf(by, optional(of)) },
     init: { waiting: [], inFlight: null },
     ...(visibilityTimeout && { actions: { Expires: expires } }),

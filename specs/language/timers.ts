@@ -1,7 +1,7 @@
 // A ready-made part: timers that count down. Only the remaining ticks are stored, so runs of any length have finitely many states.
 import { type Domain, optional, range } from "./domain.ts";
 import { suggestion } from "./nearest.ts";
-import { type Part, requireCount, requireDomain } from "./part.ts";
+import { type Deadlines, type Part, requireCount, requireDomain } from "./part.ts";
 import type { Untyped } from "./process-context.ts";
 import { SpecError } from "./spec-error.ts";
 import { type MapOf, mapOf } from "./state.ts";
@@ -95,15 +95,18 @@ export const timers = <T extends Timers>(
       cancel: (name: string, key: unknown) => set(clock, name, key, null),
     },
   });
+  const deadlines: Deadlines = {
+    findOverdue: (clock) => all.find(({ name, key, deadline }) => deadline && get(clock, name, key) === 0)?.name,
+    findRunning: (clock) => all.find(({ name, key }) => isRunning(clock, name, key))?.name,
+  };
   return {
+    ...(all.length > 1 && all.some(({ deadline }) => deadline) && { deadlines }),
     fields: Object.fromEntries(fields),
     init: Object.fromEntries(entries.map(([name]) => [name, null])),
     open: open as never,
     actions: {
       Ticks: {
-        guard: (clock) =>
-          all.some(({ name, key }) => isRunning(clock, name, key)) &&
-          !all.some(({ name, key, deadline }) => deadline && get(clock, name, key) === 0),
+        guard: (clock) => deadlines.findRunning(clock) !== undefined && deadlines.findOverdue(clock) === undefined,
         effect: (clock) => {
           for (const { name, key } of all) if (isRunning(clock, name, key)) set(clock, name, key, get(clock, name, key)! - 1);
         },

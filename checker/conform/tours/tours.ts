@@ -136,7 +136,7 @@ export interface StateGraph {
 /** @throws SpecError if the instance has more than `maxStates` states. */
 export const buildStateGraph = (instance: Instance<AnySpec>, maxStates: number): StateGraph => {
   const model = buildModel(instance, []);
-  const system = createTransitionSystem(model, { omitsCutOverflows: true });
+  const system = createTransitionSystem(model);
   const evaluator = new PropertyEvaluator(model);
   const reached = new VisitedStates<PlainState>();
   const edges: GraphEdge[] = [];

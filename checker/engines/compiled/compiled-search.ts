@@ -389,8 +389,8 @@ class CompiledSearch implements Search {
   buildGraph(labeler: StepLabeler): Generator<GraphBuilder, GraphBuilder> {
     return buildStateGraph(this.#stepper, labeler);
   }
-  evaluateLiveness(): readonly LivenessTable[] {
-    return buildLivenessTables(this.#kernel, this.#stepper.view, this.#model.liveness, (state) =>
+  evaluateLiveness(properties = this.#model.liveness): readonly LivenessTable[] {
+    return buildLivenessTables(this.#kernel, this.#stepper.view, properties, (state) =>
       this.#traces.stateAt(state),
     );
   }

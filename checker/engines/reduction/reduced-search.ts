@@ -8,7 +8,7 @@
 // fails, the search takes every step.
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { Model } from "../../model/definition/model.ts";
-import { hasLiveness } from "../../model/definition/model.ts";
+import { hasLiveness, needsStateGraph } from "../../model/definition/model.ts";
 import type { CheckOptions, ReductionReport } from "../../result.ts";
 import type { Search } from "../../search/search.ts";
 import { runWithWatchdog, Suspended, WatchdogTimeout } from "../../search/watchdog.ts";
@@ -165,6 +165,7 @@ export const createReducedSearch = (
 /** Returns the proof, or the reason why there is none. */
 const tryProof = (model: Model, budget: ProofBudget): Proof | string => {
   if (hasLiveness(model)) return "liveness properties need every step";
+  if (needsStateGraph(model)) return "the check of deadlines needs every step";
   if (model.symmetric.length > 0) return "symmetry reduction is in use";
   try {
     return runWithWatchdog(() => buildProof(model, budget));

@@ -330,8 +330,8 @@ class ReferenceSearch implements Search {
     return refused === undefined ? target : CUT;
   }
 
-  evaluateLiveness(): readonly LivenessTable[] {
-    const recorder = new LivenessRecorder(this.model.liveness, this.states);
+  evaluateLiveness(properties = this.model.liveness): readonly LivenessTable[] {
+    const recorder = new LivenessRecorder(properties, this.states);
     let index = 0;
     for (const state of this.visited) recorder.record(index++, state);
     return recorder.tables;

@@ -4,7 +4,9 @@
 // then has its own file: actions.ts (with parameter-domains.ts, listed-arguments.ts and
 // identity-check.ts), properties.ts, fairness.ts and symmetric-domains.ts. Initial states, bounds
 // and the remaining options of the instance are handled here.
+
 import type { Instance } from "../../../specs/language/instance.ts";
+import { getProgramChecks } from "../../../specs/language/process-metadata.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { NetworkSchema, Untyped } from "../schema/schema.ts";
@@ -18,6 +20,7 @@ import { numberInitChoices } from "./init-choice.ts";
 import { createInitialList } from "./initial-list.ts";
 import { internListedArguments } from "./listed-arguments.ts";
 import type { Model, ModelAction } from "./model.ts";
+import { addInternals, withInternals } from "./part-internals.ts";
 import { buildProperties, DEADLOCK } from "./properties.ts";
 import { selectSymmetricDomains } from "./symmetric-domains.ts";
 import { validateMemberNames, validateMemberTypes } from "./validate-spec.ts";
@@ -70,7 +73,21 @@ export const buildModel = (
     deadlock: shouldCheckDeadlock(instance, properties),
     terminal: spec.terminal,
   };
-  return addIdentityChecks(model, rivals);
+  return addIdentityChecks(properties === undefined ? addProgramChecks(model) : model, rivals);
+};
+
+/**
+ * A forbidden state becomes a witness, so that it neither stops the search nor hides a violation.
+ * Symmetry reduction builds no state graph, which the check of deadlines needs.
+ */
+const addProgramChecks = (model: Model): Model => {
+  const { forbidden, clocks } = getProgramChecks(model.spec);
+  const added = forbidden.map(({ name, holds, message }) => ({ name, holds, mistake: message }));
+  return {
+    ...model,
+    witnesses: [...model.witnesses, ...added],
+    ...(clocks.length > 0 && model.symmetric.length === 0 && { clocks }),
+  };
 };
 
 /** Builds `within` and `allow`. A bound that is a single function is named "within" or "allow". */
@@ -116,12 +133,14 @@ export const listInitialStates = (
   { target, spec, options }: Instance<Untyped>,
   variables: Variables,
 ): readonly Untyped[] => {
-  const init = options.init ?? spec.init;
+  const init = addInternals(spec, options.init ?? spec.init);
   const location = options.init === undefined ? `${spec.name}: init` : `${target}: options.init`;
   if (typeof init !== "object" || init === null)
     throw new SpecError(`${location} is missing. Give each variable a value.`);
   if (isInitChoice(init, variables))
-    return createInitialList(numberInitChoices(location, init, variables));
+    return createInitialList(
+      numberInitChoices(location, { ...init, state: withInternals(spec, init.state) }, variables),
+    );
   if (!createInitMatcher(variables)(init)) buildState(variables, init, location);
   return [init];
 };

@@ -6,7 +6,9 @@
 // - definition/ builds a `Model` from an instance, starting in build-model.ts.
 // - semantics/ defines steps and properties on plain states. It is the meaning of a spec.
 // - symmetry/ permutes ids in plain states, and checks that a spec is symmetric.
+
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
+import type { ProgramChecks } from "../../../specs/language/process-metadata.ts";
 import type { Obligation } from "../../../specs/language/property.ts";
 import {
   getMessageSchema,
@@ -82,6 +84,8 @@ export interface StateProperty {
   readonly holds: (state: Untyped) => boolean;
   /** Set for an invariant made by `implies`. */
   readonly premise?: (state: Untyped) => boolean;
+  /** Set for a witness that the checker added: the mistake that reaching it shows. */
+  readonly mistake?: string;
 }
 export interface StepProperty {
   readonly name: string;
@@ -150,6 +154,10 @@ export interface Model {
   readonly symmetric: readonly ScalarSchema[];
   readonly within: readonly WithinBound[];
   readonly allow: readonly AllowBound[];
+  /** For a model without bounds: those that still cut off a step that does not fit the types. */
+  readonly overflowBounds?: Pick<Model, "within" | "allow">;
+  /** The parts that are checked for stopping time forever. */
+  readonly clocks?: ProgramChecks["clocks"];
   /** Whether to report a state in which only the environment can act, unless it is terminal. */
   readonly deadlock: boolean;
   readonly terminal: ((state: Untyped) => boolean) | undefined;
@@ -218,3 +226,11 @@ export const listLivenessNames = ({
 
 export const hasLiveness = ({ liveness, fairRefinements }: Model): boolean =>
   liveness.length + fairRefinements.length > 0;
+
+/** Whether the search is followed by a check of its state graph. */
+export const needsStateGraph = (model: Model): boolean =>
+  hasLiveness(model) || (model.clocks ?? []).length > 0;
+
+/** Lists the spec's own witnesses, without those that the checker added. */
+export const listDeclaredWitnesses = ({ witnesses }: Model): Model["witnesses"] =>
+  witnesses.filter(({ mistake }) => mistake === undefined);

@@ -1,4 +1,5 @@
 // Validates the properties of a spec, and selects those that are to be checked.
+
 import { suggestion } from "../../../specs/language/nearest.ts";
 import type { Obligation } from "../../../specs/language/property.ts";
 import type { AnySpec } from "../../../specs/language/spec.ts";
@@ -8,6 +9,7 @@ import { callSpec } from "../call-spec.ts";
 import type { Untyped } from "../schema/schema.ts";
 import type { LivenessProperty, Model } from "./model.ts";
 import { resolveDomain } from "./parameter-domains.ts";
+import { withInternals } from "./part-internals.ts";
 
 /** The reserved property name that selects the deadlock check. */
 export const DEADLOCK = "deadlock";
@@ -130,5 +132,5 @@ const buildRefinement = (
       `${spec.name}.refines.${name} is not a refinement. Write refinement(instance, (s) => abstractState).`,
     );
   }
-  return { name, of: property.of, mapping: property.mapping };
+  return { name, of: property.of, mapping: withInternals(property.of.spec, property.mapping) };
 };

@@ -5,7 +5,7 @@ import { buildState } from "../state/build-state.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
 import { applyOrCut, CutStep } from "./overflow.ts";
-import { applyAction, isActionEnabled, listArguments } from "./step.ts";
+import { isActionEnabled, listArguments } from "./step.ts";
 
 /** One step of a `TransitionSystem`. */
 export interface Transition<State, Args = unknown, Action extends string = string> {
@@ -36,17 +36,14 @@ export interface TransitionSystem<State, Args = unknown, Action extends string =
 
 /**
  * Presents a model as a transition system on plain states. The model's bounds do not apply, except
- * that `omitsCutOverflows` leaves out a step that does not fit the types if a bound cuts it off.
+ * that a step that does not fit the types is left out if a bound cuts it off.
  */
-export const createTransitionSystem = (
-  model: Model,
-  { omitsCutOverflows = false } = {},
-): TransitionSystem<PlainState, Arguments> => ({
+export const createTransitionSystem = (model: Model): TransitionSystem<PlainState, Arguments> => ({
   initial: () =>
     model.initials.map((initial) =>
       buildState(model.variables, initial, `${model.spec.name}: init`),
     ),
-  successors: (state) => listSuccessors(model, state, omitsCutOverflows ? applyOrCut : applyAction),
+  successors: (state) => listSuccessors(model, state),
   key: (state) => getStateKey(model.variables, state),
 });
 
@@ -54,12 +51,11 @@ export const createTransitionSystem = (
 function* listSuccessors(
   model: Model,
   state: PlainState,
-  apply: typeof applyOrCut,
 ): Iterable<Transition<PlainState, Arguments>> {
   for (const action of model.actions) {
     for (const args of listArguments(model, action, state)) {
       if (!isActionEnabled(model, action, state, args)) continue;
-      const after = apply(model, action, state, args);
+      const after = applyOrCut(model, action, state, args);
       if (!(after instanceof CutStep)) yield { action: action.name, args, state: after };
     }
   }

@@ -2,10 +2,12 @@
 // fairness constraint becomes a liveness property of the concrete runs. As in TLA+, an abstract
 // action is enabled wherever the abstract spec could take it, and is taken by any concrete step
 // that changes the abstract state in the same way.
+
 import type { Arguments, Model, ModelAction, Refinement } from "../../model/definition/model.ts";
 import { argumentsToJson } from "../../model/semantics/json.ts";
+import { applyOrCut, CutStep } from "../../model/semantics/overflow.ts";
 import { RefinementCheck } from "../../model/semantics/refinement-check.ts";
-import { applyAction, isActionEnabled, listArguments } from "../../model/semantics/step.ts";
+import { isActionEnabled, listArguments } from "../../model/semantics/step.ts";
 import type { PlainState } from "../../model/state/plain-state.ts";
 import { getStateKey } from "../../model/state/state-key.ts";
 import type { AbstractFairnessConstraint } from "../../result.ts";
@@ -23,6 +25,9 @@ interface AbstractState {
   /** The constraints that the step to each successor falls under. */
   readonly steps: Map<AbstractState, Set<number>>;
 }
+
+/** The target of a step that does not fit the types. The step is enabled, but is never taken. */
+const BEYOND_TYPES: AbstractState = { steps: new Map() };
 
 /** Maps concrete states to abstract ones (their images), and records the fair abstract steps. */
 export class AbstractFairness {
@@ -91,7 +96,8 @@ export class AbstractFairness {
         continue;
       for (const args of listArguments(abstractModel, action, state)) {
         if (!isActionEnabled(abstractModel, action, state, args)) continue;
-        const successor = this.#intern(applyAction(abstractModel, action, state, args));
+        const after = applyOrCut(abstractModel, action, state, args);
+        const successor = after instanceof CutStep ? BEYOND_TYPES : this.#intern(after);
         // A step that changes nothing does not count for fairness.
         if (successor === image) continue;
         const constraints = image.steps.get(successor) ?? new Set();

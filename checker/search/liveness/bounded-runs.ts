@@ -15,22 +15,56 @@ import { negateProperty, StemSearch } from "./lasso.ts";
 export const isCutByBounds = (model: Model, { cut }: SearchSummary): boolean =>
   [...model.within, ...model.allow].some(({ name }) => cut[name] > 0);
 
-/** Whether some fair run never takes a cut step. */
-export const hasFairRun = (
-  graph: StateGraph,
-  fairness: FairnessConstraints,
-  enabled: EnabledConstraints,
-): boolean => {
-  const all = Int32Array.from({ length: graph.states }, (_, state) => state);
-  return findFairComponents(graph, fairness, enabled, all).length > 0;
-};
+/** The fair runs that never take a cut step. */
+export class BoundedRuns {
+  readonly #graph: StateGraph;
+  /** 1 for the states in which a fair run can stay forever. */
+  readonly #isFair: Uint8Array;
+  readonly exist: boolean;
 
-/** Whether the property is an `eventually` that every run satisfies before it can be cut. */
-export const isMetBeforeCut = (graph: StateGraph, table: LivenessTable): boolean => {
-  if (table.kind !== "eventually") return false;
-  const { offsets, targets } = graph;
-  const pending = new StemSearch(graph, negateProperty(table)).reached;
-  return !pending.some((state) =>
-    targets.subarray(offsets[state], offsets[state + 1]).includes(CUT),
-  );
-};
+  constructor(graph: StateGraph, fairness: FairnessConstraints, enabled: EnabledConstraints) {
+    this.#graph = graph;
+    this.#isFair = new Uint8Array(graph.states);
+    const all = Int32Array.from({ length: graph.states }, (_, state) => state);
+    const components = findFairComponents(graph, fairness, enabled, all);
+    for (const component of components) for (const state of component) this.#isFair[state] = 1;
+    this.exist = components.length > 0;
+  }
+
+  /**
+   * Whether finding no violation says anything about the property. Some fair run must have waited
+   * for its goal, unless every run reaches the goal before it can be cut.
+   */
+  canDecide(table: LivenessTable): boolean {
+    const { kind, raised, met } = table;
+    if (!this.exist) return kind === "eventually" && this.#isMetBeforeCut(table);
+    const waiting: number[] = [];
+    for (const state of kind === "eventually" ? this.#graph.initial : met.keys())
+      if (raised[state] === 1 && met[state] === 0) waiting.push(state);
+    return waiting.length === 0 || this.#hasRunFrom(waiting) || this.#isMetBeforeCut(table);
+  }
+
+  /** Searches depth first, and uses `pending` as its stack. */
+  #hasRunFrom(pending: number[]): boolean {
+    const { states, offsets, targets } = this.#graph;
+    const isVisited = new Uint8Array(states);
+    for (let state = pending.pop(); state !== undefined; state = pending.pop()) {
+      if (this.#isFair[state] === 1) return true;
+      for (let edge = offsets[state]; edge < offsets[state + 1]; edge++) {
+        const target = targets[edge];
+        if (target === CUT || isVisited[target] === 1) continue;
+        isVisited[target] = 1;
+        pending.push(target);
+      }
+    }
+    return false;
+  }
+
+  #isMetBeforeCut(table: LivenessTable): boolean {
+    const { offsets, targets } = this.#graph;
+    const pending = new StemSearch(this.#graph, negateProperty(table)).reached;
+    return !pending.some((state) =>
+      targets.subarray(offsets[state], offsets[state + 1]).includes(CUT),
+    );
+  }
+}

@@ -6,14 +6,18 @@
 //   strongly connected components in which a fair run can stay forever.
 // - abstract-fairness.ts turns the fairness of a refined spec into more liveness properties.
 // - bounded-runs.ts decides what the check shows if bounds cut the search.
+// - idle-steps.ts finds properties that hold only because fairness ignores self-loops.
+// - stopped-time.ts uses the same graph to find forgotten deadlines.
 // - fairness-advice.ts suggests fairness assumptions that would make a violated property hold.
+
 import type { LivenessProperty, Model, Refinement } from "../../model/definition/model.ts";
-import { listLivenessNames } from "../../model/definition/model.ts";
+import { hasLiveness } from "../../model/definition/model.ts";
+import { formatValue } from "../../model/schema/format.ts";
 import { toJson } from "../../model/semantics/json.ts";
 import type { LivenessTable } from "../liveness-table.ts";
-import type { Finding, Search } from "../search.ts";
+import type { Finding, ProgramMistake, Search } from "../search.ts";
 import { AbstractFairness } from "./abstract-fairness.ts";
-import { hasFairRun, isCutByBounds, isMetBeforeCut } from "./bounded-runs.ts";
+import { BoundedRuns, isCutByBounds } from "./bounded-runs.ts";
 import { EnabledConstraints } from "./fairness.ts";
 import {
   findFullyFairCounterexample,
@@ -21,9 +25,11 @@ import {
   findSufficientFairness,
   type PropertyCase,
 } from "./fairness-advice.ts";
+import { IdleSteps } from "./idle-steps.ts";
 import { ArgumentLabels, StepLabels } from "./labels.ts";
 import type { Cycle, Lasso } from "./lasso.ts";
 import { findLasso } from "./lasso.ts";
+import { checkDeadlines } from "./stopped-time.ts";
 
 const STATES_BETWEEN_PAUSES = 256;
 
@@ -41,10 +47,17 @@ export interface LivenessFindings {
   readonly isBounded: boolean;
   /** The properties about which nothing is known, because every fair run leaves the bounds. */
   readonly undecided: readonly string[];
+  /** Says which runs leave the bounds, and for which values of a `forEach`. */
+  readonly undecidedReason?: string;
+  /** Sentences to print beside the verdict. */
+  readonly assumptions?: readonly string[];
+  readonly mistake?: ProgramMistake;
 }
 
 /** A case of a property, with the fields that identify it in a finding. */
 interface ReportedCase extends PropertyCase {
+  /** The property's name, with the values of a `forEach`. */
+  readonly title: string;
   readonly identity: Pick<Finding, "kind" | "property" | "choice" | "abstractFairness">;
 }
 
@@ -59,25 +72,53 @@ export function* checkLiveness(
   const labels = new StepLabels(model);
   const builder = yield* search.buildGraph((action, args) => labels.intern(action, args));
   const graph = builder.build();
+  const deadlines = checkDeadlines(model, search, graph, labels);
+  const isBounded = isCutByBounds(model, search);
+  if (!hasLiveness(model))
+    return { ...deadlines, findings: [], premisesNeverHeld: [], isBounded, undecided: [] };
   const tables = search.evaluateLiveness();
   const fairness = labels.fairness();
   const enabled = new EnabledConstraints(graph, fairness);
+  const idleSteps = new IdleSteps(graph, builder.buildSelfLoops(), fairness, enabled);
+  const boundedRuns = isBounded ? new BoundedRuns(graph, fairness, enabled) : undefined;
+  const assumptions = [...deadlines.assumptions];
+  /** The titles of the undecided cases, by property. */
+  const undecided = new Map<string, string[]>();
   const findings: Finding[] = [];
   /** For each finding, all cases of its property. */
   const casesOfFindings: (readonly ReportedCase[])[] = [];
   /** Reports only the first case that is violated. */
-  function* checkCases(cases: readonly ReportedCase[], bytes: number): Generator<LivenessProgress> {
+  function* checkCases(
+    name: string,
+    cases: readonly ReportedCase[],
+    bytes: number,
+  ): Generator<LivenessProgress> {
+    const vacuous: string[] = [];
+    const repeated = new Set<string>();
     for (const one of cases) {
       yield { bytes, findings };
-      const lasso = findLasso(graph, fairness, one.getTable(), enabled);
-      if (lasso === undefined) continue;
-      findings.push(buildFinding(search, one, lasso, labels));
-      casesOfFindings.push(cases);
-      return;
+      const table = one.getTable();
+      const idleLabels = idleSteps.exist ? idleSteps.findRepeated(table) : [];
+      const lasso =
+        idleLabels === undefined ? undefined : findLasso(graph, fairness, table, enabled);
+      if (lasso !== undefined) {
+        findings.push(buildFinding(search, one, lasso, labels));
+        casesOfFindings.push(cases);
+        return;
+      }
+      for (const label of idleLabels ?? [])
+        repeated.add(model.actions[labels.actionOf(label)].name);
+      if (boundedRuns?.canDecide(table) === false) vacuous.push(one.title);
     }
+    if (vacuous.length > 0 || (cases.length === 0 && boundedRuns?.exist === false))
+      undecided.set(name, vacuous.length === cases.length ? [name] : [...new Set(vacuous)]);
+    else if (repeated.size > 0)
+      assumptions.push(
+        `${name} holds only if ${[...repeated].join(", ")} cannot forever repeat a choice that changes nothing`,
+      );
   }
   for (const name of distinctNames(model.liveness))
-    yield* checkCases(listLivenessCases(model, tables, name), builder.bytes);
+    yield* checkCases(name, listLivenessCases(model, tables, name), builder.bytes);
   /** The memory of the graph, and of the violated refinements, which the advice needs again. */
   let { bytes } = builder;
   for (const refinement of model.fairRefinements) {
@@ -86,26 +127,28 @@ export function* checkLiveness(
     if (search.findings.some(({ property }) => property === name)) continue;
     const abstract = yield* mapStates(model, search, refinement, { bytes, findings });
     // `findLasso` copies the graph without the constraint's steps, so count the graph twice.
-    yield* checkCases(listRefinementCases(abstract, name), bytes + builder.bytes + abstract.bytes);
+    yield* checkCases(
+      name,
+      listRefinementCases(abstract, name),
+      bytes + builder.bytes + abstract.bytes,
+    );
     if (findings.at(-1)?.property === name) bytes += abstract.bytes;
   }
-  const isBounded = isCutByBounds(model, search);
-  const undecided =
-    isBounded && !hasFairRun(graph, fairness, enabled)
-      ? listLivenessNames({
-          liveness: model.liveness.filter((_, i) => !isMetBeforeCut(graph, tables[i])),
-          fairRefinements: model.fairRefinements,
-        })
-      : [];
   const advised =
     findings.length === 0
       ? []
       : yield* addAdvice(model, search, { bytes, findings }, casesOfFindings);
+  const runs = boundedRuns?.exist ? "every fair run that waits for the goal" : "every fair run";
   return {
+    ...deadlines,
+    assumptions,
     findings: advised,
     premisesNeverHeld: findVacuousProperties(model, tables),
     isBounded,
-    undecided,
+    undecided: [...undecided.keys()],
+    ...(undecided.size > 0 && {
+      undecidedReason: `${runs} leaves the bounds, so nothing is known about ${[...undecided.values()].flat().join(", ")}`,
+    }),
   };
 }
 
@@ -117,12 +160,14 @@ const listLivenessCases = (
   [...liveness.entries()]
     .filter(([, { name }]) => name === property)
     .map(([i, { choice }]) => ({
+      title: formatCase(liveness[i]),
       getTable: () => tables[i],
       identity: { kind: "liveness", property, ...(choice && { choice: choiceToJson(choice) }) },
     }));
 
 const listRefinementCases = (abstract: AbstractFairness, property: string): ReportedCase[] =>
   abstract.constraints.map((abstractFairness, constraint) => ({
+    title: property,
     getTable: () => abstract.buildTable(constraint),
     identity: { kind: "refinement", property, abstractFairness },
   }));
@@ -148,11 +193,21 @@ const choiceToJson = (
   choice: NonNullable<LivenessProperty["choice"]>,
 ): NonNullable<Finding["choice"]> => choice.map(({ domain, value }) => toJson(domain, value));
 
-/** Lists the `leadsTo` properties whose premise never held (with `forEach`, for any value). */
+const formatCase = ({ name, choice }: LivenessProperty): string =>
+  choice === undefined
+    ? name
+    : `${name}(${choice.map(({ domain, value }) => formatValue(domain, value)).join(", ")})`;
+
+/** Lists the `leadsTo` properties whose premise never held, or their values for which it did not. */
 const findVacuousProperties = ({ liveness }: Model, tables: readonly LivenessTable[]): string[] => {
-  const isRaised = ({ kind, raised }: LivenessTable) => kind !== "leadsTo" || raised.includes(1);
-  const raised = new Set(liveness.flatMap(({ name }, i) => (isRaised(tables[i]) ? [name] : [])));
-  return distinctNames(liveness).filter((name) => !raised.has(name));
+  const vacuous = liveness.filter(
+    (_, i) => tables[i].kind === "leadsTo" && !tables[i].raised.includes(1),
+  );
+  return distinctNames(vacuous).flatMap((name) => {
+    const isCase = (property: LivenessProperty) => property.name === name;
+    const cases = vacuous.filter(isCase);
+    return cases.length === liveness.filter(isCase).length ? [name] : cases.map(formatCase);
+  });
 };
 
 /** A `forEach` property appears once per value, always under the same name. */

@@ -89,7 +89,8 @@ export type FairComponent = Int32Array;
 
 /**
  * Finds the maximal fair components within the states `among`. If `visited` is given, a component
- * must also contain one of the states that it marks.
+ * must also contain one of the states that it marks. The constraints in `idle` count as taken in
+ * their states.
  *
  * If a strong constraint is enabled in a component but never taken inside it, a fair run must avoid
  * the states that enable it. Those states are removed and the rest is decomposed again (Emerson and
@@ -102,9 +103,10 @@ export const findFairComponents = (
   enabled: EnabledConstraints,
   among: Int32Array,
   visited?: Uint8Array,
+  idle?: EnabledConstraints,
 ): FairComponent[] => {
   // The graph has no self-loops, so stuttering is fair only in a state that enables no constraint.
-  const components = new ComponentFinder(graph, (state) => !enabled.hasAny(state));
+  const components = new ComponentFinder(graph, (state) => !enabled.hasAny(state, idle));
   const { part } = components;
   let parts = 0;
   const fair: FairComponent[] = [];
@@ -118,7 +120,7 @@ export const findFairComponents = (
     if (visited && !component.some((state) => visited[state] === 1)) continue;
     const id = ++parts;
     for (const state of component) part[state] = id;
-    const { isUnfair, forbidden } = checkComponent(graph, fairness, enabled, component, part);
+    const { isUnfair, forbidden } = checkComponent(graph, fairness, enabled, component, part, idle);
     if (isUnfair) continue;
     if (forbidden.length === 0) {
       fair.push(component);
@@ -142,6 +144,7 @@ const checkComponent = (
   enabled: EnabledConstraints,
   component: Int32Array,
   part: Int32Array,
+  idle: EnabledConstraints | undefined,
 ): { readonly isUnfair: boolean; readonly forbidden: readonly number[] } => {
   const isTaken = new Uint8Array(kinds.length);
   for (const state of component) {
@@ -152,7 +155,8 @@ const checkComponent = (
   }
   const untaken = kinds
     .map((_, constraint) => constraint)
-    .filter((constraint) => !isTaken[constraint]);
+    .filter((constraint) => !isTaken[constraint])
+    .filter((constraint) => !(idle && component.some((state) => idle.has(state, constraint))));
   const isUnfair = untaken.some(
     (constraint) =>
       kinds[constraint] === "weak" && component.every((state) => enabled.has(state, constraint)),

@@ -16,13 +16,15 @@ export interface FairnessConstraints {
   readonly constraintsOf: readonly (readonly number[])[];
 }
 
+export type LabelsByState = Pick<StateGraph, "states" | "offsets" | "labels">;
+
 /** A bit set for each state, with the constraints that have an enabled step there. */
 export class EnabledConstraints {
   readonly #wordsPerState: number;
   readonly #bits: Uint32Array;
 
   constructor(
-    { states, offsets, labels }: StateGraph,
+    { states, offsets, labels }: LabelsByState,
     { kinds, constraintsOf }: FairnessConstraints,
   ) {
     this.#wordsPerState = Math.ceil(kinds.length / 32);
@@ -35,9 +37,9 @@ export class EnabledConstraints {
     }
   }
 
-  hasAny(state: number): boolean {
+  hasAny(state: number, except?: EnabledConstraints): boolean {
     for (let word = state * this.#wordsPerState; word < (state + 1) * this.#wordsPerState; word++)
-      if (this.#bits[word] !== 0) return true;
+      if ((this.#bits[word] & ~(except === undefined ? 0 : except.#bits[word])) !== 0) return true;
     return false;
   }
 

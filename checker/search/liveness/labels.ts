@@ -43,6 +43,7 @@ export class StepLabels {
   readonly #idsByKey = new Map<string, number>();
   /** The constraints of each label. */
   readonly #constraintsOf: (readonly number[])[] = [];
+  readonly #actions: number[] = [];
 
   constructor(model: Model) {
     this.#model = model;
@@ -67,7 +68,12 @@ export class StepLabels {
     const known = this.#idsByKey.get(key);
     if (known !== undefined) return known;
     this.#idsByKey.set(key, this.#constraintsOf.length);
+    this.#actions.push(action);
     return this.#constraintsOf.push(constraints) - 1;
+  }
+
+  actionOf(label: number): number {
+    return this.#actions[label];
   }
 
   /** Returns the spec's declared fairness, for the labels created so far. */

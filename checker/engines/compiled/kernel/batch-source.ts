@@ -12,7 +12,7 @@ export interface BatchExpander {
   expand(from: number, to: number, room: number, isFiltered: boolean): number;
   /**
    * Expands states a second time, to build the graph for liveness checking. It uses no filter,
-   * checks no properties, and writes a tag for each successor.
+   * keeps self-loops, checks no properties, and writes a tag for each successor.
    */
   expandAgain(from: number, to: number): number;
   /** For each successor, the index in `steps` of the step that led to it. */

@@ -252,7 +252,7 @@ export const kernelSource = (
       recorded.forEach(({ action, args, staged: j, isChange }, i) => {
         const wasStaged = j < (i + 1 < recorded.length ? recorded[i + 1].staged : staged);
         if (wasStaged) onStep(insert(j, -1), action, args);
-        else if (isChange) onStep(${CUT}, action, args);
+        else onStep(isChange ? ${CUT} : index, action, args);
       });
       staged = 0; head = savedHead;
     },

@@ -19,7 +19,7 @@ export class ReferenceFallback {
   #evaluator: PropertyEvaluator | undefined;
 
   constructor(model: Model, layout: Layout) {
-    this.#model = restoreRefinements(model);
+    this.#model = { ...restoreRefinements(model), ...model.overflowBounds };
     this.#layout = layout;
   }
 

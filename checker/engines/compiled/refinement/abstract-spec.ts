@@ -3,7 +3,7 @@
 // An "image" is the abstract state that a concrete state maps to. It is identified by its index in
 // that kernel's state table.
 import { requireSync } from "../../../../specs/language/synchronous.ts";
-import { buildModel } from "../../../model/definition/build-model.ts";
+import { buildBounds, buildModel } from "../../../model/definition/build-model.ts";
 import type { Model, Refinement } from "../../../model/definition/model.ts";
 import { createKernel, type Kernel } from "../kernel/kernel.ts";
 import { NO_OP_LISTENER } from "../kernel/listener.ts";
@@ -20,6 +20,7 @@ const buildBareModel = (refinement: Refinement): Model => ({
   refinements: [],
   within: [],
   allow: [],
+  overflowBounds: buildBounds(refinement.of),
   deadlock: false,
   terminal: undefined,
 });

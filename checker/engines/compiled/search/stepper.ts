@@ -7,7 +7,7 @@
 // liveness-graph.ts).
 
 import type { Model } from "../../../model/definition/model.ts";
-import { hasLiveness } from "../../../model/definition/model.ts";
+import { needsStateGraph } from "../../../model/definition/model.ts";
 import { DifferentialCheck, type RecordedStep } from "../cross-check/differential.ts";
 import { createKernel, type Kernel } from "../kernel/kernel.ts";
 import type { KernelListener } from "../kernel/listener.ts";
@@ -107,7 +107,7 @@ export class Stepper {
     this.#tuning = tuning;
     this.layout = buildLayout(model.variables);
     this.symmetry = SymmetryReduction.create(model, this.layout);
-    const isIndexed = hasLiveness(model);
+    const isIndexed = needsStateGraph(model);
     const { recentCacheFrom, isCompressed = false } = tuning;
     const table = {
       isIndexed,

@@ -45,7 +45,7 @@ export const findConcreteTrace = (
     canonicalize(words);
     return words.every((word, i) => word === representative[i]);
   };
-  const { initial, successors } = createTransitionSystem(model, { omitsCutOverflows: true });
+  const { initial, successors } = createTransitionSystem(model);
   const evaluator = new PropertyEvaluator({ ...model, refinements: [] });
   const find = <T>(items: Iterable<T>, matches: (item: T) => boolean, property?: string): T => {
     for (const item of items) if (matches(item)) return item;

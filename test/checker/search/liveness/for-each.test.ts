@@ -73,8 +73,8 @@ describe.each(["compiled", "reference"] as const)("forEach with the %s engine", 
       verdict: "verified",
       names: ["served", "unasked", "deadlock"],
     });
-    // `served` is not listed, although the third node never waits.
-    expect(strength?.premisesNeverHeld).toEqual(["unasked"]);
+    // The third node never waits.
+    expect(strength?.premisesNeverHeld).toEqual(["served(node3)", "unasked"]);
   });
 
   test("a violation names the value, and its trace replays", async () => {

@@ -131,14 +131,16 @@ export class WasmExpander implements BatchExpander {
 
   expand(from: number, to: number, room: number, isFiltered: boolean): number {
     return this.#expand(from, to, (states) =>
-      this.#instance.expand(states, Math.min(room, MAX_BATCH_SUCCESSORS), Number(isFiltered)),
+      this.#instance.expand(states, Math.min(room, MAX_BATCH_SUCCESSORS), Number(isFiltered), 1),
     );
   }
 
   expandAgain(from: number, to: number): number {
     return this.#expand(from, to, (states, memos) => {
       this.steps = memos.steps;
-      return memos.withoutProperties(() => this.#instance.expand(states, MAX_BATCH_SUCCESSORS, 0));
+      return memos.withoutProperties(() =>
+        this.#instance.expand(states, MAX_BATCH_SUCCESSORS, 0, 0),
+      );
     });
   }
 

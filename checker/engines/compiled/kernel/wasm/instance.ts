@@ -18,7 +18,7 @@ export interface WasmInstance {
   /** The module's memory. */
   readonly ints: Int32Array;
   /** Returns how many of the states it has expanded. */
-  expand(states: number, room: number, isFiltered: number): number;
+  expand(states: number, room: number, isFiltered: number, dropsSelfLoops: number): number;
   /** Moves the entries between two addresses, of `bytes` bytes each, into a memo's table. */
   rehash(memo: number, from: number, end: number, bytes: number): void;
 }

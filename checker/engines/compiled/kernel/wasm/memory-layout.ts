@@ -5,7 +5,7 @@
 // order. A "tag" identifies an action instance.
 
 import type { Model } from "../../../../model/definition/model.ts";
-import { hasLiveness } from "../../../../model/definition/model.ts";
+import { needsStateGraph } from "../../../../model/definition/model.ts";
 import type { Schema } from "../../../../model/schema/schema.ts";
 import { listLossyNetworks } from "../../../../model/state/leaves.ts";
 import type { ReceivingInstances } from "../../memo/action-instances.ts";
@@ -213,8 +213,8 @@ export const buildMemoryLayout = (
     fresh: region(8 * keyLanes * positions),
     successors: region(4 * words * MAX_BATCH_SUCCESSORS),
     parents: region(4 * MAX_BATCH_SUCCESSORS),
-    freshTags: region(hasLiveness(model) ? 8 * keyLanes * positions : 0),
-    tags: region(hasLiveness(model) ? 4 * MAX_BATCH_SUCCESSORS : 0),
+    freshTags: region(needsStateGraph(model) ? 8 * keyLanes * positions : 0),
+    tags: region(needsStateGraph(model) ? 4 * MAX_BATCH_SUCCESSORS : 0),
     filter: region((8 * lanes) << filterBits),
     heap: region(0),
   };

@@ -3,7 +3,7 @@
 //
 // The lanes of the state being expanded are the locals `$parent0`, `$parent1`, ..., and those of
 // its successor are `$successor0`, ... A branch to `$leave` hands the state over to JavaScript.
-import type { Model } from "../../../../model/definition/model.ts";
+import { type Model, needsStateGraph } from "../../../../model/definition/model.ts";
 import { loadMask, lookUp, REHASH, skipIfInRow } from "./lookup-source.ts";
 import {
   ANSWER,
@@ -167,15 +167,14 @@ const findRecent = (memory: MemoryLayout): string =>
  * written, and the next one overwrites it if it was known. A branch instead would be unpredictable,
  * and would have to wait for the filter's memory.
  */
-const takeStep = (
-  memory: MemoryLayout,
-  { actions, allow, within, steps, liveness }: Model,
-): string => {
+const takeStep = (memory: MemoryLayout, model: Model): string => {
+  const { actions, allow, within, steps } = model;
   const { at, lanes, keyLanes } = memory;
   const after = successorLanes(memory);
   const written = (i: number) =>
     `(i64.or (i64.and @parent${i} ${load64("@step", STEP.lanes + 16 * i)}) ${load64("@step", STEP.lanes + 16 * i + 8)})`;
   const isParent = same(after, (i) => `@parent${i}`);
+  const isDropped = needsStateGraph(model) ? `(i32.and @dropsSelfLoops ${isParent})` : isParent;
   const isRecent = `(i32.and @isFiltered ${same(after, (i) => load64("@recent", at.filter + 8 * i))})`;
   return `(block $taken
     ${times(keyLanes, (i) => set(`successor${i}`, i < lanes ? written(i) : `@parent${i}`)).join(" ")}
@@ -187,13 +186,14 @@ const takeStep = (
     ${set("counter", load("@step", STEP.counter))} ${raiseCounter(memory)}
     ${steps.length > 0 ? checkStepProperties(memory) : ""}
     ${storeLanes("@fresh", at.fresh, stateKey(memory, "successor"))}
-    ${liveness.length > 0 ? `(i32.store offset=${at.freshTags} @fresh ${load("@step", STEP.tag)})` : ""}
+    ${needsStateGraph(model) ? `(i32.store offset=${at.freshTags} @fresh ${load("@step", STEP.tag)})` : ""}
     ${findRecent(memory)}
-    ${set("fresh", `(i32.add @fresh (i32.mul (i32.eqz (i32.or ${isParent} ${isRecent})) #${8 * keyLanes}))`)})`;
+    ${set("fresh", `(i32.add @fresh (i32.mul (i32.eqz (i32.or ${isDropped} ${isRecent})) #${8 * keyLanes}))`)})`;
 };
 
 /** Checks the successors that the filter let through, and returns those within the bounds. */
-const returnFresh = (memory: MemoryLayout, { actions, within, liveness }: Model): string => {
+const returnFresh = (memory: MemoryLayout, model: Model): string => {
+  const { actions, within } = model;
   const { at, keyLanes, words } = memory;
   const after = successorLanes(memory);
   const key = stateKey(memory, "successor");
@@ -208,7 +208,7 @@ const returnFresh = (memory: MemoryLayout, { actions, within, liveness }: Model)
       ${when("@isFiltered", `${findRecent(memory)} ${storeLanes("@recent", at.filter, after)}`)}
       ${storeLanes(`(i32.mul @returned #${4 * words})`, at.successors, after)}
       (i32.store offset=${at.parents} (i32.shl @returned #2) @state)
-      ${liveness.length > 0 ? `(i32.store offset=${at.tags} (i32.shl @returned #2) ${load("@next", at.freshTags)})` : ""}
+      ${needsStateGraph(model) ? `(i32.store offset=${at.tags} (i32.shl @returned #2) ${load("@next", at.freshTags)})` : ""}
       ${add("returned", 1)})
     ${add("next", 8 * keyLanes)}`,
   );
@@ -238,7 +238,7 @@ const expandSource = (memory: MemoryLayout, model: Model): string => {
   const lane = (i: number) =>
     `(${2 * i + 1 < words ? "i64.load" : "i64.load32_u"} offset=${at.states + 8 * i} (i32.mul @state #${4 * words}))`;
   return `
-  (func $expand (param $state i32) (param $room i32) (param $isFiltered i32) (result i32)
+  (func $expand (param $state i32) (param $room i32) (param $isFiltered i32) (param $dropsSelfLoops i32) (result i32)
     ${locals("i32", ["memo", "entry", "shift", "answer", "position", "row", "network", "slotIndex", "member"])}
     ${locals("i32", ["step", "operation", "counter", "raised", "recent", "fresh", "next", "returned", "isLive"])}
     ${locals("i32", ["rows", "change", "bitsAt", "operated", "losses", "stored", "swapped"])}
@@ -270,12 +270,12 @@ export const moduleSource = (memory: MemoryLayout, model: Model): string =>
   ${memory.slots.length > 0 ? operateSource(memory) : ""}
   ${expandSource(memory, model)}
   ${REHASH}
-  (func (export "expand") (param $states i32) (param $room i32) (param $isFiltered i32) (result i32) (local $state i32)
+  (func (export "expand") (param $states i32) (param $room i32) (param $isFiltered i32) (param $dropsSelfLoops i32) (result i32) (local $state i32)
     (i32.store #${RETURNED} #0)
     ${whileTrue(
       "(i32.lt_u @state @states)",
       `(i32.store #${EXPANDED} @state)
-      ${unless("(call $expand @state @room @isFiltered)", "(return @state)")}
+      ${unless("(call $expand @state @room @isFiltered @dropsSelfLoops)", "(return @state)")}
       ${add("state", 1)}`,
     )}
     @state))`);

@@ -1,0 +1,32 @@
+// The internal fields of a program's parts. Authors do not know them, so an `init`, a refinement
+// mapping or a saved trace may leave them out.
+import { createEmptyValue } from "../../../specs/language/part.ts";
+import { getRole, INTERNAL } from "../../../specs/language/process-metadata.ts";
+import type { AnySpec } from "../../../specs/language/spec.ts";
+import type { Untyped } from "../schema/schema.ts";
+
+export const listPartsWithInternals = ({ state }: AnySpec): string[] =>
+  Object.keys(state).filter(
+    (name) => getRole(state[name]) === "part" && INTERNAL in state[name].fields,
+  );
+
+/** Adds the internal fields that a state lacks. By default they get their initial values. */
+export const addInternals = (
+  spec: AnySpec,
+  state: Untyped,
+  getValue = (part: string): unknown => createEmptyValue(spec.state[part].fields[INTERNAL]),
+): Untyped => {
+  const additions = listPartsWithInternals(spec)
+    .filter((part) => state?.[part] instanceof Object && !(INTERNAL in state[part]))
+    .map((part) => [part, { ...state[part], [INTERNAL]: getValue(part) }]);
+  return additions.length === 0 ? state : { ...state, ...Object.fromEntries(additions) };
+};
+
+/** Wraps a function that returns a state of the spec, if the spec has internal fields. */
+export const withInternals = (
+  spec: AnySpec,
+  getState: (input: Untyped) => Untyped,
+): ((input: Untyped) => Untyped) =>
+  listPartsWithInternals(spec).length === 0
+    ? getState
+    : (input) => addInternals(spec, getState(input));

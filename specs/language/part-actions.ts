@@ -1,0 +1,107 @@
+// Compiles the steps that parts take by themselves, and tells them what the processes are waiting for.
+import { listAllValues } from "./domain.ts";
+import type { ListRequests, PartAction, PartRequest, Parts } from "./part.ts";
+import { createContext, getFrame, listClients, type ProcessScope, type Untyped } from "./process-context.ts";
+import { AT, getProcessAction, IMPLICIT_ACTION, SELF } from "./process-metadata.ts";
+import type { Fields } from "./type.ts";
+
+/** The members of a program that the steps of its parts depend on. */
+interface ProgramScope {
+  readonly variables: Fields;
+  readonly processes: readonly ProcessScope[];
+  /** The actions of the processes. */
+  readonly steps: Untyped;
+}
+
+type Condition = (state: Untyped, me: Untyped) => boolean;
+
+export const compilePartActions = (parts: Parts, program: ProgramScope): Untyped =>
+  Object.fromEntries(
+    Object.entries(parts).flatMap(([part, { actions = {} }]) =>
+      Object.entries<any>(actions).map(([suffix, action]) => [`${part}${suffix}`, compilePartAction(part, action, program)]),
+    ),
+  );
+
+const compilePartAction = (part: string, action: PartAction<any>, program: ProgramScope): Untyped => {
+  const { params = {}, guard, effect, environment = false } = action;
+  if (!environment) {
+    return {
+      params,
+      guard: (s: Untyped, args: Untyped) => guard(s[part], args),
+      effect: (s: Untyped, args: Untyped) => effect(s[part], args),
+    };
+  }
+  const clients = listClients(program.processes, part);
+  const bindRequests =
+    (state: Untyped): ListRequests =>
+    (client, operation) =>
+      clients
+        .filter(({ id }) => id === client)
+        .flatMap(({ process, args }) => listStepRequests(program, process, state, args, { part, operation }));
+  return {
+    params,
+    environment,
+    guard: (s: Untyped, args: Untyped) => guard(s[part], args, bindRequests(s)),
+    effect: (s: Untyped, args: Untyped) => effect(s[part], args, bindRequests(s)),
+    [IMPLICIT_ACTION]: (steps: Untyped) => compilePartAction(part, action, { ...program, steps }),
+  };
+};
+
+/** Evaluates the guard of a process's next step for each choice, and records its calls of one operation. */
+const listStepRequests = (
+  { variables, steps }: ProgramScope,
+  process: ProcessScope,
+  state: Untyped,
+  actor: Untyped,
+  { part, operation }: { readonly part: string; readonly operation: string },
+): PartRequest[] => {
+  const action = steps[getFrame(process, state, actor)[AT]];
+  const { guard = {}, effect } = getProcessAction(action)?.step?.written ?? {};
+  const conditions = (typeof guard === "function" ? [guard] : Object.values(guard as object)) as Condition[];
+  // A condition whose only parameter is the state cannot call a part.
+  if (conditions.every(({ length }) => length === 1)) return [];
+
+  const evaluate = (args: Untyped, grantsAll: boolean) => {
+    const granted: unknown[][] = [];
+    const denied: unknown[][] = [];
+    const { [SELF]: _, ...choices } = args;
+    const me = createContext(process, state, args, choices, {
+      effect,
+      intercept: (called, call, run) => {
+        const result = run();
+        if (called !== part || call.name !== operation) return result;
+        (result ? granted : denied).push([...call.args]);
+        return result || grantsAll;
+      },
+    });
+    return { holds: conditions.every((holds) => holds(state, me)), granted, denied };
+  };
+  return listChoices(variables, action.params, state, actor).flatMap((args): PartRequest[] => {
+    const { holds, granted, denied } = evaluate(args, false);
+    if (holds) return [{ granted, denied: [] }];
+    if (denied.length === 0) return [];
+    const ifGranted = evaluate(args, true);
+    return ifGranted.holds ? [ifGranted] : [];
+  });
+};
+
+/** Lists the arguments that one process can take a step with. */
+const listChoices = (variables: Fields, params: Untyped, state: Untyped, actor: Untyped): Untyped[] => {
+  const listValues = (param: any, args: Untyped): readonly unknown[] => {
+    if (Array.isArray(param)) return param;
+    if (typeof param.from === "function") return [...param.from(state, args)];
+    if (param.kind !== "drawn") return param.values ?? listAllValues(param, Number.POSITIVE_INFINITY);
+    const network = Object.keys(variables).find((name) => variables[name] === param.network)!;
+    const messages: Untyped[] = [...state[network]];
+    const isReceivable = (message: Untyped, i: number): boolean =>
+      param.network.discipline !== "ordered" ||
+      messages.findIndex(({ from, to }) => from === message.from && to === message.to) === i;
+    return messages.filter((message, i) => isReceivable(message, i) && (param.tag ?? message.type) === message.type);
+  };
+  let choices = [actor];
+  for (const [name, param] of Object.entries(params)) {
+    if (name !== SELF)
+      choices = choices.flatMap((args) => listValues(param, args).map((value) => ({ ...args, [name]: value })));
+  }
+  return choices;
+};

@@ -1,0 +1,31 @@
+// A copy-on-write view of the state, on which a guard can try the effect of its step.
+
+/** The methods that change a set, a network or a partial map. */
+const MUTATORS: readonly PropertyKey[] = ["add", "remove", "clear", "assign", "delete", "send", "consume", "reply"];
+
+/** Assignments and list operations change only the view. The methods in `MUTATORS` do nothing. */
+export const createScratchState = (value: any): any => {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return Array.from(value, createScratchState);
+  const read = (copy: Record<PropertyKey, unknown>, key: PropertyKey): unknown => {
+    if (Object.hasOwn(copy, key)) return copy[key];
+    const isMutator =
+      MUTATORS.includes(key) && (Symbol.iterator in value || !(key in value) || typeof value[key] === "function");
+    if (isMutator) return () => {};
+    const member = value[key];
+    if (typeof member === "function") return member.bind(value);
+    copy[key] = createScratchState(member);
+    return copy[key];
+  };
+  return new Proxy(
+    {},
+    {
+      get: read,
+      set: (copy, key, member) => Reflect.set(copy, key, member),
+      has: (_, key) => key in value,
+      ownKeys: () => Object.keys(value),
+      getOwnPropertyDescriptor: (copy, key) =>
+        Object.hasOwn(value, key) ? { value: read(copy, key), enumerable: true, configurable: true } : undefined,
+    },
+  );
+};

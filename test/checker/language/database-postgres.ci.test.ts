@@ -1,0 +1,33 @@
+import { test } from "vitest";
+import { generateScripts, usePostgresComparison } from "./postgres-outcomes.ts";
+
+const compareWithPostgres = usePostgresComparison();
+
+test.each([
+  ["a first statement that waits", "ux|ux"],
+  ["a lock before an update", "lx wx|lx wx"],
+  ["a lock beside an update", "lx|wx"],
+  ["a read after a lock on a parent", "lx ry|lx wy"],
+  ["a lock and a read that cross", "lx wy|ry wx"],
+  ["a lock on a missing row", "lz wz|lz wz"],
+  ["locks on uncommitted inserts", "iz lq|iq lz"],
+  ["a duplicate key", "iz|iz"],
+  ["a stale read before a write", "rx wy|wx"],
+  ["a stale read before a lock", "rx ly|wx"],
+  ["write skew", "rx uy|ry ux"],
+  ["updates of different rows", "ux|uy"],
+  ["a deadlock", "wx wy|wy wx"],
+  ["a row that is replaced", "dx ix|lx"],
+  ["an insert after a concurrent delete", "ry ix|dx"],
+  ["the read-only anomaly", "ry ux|uy|rx ry"],
+])(
+  "the database part has PostgreSQL's outcomes for %s",
+  (_, script) => compareWithPostgres(script),
+  120_000,
+);
+
+test.each(generateScripts({ transactions: 2, statements: 2, count: 20, seed: 1 }))(
+  "the database part has PostgreSQL's outcomes for %s",
+  (script) => compareWithPostgres(script),
+  120_000,
+);

@@ -1,0 +1,174 @@
+import { expect, test } from "vitest";
+import { check, replay, resultText, walk } from "../../../checker/index.ts";
+import type { Untyped } from "../../../checker/model/schema/schema.ts";
+import {
+  boolean,
+  database,
+  ids,
+  mapOf,
+  mutant,
+  oneOf,
+  optional,
+  range,
+  record,
+  setOf,
+  unordered,
+} from "../../../specs/language/index.ts";
+import { lostUpdate } from "../../../specs/patterns/idempotency-keys.instances.ts";
+import { checkWithAllEngines } from "./engines.ts";
+import { declareProgram, type Steps } from "./programs.ts";
+import { buildScript } from "./transaction-scripts.ts";
+
+const Teller = ids("teller", 2);
+const Count = range(0, 2);
+const declareTellers = (
+  once: Steps,
+  row: Untyped,
+  initial: unknown,
+  isolation: Untyped,
+  members: Parameters<typeof declareProgram>[1] = {},
+  options = {},
+) =>
+  declareProgram(
+    { teller: { each: Teller, once } },
+    {
+      parts: {
+        db: database({
+          by: Teller,
+          isolation,
+          tables: { rows: mapOf(oneOf("x", "y"), row) },
+          init: { rows: initial },
+        }),
+      },
+      symmetric: [Teller],
+      ...members,
+    },
+    options,
+  );
+const guard = (_: Untyped, me: Untyped) => me.db.canLock("rows", "x");
+const commit = (_: Untyped, me: Untyped) => void me.db.tryCommit();
+const deposit = (_: Untyped, me: Untyped) => {
+  me.db.update("rows", "x", me.db.selectForUpdate("rows", "x") + 1);
+  me.db.tryCommit();
+};
+const invariants = {
+  noneLost: (s: Untyped) => s.db.rows.x === Teller.count((t) => s.teller[t].at === "done"),
+};
+
+test.each([
+  ["readCommitted", "verified"],
+  ["snapshotIsolation", "violated"],
+  ["serializable", "violated"],
+])("an increment without a retry at %s is %s", async (isolation, verdict) => {
+  const of = declareTellers({ deposit: { guard, effect: deposit } }, Count, 0, isolation, {
+    invariants,
+  });
+  for (const options of [{}, { symmetry: true }, { engine: "symbolic" as const }]) {
+    const result = await check(of, options);
+    expect(result.verdict, result.message).toBe(verdict);
+    expect(resultText(result)).not.toMatch(/_internal|never taken/);
+  }
+});
+
+test("the database follows the guard of a mutant", async () => {
+  const base = declareTellers({ deposit }, Count, 0, "snapshotIsolation", { invariants });
+  const waiting = mutant(base, "waits", { actions: { deposit: { guard } }, breaks: "noneLost" });
+  expect((await check(waiting)).verdict).toBe("violated");
+});
+
+const network = unordered({ between: oneOf("bank"), messages: { Pay: {} }, atMost: 1 });
+test.each<[string, unknown]>([
+  ["an array", [1]],
+  ["a record", record({ n: boolean })],
+  ["the state", { of: Count, from: () => [1] }],
+  ["a network", network.any("Pay")],
+])("a first statement takes an early snapshot in a step that chooses from %s", async (_, value) => {
+  const members = {
+    invariants,
+    state: { network },
+    init: { network: [{ type: "Pay", from: "bank", to: "bank" }] },
+  };
+  const result = await check(
+    declareTellers(
+      { deposit: { choose: { value }, guard, effect: deposit } },
+      Count,
+      0,
+      "snapshotIsolation",
+      members,
+    ),
+  );
+  expect(result.verdict, result.message).toBe("violated");
+});
+
+const Row = record({ inner: record({ n: Count }) });
+test.each([
+  ["required", Row],
+  ["optional", optional(Row)],
+])("editing a selected %s row writes nothing", async (_, row) => {
+  const effect = (_: Untyped, me: Untyped) => {
+    for (const read of ["peek", "select", "selectForUpdate", "select"])
+      expect(me.db[read]("rows", "x").inner.n++).toBe(0);
+  };
+  const of = declareTellers(
+    { edit: { guard, effect }, commit },
+    row,
+    { inner: { n: 0 } },
+    undefined,
+    { invariants: { unchanged: (s) => s.db.rows.x.inner.n === 0 } },
+  );
+  const result = await checkWithAllEngines(of);
+  expect(result.verdict, result.message).toBe("verified");
+});
+
+test("selectForUpdate does not wait for an uncommitted insert, but update does", async () => {
+  const once: Steps = {
+    look: {
+      guard,
+      effect: (s, me) => {
+        s.looked.add(me.id);
+        if (me.db.selectForUpdate("rows", "x") === null) s.charges++;
+      },
+    },
+    save: { guard, effect: (_, me) => me.db.update("rows", "x", 1) },
+    commit,
+  };
+  const of = declareTellers(once, optional(Count), null, undefined, {
+    state: { charges: Count, looked: setOf(Teller) },
+    init: { charges: 0, looked: [] },
+  });
+  const run = walk(of)
+    .take("look", { self: 0 })
+    .take("save", { self: 0 })
+    .take("look", { self: 1 });
+  expect(run.state.charges).toBe(2);
+  expect(() => run.take("save", { self: 1 })).toThrow();
+  const { verdict, states, generated } = await checkWithAllEngines(of);
+  expect(verdict).toBe("verified");
+  expect(await check(of, { engine: "symbolic" })).toMatchObject({ verdict, states, generated });
+});
+
+test.each([
+  ["dx ix|lx", "readCommitted"],
+  ["wx wy|wy wx", "readCommitted"],
+  ["rx uy|ry ux", "serializable"],
+] as const)("the engines agree on %s at %s", async (script, level) => {
+  const result = await checkWithAllEngines(
+    buildScript(script, level, { bothCommit: ({ commits }) => commits.length === 2 }),
+  );
+  expect(result.verdict, result.message).toBe("verified");
+});
+
+test("a trace without the internal fields still replays", async () => {
+  const text = JSON.stringify((await check(lostUpdate)).violations[0]);
+  expect(text).toContain("_internal");
+  const released = JSON.parse(text, (key, value) => (key === "_internal" ? undefined : value));
+  expect(replay(released, lostUpdate)).toMatchObject({ confirmed: true });
+});
+
+test("an instance's init need not give the internal fields", async () => {
+  const init = { db: { rows: 0, locks: { rows: null } }, teller: { at: "deposit" } };
+  const result = await check(
+    declareTellers({ deposit }, Count, 1, undefined, { invariants }, { init }),
+  );
+  expect(result.verdict, result.message).toBe("verified");
+});

@@ -1,0 +1,174 @@
+import { describe, expect, test } from "vitest";
+import { check, replay } from "../../../checker/index.ts";
+import {
+  boolean,
+  database,
+  ids,
+  lease,
+  mapOf,
+  oneOf,
+  queue,
+  timers,
+} from "../../../specs/language/index.ts";
+import { checkProgram, declareProgram, type Steps } from "./programs.ts";
+
+const Tenant = ids("tenant", 1);
+const createDatabase = () =>
+  database({
+    by: Tenant,
+    tables: { rows: mapOf(oneOf("x", "y"), boolean) },
+    init: { rows: false },
+  });
+const write: Steps[string] = (_, me) => me.part.update("rows", "x", true);
+
+describe("two kinds of process with the same ids", () => {
+  const declare = (part: unknown, api: Steps, cron: Steps) =>
+    declareProgram(
+      { api: { each: Tenant, once: api }, cron: { each: Tenant, once: cron } },
+      { parts: { part } },
+    );
+  const acquire: Steps = { acquire: (_, me) => me.part.acquire() };
+  const release: Steps = { release: (_, me) => me.part.release() };
+
+  test.each<[string, unknown, Steps, Steps]>([
+    [
+      "transaction",
+      createDatabase(),
+      { write },
+      { writeOther: (_, me) => me.part.update("rows", "y", true) },
+    ],
+    ["lease", lease({ by: Tenant }), acquire, release],
+    [
+      "message",
+      queue({ of: boolean, by: Tenant, atMost: 1 }),
+      { send: (_, me) => me.part.send(true), receive: (_, me) => void me.part.receive() },
+      { ack: (_, me) => me.part.ack() },
+    ],
+  ])("cannot share a %s by accident", async (_, part, api, cron) => {
+    expect((await checkProgram(declare(part, api, cron))).message).toContain(
+      "are both the client tenant1 of part",
+    );
+  });
+
+  test("are one client with shared: true", async () => {
+    expect(
+      (await checkProgram(declare(lease({ by: Tenant, shared: true }), acquire, release))).verdict,
+    ).toBe("verified");
+  });
+
+  test("add no states if only one uses the part", async () => {
+    expect(
+      await checkProgram(declare(lease({ by: Tenant }), { ...acquire, ...release }, { idle: {} })),
+    ).toMatchObject({ verdict: "verified", states: 8 });
+  });
+
+  test("do not roll back each other's transaction by crashing", async () => {
+    const of = declareProgram(
+      {
+        api: { each: Tenant, once: { write, commit: (_, me) => me.part.commit() } },
+        cron: { each: Tenant, crashes: true, once: { idle: {} } },
+      },
+      {
+        parts: { part: createDatabase() },
+        invariants: { saved: (s) => s.api[0].at !== "done" || s.part.rows.x },
+      },
+    );
+    expect((await checkProgram(of)).verdict).toBe("verified");
+  });
+
+  test("are named in the result if a custom part cannot tell them apart", async () => {
+    const { isHeldBy: _, ...custom } = lease({ by: Tenant });
+    expect((await checkProgram(declare(custom, acquire, release))).assumptions).toEqual([
+      "api and cron with the same id are one client of part",
+    ]);
+  });
+});
+
+describe("a process that ends with an open transaction", () => {
+  const api = { each: Tenant, once: { write } };
+
+  test.each(["reference", "compiled", "symbolic"] as const)(
+    "is an error with a trace in the %s engine",
+    async (engine) => {
+      const of = declareProgram({ api }, { parts: { part: createDatabase() } });
+      const { verdict, message, violations, properties } = await check(of, { engine });
+      expect(verdict).toBe("error");
+      expect(message).toContain("api has ended with an open transaction");
+      expect(Object.keys(properties)).toEqual(["deadlock"]);
+      expect(replay(violations[0], of)).toMatchObject({ confirmed: true });
+    },
+  );
+
+  test("does not hide the violation that it causes", async () => {
+    const of = declareProgram(
+      { api },
+      {
+        parts: { part: createDatabase() },
+        invariants: { saved: (s) => s.api[0].at !== "done" || s.part.rows.x },
+      },
+    );
+    expect((await checkProgram(of)).verdict).toBe("violated");
+  });
+});
+
+describe("a deadline", () => {
+  const cancel: Steps[string] = (_, me) => me.clock.cancel("heartbeat");
+  const declare = (later: Steps, leader = {}) =>
+    declareProgram(
+      {
+        leader: {
+          ...leader,
+          once: {
+            beat: (_, me) => {
+              me.clock.start("heartbeat");
+              me.clock.start("timeout");
+            },
+            ...later,
+          },
+        },
+        monitor: { loop: { poll: {}, sleep: {} } },
+      },
+      {
+        parts: {
+          clock: timers({ heartbeat: { ticks: 1, deadline: true }, timeout: { ticks: 2 } }),
+        },
+      },
+    );
+
+  test.each(["reference", "compiled"] as const)(
+    "that nobody cancels is an error with a trace in the %s engine",
+    async (engine) => {
+      const of = declare({});
+      const { verdict, message, violations } = await check(of, { engine });
+      expect(verdict).toBe("error");
+      expect(message).toContain("time has stopped forever: the deadline heartbeat");
+      expect(violations[0].steps.map(({ action }) => action)).toEqual([
+        "init",
+        "beat",
+        "clockTicks",
+      ]);
+      expect(replay(violations[0], of)).toMatchObject({ confirmed: true });
+    },
+  );
+
+  test("that is cancelled several steps later passes", async () => {
+    const { verdict, assumptions } = await checkProgram(declare({ work: {}, rest: {}, cancel }));
+    expect([verdict, assumptions]).toEqual(["verified", undefined]);
+  });
+
+  test("that only a crash cancels is named in the result", async () => {
+    const { assumptions } = await checkProgram(
+      declare({ hang: { guard: () => false } }, { crashes: cancel }),
+    );
+    expect(assumptions).toEqual([expect.stringContaining("until a process crashes")]);
+  });
+
+  test.each([{ engine: "symbolic" as const }, { properties: ["deadlock"] }])(
+    "is named as unchecked with %j",
+    async (options) => {
+      expect((await check(declare({}), options)).assumptions).toEqual([
+        expect.stringContaining("no deadline of clock stops time forever"),
+      ]);
+    },
+  );
+});
