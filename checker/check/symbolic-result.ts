@@ -56,7 +56,7 @@ export const completeSymbolicResult = (
   // The checks that the checker added are not properties, but must be decided too.
   names.push(...search.tooWide.filter((name) => !Object.hasOwn(properties, name)));
   // Spreading would drop the non-enumerable `stack` of an error result.
-  return Object.assign(
+  const completed: Result = Object.assign(
     result,
     {
       properties,
@@ -70,6 +70,10 @@ export const completeSymbolicResult = (
       ? { verdict: "incomplete" as const, message: describeUnchecked(names, search.tooWide) }
       : {},
   );
+  if (completed.verdict !== "incomplete" || completed.message === undefined) return completed;
+  return Object.assign(completed, {
+    message: [completed.message, ...search.explainSlowness()].join(". "),
+  });
 };
 
 const describeUnchecked = (names: readonly string[], tooWide: readonly string[]): string => {

@@ -125,6 +125,15 @@ export class SymbolicSearch implements RunnableSearch {
     return 2 * total > diagrams.table.work ? groups[0].title : undefined;
   }
 
+  /** Explains which of the widest and the given-up functions are slow because of a side effect. */
+  explainSlowness(): string[] {
+    const { symbolic } = this.#space;
+    const widest = this.findWidestFunction();
+    return [...symbolic.groups.values()]
+      .filter(({ name, title }) => title === widest || this.tooWide.includes(name))
+      .flatMap((group) => symbolic.explainSlowness(group) ?? []);
+  }
+
   advance(
     milliseconds: number,
     limits: { readonly states: number; readonly bytes: number },

@@ -5,6 +5,7 @@ import util, { types } from "node:util";
 import { DECLARED } from "../../../specs/language/spec.ts";
 import { isNative } from "./built-ins.ts";
 import { findFreeVariables, IMPORT, THIS } from "./free-variables.ts";
+import { readFunctionSource } from "./function-source.ts";
 import type { Inspector, Scope } from "./inspector.ts";
 
 /** Each object that needs the inspector takes about 0.2 ms. */
@@ -110,7 +111,7 @@ export class ValueHasher {
     if (isNative(value) || scopes === undefined) throw new UnhashableError(`native code${through}`);
     hidden.delete("[[Scopes]]");
     yield* hidden;
-    const source = Function.prototype.toString.call(value);
+    const source = readFunctionSource(value);
     yield ["[[Source]]", source.replaceAll("\r\n", "\n")];
     if (!this.#freeVariables.has(source))
       this.#freeVariables.set(source, findFreeVariables(source, this.#inspector));

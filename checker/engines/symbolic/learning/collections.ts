@@ -2,6 +2,7 @@
 import { memoizeByObject } from "../../../model/schema/memoize.ts";
 import type { NetworkSchema, Untyped } from "../../../model/schema/schema.ts";
 import { findMissingField } from "../../../model/schema/type-check.ts";
+import { compileQueryKey } from "../../compiled/state/accessors/bitset-accessors.ts";
 import { createQueryCompiler } from "../../compiled/state/accessors/query-compiler.ts";
 import { wrapCollection } from "../../compiled/state/accessors/strict-objects.ts";
 import { SpecRuleError } from "../../compiled/state/encoding/errors.ts";
@@ -36,10 +37,12 @@ type Message = Readonly<Record<string, unknown>>;
 /** Finds the ranks of the messages that match a query. Queries repeat on every path. */
 const getQueryIndex = memoizeByObject(({ part, members }: CollectionCells) => {
   const compileQuery = createQueryCompiler(part.schema as NetworkSchema);
-  const known = new Map<string, readonly number[]>();
+  const { keyOf, sizes, codecs } = compileQueryKey((part.schema as NetworkSchema).shapes);
+  const known = new Map<number, readonly number[]>();
   return (query: Message): readonly number[] => {
     const matches = compileQuery(query);
-    const key = JSON.stringify(query, (_, value) => (Number.isNaN(value) ? "NaN" : value));
+    const key = keyOf(query, sizes, codecs);
+    if (key < 0) return [];
     if (!known.has(key))
       known.set(
         key,

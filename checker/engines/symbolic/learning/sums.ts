@@ -6,6 +6,7 @@
 // JavaScript cannot overload operators, so source/rewrite-sums.ts turns them into calls of this file.
 // Everything here explores `ALL_STATES`.
 import type { Untyped } from "../../../model/schema/schema.ts";
+import { STRICT_OBJECT } from "../../compiled/state/accessors/strict-objects.ts";
 import { type Diagram, ERROR, FALSE, NONE, TRUE } from "../diagrams/node-table.ts";
 import { listNodes } from "../diagrams/traversal.ts";
 import { type ClosureReader, isModule, type SpecFunction } from "../source/closures.ts";
@@ -64,6 +65,10 @@ class Deferred {
   }
 }
 
+/** Whether the value is a record, a set or a network of the state, which no guard can change. */
+const isStateView = (value: object): boolean =>
+  Object.prototype.isPrototypeOf.call(STRICT_OBJECT, value);
+
 const getMagnitude = (value: unknown): number => {
   if (value instanceof Sum) return value.magnitude;
   return isSmallInteger(value, MAX_MAGNITUDE) ? Math.abs(value) : Number.POSITIVE_INFINITY;
@@ -88,7 +93,7 @@ export class Sums implements SumRuntime {
     const functions = new Set([fn]);
     for (const each of functions) {
       const closure = this.#closures.read(each);
-      if (!closure?.syntax.isPure) continue;
+      if (closure === undefined || closure.syntax.unsafeCode !== undefined) continue;
       if (!this.#rewritten.has(each)) this.#rewritten.set(each, rewriteSums(each, closure, this));
       for (const [name, ...path] of closure.syntax.capturedPaths) {
         const helper = findHelper(closure.captured.get(name), path);
@@ -143,6 +148,8 @@ export class Sums implements SumRuntime {
   }
 
   defer(object: Untyped, names: readonly string[]): unknown[] {
+    // Any other object may change before the constant is used.
+    if (!isStateView(object)) return names.map((name) => object[name]);
     const explorer = this.#explorer;
     return names.map((name) => {
       const isDeferred = explorer.fork(TERM_FORK, (states) => {

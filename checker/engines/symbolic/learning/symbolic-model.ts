@@ -27,6 +27,7 @@ import { ArgumentChoices, type ArgumentReader } from "./argument-choices.ts";
 import { EffectRunner } from "./effects.ts";
 import { FunctionGroup, LearnedFunction } from "./learned-function.ts";
 import { toLeaf } from "./quantifiers.ts";
+import { type Guard, prepareGuards } from "./step-guards.ts";
 import { SymbolicState } from "./symbolic-state.ts";
 
 /** The flags in the leaves of a step. A disabled step ends in `FALSE`, and a faulty one in `ERROR`. */
@@ -44,6 +45,7 @@ const FIRST_BOUND_FLAG = 5;
 const MAX_BOUNDS = 25;
 
 const MAX_STEPS = 200_000;
+const MAX_EXCERPT_LENGTH = 60;
 
 /** The spec does not suit this engine. The search ends as `incomplete`. */
 export class TooWideError extends Error {}
@@ -78,6 +80,10 @@ export class SymbolicModel {
   readonly #state: SymbolicState;
   readonly #tuning: SymbolicTuning;
   readonly #effects: EffectRunner;
+  readonly #sideEffects: SideEffectCheck;
+  readonly #guards: ReadonlyMap<ModelAction, readonly Guard[]>;
+  /** The guards or properties that each group evaluates. */
+  readonly #predicates = new Map<FunctionGroup, readonly { readonly holds: SpecFunction }[]>();
   readonly #choices: readonly ArgumentChoices[];
   /** For each bit, 1 if it is set in an initial state or some known step flips it. */
   readonly #canBeSet: Uint8Array;
@@ -101,6 +107,13 @@ export class SymbolicModel {
     this.boundFlags = assignBoundFlags(model);
     this.#state = new SymbolicState(this.layout, this.diagrams, sideEffects);
     this.#effects = new EffectRunner(model, this.#state, this.initialStates[0].bits);
+    this.#sideEffects = sideEffects;
+    this.#guards = new Map(
+      model.actions.map((action) => [
+        action,
+        prepareGuards(model.spec, action, this.#state, sideEffects.closures),
+      ]),
+    );
     this.#choices = model.actions.map((action) => new ArgumentChoices(action, this.#state));
     this.#canBeSet = new Uint8Array(this.layout.bitCount);
     for (const { bits } of this.initialStates) for (const bit of bits) this.#canBeSet[bit] = 1;
@@ -116,6 +129,17 @@ export class SymbolicModel {
   listFunctions(): LearnedFunction[] {
     const ofSteps = this.steps.flatMap(({ transition, properties }) => [transition, ...properties]);
     return [...ofSteps, ...this.invariants, ...this.witnesses, this.terminal];
+  }
+
+  /** Names the code that keeps a group's quantifiers and sums from being merged, if any does. */
+  explainSlowness(group: FunctionGroup): string | undefined {
+    const code = this.#predicates
+      .get(group)!
+      .map(({ holds }) => this.#sideEffects.findUnsafeCode(holds))
+      .find((found) => found !== undefined);
+    if (code === undefined) return undefined;
+    const excerpt = code.replace(/\s+/g, " ").slice(0, MAX_EXCERPT_LENGTH);
+    return `Quantifiers and sums in ${group.title} are slow, because \`${excerpt}\` may have a side effect`;
   }
 
   buildInitialStates(side: "inside" | "outside"): Diagram {
@@ -174,6 +198,7 @@ export class SymbolicModel {
       if (this.#tuning.reachableOnly.includes(group.title))
         group.restrictToReachable(this.layout.bitCount);
       this.groups.set(key, group);
+      this.#predicates.set(group, predicates);
     }
     return new LearnedFunction(group, this.#state, run);
   }
@@ -189,7 +214,7 @@ export class SymbolicModel {
   }
 
   #createStep(action: ModelAction, readArguments: ArgumentReader): Step {
-    const predicates = [...action.conditions, ...this.model.allow, ...this.model.within];
+    const predicates = [...this.#guards.get(action)!, ...this.model.allow, ...this.model.within];
     const transition = this.#createFunction("action", action.name, predicates, () => {
       const args = readArguments();
       return args && this.#isEnabled(action, args) ? this.#takeStep(action, args) : FALSE;
@@ -205,10 +230,11 @@ export class SymbolicModel {
     return { action, transition, properties };
   }
 
-  #isEnabled({ upon, conditions }: ModelAction, args: Arguments): boolean {
+  #isEnabled(action: ModelAction, args: Arguments): boolean {
+    const { upon } = action;
     const { guardView } = this.#state.current;
     const input = upon === undefined ? guardView : guardView[upon];
-    return conditions.every(({ holds }) => this.#evaluate(holds, input, args) === TRUE);
+    return this.#guards.get(action)!.every(({ evaluate }) => evaluate(input, args));
   }
 
   #takeStep(action: ModelAction, args: Arguments): Diagram {

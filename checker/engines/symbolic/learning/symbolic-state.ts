@@ -131,6 +131,17 @@ export class SymbolicState {
     }
   }
 
+  /** Runs code inside a guard without merging its quantifiers. */
+  runAsWritten<Result>(run: () => Result): Result {
+    const running = this.#running;
+    this.#running = undefined;
+    try {
+      return run();
+    } finally {
+      this.#running = running;
+    }
+  }
+
   /** Whether the function has arithmetic that can be merged. */
   hasSums(fn: SpecFunction): boolean {
     return this.#sideEffects.isPure(fn) && this.#sums.prepare(fn);

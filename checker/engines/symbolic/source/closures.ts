@@ -1,4 +1,5 @@
 // Reads what a function is made of: its syntax, and the values of the variables that it captures.
+import { readFunctionSource } from "../../../loader/digest/function-source.ts";
 import { Inspector, type Scope } from "../../../loader/digest/inspector.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
 import { type FunctionSyntax, parseFunction } from "./syntax.ts";
@@ -18,7 +19,7 @@ export class ClosureReader {
   read(fn: SpecFunction): Closure | undefined {
     const known = this.#closures.get(fn);
     if (known !== undefined) return known;
-    const source = Function.prototype.toString.call(fn);
+    const source = readFunctionSource(fn);
     if (!this.#syntaxes.has(source)) this.#syntaxes.set(source, parseFunction(source));
     const syntax = this.#syntaxes.get(source);
     if (syntax === undefined) return undefined;

@@ -4,14 +4,12 @@
 //
 // The function, every function inside it, and every function that it can reach through what it
 // captures, may assign only to their own variables, and edit only objects that they have made.
+// They may use only the syntax and the built-ins of allow-list.ts.
 import { types } from "node:util";
 import { isNative, listBuiltIns } from "../../../loader/digest/built-ins.ts";
 import type { Untyped } from "../../../model/schema/schema.ts";
+import { isPureBuiltIn } from "./allow-list.ts";
 import { ClosureReader, isModule, readHidden, type SpecFunction } from "./closures.ts";
-import { isMutatingMethod } from "./syntax.ts";
-
-/** Built-in functions that change an argument, or that can run any code. */
-const WRITING_FUNCTION = /^(?:assign|define\w+|deleteProperty|eval|Function|Object|bound .*)$/;
 
 /** Bundlers call this to keep the names of functions. It changes only the new function. */
 const NAMING_HELPER = /^__name\d*$/;
@@ -21,47 +19,61 @@ const isObject = (value: unknown): value is object => Object(value) === value;
 const isDomain = (value: object): boolean =>
   !types.isProxy(value) && Object.hasOwn(value, "nameOf") && Object.hasOwn(value, "kind");
 
-/** Whether an object changes when it is only read, or has content that cannot be listed. */
-const hasHiddenState = (value: object): boolean =>
-  types.isWeakMap(value) ||
-  (types.isRegExp(value) && (value.global || value.sticky)) ||
-  (Object.hasOwn(value, "next") && isNative(Object.getOwnPropertyDescriptor(value, "next")!.value));
+/** A global or sticky regular expression changes when it is used. */
+const remembersPosition = (value: object): boolean =>
+  types.isRegExp(value) && (value.global || value.sticky);
+
+const isFunctionTable = (value: unknown): boolean => {
+  const members = Object.values(value ?? {});
+  return members.length > 0 && members.every((member) => typeof member === "function");
+};
+
+/** The values that something gives access to, or the code that may have a side effect. */
+type PartsOrUnsafeCode = unknown[] | string;
 
 export class SideEffectCheck {
   readonly closures = new ClosureReader();
   readonly #builtIns = listBuiltIns();
-  readonly #isPure = new WeakMap<object, boolean>();
+  readonly #pure = new WeakSet<object>();
+  readonly #unsafeCode = new WeakMap<object, string>();
 
   isPure(fn: SpecFunction): boolean {
-    const known = this.#isPure.get(fn);
-    if (known !== undefined) return known;
+    return this.findUnsafeCode(fn) === undefined;
+  }
+
+  /** Returns a piece of code that the function can reach and that may have a side effect. */
+  findUnsafeCode(fn: SpecFunction): string | undefined {
+    if (this.#pure.has(fn)) return undefined;
+    if (this.#unsafeCode.has(fn)) return this.#unsafeCode.get(fn);
     const reached = new Set<object>([fn, this.#builtIns.patches]);
     for (const value of reached) {
-      if (this.#isPure.get(value)) continue;
+      if (this.#pure.has(value)) continue;
       const parts = this.#listParts(value);
-      if (parts === undefined) {
-        this.#isPure.set(fn, false);
-        return false;
+      if (typeof parts === "string") {
+        this.#unsafeCode.set(fn, parts);
+        return parts;
       }
       for (const part of parts) if (isObject(part)) reached.add(part);
     }
-    for (const value of reached) this.#isPure.set(value, true);
-    return true;
+    for (const value of reached) this.#pure.add(value);
+    return undefined;
   }
 
-  /** Lists what a value gives access to. Returns undefined if using it may have a side effect. */
-  #listParts(value: Untyped): unknown[] | undefined {
+  #listParts(value: Untyped): PartsOrUnsafeCode {
     if (types.isProxy(value)) {
       const hidden = readHidden(value);
       return [hidden.get("[[Target]]"), hidden.get("[[Handler]]")];
     }
-    if (isNative(value) && (WRITING_FUNCTION.test(value.name) || isMutatingMethod(value.name)))
-      return undefined;
-    if (value === Reflect) return undefined;
-    if (isNative(value) || this.#isTrusted(value) || ArrayBuffer.isView(value)) return [];
-    if (hasHiddenState(value)) return undefined;
+    const builtIn = this.#builtIns.names.get(value);
+    if (value === Function.prototype) return [];
+    if (isNative(value)) return isPureBuiltIn(value.name) ? [] : (builtIn ?? value.name);
+    // The content of a WeakMap cannot be listed, and structuredClone rejects a lazy array.
+    if (value === Reflect || value === WeakMap.prototype || value === structuredClone)
+      return builtIn!;
+    if (this.#isTrusted(value) || ArrayBuffer.isView(value)) return [];
+    if (remembersPosition(value)) return String(value);
     const captured = typeof value === "function" ? this.#listCaptured(value) : [];
-    if (captured === undefined) return undefined;
+    if (typeof captured === "string") return captured;
     const prototype = Object.getPrototypeOf(value);
     const properties = Reflect.ownKeys(value)
       .map((key) => Object.getOwnPropertyDescriptor(value, key)!)
@@ -75,12 +87,15 @@ export class SideEffectCheck {
     return this.#builtIns.names.has(value) || isDomain(value);
   }
 
-  #listCaptured(fn: SpecFunction): unknown[] | undefined {
+  #listCaptured(fn: SpecFunction): PartsOrUnsafeCode {
     const closure = this.closures.read(fn);
-    if (closure === undefined || !closure.syntax.isPure) return undefined;
+    if (closure === undefined) return String(fn);
     const { syntax, captured } = closure;
+    if (syntax.unsafeCode !== undefined) return syntax.unsafeCode;
     // The `this` that an arrow function captures cannot be inspected.
-    if (syntax.usesThis && syntax.root.type === "ArrowFunctionExpression") return undefined;
+    if (syntax.usesThis && syntax.root.type === "ArrowFunctionExpression") return "this";
+    for (const name of syntax.functionTables)
+      if (!isFunctionTable(captured.get(name))) return `${name}[...]()`;
     return syntax.capturedPaths.flatMap(([name, ...path]) =>
       NAMING_HELPER.test(name) || name === "console" ? [] : this.#follow(captured.get(name), path),
     );

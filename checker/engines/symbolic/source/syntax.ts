@@ -1,28 +1,25 @@
-// Parses the text of a function, and finds out what it captures and whether it writes.
+// Parses the text of a function, and finds out what it captures and whether it is safe to repeat.
 import { parseExpression } from "@babel/parser";
 import type { Function as FunctionNode, Identifier, Node } from "@babel/types";
 import type { Untyped } from "../../../model/schema/schema.ts";
-
-/** The built-in methods that change their object. */
-const MUTATING_METHOD =
-  /^(?:add|clear|copyWithin|delete|fill|next|pop|push|reverse|set(?:[A-Z]\w*)?|shift|sort|splice|unshift)$/;
-/** The built-in methods that return a new array or object. */
-const COPYING_METHOD =
-  /^(?:concat|entries|filter|flat|flatMap|from|fromEntries|keys|map|slice|split|to[A-Z]\w+|values)$/;
-/** An iterator changes whenever it is read. */
-const ITERATOR_METHOD = /^(?:entries|keys|values|matchAll|iterator)$/;
-
-export const isMutatingMethod = (name: string): boolean => MUTATING_METHOD.test(name);
+import {
+  ALLOWED_SYNTAX,
+  CALLBACK_METHODS,
+  COPYING_METHODS,
+  ITERATOR_METHODS,
+  isBuiltInMethod,
+  isPureBuiltIn,
+  MUTATING_METHODS,
+} from "./allow-list.ts";
 
 export interface FunctionSyntax {
   /** The text that the positions of the nodes refer to. */
   readonly text: string;
   readonly root: Node;
-  /**
-   * Whether it and each function inside it write only to their own variables and new objects, and
-   * catch no error.
-   */
-  readonly isPure: boolean;
+  /** The first piece of its text that allow-list.ts does not accept, or that writes to shared data. */
+  readonly unsafeCode: string | undefined;
+  /** The captured variables whose members it calls by a computed name: `handlers[type](s)`. */
+  readonly functionTables: ReadonlySet<string>;
   readonly usesThis: boolean;
   /** Each use of a captured variable outside a `throw`, with the properties that are read from it. */
   readonly capturedPaths: readonly (readonly string[])[];
@@ -49,7 +46,10 @@ export const parseFunction = (source: string): FunctionSyntax | undefined => {
 export const listChildren = (node: Node): Node[] =>
   Object.values(node)
     .flat()
-    .filter((child): child is Node => typeof child?.type === "string");
+    .filter(
+      (child): child is Node =>
+        typeof child?.type === "string" && !child.type.startsWith("Comment"),
+    );
 
 export const isFunction = (node: Node): node is FunctionNode => "params" in node;
 
@@ -108,12 +108,7 @@ const listAssigned = (node: Node): Node[] => {
 /** Returns the object that a call of a built-in method changes, if the node is such a call. */
 const findMutated = (node: Node): Node | undefined => {
   if (!isCall(node) || !isMember(node.callee)) return undefined;
-  const { callee, arguments: args } = node;
-  const name = getMemberName(callee);
-  if (isMutatingMethod(name)) return callee.object;
-  // The method may also be handed on, as in `push.call(list, x)` or `forEach(set.add, set)`.
-  const method = /^(?:call|apply|bind)$/.test(name) ? callee.object : name === "forEach" && args[0];
-  return method && isMutatingMethod(getMemberName(method)) ? method : undefined;
+  return MUTATING_METHODS.has(getMemberName(node.callee)) ? node.callee.object : undefined;
 };
 
 /** Whether evaluating the expression may write to anything, even to a local variable. */
@@ -128,21 +123,40 @@ const isNewObject = (node: Node | null | undefined): boolean => {
   if (!isMember(node.callee)) return false;
   const name = getMemberName(node.callee);
   if (/^(?:fill|reverse|sort)$/.test(name)) return isNewObject(node.callee.object);
-  return COPYING_METHOD.test(name);
+  return COPYING_METHODS.has(name);
 };
 
-const isIterator = (node: Node | null | undefined): boolean =>
-  !!node &&
-  isCall(node) &&
-  node.arguments.length === (getMemberName(node.callee) === "matchAll" ? 1 : 0) &&
-  ITERATOR_METHOD.test(getMemberName(node.callee));
+/** Returns the child that a node iterates over at once, without keeping the iterator. */
+const findConsumed = (node: Node): Node | undefined => {
+  if (node.type === "SpreadElement") return node.argument;
+  if (node.type === "ForOfStatement") return node.right;
+  if (node.type === "NewExpression")
+    return isNamed(node.callee, "Set", "Map") ? node.arguments[0] : undefined;
+  if (!isCall(node) || !isMember(node.callee)) return undefined;
+  const { object } = node.callee;
+  const method = getMemberName(node.callee);
+  if (/^from(?:Entries)?$/.test(method) && isNamed(object, "Array", "Object"))
+    return node.arguments[0];
+  return /^(?:every|some|find|reduce|toArray)$/.test(method) ? object : undefined;
+};
 
-/** Whether the node makes something that changes when it is only read, or that hides its content. */
-const hasHiddenState = (node: Node): boolean => {
-  if (isFunction(node)) return Boolean(node.generator || node.async);
-  if (node.type === "RegExpLiteral") return /[gy]/.test(node.flags);
-  if (node.type === "VariableDeclarator") return isIterator(node.init);
-  return node.type === "PrivateName";
+const isNamed = (node: Node, ...names: string[]): boolean =>
+  node.type === "Identifier" && names.includes(node.name);
+
+/** Whether the node may store or pass on a method that writes: `const { push } = list`. */
+const mayExtractMutator = (node: Node): boolean => {
+  if (node.type === "ObjectPattern")
+    return node.properties.some((each) => "key" in each && isNamed(each.key, ...MUTATING_METHODS));
+  if (isMember(node) || /^(?:Binary|Unary|Spread|ForOf|If)/.test(node.type)) return false;
+  const values = isCall(node) ? node.arguments : listChildren(node);
+  return values.some((value) => MUTATING_METHODS.has(getMemberName(value)));
+};
+
+const isAllowedSyntax = (node: Node): boolean => {
+  if (isFunction(node) && (node.generator || node.async)) return false;
+  // With these flags, a regular expression remembers its position.
+  if (node.type === "RegExpLiteral" && /[gy]/.test(node.flags)) return false;
+  return ALLOWED_SYNTAX.has(node.type);
 };
 
 interface Variable {
@@ -156,13 +170,16 @@ type Scope = ReadonlyMap<string, Variable>;
 class Analysis implements FunctionSyntax {
   readonly text: string;
   readonly root: Node;
-  isPure = true;
+  unsafeCode: string | undefined;
+  readonly functionTables = new Set<string>();
   usesThis = false;
   readonly capturedPaths: string[][] = [];
   readonly capturedNames = new Set<string>();
   readonly reads = new Set<Node>();
   /** The identifiers that are declared or assigned to, or that name a property or a label. */
   readonly #notRead = new Set<Node>();
+  /** The expressions that may give an iterator, because their parent uses it up. */
+  readonly #consumed = new Set<Node | undefined>();
 
   constructor(text: string, root: Node) {
     this.text = text;
@@ -174,9 +191,13 @@ class Analysis implements FunctionSyntax {
   #visit(node: Node, outer: Node, outerScope: Scope, isThrown: boolean, path: string[]): void {
     const owner = isFunction(node) ? node : outer;
     const scope = this.#declare(node, owner, outerScope);
-    if (hasHiddenState(node) || !this.#writesOnlyOwn(node, owner, scope)) this.isPure = false;
-    // An error can carry a value out of a callback, and merging loses it.
-    if (node.type === "TryStatement") this.isPure = false;
+    this.#consumed.add(findConsumed(node));
+    const isSafe =
+      this.#writesOnlyOwn(node, owner, scope) &&
+      isAllowedSyntax(node) &&
+      !mayExtractMutator(node) &&
+      this.#isAllowedCall(node, scope);
+    if (!isSafe) this.unsafeCode ??= this.text.slice(node.start!, node.end!);
     if (node.type === "ThisExpression" || node.type === "Super") this.usesThis = true;
     if (node.type === "Identifier" && !this.#notRead.has(node)) {
       this.reads.add(node);
@@ -217,6 +238,28 @@ class Analysis implements FunctionSyntax {
         add(id, statement.kind === "const" && id.type === "Identifier" && isNewObject(init));
     }
     return declared.length === 0 ? outer : new Map([...outer, ...declared]);
+  }
+
+  /** Checks the call of a method. side-effects.ts checks the functions that are called by name. */
+  #isAllowedCall(node: Node, scope: Scope): boolean {
+    if (!isCall(node) || !isMember(node.callee)) return true;
+    const { object, property } = node.callee;
+    const name = getMemberName(node.callee);
+    const args = node.arguments;
+    if (name === "") {
+      if (property.type === "NumericLiteral") return true;
+      if (object.type !== "Identifier" || scope.has(object.name)) return false;
+      this.functionTables.add(object.name);
+      return true;
+    }
+    if (ITERATOR_METHODS.has(name)) return isNamed(object, "Object") || this.#consumed.has(node);
+    if (name === "call") return /^(?:toString|hasOwnProperty)$/.test(getMemberName(object));
+    // Specs have methods of this name, and no variable can hold a built-in method that writes.
+    if (name === "apply") return object.type === "Identifier";
+    // A `this` argument lets a built-in method write: `list.forEach(set.add, set)`.
+    if (CALLBACK_METHODS.has(name) && args.length > 1) return args.some(isFunction);
+    if (name === "from") return args.length < 3;
+    return MUTATING_METHODS.has(name) || isPureBuiltIn(name) || !isBuiltInMethod(name);
   }
 
   #writesOnlyOwn(node: Node, owner: Node, scope: Scope): boolean {

@@ -11,6 +11,11 @@ import { listSafetyProperties } from "./safety-properties.ts";
 /** This is a second or two. A limit on work gives the same result on every machine. */
 const maxWork = Number(process.env.QUORATE_SYMBOLIC_WORK ?? 2_000_000);
 const SYMBOLIC: EngineOptions = { engine: "symbolic", [SYMBOLIC_TUNING_OPTION]: { maxWork } };
+/** Sums are rewritten from the first step, which small instances would otherwise never reach. */
+const REWRITTEN: EngineOptions = {
+  engine: "symbolic",
+  [SYMBOLIC_TUNING_OPTION]: { maxWork: maxWork / 4, sumsWork: 0 },
+};
 const MAX_EXPLICIT_STATES = 3_000_000;
 
 const protocols = await Promise.all(catalogue.map(async ({ load }) => protocolOf(await load())));
@@ -39,6 +44,8 @@ describe.for([
     const compiled = await check(one, { ...options, states: MAX_EXPLICIT_STATES });
     if (compiled.stoppedBy !== undefined) skip("too many states without symmetry");
     expectSameResult(symbolic, compiled);
+    const rewritten = await check(one, { ...options, ...REWRITTEN });
+    if (!hasGivenUp(rewritten)) expectSameResult(rewritten, compiled);
     compared++;
   });
 

@@ -25,7 +25,11 @@ const BREADTH_FIRST: EngineOptions = {
   [SYMBOLIC_TUNING_OPTION]: { breadthFirstWork: Number.POSITIVE_INFINITY, maxEagerWork: 3_000 },
 };
 
-/** Of several traces with the same length, each engine may show another. */
+const BREADTH_FIRST_WITH_SUMS: EngineOptions = {
+  [SYMBOLIC_TUNING_OPTION]: { breadthFirstWork: Number.POSITIVE_INFINITY, sumsWork: 0 },
+};
+
+/** Keeps only the lengths of traces, because the engines may choose different shortest ones. */
 const summarize = (result: Result, symbolic: Result) => {
   const { verdict, states, generated, depth, cut, actions, properties, violations } = result;
   const isFailure = verdict === "violated" || verdict === "deadlocked";
@@ -78,7 +82,9 @@ export const compareIfFinished = async (
   // Behind an early violation or error, the state space may be of any size.
   const whole = await check(instance, { ...explicitOptions, properties: [], symmetry: false });
   const tunings: EngineOptions[] =
-    whole.verdict === "verified" ? [{}, SATURATION_FIRST, SUMS_FIRST] : [BREADTH_FIRST];
+    whole.verdict === "verified"
+      ? [{}, SATURATION_FIRST, SUMS_FIRST]
+      : [BREADTH_FIRST, BREADTH_FIRST_WITH_SUMS];
   for (const tuning of tunings) {
     const symbolicOptions: EngineOptions = {
       ...options,

@@ -5,7 +5,7 @@ import { SideEffectCheck } from "../../../../checker/engines/symbolic/source/sid
 import { equal, ids, implies, range, setOf } from "../../../../specs/language/index.ts";
 import { quorumsOf } from "../../../../specs/quorums.ts";
 import type { Loose } from "../compiled/specimens/servers.ts";
-import { compareEngines, SATURATION_FIRST } from "./compare.ts";
+import { compareEngines, SATURATION_FIRST, SUMS_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
 
 const bump = (tally: { count: number }, isOn: boolean) => {
@@ -22,6 +22,7 @@ const behindGetter = {
 const through = (Switch: Loose, holds: Loose) => Switch.every((i: Loose) => holds(i));
 const callMethod = (tally: Tally, isOn: boolean) => tally.note(isOn);
 const { assign } = Object;
+const least = (numbers: Iterable<number>) => Math.min(...numbers);
 let shared = 0;
 
 class Tally {
@@ -133,6 +134,49 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
     found.pop();
     return found.length !== 5;
   },
+  "a length that is read before a pop": (Switch, s) => {
+    const found = Switch.filter((i: Loose) => s.on[i]);
+    const before = found.length;
+    found.pop();
+    return before + 1 !== 7;
+  },
+  "a getter that is read before its variable changes": (Switch, s) => {
+    let extra = 0;
+    const { count } = {
+      get count() {
+        return Switch.count((i: Loose) => s.on[i]) + extra;
+      },
+    };
+    extra = 9;
+    return count !== 6;
+  },
+  "an iterator that is passed to a helper": (Switch, s) =>
+    Switch.count((i: Loose) => s.on[i]) + 1 < 7 || least([0.5, 2].values()) >= 1,
+  "an iterator inside an object": (Switch, s) => {
+    const box = { numbers: [0, 1, 2, 3, 4, 5, 6].values() };
+    const take = ([first]: Iterable<number>) => first;
+    Switch.every((i: Loose) => !s.on[i] || take(box.numbers) >= 0);
+    return take(box.numbers) !== 6;
+  },
+  "a method with a computed name": (Switch, s) => {
+    const found: Loose = [];
+    const method = "PUSH".toLowerCase();
+    Switch.some((i: Loose) => s.on[i] && found[method](i) < 0);
+    return found.length !== 6;
+  },
+  "a method that is kept in a variable": (Switch, s) => {
+    const found: unknown[] = [];
+    const { push } = found;
+    Switch.some((i: Loose) => s.on[i] && push.apply(found, [i]) < 0);
+    return found.length !== 6;
+  },
+  "a regular expression from the constructor": (Switch, s) => {
+    const pattern = new RegExp("x".repeat(1), "g");
+    Switch.every((i: Loose) => !s.on[i] || pattern.test("xxxxxx"));
+    return pattern.lastIndex !== 6;
+  },
+  "a clone of a filtered array": (Switch, s) =>
+    structuredClone(Switch.filter((i: Loose) => s.on[i])).length !== 6,
   "an error that the spec catches": (Switch, s) => {
     try {
       return Switch.some((i: Loose) => !s.on[i] || (i === 5 && (null as Loose).field));
@@ -160,8 +204,13 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
 
 test.for(Object.entries(invariants))("the result is right with %s", async ([, holds]) => {
   const one = switches(6, (Switch) => ({ invariants: { holds: (s: Loose) => holds(Switch, s) } }));
-  const result = await check(one, { engine: "symbolic", ...SATURATION_FIRST });
-  expect(result.properties.holds, result.message).toMatchObject({ verdict: "violated", depth: 7 });
+  for (const tuning of [SATURATION_FIRST, SUMS_FIRST]) {
+    const result = await check(one, { engine: "symbolic", ...tuning });
+    expect(result.properties.holds, result.message).toMatchObject({
+      verdict: "violated",
+      depth: 7,
+    });
+  }
 });
 
 describe("a callback that writes to the state", () => {
