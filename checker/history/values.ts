@@ -67,7 +67,11 @@ export const showValue = (value: Json): string =>
   JSON.stringify(value).replace(/\{"#bigint":"(-?\d+)"\}/g, "$1");
 
 /** Rewrites the integers in valid JSON text that `JSON.parse` would round. */
-export const protectBigIntegers = (json: string): string =>
-  json.replace(/"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g, (token) =>
-    /^-?\d{16,}$/.test(token) ? JSON.stringify(fromBigInteger(BigInt(token))) : token,
-  );
+export const protectBigIntegers = (json: string): string => {
+  let isInString = false;
+  return json.replace(/\\.|"|-?\d[\d.eE+-]*/g, (token) => {
+    if (token === '"') isInString = !isInString;
+    const isBig = !isInString && /^-?\d{16,}$/.test(token);
+    return isBig ? JSON.stringify(fromBigInteger(BigInt(token))) : token;
+  });
+};

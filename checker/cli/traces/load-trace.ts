@@ -4,6 +4,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { rejectDeepNesting } from "../../history/input/nesting.ts";
 import { buildModel } from "../../model/definition/build-model.ts";
 import { escapeControlCharacters } from "../../report/text-layout.ts";
 import { formatAction } from "../../report/value-text.ts";
@@ -19,7 +20,7 @@ import { findTraceInstance } from "./find-instance.ts";
 /** Reads a saved trace, or the first trace in the output of `check --json` or `simulate --json`. */
 export const readTrace = (file: string, cwd: string): Trace => {
   const text = readText(file, cwd);
-  const traces = parseJsonOrJsonLines(text).flatMap((value) => [
+  const traces = parseJsonOrJsonLines(text, file).flatMap((value) => [
     value,
     ...(Array.isArray(value?.violations) ? value.violations : []),
     value?.shown,
@@ -48,7 +49,7 @@ const splitLines = (text: string): string[] => text.split(/\r\n?|\n/);
 
 /** Reads a file in the Informal Trace Format (ITF). Returns undefined for any other format. */
 export const readItf = (file: string, cwd: string): Itf | undefined => {
-  const value = tryParseJson(readText(file, cwd));
+  const value = parseRecord(readText(file, cwd), file, 1);
   return isItf(value) ? value : undefined;
 };
 
@@ -83,9 +84,17 @@ interface JsonRecord {
   readonly [name: string]: unknown;
 }
 
-const parseJsonOrJsonLines = (text: string): (JsonRecord | undefined)[] => {
-  const whole = tryParseJson(text);
-  return whole !== undefined ? [whole] : splitLines(text).map(tryParseJson);
+const parseJsonOrJsonLines = (text: string, file: string): (JsonRecord | undefined)[] => {
+  const whole = parseRecord(text, file, 1);
+  return whole !== undefined
+    ? [whole]
+    : splitLines(text).map((line, i) => parseRecord(line, file, i + 1));
+};
+
+const parseRecord = (text: string, file: string, line: number): JsonRecord | undefined => {
+  const record = tryParseJson(text);
+  if (record !== undefined) rejectDeepNesting(text, file, line);
+  return record;
 };
 
 const tryParseJson = (text: string): JsonRecord | undefined => {

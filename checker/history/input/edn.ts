@@ -6,11 +6,12 @@
  */
 import type { Json } from "../../result.ts";
 import { fromBigInteger, fromEntries, fromSet } from "../values.ts";
+import { findStringEnd } from "./nesting.ts";
 
 export class EdnError extends Error {}
 
 const SPACE = /(?:[\s,]+|;.*)*/y;
-const TOKEN = /"[^"\\]*(?:\\[\s\S][^"\\]*)*"|#[{_]|[()[\]{}]|\\?[^\s,()[\]{}";]+|\\./y;
+const TOKEN = /#[{_]|[()[\]{}]|\\?[^\s,()[\]{}";]+|\\./y;
 const CLOSERS: Readonly<Record<string, string>> = { "(": ")", "[": "]", "{": "}", "#{": "}" };
 const ESCAPES: Readonly<Record<string, string>> = { t: "\t", r: "\r", n: "\n", b: "\b", f: "\f" };
 const CHARACTERS = new Map([
@@ -20,10 +21,13 @@ const CHARACTERS = new Map([
   ["tab", "\t"],
 ]);
 const MAX_DEPTH = 200;
+/** A key is named by its JSON text, whose escapes double with each key inside a key. */
+const MAX_KEY_DEPTH = 8;
 
 export class EdnReader {
   private readonly text: string;
   private offset = 0;
+  private keyDepth = 0;
 
   constructor(text: string) {
     this.text = text;
@@ -56,7 +60,11 @@ export class EdnReader {
   private readCollection(opener: string, depth: number): Json {
     const items: Json[] = [];
     for (;;) {
+      const isKey = opener === "{" && items.length % 2 === 0;
+      if (isKey && ++this.keyDepth > MAX_KEY_DEPTH)
+        throw new EdnError(`the keys of maps are nested more than ${MAX_KEY_DEPTH} levels deep`);
       const item = this.read(CLOSERS[opener], depth + 1);
+      if (isKey) this.keyDepth--;
       if (item === undefined) break;
       items.push(item);
     }
@@ -72,11 +80,18 @@ export class EdnReader {
     SPACE.lastIndex = this.offset;
     SPACE.test(this.text);
     if (SPACE.lastIndex === this.text.length) return undefined;
+    if (this.text[SPACE.lastIndex] === '"') return this.readString(SPACE.lastIndex);
     TOKEN.lastIndex = SPACE.lastIndex;
-    const token = TOKEN.exec(this.text)?.[0];
-    if (token === undefined) throw new EdnError("a string has no end");
+    const token = TOKEN.exec(this.text)![0];
     this.offset = TOKEN.lastIndex;
     return token;
+  }
+
+  private readString(start: number): string {
+    const end = findStringEnd(this.text, start);
+    if (end < 0) throw new EdnError("a string has no end");
+    this.offset = end + 1;
+    return this.text.slice(start, this.offset);
   }
 }
 

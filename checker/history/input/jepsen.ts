@@ -77,7 +77,7 @@ export const parseTextOperation = (
 export const isExportedOperation = (record: unknown): record is JepsenOperation =>
   typeof record === "object" &&
   record !== null &&
-  ["index", "time", "type", "value"].every((name) => name in record) &&
+  ["index", "time", "type"].every((name) => name in record) &&
   !("start" in record);
 
 export const toEvent = (

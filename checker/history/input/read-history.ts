@@ -124,8 +124,13 @@ export const readHistory = async (
   const mayGuess =
     keys === undefined && operations.every(({ key }) => key === undefined || key === null);
   const isCertain = keys === "pairs" || (mayGuess && readsNameKeys(operations));
-  if (!isCertain && !(mayGuess && events.isFromJepsen && looksLikeKeyPairs(operations)))
+  if (!isCertain && !(mayGuess && looksLikeKeyPairs(operations)))
     return { operations, locate, notes: [] };
+  if (!isCertain && !events.isFromJepsen) {
+    const note =
+      "Values are read as plain values. If they are [key, value] pairs, pass --keys pairs.";
+    return { operations, locate, notes: [note] };
+  }
   const notes = isCertain
     ? []
     : ["Values are read as [key value] pairs. If they are plain values, pass --keys field."];
@@ -192,6 +197,8 @@ class EventReader {
   readonly locate = (line: number): string => `${this.file}:${line}`;
   readonly collector = new OperationCollector(this.locate);
   isFromJepsen = false;
+  /** Whether the file is JSON from Jepsen. Its later events may then omit any field. */
+  private isExported = false;
   private count = 0;
 
   constructor(file: string) {
@@ -202,7 +209,8 @@ class EventReader {
     let record = parseJsonLine(line, this.file);
     if (/\d{16}/.test(line.text)) record = JSON.parse(protectBigIntegers(line.text));
     const location = this.locate(line.number);
-    if (isExportedOperation(record)) {
+    this.isExported ||= isExportedOperation(record);
+    if (this.isExported && typeof record === "object" && record !== null && !("start" in record)) {
       this.addJepsen(normalizeValue(record, location) as JepsenOperation, line.number);
       return;
     }
@@ -210,6 +218,7 @@ class EventReader {
     const event = parseHistoryEvent(record, location);
     const isFault =
       event.process === "nemesis" && event.type === "info" && event.start === undefined;
+    this.isFromJepsen ||= isFault || (event.start === undefined && "index" in (record as object));
     if (!isFault || this.collector.isPending("nemesis")) this.collector.add(event, line.number);
   }
 

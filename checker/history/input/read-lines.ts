@@ -3,6 +3,7 @@
 import { createReadStream } from "node:fs";
 import { resolve } from "node:path";
 import { SpecError } from "../../../specs/language/spec-error.ts";
+import { rejectDeepNesting } from "./nesting.ts";
 
 export interface Line {
   readonly number: number;
@@ -18,12 +19,15 @@ export async function* readLines(file: string, cwd: string): AsyncIterable<reado
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let rest = "";
   let number = 0;
+  let endedWithReturn = false;
+  // Only the new text is searched, so that a long line takes linear time.
   const splitLines = (text: string): Line[] => {
+    if (text === "") return [];
     // A chunk may end between the \r and the \n of a Windows line break.
-    const all = rest + text;
-    const endsWithReturn = all.endsWith("\r");
-    const lines = (endsWithReturn ? all.slice(0, -1) : all).split(/\r\n|\r|\n/);
-    rest = (lines.pop() ?? "") + (endsWithReturn ? "\r" : "");
+    const lines = text.slice(endedWithReturn && text[0] === "\n" ? 1 : 0).split(/\r\n|\r|\n/);
+    endedWithReturn = text.endsWith("\r");
+    lines[0] = rest + lines[0];
+    rest = lines.pop()!;
     return lines.map((line) => ({ number: ++number, text: line, isUnterminated: false }));
   };
   try {
@@ -42,10 +46,7 @@ export async function* readLines(file: string, cwd: string): AsyncIterable<reado
       { cause },
     );
   }
-  if (rest.trim() !== "")
-    yield [
-      { number: number + 1, text: rest.replace(/\r$/, ""), isUnterminated: !rest.endsWith("\r") },
-    ];
+  if (rest.trim() !== "") yield [{ number: number + 1, text: rest, isUnterminated: true }];
 }
 
 const detectEncoding = ([first, second]: Buffer): string => {
@@ -59,8 +60,14 @@ const createArrayFileError = (file: string, line: number): SpecError =>
     `${file}:${line}: expected one event per line, not a JSON array. Convert it with: jq -c '.[]' FILE > events.ndjson`,
   );
 
-/** @throws SpecError with the line and column if the line is not valid JSON. */
-export const parseJsonLine = ({ number, text, isUnterminated }: Line, file: string): unknown => {
+/** @throws SpecError with the line and column if the line is not valid JSON, or is too deep. */
+export const parseJsonLine = (line: Line, file: string): unknown => {
+  const value = parseJson(line, file);
+  rejectDeepNesting(line.text, file, line.number);
+  return value;
+};
+
+const parseJson = ({ number, text, isUnterminated }: Line, file: string): unknown => {
   try {
     return JSON.parse(text);
   } catch (error) {

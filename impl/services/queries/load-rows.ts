@@ -113,6 +113,12 @@ const loadCsv = async (
       `${file} has a column ${name ?? "without a name"}, which ${table.name} does not have; it has ${table.columns}`,
     );
   });
+  const missing = table.columns.filter((column) => !columns.includes(column));
+  if (missing.length > 0)
+    process.emitWarning(
+      `${file} has no column ${missing.join(" or ")}, so no row of ${table.name} gets a value for it. Add it to the file, or remove it from the table.`,
+      { code: "QUORATE_MISSING_COLUMN" },
+    );
   const lines: number[] = [];
   const rows: string[] = [];
   for (const { line, fields } of records) {

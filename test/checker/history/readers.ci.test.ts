@@ -1,0 +1,86 @@
+// Long lines, deep nesting, and the same Jepsen history in two formats.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { readItf, readTrace } from "../../../checker/cli/traces/load-trace.ts";
+import { readLog } from "../../../checker/conform/logs/read-log.ts";
+import { readHistory } from "../../../checker/history/input/read-history.ts";
+import { readLines } from "../../../checker/history/input/read-lines.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+
+const save = (content: string): [file: string, cwd: string] => {
+  const folder = temporaryFolder();
+  writeFileSync(join(folder, "input"), content);
+  return ["input", folder];
+};
+
+test.for(["\n", "\r\n", "\r"])(
+  "readLines handles the line break %j at the end of a chunk",
+  async (lineBreak) => {
+    const lengths = [2 ** 18 - 1, 0, 2 ** 20, 3];
+    const found: number[] = [];
+    for await (const lines of readLines(...save(lengths.map((n) => "x".repeat(n)).join(lineBreak))))
+      found.push(...lines.map(({ text }) => text.length));
+    expect(found).toEqual(lengths);
+  },
+);
+
+test.for(
+  Object.entries({
+    readHistory,
+    readTrace,
+    readItf,
+    readLog: (file: string, cwd: string) => readLog(file, cwd).next(),
+  }),
+)("%s rejects deep nesting with its line and column", async ([, read]) => {
+  const input = save(`\n{"args":${"[".repeat(20_000)}${"]".repeat(20_000)}}\n`);
+  await expect(async () => read(...input)).rejects.toThrow(
+    "input:2:264: a value is nested more than 256 levels deep",
+  );
+});
+
+test("readHistory rejects maps that are nested deeply as keys", async () => {
+  const input = save(`{:type :invoke, :f :write, :value ${"{".repeat(40)}:a${" 1}".repeat(40)}}`);
+  await expect(readHistory(...input)).rejects.toThrow(/^input:1: .*keys of maps are nested/);
+});
+
+test.for([
+  ["EDN", "{:process 0, :type :invoke, :f :write, :value VALUE}"],
+  ["JSON", '{"process":0,"type":"invoke","f":"write","value":VALUE,"time":17000000000000001}'],
+])("readHistory accepts a string with six million escapes in %s", async ([, template]) => {
+  const value = `${'"'.repeat(6_000_000)}${"[".repeat(300)}12345678901234567\\`;
+  const { operations } = await readHistory(
+    ...save(template.replace("VALUE", JSON.stringify(value))),
+  );
+  expect(operations[0].value === value).toBe(true);
+});
+
+const EVENTS = [
+  { process: 2, type: "invoke", f: "read" },
+  { process: 0, type: "invoke", f: "write", value: [1, 5] },
+  { process: 0, type: "ok", f: "write", value: [1, 5] },
+  { process: 0, type: "invoke", f: "write", value: [2, 6] },
+  { process: 0, type: "ok", f: "write", value: [2, 6] },
+  { process: 2, type: "ok", f: "read", value: [1, 5] },
+];
+const toJson = (events: object[]) => events.map((event) => JSON.stringify(event)).join("\n");
+
+test.for(
+  Object.entries({
+    "extra fields on events without a value": (index: number) => ({
+      index,
+      time: index,
+      node: "n1",
+    }),
+    "no times": (index: number) => ({ index }),
+  }),
+)("a Jepsen history with %s is the same in JSON and EDN", async ([, getFields]) => {
+  const json = toJson(EVENTS.map((event, i) => ({ ...event, ...getFields(i) })));
+  const { operations, notes } = await readHistory(...save(json.replace(/"(\w+)":?/g, ":$1 ")));
+  expect(await readHistory(...save(json))).toMatchObject({ operations, notes });
+});
+
+test("JSON without a sign of Jepsen gets a note if its values look like pairs", async () => {
+  const { notes } = await readHistory(...save(toJson(EVENTS)));
+  expect(notes).toEqual([expect.stringContaining("--keys pairs")]);
+});
