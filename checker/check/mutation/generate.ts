@@ -91,7 +91,7 @@ const mutateComparison = (
   site: ComparisonSite,
   observed: number | undefined,
 ): GeneratedMutant[] => {
-  const { left, operator, right } = site;
+  const { left, operator, right, rightTerm } = site;
   const move = (change: Change, replacement: string): GeneratedMutant => ({
     site,
     change,
@@ -99,7 +99,7 @@ const mutateComparison = (
     replacement,
   });
   const comparesNumbers = observed === undefined || (observed & OBSERVED.numbers) !== 0;
-  const plusOne = move("plusOne", `${left} ${operator} ${right} + 1`);
+  const plusOne = move("plusOne", `${left} ${operator} ${rightTerm} + 1`);
   if (BOUNDARY[operator] === undefined) return comparesNumbers ? [plusOne] : [];
   const boundary = move("boundary", `${left} ${BOUNDARY[operator]} ${right}`);
   if (!comparesNumbers) return [boundary];
@@ -107,7 +107,7 @@ const mutateComparison = (
   // second mutant shifts it the other way.
   const otherWay =
     operator === "<" || operator === ">="
-      ? move("minusOne", `${left} ${operator} ${right} - 1`)
+      ? move("minusOne", `${left} ${operator} ${rightTerm} - 1`)
       : plusOne;
   return [boundary, otherWay];
 };

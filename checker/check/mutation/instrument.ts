@@ -47,6 +47,8 @@ export interface ComparisonSite extends SiteLocation {
   readonly left: string;
   readonly operator: ComparisonOperator;
   readonly right: string;
+  /** The right operand, with parentheses if `+ 1` would otherwise apply to only a part of it. */
+  readonly rightTerm: string;
 }
 
 export type Site = ValueSite | ComparisonSite;
@@ -125,6 +127,9 @@ export const instrument = (file: string, source: string, sites: Site[]): string 
         left: getText(node.left),
         operator,
         right: getText(node.right),
+        rightTerm: bindsWeakerThanSum(node.right)
+          ? `(${getText(node.right)})`
+          : getText(node.right),
       });
       const [left, right] = [node.left, node.right].map((operand) =>
         rewrite(operand, owner, undefined),
@@ -227,6 +232,11 @@ const getSiteRole = (node: Node, { role, position }: Use): ValueSite["role"] | u
     ? "unknown"
     : undefined;
 };
+
+const bindsWeakerThanSum = (node: Node): boolean =>
+  node.type === "BinaryExpression"
+    ? !["+", "-", "*", "/", "%", "**"].includes(node.operator)
+    : node.type === "TSAsExpression" || node.type === "TSSatisfiesExpression";
 
 const isSuperCall = (node: Node): boolean =>
   node.type === "CallExpression" && node.callee.type === "Super";
