@@ -27,11 +27,12 @@ import {
 } from "./options.ts";
 
 const TARGETS_HELP = `Targets:
-  protocol                 the default instances of a protocol in the built-in catalogue
+  protocol                 the default instances of your spec of that name, or a built-in one
   protocol/instance        one instance of that protocol
   path/to/spec.ts          every instance that the file exports
   path/to/spec.ts#export   one exported instance, or a spec function with --constants
   ./path/to/folder         the default instances of all spec files in the folder
+  catalogue/protocol       a built-in protocol, even if a spec of yours has its name
   catalogue                every protocol in the catalogue`;
 
 export const list: CommandRow<ListFlags> = {

@@ -12,8 +12,13 @@ import {
 import type { Json, PropertyKind } from "../result.ts";
 import type { ListFlags } from "./flags.ts";
 import { listImplementations } from "./implementations.ts";
-import { type ResolvedTarget, resolveTargets } from "./targets/resolve-targets.ts";
-import { createTargetSources } from "./targets/target-sources.ts";
+import {
+  CATALOGUE_PREFIX,
+  type ResolvedTarget,
+  resolveTargets,
+} from "./targets/resolve-targets.ts";
+import { findProjectSpecFiles } from "./targets/spec-files.ts";
+import { createTargetSources, type TargetSources } from "./targets/target-sources.ts";
 
 const CATALOGUE_FOOTER =
   "\n`quorate list PROTOCOL` lists its instances, properties and mutants. `quorate check PROTOCOL` checks it.";
@@ -23,7 +28,8 @@ export const listCommand = async (
   targets: readonly string[],
   { json }: ListFlags,
 ): Promise<number> => {
-  const resolved = await resolveTargets(targets, createTargetSources(process.cwd()));
+  const sources = createTargetSources(process.cwd());
+  const resolved = await markHidden(await resolveTargets(targets, sources), targets, sources);
   const protocols = resolved.map(describeProtocol);
   const colors = chooseColors(process.stdout, process.env);
   const isCatalogue =
@@ -38,16 +44,35 @@ export const listCommand = async (
   return 0;
 };
 
+/** In a list of the catalogue, marks the protocols whose names the project's specs have taken. */
+const markHidden = async (
+  all: ResolvedTarget[],
+  targets: readonly string[],
+  { cwd, load }: TargetSources,
+): Promise<ResolvedTarget[]> => {
+  if (!targets.includes("catalogue")) return all;
+  const modules = await Promise.allSettled(findProjectSpecFiles(cwd).map(load));
+  const taken = modules
+    .flatMap((module) => (module.status === "fulfilled" ? [...module.value.names.values()] : []))
+    .map(({ spec }) => spec.name);
+  return all.map((each) =>
+    taken.includes(each.text) ? { ...each, hasCataloguePrefix: true } : each,
+  );
+};
+
 const describeProtocol = ({
   text,
   family,
+  hasCataloguePrefix,
   exports: { instances, mutants },
 }: ResolvedTarget): ListedProtocol => {
+  // Without the prefix, these names might select a spec of the project.
+  const prefix = hasCataloguePrefix ? CATALOGUE_PREFIX : "";
   return {
     family: family ?? dirname(text),
-    protocol: text,
+    protocol: prefix + text,
     instances: [...instances.values()].map(({ target, constants, options }) => ({
-      target,
+      target: prefix + target,
       constants: constants as Json,
       default: options.default !== false,
       expected: options.expect?.verdict ?? "verified",
@@ -55,7 +80,7 @@ const describeProtocol = ({
     properties: uniqueByName([...instances.values()].flatMap(({ spec }) => listProperties(spec))),
     mutants: [...mutants.values()].map(({ mutant, target, breaks, after, also }) => ({
       mutant,
-      target,
+      target: prefix + target,
       breaks,
       ...(after === undefined ? {} : { after }),
       also,

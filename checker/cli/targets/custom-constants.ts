@@ -27,7 +27,12 @@ export const instantiateWithConstants = (
           matchesName(name, exported, instance),
         )?.[1];
   const functionName = name !== undefined && template === undefined ? name : undefined;
-  const createSpec = findSpecFunction(resolved, constants, template?.spec.name, functionName);
+  const createSpec = findSpecFunction(
+    resolved,
+    constants,
+    template?.spec.name ?? resolved.specName,
+    functionName,
+  );
   const spec = createSpec(constants) as AnySpec;
   // A user who names the spec function may pass an optional constant that no instance uses.
   if (functionName === undefined) rejectUnknownConstants(resolved, constants, spec);

@@ -7,13 +7,16 @@ import { isScenarioDefinition, type ScenarioDefinition } from "../../async/defin
 import { toPortablePath } from "../paths.ts";
 import { loadModule } from "./load-module.ts";
 import { parseTarget } from "./parse-target.ts";
+import { findProjectSpecs } from "./project-specs.ts";
 import {
+  classifyTarget,
   findProjectSpecFiles,
   findSpecFiles,
   isScenarioFile,
   isSpecFile,
   SCENARIO_FILE,
 } from "./spec-files.ts";
+import { createTargetSources } from "./target-sources.ts";
 
 export interface FoundScenario {
   /** Its name in reports, such as `payments/checkout`. */
@@ -46,7 +49,7 @@ export const findScenarios = async (
   const scenarios = new Map<string, FoundScenario>();
   const specTargets: string[] = [];
   for (const text of targets) {
-    const target = parseTarget(text, cwd);
+    const target = classifyTarget(text, cwd);
     let found: FoundScenario[] = [];
     let hasSpecs = false;
     if (target.kind === "file" && SCENARIO_FILE.test(target.path)) {
@@ -54,7 +57,9 @@ export const findScenarios = async (
       hasSpecs = target.name === undefined && isSpecFile(target.path);
     } else if (target.kind === "folder" && discovers && isFolder(target.path)) {
       found = await loadAll(findSpecFiles(target.path, isScenarioFile));
-      hasSpecs = found.length > 0 && findSpecFiles(target.path).length > 0;
+      hasSpecs =
+        found.length > 0 &&
+        (findSpecFiles(target.path).length > 0 || (await isSpecName(text, cwd)));
     }
     for (const scenario of found) scenarios.set(scenario.argument, scenario);
     if (hasSpecs || found.length === 0) specTargets.push(text);
@@ -72,6 +77,10 @@ const makeNamesUnique = (scenarios: readonly FoundScenario[]): FoundScenario[] =
       ? { ...scenario, target: scenario.argument }
       : scenario,
   );
+
+const isSpecName = async (text: string, cwd: string): Promise<boolean> =>
+  parseTarget(text, cwd).kind === "protocol" &&
+  (await findProjectSpecs(text, createTargetSources(cwd))).length > 0;
 
 const isFolder = (path: string): boolean => existsSync(`${path}/.`);
 

@@ -1,14 +1,14 @@
-// Finds and loads the module that each target refers to: a file, the spec files in a folder, or a
-// protocol of the catalogue.
+// Finds and loads the module that each target refers to: a file, the spec files in a folder, a spec
+// of the project, or a protocol of the catalogue.
 import { existsSync } from "node:fs";
 import { resolve } from "node:path";
-import { match } from "ts-pattern";
-import { findNearestNames } from "../../../specs/language/nearest.ts";
+import { findNearestNames, suggestion } from "../../../specs/language/nearest.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { toPortablePath } from "../paths.ts";
 import { type AnyInstance, classifyExports, type ModuleExports } from "./module-exports.ts";
 import { type ParsedTarget, parseTarget } from "./parse-target.ts";
-import { findSpecFiles } from "./spec-files.ts";
+import { findProjectSpecs, type ProjectSpec } from "./project-specs.ts";
+import { classifyTarget, findSpecFiles, isSpecFile } from "./spec-files.ts";
 import type { CatalogueEntry, TargetSources } from "./target-sources.ts";
 
 /** A loaded module, and the name that the target selects in it, if any. */
@@ -25,6 +25,9 @@ export interface ResolvedTarget {
   readonly isDiscovered?: true;
   /** The family of a catalogue protocol, such as `consensus`. */
   readonly family?: string;
+  /** The project's spec that the target names. Its file may have others. */
+  readonly specName?: string;
+  readonly hasCataloguePrefix?: true;
 }
 
 /**
@@ -85,7 +88,12 @@ const resolveTarget = async (
   sources: TargetSources,
 ): Promise<ResolvedTarget[]> => {
   if (parsed.kind === "catalogue") return resolveCatalogue(sources);
-  if (parsed.kind !== "folder") return [await resolveModule(parsed, sources)];
+  if (parsed.kind === "protocol") return resolveName(parsed.text, sources);
+  if (parsed.kind === "file") {
+    const { path, name } = parsed;
+    const text = toPortablePath(sources.cwd, path) || path;
+    return [{ text, exports: await sources.load(path), name, isFile: true }];
+  }
   if (!existsSync(parsed.path))
     throw new SpecError(`no such folder: ${parsed.text} (in ${sources.cwd})`);
   const files = findSpecFiles(parsed.path);
@@ -96,25 +104,70 @@ const resolveTarget = async (
   return resolveDiscoveredFiles(files, sources);
 };
 
-const resolveModule = (
-  parsed: Exclude<ParsedTarget, { kind: "folder" | "catalogue" }>,
-  sources: TargetSources,
-): Promise<ResolvedTarget> =>
-  match(parsed)
-    .with({ kind: "file" }, async ({ path, name }) => {
-      const displayPath = toPortablePath(sources.cwd, path) || path;
-      return { text: displayPath, exports: await sources.load(path), name, isFile: true };
-    })
-    .with({ kind: "protocol" }, async ({ text, protocol, instance }) => {
-      const entries = await sources.catalogue();
-      const entry = entries.find((known) => known.protocol === protocol);
-      if (entry !== undefined) return resolveCatalogueEntry(entry, protocol, instance);
-      return (
-        (await resolveBySpecName(text, entries)) ??
-        throwUnknownProtocol(text, protocol, entries, sources.cwd)
+/** Selects a built-in spec even if the project has one of the same name. */
+export const CATALOGUE_PREFIX = "catalogue/";
+
+/** Looks for a spec of the project, then for a folder, and then in the catalogue. */
+const resolveName = async (text: string, sources: TargetSources): Promise<ResolvedTarget[]> => {
+  const specs = await findProjectSpecs(text, sources);
+  const own = specs.flatMap((spec) => selectInProject(spec, text, specs.length > 1));
+  const folder = classifyTarget(text, sources.cwd, isSpecFile);
+  if (own.length === 0 && folder.kind === "folder")
+    own.push(...(await resolveTarget(folder, sources)));
+  const [protocol] = text.split("/");
+  const isBuiltIn = (await sources.catalogue()).some((entry) => entry.protocol === protocol);
+  if (own.length > 0) {
+    if (isBuiltIn)
+      sources.notify?.(
+        `note: ${text} selects ${own.map((each) => each.text).join(", ")}, which hides the built-in ${protocol}. For that one, use ${CATALOGUE_PREFIX}${protocol}.`,
       );
-    })
-    .exhaustive();
+    return own;
+  }
+  if (text.startsWith(CATALOGUE_PREFIX)) {
+    const resolved = await resolveBuiltIn(text.slice(CATALOGUE_PREFIX.length), sources);
+    return [{ ...resolved, hasCataloguePrefix: true }];
+  }
+  if (specs.length > 0) {
+    const known = specs.flatMap(({ exports }) =>
+      [...exports.instances.values()].map(({ target }) => target),
+    );
+    const problem = `${specs.map(({ file }) => file).join(", ")} has no ${text}`;
+    if (!isBuiltIn) throw new SpecError(`${problem}; ${suggestion(text, known, "instances")}`);
+    sources.notify?.(`note: ${problem}, so the built-in ${protocol} is used.`);
+  }
+  return [await resolveBuiltIn(text, sources)];
+};
+
+/** Returns nothing if the target names an instance that this file does not have. */
+const selectInProject = (
+  { file, specName, exports }: ProjectSpec,
+  text: string,
+  hasOtherFiles: boolean,
+): ResolvedTarget[] => {
+  const resolved = { text: file, exports, specName, isFile: false };
+  if (text === specName)
+    return [{ ...resolved, name: undefined, ...(hasOtherFiles && { isDiscovered: true }) }];
+  if ([...exports.names.values()].some(({ target }) => target === text))
+    return [{ ...resolved, name: text }];
+  const name = text.slice(specName.length + 1);
+  return exports.names.has(name) ? [{ ...resolved, name }] : [];
+};
+
+const resolveBuiltIn = async (text: string, sources: TargetSources): Promise<ResolvedTarget> => {
+  const [protocol, ...instance] = text.split("/");
+  const entries = await sources.catalogue();
+  const entry = entries.find((known) => known.protocol === protocol);
+  if (entry !== undefined)
+    return resolveCatalogueEntry(
+      entry,
+      protocol,
+      instance.length > 0 ? instance.join("/") : undefined,
+    );
+  return (
+    (await resolveBySpecName(text, entries)) ??
+    throwUnknownProtocol(text, protocol, entries, sources.cwd)
+  );
+};
 
 const resolveCatalogueEntry = async (
   entry: CatalogueEntry,

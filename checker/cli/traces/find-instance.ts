@@ -15,6 +15,7 @@ import {
   type ModuleExports,
 } from "../targets/module-exports.ts";
 import { parseTarget } from "../targets/parse-target.ts";
+import { findProjectSpecs } from "../targets/project-specs.ts";
 import { resolveTargets } from "../targets/resolve-targets.ts";
 import type { TargetSources } from "../targets/target-sources.ts";
 
@@ -26,7 +27,7 @@ interface TraceOrigin {
 
 /**
  * Looks in the user's target if there is one. Otherwise it looks in the module that the trace
- * names, and then in the catalogue.
+ * names, then in the project, and then in the catalogue.
  */
 export const findTraceInstance = async (
   trace: Trace,
@@ -107,6 +108,7 @@ async function* loadCandidateModules(
 ): AsyncIterable<ModuleExports> {
   for (const path of new Set(listCandidateFiles(trace, origin)))
     if (existsSync(path)) yield await sources.load(path);
+  for (const { exports } of await findProjectSpecs(trace.target, sources)) yield exports;
   const entries = await sources.catalogue();
   const first = entries.filter(({ protocol }) => trace.target.startsWith(`${protocol}/`));
   for (const entry of [...first, ...entries.filter((other) => !first.includes(other))])

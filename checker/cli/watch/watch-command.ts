@@ -7,8 +7,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import type { CheckFlags } from "../flags.ts";
-import { parseTarget } from "../targets/parse-target.ts";
-import { isSpecFile, listNamedFiles } from "../targets/spec-files.ts";
+import { classifyTarget, isSpecFile, listNamedFiles } from "../targets/spec-files.ts";
 import { FileWatcher } from "./file-watcher.ts";
 
 /** The message that starts a check in the child process. */
@@ -49,7 +48,7 @@ export const watchCommand = async (
   let hasFailedToLoad = false;
 
   const isFolder =
-    targets.length === 0 || targets.some((text) => parseTarget(text, cwd).kind === "folder");
+    targets.length === 0 || targets.some((text) => classifyTarget(text, cwd).kind === "folder");
   const watcher = new FileWatcher(
     // After a failure, a new file may be the one that an import was missing.
     (path) =>

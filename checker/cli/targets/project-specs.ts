@@ -1,0 +1,48 @@
+// Finds the specs of the user's project by the names that `quorate list` prints.
+import { readFileSync } from "node:fs";
+import { toPortablePath } from "../paths.ts";
+import type { AnyInstance, ModuleExports } from "./module-exports.ts";
+import { listCandidateFiles } from "./spec-files.ts";
+import type { TargetSources } from "./target-sources.ts";
+
+export interface ProjectSpec {
+  /** The file, as a user would type it. */
+  readonly file: string;
+  readonly specName: string;
+  /** The file's exports, without the instances and mutants of other specs. */
+  readonly exports: ModuleExports;
+}
+
+/** Finds the files that export the spec which `target` names, as `spec` or as `spec/instance`. */
+export const findProjectSpecs = async (
+  target: string,
+  sources: TargetSources,
+): Promise<ProjectSpec[]> => {
+  if (sources.findProjectFiles === undefined) return [];
+  const [name] = target.split("/");
+  const isNamed = ({ spec }: AnyInstance) => `${target}/`.startsWith(`${spec.name}/`);
+  const select = <I extends AnyInstance>(all: ReadonlyMap<string, I>) =>
+    new Map([...all].filter(([, instance]) => isNamed(instance)));
+  const found: ProjectSpec[] = [];
+  for (const path of listCandidateFiles(name, sources.cwd)) {
+    const file = toPortablePath(sources.cwd, path);
+    let all: ModuleExports;
+    try {
+      all = await sources.load(path);
+    } catch (error) {
+      if (readFileSync(path, "utf8").includes(name)) throw error;
+      sources.notify?.(`note: ${file} cannot be loaded, so it was not searched for ${target}.`);
+      continue;
+    }
+    const first = [...all.names.values()].find(isNamed);
+    if (first === undefined) continue;
+    const exports = {
+      ...all,
+      instances: select(all.instances),
+      mutants: select(all.mutants),
+      names: select(all.names),
+    };
+    found.push({ file, specName: first.spec.name, exports });
+  }
+  return found;
+};

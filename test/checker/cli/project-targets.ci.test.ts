@@ -1,0 +1,90 @@
+// A name selects the project's own spec before a built-in one.
+import { mkdirSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { findTargets } from "../../../checker/cli/targets/find-targets.ts";
+import { createTargetSources } from "../../../checker/cli/targets/target-sources.ts";
+import { builtCommand } from "../../build.setup.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
+import { runCliProcess } from "./spawn-cli.ts";
+
+const SPECS = `import { instance, range, spec } from "quorate";
+const create = (name, limit) => spec({
+  name,
+  state: { stock: range(0, 8) },
+  init: { stock: 0 },
+  actions: { refill: { guard: (s) => s.stock < 1 << 1, effect: (s) => { s.stock++; } } },
+  terminal: () => true,
+  invariants: { fits: (s) => s.stock <= limit },
+});
+export const outbox = ({ limit }) => create("outbox", limit);
+export const shop = ({ limit }) => create("shop", limit);
+export const broken = instance(outbox, { limit: 1 }, { name: "fixed" });
+export const small = instance(shop, { limit: 2 }, { name: "small" });
+`;
+
+const createProject = (files: Record<string, string> = {}): string => {
+  const cwd = temporaryFolder();
+  for (const folder of ["specs", "node_modules"]) mkdirSync(join(cwd, folder));
+  symlinkSync(join(builtCommand, "../../../.."), join(cwd, "node_modules/quorate"));
+  const all = {
+    "package.json": "{}",
+    "specs/mine.mjs": SPECS,
+    "run.ndjson": '{"does":"refill"}\n',
+    ...files,
+  };
+  for (const [name, text] of Object.entries(all)) writeFileSync(join(cwd, name), text);
+  return cwd;
+};
+
+test.for([
+  [
+    "check outbox/fixed",
+    1,
+    /^violated outbox\/fixed .*selects specs\/mine.mjs, which hides the built-in outbox/ms,
+  ],
+  ["check catalogue/outbox/fixed", 0, /^verified outbox\/fixed /m],
+  ["check shop", 0, /^verified shop\/small /m],
+  ["check shop/smal", 2, /did you mean shop\/small/],
+  ['check shop --constants {"limit":0}', 1, /^violated shop\//m],
+  ["check specs", 1, /^violated outbox\/fixed .*^verified shop\/small /ms],
+  ["simulate outbox", 1, /fits/],
+  ["conform shop/small run.ndjson", 0, /^conforms /m],
+  ["mutants shop/small --auto", 1, /s\.stock < \(1 << 1\) - 1/],
+  ["list catalogue", 0, /catalogue\/outbox/],
+] as const)("quorate %s exits with %i", async ([command, expected, output]) => {
+  const { status, stdout, stderr } = await runCliProcess(createProject(), ...command.split(" "));
+  expect(stdout + stderr).toMatch(output);
+  expect(status).toBe(expected);
+});
+
+test("a copy that cannot be loaded is an error, but only for its own name", async () => {
+  const cwd = createProject({ "specs/mine.mjs": `${SPECS}throw new Error("typo");` });
+  expect(await runCliProcess(cwd, "check", "outbox/fixed")).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining("typo"),
+  });
+  expect((await runCliProcess(cwd, "check", "two-phase-commit/2")).status).toBe(0);
+});
+
+test("replay finds the project's spec after its file was renamed", async () => {
+  const cwd = createProject();
+  writeFileSync(
+    join(cwd, "trace.json"),
+    (await runCliProcess(cwd, "check", "outbox", "--json")).stdout,
+  );
+  renameSync(join(cwd, "specs/mine.mjs"), join(cwd, "specs/moved.mjs"));
+  expect((await runCliProcess(cwd, "replay", "trace.json")).stdout).toContain("fits");
+});
+
+test("every target in the list of the catalogue selects that instance", async () => {
+  const cwd = temporaryFolder();
+  const { stdout } = await runCliProcess(cwd, "list", "catalogue", "--json");
+  const listed = stdout
+    .trim()
+    .split("\n")
+    .flatMap((line) => JSON.parse(line).instances);
+  const targets = [...new Set<string>(listed.map(({ target }) => target))];
+  const found = await findTargets({ targets }, createTargetSources(cwd));
+  expect(found.map(({ target }) => target)).toEqual(targets);
+});
