@@ -1,11 +1,10 @@
 // Sorts the exports of a protocol's `.instances.ts` module by kind.
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
+import { isInstance } from "../support/is-instance.ts";
 
 export type AnyInstance = Instance<AnySpec>;
 export type AnyMutant = Mutant<AnySpec>;
 
-const isInstance = (value: unknown): value is AnyInstance =>
-  (value as Partial<AnyInstance> | null)?.kind === "instance";
 const isMutant = (value: AnyInstance): value is AnyMutant => "mutant" in value;
 
 export const isSymbolic = ({ options }: AnyInstance): boolean => options.engine === "symbolic";

@@ -1,29 +1,26 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { run } from "../../../checker/cli/program.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
-import { type Started, start } from "../../../impl/kit/start.ts";
+import { type StartedNode, start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { bytesToText } from "../../../impl/services/key-value/binary-text.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const config = { election: [5, 10] as [number, number] };
 const store = raft(keyValue);
-let folder: string;
-let node: Started<(typeof store)["schema"], ReturnType<(typeof store)["initial"]>>;
+const folder = temporaryFolder("suite");
+let node: StartedNode<(typeof store)["schema"], ReturnType<(typeof store)["initial"]>>;
 let at: string;
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-kv-"));
   node = await start(store, { data: join(folder, "raft"), config });
   // Nothing listens at the first address, so the client must try the second.
   at = `127.0.0.1:1,${formatAddress(node.node.address)}`;
 });
 afterAll(async () => {
   await node.close();
-  rmSync(folder, { recursive: true });
 });
 
 const kv = async (

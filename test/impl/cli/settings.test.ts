@@ -1,21 +1,16 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkFixedSettings } from "../../../impl/cli/settings.ts";
 import { type FixedSettings, saveSettings } from "../../../impl/runtime/server/settings.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-const folder = (): string => {
-  const created = mkdtempSync(join(tmpdir(), "quorate-settings-"));
-  onTestFinished(() => rmSync(created, { recursive: true }));
-  return created;
-};
 const presumed = (value: string): FixedSettings => ({
   "--presumed": { value, why: "It matters." },
 });
 
 test("a node must restart with the fixed settings of its first start", () => {
-  const data = folder();
+  const data = temporaryFolder();
   checkFixedSettings(data, presumed("abort"));
   saveSettings(data, presumed("abort"));
   checkFixedSettings(data, presumed("abort"));
@@ -26,12 +21,12 @@ test("a node must restart with the fixed settings of its first start", () => {
 });
 
 test("a missing or empty folder accepts any settings", () => {
-  checkFixedSettings(join(folder(), "none"), presumed("abort"));
-  checkFixedSettings(folder(), presumed("commit"));
+  checkFixedSettings(join(temporaryFolder(), "none"), presumed("abort"));
+  checkFixedSettings(temporaryFolder(), presumed("commit"));
 });
 
 test("settings are stored in a dot file, which is rejected if damaged", () => {
-  const data = folder();
+  const data = temporaryFolder();
   saveSettings(data, presumed("abort"));
   const [file, ...others] = readdirSync(data);
   expect([file.startsWith("."), others]).toEqual([true, []]);

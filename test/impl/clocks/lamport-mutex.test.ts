@@ -24,7 +24,7 @@ recordedConformance("lamport-mutex", {
   protocol: lamportMutex,
   config: { patience: [300, 300] },
   model: noObject,
-  wrong: (states) => (countHolders(states) > 1 ? "two nodes have the lock" : undefined),
+  findViolation: (states) => (countHolders(states) > 1 ? "two nodes have the lock" : undefined),
   unsettled: (states) =>
     countHolders(states) === 0 && states.some(({ process }) => process.line.length > 0)
       ? "clients wait for a free lock"

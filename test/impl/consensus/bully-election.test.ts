@@ -40,7 +40,7 @@ recordedConformance("bully-election", {
     open: ["leader"],
     partOf: () => "",
   },
-  wrong: findViolation,
+  findViolation,
   unsettled: (states) =>
     states.every(({ leader }) => leader === "c") ? undefined : "the highest node does not lead",
   explored: { "2 nodes": { nodes: 2, timers: 3, states: 859, requests: [[0, getLeader]] } },

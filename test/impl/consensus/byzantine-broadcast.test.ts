@@ -59,7 +59,7 @@ conformance(withLiar, {
     open: ["delivered", "nothing"],
     partOf: () => "",
   },
-  wrong: findViolation,
+  findViolation,
   explored: {
     "2 nodes": { nodes: 2, states: 58, requests: [[0, { type: "broadcast", name, value: "a" }]] },
   },

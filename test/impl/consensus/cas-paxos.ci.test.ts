@@ -26,7 +26,7 @@ conformance({
   spec,
   mapping: (target, { nodes }) => casPaxosMapping(nodes, ["a", "b"], plan)(target),
   model: register,
-  wrong: (states) => {
+  findViolation: (states) => {
     const all = states.flatMap(({ registers }) => Object.entries(registers));
     const votes = all.map(
       ([key, { accepted, value }]) =>

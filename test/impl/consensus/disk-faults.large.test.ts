@@ -12,8 +12,8 @@ import { replicated } from "../../../impl/kit/state-machine.ts";
 import { startNode } from "../../../impl/runtime/server/start-node.ts";
 import type { Files } from "../../../impl/runtime/wal/files.ts";
 import { realEnvironment } from "../../../impl/runtime/wal/open-log.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
-import { folder } from "../processes/quorate-run.ts";
 
 const counter = replicated({
   name: "counter",
@@ -43,7 +43,7 @@ const filesWith = (beforeWrite: () => Promise<void> | undefined): Files => ({
 });
 
 const startCluster = async (protocol: Log, role: string) => {
-  const root = folder();
+  const root = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),

@@ -3,7 +3,7 @@ import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
-import { alone, isLinearizable } from "../../../checker/testing/protocol/histories.ts";
+import { isLinearizable, modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import type { MultiPaxosState } from "../../../impl/consensus/multi-paxos/schema.ts";
 import { resolveConfig } from "../../../impl/kit/config.ts";
@@ -17,7 +17,7 @@ import { until } from "../../support/until.ts";
 import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
 
 const protocol = multiPaxos(keyValue);
-const model = alone(keyValue);
+const model = modelOfMachine(keyValue);
 const plan: DiskLossPlan<typeof protocol.schema> = {
   steps: 1_000,
   config: { keep: 2 },

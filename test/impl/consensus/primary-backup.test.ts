@@ -1,7 +1,7 @@
 // Checks that a key-value store on primary-backup replication is linearizable in exhaustive, random
 // and scripted runs. Each mutant is a seeded bug that the check named by `foundBy` must detect.
 
-import { alone } from "../../../checker/testing/protocol/histories.ts";
+import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import {
   executeUpTo,
   isServingPrimary,
@@ -40,8 +40,8 @@ const findViolation = (states: readonly ServerState[]): string | undefined => {
 
 conformance(protocol, {
   config: { keep: 2, batch: 3 },
-  model: alone(keyValue),
-  wrong: findViolation,
+  model: modelOfMachine(keyValue),
+  findViolation,
   explored: {
     "1 node": {
       nodes: 1,

@@ -1,15 +1,14 @@
 // Raft membership changes, on real nodes in this process with TCP and logs on disk.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { natural } from "../../../impl/kit/fields.ts";
-import { type Started, start } from "../../../impl/kit/start.ts";
+import { type StartedNode, start } from "../../../impl/kit/start.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const counter = raft(
   replicated({
@@ -24,17 +23,16 @@ const counter = raft(
     },
   }),
 );
-type Node = Started<typeof counter.schema, ReturnType<typeof counter.initial>>;
+type Node = StartedNode<typeof counter.schema, ReturnType<typeof counter.initial>>;
 
 const startCluster = async () => {
-  const root = mkdtempSync(join(tmpdir(), "quorate-members-"));
+  const root = temporaryFolder();
   const addresses: Record<string, string> = {};
   for (const id of ["a", "b", "c", "d", "e"])
     addresses[id] = formatAddress(await findFreeAddress());
   const nodes: Record<string, Node> = {};
   onTestFinished(async () => {
     await Promise.all(Object.values(nodes).map(({ close }) => close()));
-    rmSync(root, { recursive: true, force: true });
   });
   const run = async (
     id: string,

@@ -7,7 +7,7 @@ import { sendResult } from "../../../impl/consensus/raft/requests.ts";
 import type { RaftNode, RaftState } from "../../../impl/consensus/raft/state.ts";
 import { latestConfiguration, listVoters } from "../../../impl/kit/log/configuration.ts";
 import { lastIndex, termAt } from "../../../impl/kit/log/log.ts";
-import type { Mistake, Protocol } from "../../../impl/kit/protocol.ts";
+import type { Protocol, ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import type { Schema, Tagged } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import type { Mutant } from "../kit/conformance.ts";
@@ -56,7 +56,7 @@ const wrapHandlers = (
           handle(node, message, from, receive[type]),
       ]),
     ),
-  }) as unknown as Mistake<Schema, RaftState>;
+  }) as unknown as ProtocolMutation<Schema, RaftState>;
 
 const commitUpTo = (node: RaftNode, index: number): void => {
   if (node.state.role === "leader" && index <= lastIndex(node.state.log))

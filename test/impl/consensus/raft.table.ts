@@ -1,4 +1,4 @@
-import { alone } from "../../../checker/testing/protocol/histories.ts";
+import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import type { RaftState } from "../../../impl/consensus/raft/state.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
@@ -35,8 +35,8 @@ const addressOf = (id: string) => `127.0.0.1:${7001 + nodes.indexOf(id)}`;
 /** Raft's conformance table, without its mutants. */
 export const table: Omit<Conformance<Schema, RaftState, unknown>, "mutants"> = {
   config: { keep: 2, batch: 3, piece: 40, addresses: {} },
-  model: alone(keyValue),
-  wrong: findViolation,
+  model: modelOfMachine(keyValue),
+  findViolation,
   explored: {
     "1 node": {
       nodes: 1,

@@ -31,7 +31,7 @@ recordedConformance("ring-election", {
     open: [],
     partOf: () => "",
   },
-  wrong: findViolation,
+  findViolation,
   explored: {
     "3 nodes, all ask": {
       nodes: 3,

@@ -1,8 +1,7 @@
 // The folders in `stored/` were written by the first version of each protocol, and hold checkpoints as well as later records.
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { paxosCommit } from "../../../impl/commit/paxos-commit.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { multiPaxos } from "../../../impl/consensus/multi-paxos/multi-paxos.ts";
@@ -12,6 +11,7 @@ import type { Schema } from "../../../impl/kit/schema.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 type NodeClient = Readonly<Record<string, (command?: object) => Promise<unknown>>>;
 
@@ -21,8 +21,7 @@ const withStoredLog = async (
   protocol: unknown,
   verify: (node: NodeClient) => Promise<void>,
 ): Promise<void> => {
-  const data = mkdtempSync(join(tmpdir(), "quorate-stored-"));
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+  const data = temporaryFolder();
   cpSync(join(import.meta.dirname, "stored", name), data, { recursive: true });
   for (const _ of ["first", "second"]) {
     const node = await start(protocol as Protocol<Schema, unknown>, { data });

@@ -1,7 +1,7 @@
 // Checks that a key-value store on Zab is linearizable in exhaustive, random and scripted runs.
 // Each mutant is a seeded bug that the check named by `foundBy` must detect.
 
-import { alone } from "../../../checker/testing/protocol/histories.ts";
+import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import { ZERO_BALLOT } from "../../../impl/consensus/ballot.ts";
 import { lastZxid } from "../../../impl/consensus/zab/history.ts";
 import { beginEpoch } from "../../../impl/consensus/zab/leader.ts";
@@ -46,8 +46,8 @@ const findViolation = (states: readonly ZabState[]): string | undefined => {
 
 conformance(protocol, {
   config: { keep: 2, batch: 3, synchronisation: [600, 600] },
-  model: alone(keyValue),
-  wrong: findViolation,
+  model: modelOfMachine(keyValue),
+  findViolation,
   explored: {
     "1 node": {
       nodes: 1,

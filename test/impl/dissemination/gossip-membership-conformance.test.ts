@@ -7,7 +7,7 @@ import {
   type GossipMembershipState,
   gossipMembership,
 } from "../../../impl/dissemination/gossip-membership.ts";
-import { type Mistake, mutate } from "../../../impl/kit/protocol.ts";
+import { mutate, type ProtocolMutation } from "../../../impl/kit/protocol.ts";
 import { gossipMembership as spec } from "../../../specs/dissemination/gossip-membership.ts";
 import { type Id, instance, unobserved } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
@@ -81,7 +81,10 @@ test("gossip membership matches every transition of the spec", () => {
 });
 
 const { receive, expire } = gossipMembership;
-const mutations: Record<string, Mistake<typeof gossipMembership.schema, GossipMembershipState>> = {
+const mutations: Record<
+  string,
+  ProtocolMutation<typeof gossipMembership.schema, GossipMembershipState>
+> = {
   "old news is believed": {
     receive: {
       Ping: (node, message, from) => {

@@ -1,10 +1,8 @@
 // Checks gossip membership in exhaustive, random and scripted runs. Each mutant is a seeded bug
 // that the check named by `foundBy` must detect.
 
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import {
   type GossipMembershipState,
@@ -12,6 +10,7 @@ import {
 } from "../../../impl/dissemination/gossip-membership.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { conformance } from "../kit/conformance.ts";
 
 const listMembers = { type: "members" } as const;
@@ -36,7 +35,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
     open: ["members"],
     partOf: () => "",
   },
-  wrong: findViolation,
+  findViolation,
   unsettled: (states) => {
     const isAlive = ({ members }: GossipMembershipState) =>
       Object.values(members).every(({ status }) => status === "alive");
@@ -107,8 +106,7 @@ conformance<typeof gossipMembership.schema, GossipMembershipState, null>(gossipM
 test("a node that joins through a seed node becomes known to all", {
   timeout: 60_000,
 }, async () => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-gossip-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const folder = temporaryFolder();
   const [a, b, c] = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
   const config = { period: [20, 30] as [number, number] };
   const run = (id: string, peers: object, joins = false) =>

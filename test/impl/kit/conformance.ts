@@ -1,17 +1,17 @@
 // Wraps `quorate/conformance` for tables that must have a model, a simulation and mutants.
 import { conformance as tested } from "../../../checker/testing/protocol/conformance.ts";
-import type { Mutant as AnyMutant, Table } from "../../../checker/testing/protocol/table.ts";
+import type { ConformanceTable, ProtocolMutant } from "../../../checker/testing/protocol/table.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 
-export type Mutant<W extends Schema, S> = AnyMutant<W, S> & { readonly foundBy: string };
+export type Mutant<W extends Schema, S> = ProtocolMutant<W, S> & { readonly foundBy: string };
 
 export type Conformance<W extends Schema, S, State> = Omit<
-  Table<W, S, State>,
+  ConformanceTable<W, S, State>,
   "protocol" | "simulated" | "mutants"
 > & {
-  readonly model: NonNullable<Table<W, S, State>["model"]>;
+  readonly model: NonNullable<ConformanceTable<W, S, State>["model"]>;
   readonly simulated: SimulatedRow<W>;
   readonly mutants: Readonly<Record<string, Mutant<W, S>>>;
 };

@@ -1,6 +1,6 @@
 // A transition system in which node b can lose its disk once, at any moment. A mapping sees this as
 // a crash after which the disk holds only the replacement record.
-import { watch } from "../../../checker/conform/watch.ts";
+import { watchConformance } from "../../../checker/conform/watch.ts";
 import { runText } from "../../../checker/report/conformance-text.ts";
 import type { Cluster, ClusterEvent } from "../../../impl/runtime/cluster.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
@@ -51,7 +51,7 @@ export const followRandomWalks = <P extends Protocol, D extends AnySpec>(
   let never = Object.keys(target.spec.actions);
   for (let seed = 0; seed < seeds; seed++) {
     const draw = new Tape({ seed });
-    const watcher = watch(target, mapping);
+    const watcher = watchConformance(target, mapping);
     let [state] = system.initial();
     watcher.start(state);
     for (

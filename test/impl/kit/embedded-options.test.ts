@@ -1,6 +1,4 @@
 // The options and events of nodes and clients inside a program, over TCP and with logs on disk.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
@@ -13,12 +11,13 @@ import { type Client, connect } from "../../../impl/kit/client.ts";
 import { natural, z } from "../../../impl/kit/fields.ts";
 import { protocol } from "../../../impl/kit/protocol.ts";
 import { schema } from "../../../impl/kit/schema.ts";
-import { type Started, type StartOptions, start } from "../../../impl/kit/start.ts";
+import { type StartedNode, type StartOptions, start } from "../../../impl/kit/start.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import { leaderFollower } from "../../../impl/replication/leader-follower/leader-follower.ts";
 import { noAnswer } from "../../../impl/runtime/no-answer.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const machine = replicated({
   name: "counter",
@@ -32,16 +31,10 @@ const machine = replicated({
   },
 });
 const counter = raft(machine);
-type Node = Started<typeof counter.schema, ReturnType<typeof counter.initial>>;
+type Node = StartedNode<typeof counter.schema, ReturnType<typeof counter.initial>>;
 
 const total = (total: number) => ({ type: "total", total });
 const eventually = <T>(check: () => T) => vi.waitFor(check, { timeout: 20_000, interval: 10 });
-
-const createFolder = (): string => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-embedded-"));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-  return folder;
-};
 
 const closeAfterTest = <T extends { close(): Promise<void> }>(opened: T): T => {
   onTestFinished(() => opened.close());
@@ -53,7 +46,7 @@ const startCluster = async (
   replicatedCounter = counter,
   options: Partial<StartOptions<typeof counter.schema>> = {},
 ) => {
-  const folder = createFolder();
+  const folder = temporaryFolder();
   const peers: Record<string, string> = {};
   for (const id of ids) peers[id] = formatAddress(await findFreeAddress());
   const nodes: Record<string, Node> = {};
@@ -149,7 +142,7 @@ test("a node has a status, metrics and a structured log, and reports a job that 
   const url = `http://127.0.0.1:${nodes.a.metricsPort}/metrics`;
   expect(await (await fetch(url)).text()).toContain('quorate_state{name="term"} 1');
 
-  const data = createFolder();
+  const data = temporaryFolder();
   await expect(start(counter, { data, metrics: nodes.a.metricsPort as number })).rejects.toThrow(
     "EADDRINUSE",
   );
@@ -207,7 +200,7 @@ const hesitant = protocol(
 test.each(["local", "remote"])(
   "a %s request is repeated until it times out or is aborted",
   async (kind) => {
-    const node = closeAfterTest(await start(hesitant, { data: createFolder() }));
+    const node = closeAfterTest(await start(hesitant, { data: temporaryFolder() }));
     // The command `status` takes precedence over the node's method.
     const { status } =
       kind === "local" ? node : closeAfterTest(connect(hesitant, { at: [node.node.address] }));
@@ -230,7 +223,7 @@ test.each(["local", "remote"])(
 
 test("a protocol that cannot recognize a repeat rejects an idempotency key", async () => {
   const node = closeAfterTest(
-    await start({ ...hesitant, repeatable: false }, { data: createFolder() }),
+    await start({ ...hesitant, repeatable: false }, { data: temporaryFolder() }),
   );
   await expect(node.status({ after: 0, answers: true }, { idempotencyKey: "k" })).rejects.toThrow(
     "use a replicated log",

@@ -9,5 +9,5 @@ export const noObject: Model<null> = {
   apply: (state, command) => ({ state, result: command }),
   open: [],
   partOf: () => "",
-  isBeside: () => true,
+  isClusterCommand: () => true,
 };

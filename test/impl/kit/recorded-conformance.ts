@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { buildClientScene, followInSpec } from "../../../checker/testing/protocol/followed.ts";
 import type { AnyTable } from "../../../checker/testing/protocol/rows.ts";
-import type { Table } from "../../../checker/testing/protocol/table.ts";
+import type { ConformanceTable } from "../../../checker/testing/protocol/table.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import { type AnySpec, instance } from "../../../specs/language/index.ts";
 import { isLarge } from "../../large.ts";
@@ -34,7 +34,7 @@ const WALKS = 3;
 
 export const recordedConformance = <W extends Schema, S, State, C, D extends AnySpec>(
   name: string,
-  table: Table<W, S, State, C, D>,
+  table: ConformanceTable<W, S, State, C, D>,
 ): void => {
   conformance(table);
   test.runIf(isLarge)(

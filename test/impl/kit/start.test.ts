@@ -1,22 +1,15 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-
-const folder = (): string => {
-  const created = mkdtempSync(join(tmpdir(), "quorate-start-"));
-  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
-  return created;
-};
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 test("an embedded node serves direct calls and keeps its data across a restart", async () => {
-  const data = join(folder(), "data");
+  const data = join(temporaryFolder(), "data");
   const config = { election: [5, 10] as [number, number] };
   const before = await start(raft(keyValue), { data, config });
   expect(await before.put({ key: "colour", value: "blue" })).toEqual({
@@ -38,7 +31,7 @@ test("an embedded node serves direct calls and keeps its data across a restart",
 });
 
 test("three embedded nodes in one process form a cluster", async () => {
-  const root = folder();
+  const root = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),
@@ -65,7 +58,7 @@ test("three embedded nodes in one process form a cluster", async () => {
 });
 
 test("start rejects peers that differ from those stored in the data folder", async () => {
-  const data = join(folder(), "data");
+  const data = join(temporaryFolder(), "data");
   const node = await start(casPaxos, { data });
   await node.close();
   const [a, b] = [await findFreeAddress(), await findFreeAddress()];

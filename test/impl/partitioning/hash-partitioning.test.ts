@@ -37,7 +37,7 @@ const register: Model<string | null> = {
   open: [],
   undone: ["moved", "ask", "moving"],
   partOf: (command) => (command as Command).key,
-  isBeside: ({ type }) => type === "move",
+  isClusterCommand: ({ type }) => type === "move",
 };
 
 const servePut = (serve as Exclude<typeof serve, (...args: never) => void>).put;

@@ -2,10 +2,10 @@
 
 import { expect, onTestFinished } from "vitest";
 import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
+import { commit } from "../../../impl/commit/two-phase-commit/commit.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/node.ts";
 import type { Outcome, Result } from "../../../impl/commit/two-phase-commit/schema.ts";
 import { isResult } from "../../../impl/commit/two-phase-commit/schema.ts";
-import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { type Client, connect } from "../../../impl/runtime/tcp/client.ts";
 
@@ -17,7 +17,7 @@ const alice = { store: "east", account: "alice" };
 const bob = { store: "west", account: "bob" };
 
 export const bankClient = (address: Address): Client<TwoPhaseCommit> => {
-  const { name, version } = twoPhaseCommit();
+  const { name, version } = commit;
   const client = connect<TwoPhaseCommit>({
     addresses: [address],
     cluster: DEFAULT_CLUSTER,

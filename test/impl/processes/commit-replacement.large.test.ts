@@ -7,15 +7,16 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { connectCommit } from "../../../impl/entries/two-phase-commit.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { kill, type Process, spawnProcess } from "./processes.ts";
-import { folder, runCommand, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
+import { runCommand, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const program = built("test/impl/processes/commit-node.ts");
 const eventually = <T>(read: () => T) => expect.poll(read, { timeout: 30_000 });
 type Name = "till" | "bank" | "shop";
 
 const startShop = async () => {
-  const [home, orders] = [folder(), folder()];
+  const [home, orders] = [temporaryFolder(), temporaryFolder()];
   const peers = {
     till: await findFreeAddress(),
     bank: await findFreeAddress(),

@@ -1,13 +1,12 @@
 // A cluster of processes that kill themselves at chosen crash points, and restart at the same
 // addresses.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import type { NodeId } from "../../../impl/runtime/core.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { built } from "../../build.setup.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import type { ChildMessage, CrashPoint, ParentMessage } from "./crash-point.ts";
 import type { Setup } from "./crashing-node.ts";
 import { kill, type Process, spawnProcess, within } from "./processes.ts";
@@ -38,14 +37,13 @@ export const startCrashingCluster = async <N extends NodeId>(
   nodes: readonly N[],
   presumed?: Setup["presumed"],
 ): Promise<CrashingCluster<N>> => {
-  const folder = mkdtempSync(join(tmpdir(), "quorate-crashes-"));
+  const folder = temporaryFolder();
   const addresses = {} as Record<N, Address>;
   for (const node of nodes) addresses[node] = await findFreeAddress();
   const folderOf = (node: N) => join(folder, node);
   const running = {} as Record<N, Process>;
   onTestFinished(async () => {
     for (const process of Object.values<Process>(running)) await kill(process);
-    rmSync(folder, { recursive: true, force: true });
   });
 
   const start = async (node: N, initialise: boolean): Promise<void> => {

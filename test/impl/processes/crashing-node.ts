@@ -1,11 +1,12 @@
 // A node process that kills itself at a crash point. Usage: `crashing-node.ts SETUP_JSON`.
 import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
+import { commit } from "../../../impl/commit/two-phase-commit/commit.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
-import { quorumStore } from "../../../impl/legacy/quorum-store/quorum-store.ts";
-import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
+import { createLiveCore } from "../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";
+import { store } from "../../../impl/replication/quorum-store/store.ts";
 import * as storeWire from "../../../impl/replication/quorum-store/validation.ts";
 import type { NodeId, Protocol } from "../../../impl/runtime/core.ts";
 import { type RunOptions, runNode } from "../../../impl/runtime/server/run-node.ts";
@@ -60,7 +61,7 @@ const runCommit = (presumption: Presumed) => {
     takesOverAfter: 0,
   });
   return run({
-    core: twoPhaseCommit(),
+    core: createLiveCore(commit),
     config,
     isMessage: commitWire.isMessage,
     isCommand: commitWire.isCommand,
@@ -70,7 +71,7 @@ const runCommit = (presumption: Presumed) => {
 const runStore = () => {
   const config = quorumStoreConfig({ nodes, retry: { milliseconds: [50, 100], times: 20 } });
   return run({
-    core: quorumStore(),
+    core: createLiveCore(store),
     config,
     isMessage: storeWire.isMessage,
     isCommand: storeWire.isCommand,

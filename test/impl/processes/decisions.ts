@@ -1,8 +1,8 @@
 // Reads the commit decisions from the logs of the bank's sites.
 import { DEFAULT_CLUSTER } from "../../../impl/cli/parse-flags.ts";
+import { commit } from "../../../impl/commit/two-phase-commit/commit.ts";
 import type { TwoPhaseCommit } from "../../../impl/commit/two-phase-commit/node.ts";
 import { toKey } from "../../../impl/commit/two-phase-commit/transaction-id.ts";
-import { twoPhaseCommit } from "../../../impl/legacy/two-phase-commit/two-phase-commit.ts";
 import { openLog } from "../../../impl/runtime/wal/open-log.ts";
 import { SITES, type Site } from "./bank.ts";
 
@@ -13,7 +13,7 @@ export type Decisions = Readonly<Record<string, Partial<Record<Site, "commit" | 
 export const readDecisions = async (folderOf: (site: Site) => string): Promise<Decisions> => {
   const decisions: Record<string, Partial<Record<Site, "commit" | "abort">>> = {};
   for (const node of SITES) {
-    const { name, version } = twoPhaseCommit();
+    const { name, version } = commit;
     const { log, durable } = await openLog<TwoPhaseCommit>(folderOf(node), {
       cluster: DEFAULT_CLUSTER,
       node,

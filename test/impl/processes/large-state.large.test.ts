@@ -8,8 +8,9 @@ import { zab } from "../../../impl/consensus/zab/zab.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { kill } from "./processes.ts";
-import { folder, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
+import { spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const KEYS = 1_000;
 const valueAt = (key: number) => String(key).padEnd(30_000, "x");
@@ -21,7 +22,7 @@ test.for([
 ] as const)(
   "%s sends a state of 30 MB to a lagging node, and keeps it across restarts",
   async ([name, replicate, flags]) => {
-    const root = folder();
+    const root = temporaryFolder();
     const at = [await findFreeAddress(), await findFreeAddress(), await findFreeAddress()];
     const peers = at.map((address, i) => `n${i}=${formatAddress(address)}`).join();
     const start = async (i: number, ...extraFlags: string[]) => {

@@ -2,9 +2,10 @@
 import { join } from "node:path";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { type FaultyProxy, startProxy } from "../runtime/tcp/faulty-proxy.ts";
 import { kill, type Process } from "./processes.ts";
-import { folder, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
+import { spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 export interface ProxiedCluster {
   readonly names: readonly string[];
@@ -24,7 +25,7 @@ export const startProxiedCluster = async (
   names: readonly string[],
   ...args: string[]
 ): Promise<ProxiedCluster> => {
-  const root = folder();
+  const root = temporaryFolder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await findFreeAddress();
   const proxies = new Map<string, FaultyProxy>();

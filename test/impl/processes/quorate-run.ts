@@ -1,5 +1,4 @@
 // Runs nodes and client commands through the `quorate` command line.
-import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -7,13 +6,8 @@ import { findFreeAddress } from "../../../checker/testing/protocol/free-address.
 import { type Address, formatAddress, parseAddress } from "../../../impl/runtime/tcp/address.ts";
 import { builtCommand } from "../../build.setup.ts";
 import { runCli } from "../../checker/cli/run-cli.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { kill, type Process, spawnProcess } from "./processes.ts";
-
-export const folder = (): string => {
-  const created = mkdtempSync(join(tmpdir(), "quorate-run-"));
-  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
-  return created;
-};
 
 /** Spawns `quorate`. The process is killed when the test ends. */
 export const spawnQuorate = (...args: string[]): Process => spawnQuorateVia([], ...args);
@@ -54,7 +48,7 @@ export const startCliCluster = async <N extends string>(
   names: readonly N[],
   ...args: string[]
 ): Promise<CliCluster<N>> => {
-  const root = folder();
+  const root = temporaryFolder();
   const addresses = {} as Record<N, Address>;
   for (const name of names) addresses[name] = await findFreeAddress();
   const peers = names.map((name) => `${name}=${formatAddress(addresses[name])}`).join();

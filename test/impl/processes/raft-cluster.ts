@@ -8,10 +8,11 @@ import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import { type Address, formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type Cuttable, cuttable } from "./cuttable.ts";
 import { kill, type Process } from "./processes.ts";
-import { folder, spawnQuorate, waitUntilReady } from "./quorate-run.ts";
+import { spawnQuorate, waitUntilReady } from "./quorate-run.ts";
 
 const store = raft(keyValue);
 
@@ -36,7 +37,7 @@ export const startRaftCluster = async (
   names: readonly string[],
   initial = names.length,
 ): Promise<RaftCluster> => {
-  const root = folder();
+  const root = temporaryFolder();
   const addresses: Record<string, Address> = {};
   for (const name of names) addresses[name] = await findFreeAddress();
   const links = new Map<string, Cuttable>();

@@ -5,6 +5,7 @@ import type { HistoryResult } from "../../../checker/history/history-result.ts";
 import type { HistoryEvent } from "../../../checker/history/operation.ts";
 import type { Json } from "../../../checker/result.ts";
 import { RequestFailed } from "../../../impl/runtime/tcp/request-failed.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 
 interface Reply {
   readonly type: string;
@@ -35,7 +36,7 @@ const KEYS = ["x", "y"];
 
 export const startRegisterClients = (all: readonly Registers[], seed = 1): Clients => {
   const events: HistoryEvent[] = [];
-  const random = randomFrom(seed);
+  const random = seededRandom(seed);
   const last: string[] = [];
   let [isOver, done, written] = [false, 0, 0];
 
@@ -108,13 +109,5 @@ export const startRegisterClients = (all: readonly Registers[], seed = 1): Clien
       await Promise.all(all.map((registers) => registers.close()));
       return checkHistory(events, { consistency: "linearizable" });
     },
-  };
-};
-
-const randomFrom = (seed: number) => {
-  let state = seed;
-  return (below: number): number => {
-    state = (Math.imul(state, 1_103_515_245) + 12_345) & 0x7fffffff;
-    return (state >>> 8) % below;
   };
 };

@@ -1,4 +1,4 @@
-import { type Exploration, explore } from "../../../checker/search/explore.ts";
+import { type Exploration, exploreSystem } from "../../../checker/search/explore.ts";
 import type { Protocol } from "../../../impl/runtime/core.ts";
 import type { SystemOptions, SystemTransition } from "../../../impl/runtime/system/options.ts";
 import type { SystemState } from "../../../impl/runtime/system/state.ts";
@@ -9,7 +9,7 @@ export const exploreAll = <P extends Protocol>(
   options: SystemOptions<P>,
   wrongState?: (state: SystemState<P>) => string | undefined,
 ): Exploration<SystemState<P>, unknown> =>
-  explore<SystemState<P>, unknown>(createSystem(options), wrongState ? { wrongState } : {});
+  exploreSystem<SystemState<P>, unknown>(createSystem(options), wrongState ? { wrongState } : {});
 
 /** Formats each step like `crash {"node":"a","lsn":0}`. */
 export const formatSteps = (steps: Iterable<SystemTransition<Protocol>>): string[] =>

@@ -8,7 +8,7 @@ import { type Observation, unobserved } from "../../../specs/language/index.ts";
 import { fixed, mirrored, rotating } from "../../../specs/storage/raid.instances.ts";
 import { isLarge } from "../../large.ts";
 import { expectCoverage } from "../../spec-coverage.ts";
-import { drawn } from "../runtime/wal/choices.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 import type { Choose } from "../runtime/wal/fake-disk.ts";
 import { FakeDisks } from "./fake-disks.ts";
 import { createSpecObserver } from "./spec-observer.ts";
@@ -112,7 +112,7 @@ const checkRuns = async (level: Level, seeds: number, bug: DiskOverride = () => 
     maxHidden: 4,
     eager: true,
   });
-  for (let seed = 0; seed < seeds; seed++) follow(await recordRun(level, drawn(seed), bug));
+  for (let seed = 0; seed < seeds; seed++) follow(await recordRun(level, seededRandom(seed), bug));
   return { missed: [...missed], reports };
 };
 

@@ -12,8 +12,8 @@ import {
   recoveryDisks,
 } from "../../../impl/storage/raid-format.ts";
 import * as spec from "../../../specs/storage/raid-layout.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { drawn } from "../runtime/wal/choices.ts";
 import { FakeDisks } from "./fake-disks.ts";
 
 const LEVELS = [
@@ -47,7 +47,7 @@ const crashAt = async (
   }: { readonly losesFirst?: boolean; readonly journal?: boolean } = {},
 ) => {
   const files = filesOf(disks);
-  const choose = drawn(point * 31 + disks);
+  const choose = seededRandom(point * 31 + disks);
   /** With `journal: false`, writes to the journal are dropped. */
   const wrapDisks = (fake: FakeDisks): Disks => ({
     create: (path) => fake.create(path),

@@ -72,7 +72,7 @@ conformance({
   protocol: deadlockDetection,
   config: { patience: [200, 200] },
   model: noObject,
-  wrong: (states) => {
+  findViolation: (states) => {
     const held = states.map(({ locks }) => locks.filter(({ isGranted }) => isGranted));
     const isShared = held.some((all) =>
       all.some(

@@ -2,7 +2,7 @@
 // named by `foundBy` must detect.
 
 import { expect, test } from "vitest";
-import { alone } from "../../../checker/testing/protocol/histories.ts";
+import { modelOfMachine } from "../../../checker/testing/protocol/histories.ts";
 import { raft } from "../../../impl/consensus/raft/raft.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import { lockService } from "../../../impl/transactions/lock-service.ts";
@@ -23,7 +23,7 @@ const withFaultyMachine = (apply: Partial<Apply>) => {
 
 conformance(raft(lockService), {
   config: { keep: 2, batch: 3 },
-  model: alone(lockService),
+  model: modelOfMachine(lockService),
   explored: {
     "1 node": {
       nodes: 1,

@@ -1,7 +1,4 @@
 // Starts adder nodes with real logs, and clients for them.
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import type { NodeEvent } from "../../../../impl/runtime/server/node-event.ts";
 import {
@@ -16,12 +13,6 @@ import { closedAddress, fastLimits, loopback } from "../tcp/echo-nodes.ts";
 import { type Adder, adder, isCommand, isMessage, isResult } from "./adder.ts";
 
 export const cluster = "two";
-
-export const folder = (): string => {
-  const created = mkdtempSync(join(tmpdir(), "quorate-"));
-  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
-  return created;
-};
 
 export const optionsOf = (self: "a" | "b", data: string): NodeOptions<Adder> => ({
   core: adder,

@@ -2,8 +2,9 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import type { Address } from "../../../../impl/runtime/tcp/address.ts";
 import { isLarge } from "../../../large.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
-import { add, adderClient, folder, sum } from "./nodes.ts";
+import { add, adderClient, sum } from "./nodes.ts";
 import { type NodeProcess, startProcess } from "./processes.ts";
 
 const linesOf = (process: NodeProcess): string[] =>
@@ -18,7 +19,7 @@ const linesOf = (process: NodeProcess): string[] =>
 
 describe("a node process", () => {
   test("stops on SIGTERM and SIGINT, logs to stderr, and restarts from its disk", async () => {
-    const data = join(folder(), "a");
+    const data = join(temporaryFolder(), "a");
     const first = startProcess("a", data, 0, "new");
     await first.address;
     await until("an attempt to reach its peer", () => first.stderr().includes("cannot reach b"));
@@ -42,7 +43,7 @@ describe("a node process", () => {
   });
 
   test("exits at once on a second signal if its disk hangs", async () => {
-    const process = startProcess("a", join(folder(), "a"), 0, "new", "hangs");
+    const process = startProcess("a", join(temporaryFolder(), "a"), 0, "new", "hangs");
     const client = adderClient([await process.address]);
     const answer = client.request(add(1), { timeoutMs: 60_000 }).catch((error: Error) => error);
     // Requests are handled in order, so this reply shows that the add has arrived.
@@ -56,7 +57,7 @@ describe("a node process", () => {
   });
 
   test("exits with status 1 and logs the error when its disk fails", async () => {
-    const process = startProcess("a", join(folder(), "a"), 0, "new", "fails");
+    const process = startProcess("a", join(temporaryFolder(), "a"), 0, "new", "fails");
     const client = adderClient([await process.address]);
     await expect(client.request(add(1), { timeoutMs: 2000 })).rejects.toMatchObject({
       outcome: "unknown",
@@ -68,7 +69,7 @@ describe("a node process", () => {
   });
 
   test("exits with status 2 and logs the reason when it cannot start", async () => {
-    const process = startProcess("a", join(folder(), "a"), 0, "old");
+    const process = startProcess("a", join(temporaryFolder(), "a"), 0, "old");
     expect(await process.ended).toEqual({ status: 2, signal: null });
     expect(linesOf(process)).toEqual([
       expect.stringMatching(
@@ -80,7 +81,7 @@ describe("a node process", () => {
 
 /** Starts two processes that can be killed and restarted at the same addresses. */
 const startCluster = async () => {
-  const data = folder();
+  const data = temporaryFolder();
   const start = (self: "a" | "b", port: number, age: "new" | "old") =>
     startProcess(self, join(data, self), port, age);
   const running = { a: start("a", 0, "new"), b: start("b", 0, "new") };

@@ -5,12 +5,13 @@ import { startNode } from "../../../../impl/runtime/server/start-node.ts";
 import type { Files } from "../../../../impl/runtime/wal/files.ts";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
 import { realFiles } from "../../../../impl/runtime/wal/real-files.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { until } from "../../../support/until.ts";
 import { closedAddress } from "../tcp/echo-nodes.ts";
 import { connectRaw, helloFrame } from "../tcp/raw-connection.ts";
-import { add, adderClient, folder, introduce, optionsOf, startAdder, sum } from "./nodes.ts";
+import { add, adderClient, introduce, optionsOf, startAdder, sum } from "./nodes.ts";
 
-const startTwoNodes = async (data = folder(), initialise = true) => {
+const startTwoNodes = async (data = temporaryFolder(), initialise = true) => {
   const [a, b] = [
     await startAdder("a", join(data, "a"), { initialise }),
     await startAdder("b", join(data, "b"), { initialise }),
@@ -116,7 +117,7 @@ test("a stopping node finishes and answers the requests that it has accepted", a
   const disk = createHangingDisk();
   const a = await startAdder(
     "a",
-    join(folder(), "a"),
+    join(temporaryFolder(), "a"),
     { initialise: true },
     { files: disk.files, lock: lockDirectory },
   );
@@ -135,19 +136,19 @@ test("a stopping node finishes and answers the requests that it has accepted", a
 
 describe("startNode fails with a reason", () => {
   test("without an address", async () => {
-    const { listen: _, ...options } = optionsOf("a", folder());
+    const { listen: _, ...options } = optionsOf("a", temporaryFolder());
     await expect(startNode({ ...options, peers: { b: closedAddress } })).rejects.toThrow(
       'node "a" has no address to listen at',
     );
   });
 
   test("without a log, unless `initialise` is set", async () => {
-    const data = join(folder(), "a");
+    const data = join(temporaryFolder(), "a");
     await expect(startAdder("a", data)).rejects.toMatchObject({ code: "not-initialised" });
   });
 
   test("at an address in use, and releases the log", async () => {
-    const data = join(folder(), "a");
+    const data = join(temporaryFolder(), "a");
     const { a } = await startTwoNodes();
     await expect(
       startAdder("a", data, { initialise: true, listen: a.node.address }),
@@ -216,7 +217,7 @@ describe("disk faults", () => {
 
   test("a failed sync stops the node before it acknowledges the write", async () => {
     let broken = false;
-    const data = folder();
+    const data = temporaryFolder();
     const environment = { files: failingFiles(() => broken), lock: lockDirectory };
     const c = await startAdder("a", join(data, "a"), { initialise: true }, environment);
     const b = await startAdder("b", join(data, "b"), { initialise: true });
@@ -250,7 +251,7 @@ describe("disk faults", () => {
 
 test("a node stops if it cannot record a new peer on disk", async () => {
   let broken = false;
-  const data = folder();
+  const data = temporaryFolder();
   const environment = { files: failingFiles(() => broken), lock: lockDirectory };
   const c = await startAdder("a", join(data, "a"), { initialise: true }, environment);
   const b = await startAdder("b", join(data, "b"), { initialise: true });

@@ -1,16 +1,5 @@
 import type { Choose } from "./fake-disk.ts";
 
-/** Choices drawn from a seed: mulberry32. */
-export const drawn = (seed: number): Choose => {
-  let state = seed >>> 0;
-  return (of) => {
-    state = (state + 0x6d2b79f5) >>> 0;
-    let mixed = Math.imul(state ^ (state >>> 15), 1 | state);
-    mixed = (mixed + Math.imul(mixed ^ (mixed >>> 7), 61 | mixed)) ^ mixed;
-    return ((mixed ^ (mixed >>> 14)) >>> 0) % of;
-  };
-};
-
 /**
  * Runs the function with every possible sequence of choices, up to `maxRuns`. Returns whether it
  * covered them all.

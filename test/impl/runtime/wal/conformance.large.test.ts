@@ -2,7 +2,7 @@
 // The log knows nothing of the spec's cells, so the test builds the spec's records and compares the
 // recovered ones with the spec's log.
 import { expect, test } from "vitest";
-import { watch } from "../../../../checker/conform/watch.ts";
+import { watchConformance } from "../../../../checker/conform/watch.ts";
 import {
   type AnySpec,
   instance,
@@ -11,7 +11,7 @@ import {
 } from "../../../../specs/language/index.ts";
 import { writeAheadLog } from "../../../../specs/storage/log-truncation.ts";
 import { type CoverageReport, expectCoverage } from "../../../spec-coverage.ts";
-import { drawn } from "./choices.ts";
+import { seededRandom } from "../../../support/seeded-random.ts";
 import { FakeDisk } from "./fake-disk.ts";
 import { openOn } from "./workload.ts";
 
@@ -35,7 +35,7 @@ const run = async (at: number, seed: number, seedBug?: (disk: FakeDisk) => void)
   await (await openOn(fresh, { initialise: true })).log.close();
   let disk = fresh.restarted((call) => (call === at ? "die" : undefined));
   seedBug?.(disk);
-  const watcher = watch(target, mapping);
+  const watcher = watchConformance(target, mapping);
   let records: object[] = [];
   let { verdict } = watcher.start(records);
   const step = (action: Step["action"]) => {
@@ -60,7 +60,7 @@ const run = async (at: number, seed: number, seedBug?: (disk: FakeDisk) => void)
     }
   };
   const isLast = (await Promise.race([work(), disk.died])) !== "died";
-  const choose = drawn(seed);
+  const choose = seededRandom(seed);
   for (let crashes = 0; crashes < 2; crashes++) {
     disk = disk.powerFailed(choose);
     records = (await openOn(disk)).durable.records.map(({ text }) => JSON.parse(text));

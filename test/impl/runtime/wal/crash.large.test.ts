@@ -2,7 +2,8 @@
 // with every record that it reported as durable, even if the recovery crashes too.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { drawn, forEachChoiceSequence } from "./choices.ts";
+import { seededRandom } from "../../../support/seeded-random.ts";
+import { forEachChoiceSequence } from "./choices.ts";
 import { type Choose, FakeDisk, type Fault, type Faults } from "./fake-disk.ts";
 import { History, type Operation, openAndVerify, runOperations } from "./workload.ts";
 
@@ -77,7 +78,7 @@ describe("the log survives a second power failure at any disk call of its recove
       const calls = await countDiskCalls(operations);
       for (let call = 0; call < calls; call++)
         for (let second = 0, state = "died"; state === "died"; second++) {
-          const choose = drawn(call * 100 + second);
+          const choose = seededRandom(call * 100 + second);
           const history = new History();
           const disk = new FakeDisk(faultAt(call, "die"));
           expect(await runOperations(history, disk, operations)).toBe("died");
@@ -163,7 +164,7 @@ test("the log survives random sequences of operations, faults and restarts", asy
       fc.array(lifetime, { minLength: 1, maxLength: 6 }),
       fc.nat(),
       async (lifetimes, seed) => {
-        const choose = drawn(seed);
+        const choose = seededRandom(seed);
         const history = new History();
         let disk = new FakeDisk();
         for (const { operations, call, fault, power } of lifetimes) {

@@ -1,11 +1,11 @@
 // Tests the directory lock within one process, where rare races can be forced. A lock is a numbered
 // link to its holder's socket.
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, readlink, rm, symlink, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, readlink, symlink, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { lockDirectory } from "../../../../impl/runtime/wal/lock.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 /** Lets a test run other lock attempts just before the next link is created. */
 const hooks = vi.hoisted(() => ({ beforeSymlink: async (): Promise<void> => {} }));
@@ -23,11 +23,9 @@ vi.mock("node:fs/promises", async (original) => {
 
 let directory: string;
 
-beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), "quorate-lock-"));
+beforeEach(() => {
+  directory = temporaryFolder();
 });
-
-afterEach(() => rm(directory, { recursive: true }));
 
 const locked = expect.objectContaining({
   code: "locked",

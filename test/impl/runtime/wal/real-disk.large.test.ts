@@ -1,10 +1,10 @@
 // Tests the log and its lock on the real file system, with real processes.
 import { existsSync } from "node:fs";
-import { mkdir, mkdtemp, readdir, rm, stat, writeFile } from "node:fs/promises";
-import { tmpdir } from "node:os";
+import { mkdir, readdir, rm, stat, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { openLog } from "../../../../impl/runtime/wal/open-log.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { LOG_OPTIONS, type LogProcess, lineOf, startLogProcess } from "./process.ts";
 import type { Lines } from "./workload.ts";
 
@@ -12,8 +12,8 @@ let folder: string;
 let directory: string;
 const running: LogProcess[] = [];
 
-beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), "quorate-wal-"));
+beforeEach(() => {
+  folder = temporaryFolder();
   directory = join(folder, "new", "data");
 });
 
@@ -22,7 +22,6 @@ afterEach(async () => {
     child.kill("SIGKILL");
     await ended;
   }
-  await rm(folder, { recursive: true });
 });
 
 const spawnProcess = (...args: Parameters<typeof startLogProcess>): LogProcess => {

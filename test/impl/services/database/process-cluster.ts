@@ -10,9 +10,10 @@ import { openDatabase } from "../../../../impl/services/database/client/open.ts"
 import { realTime } from "../../../../impl/services/database/client/timing.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { type Cuttable, cuttable } from "../../processes/cuttable.ts";
 import { kill, type Process } from "../../processes/processes.ts";
-import { folder, spawnQuorate, waitUntilReady } from "../../processes/quorate-run.ts";
+import { spawnQuorate, waitUntilReady } from "../../processes/quorate-run.ts";
 import type { Cluster } from "./cluster.ts";
 
 const NODES = ["a", "b", "c"] as const;
@@ -26,7 +27,7 @@ export const startProcessCluster = async (
   isolation: Isolation,
   seed: number,
 ): Promise<ProcessCluster> => {
-  const root = folder();
+  const root = temporaryFolder();
   const draw = new Tape({ seed });
   const addresses = {} as Record<Name, Address>;
   for (const node of NODES) addresses[node] = await findFreeAddress();

@@ -1,25 +1,19 @@
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { findFreeAddress } from "../../../../checker/testing/protocol/free-address.ts";
 import {
   connectDatabase,
   type DatabaseOptions,
   startDatabase,
 } from "../../../../impl/entries/database.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
-const folder = (): string => {
-  const created = mkdtempSync(join(tmpdir(), "quorate-database-"));
-  onTestFinished(() => rmSync(created, { recursive: true, force: true }));
-  return created;
-};
 const fastElection: Pick<DatabaseOptions, "election"> = { election: [5, 10] };
 
 test.each(["serializable", "snapshot"] as const)(
   "%s: transactions across shards work from a node and a client, and survive a restart",
   async (isolation) => {
-    const data = join(folder(), "data");
+    const data = join(temporaryFolder(), "data");
     const before = await startDatabase({ data, isolation, ...fastElection });
     const client = connectDatabase({ at: before.at });
     await before.transaction(async (tx) => {
@@ -68,7 +62,11 @@ test.each(["serializable", "snapshot"] as const)(
 test.each(["serializable", "snapshot"] as const)(
   "%s: a transaction can write more than fits into a request",
   async (isolation) => {
-    const db = await startDatabase({ data: join(folder(), "data"), isolation, ...fastElection });
+    const db = await startDatabase({
+      data: join(temporaryFolder(), "data"),
+      isolation,
+      ...fastElection,
+    });
     const keys = Array.from({ length: 20 }, (_, i) => `key-${i}`);
     await db.transaction(async (tx) => {
       for (const key of keys) await tx.put(key, key.padEnd(65_536));
@@ -82,7 +80,7 @@ test.each(["serializable", "snapshot"] as const)(
 );
 
 test("an exception in the callback aborts the transaction", async () => {
-  const db = await startDatabase({ data: join(folder(), "data"), ...fastElection });
+  const db = await startDatabase({ data: join(temporaryFolder(), "data"), ...fastElection });
   const changed = db.transaction(async (tx) => {
     await tx.put("colour", "blue");
     throw new Error("no");
@@ -96,7 +94,11 @@ test("an exception in the callback aborts the transaction", async () => {
 });
 
 test("ranges are split, moved with their rows, and merged", async () => {
-  const db = await startDatabase({ data: join(folder(), "data"), shards: 2, ...fastElection });
+  const db = await startDatabase({
+    data: join(temporaryFolder(), "data"),
+    shards: 2,
+    ...fastElection,
+  });
   await db.transaction(async (tx) => {
     for (const key of ["a", "b", "c", "x"]) await tx.put(key, key);
   });
@@ -128,7 +130,7 @@ test("ranges are split, moved with their rows, and merged", async () => {
 });
 
 test("a node joins, another one leaves, and nothing is lost", async () => {
-  const root = folder();
+  const root = temporaryFolder();
   const peers = {
     a: await findFreeAddress(),
     b: await findFreeAddress(),

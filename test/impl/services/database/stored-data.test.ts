@@ -1,11 +1,11 @@
 // The files in `stored/` were written by the release 5ddfb9d.
-import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test } from "vitest";
 import { startDatabase } from "../../../../impl/services/database/embedded.ts";
 import { shard } from "../../../../impl/services/database/shard.ts";
 import type { Shard } from "../../../../impl/services/database/shard-tables.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const stored = join(import.meta.dirname, "stored");
 const isolations = ["serializable", "snapshot"] as const;
@@ -13,8 +13,7 @@ const isolations = ["serializable", "snapshot"] as const;
 // Each folder has a checkpoint with a transaction that is decided, but still holds its lock on
 // "zoe". A move of a range and more commits follow it.
 test.each(isolations)("a %s database opens whole", { timeout: 60_000 }, async (isolation) => {
-  const data = mkdtempSync(join(tmpdir(), "quorate-stored-"));
-  onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+  const data = temporaryFolder();
   cpSync(join(stored, isolation), data, { recursive: true });
   const db = await startDatabase({ data, isolation });
   const rows = await db.transaction((tx) => tx.list()).finally(db.close);

@@ -1,7 +1,10 @@
 // The calls of a transaction, compared with a sorted map, and what a stalled client may see.
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Transaction, Wanted } from "../../../../impl/services/database/client/transaction.ts";
+import type {
+  ListOptions,
+  Transaction,
+} from "../../../../impl/services/database/client/transaction.ts";
 import { isLarge } from "../../../large.ts";
 import { virtualCluster } from "./virtual-cluster.ts";
 
@@ -45,7 +48,7 @@ const runOnDatabase = (tx: Transaction, call: Call): Promise<unknown> => {
   return call.type === "put" ? tx.put(call.key, call.value) : tx.delete(call.key);
 };
 
-const listMap = (map: Map<string, string>, { prefix = "", from = "", until, most }: Wanted) =>
+const listMap = (map: Map<string, string>, { prefix = "", from = "", until, most }: ListOptions) =>
   [...map.keys()]
     .sort()
     .filter((key) => key.startsWith(prefix) && key >= from && (until === undefined || key < until))

@@ -1,20 +1,19 @@
 // Logs that nodes wrote at commit 5fdc591, before keys could expire: `key-value-logs/`.
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { multiPaxos } from "../../../../impl/consensus/multi-paxos/multi-paxos.ts";
 import { raft } from "../../../../impl/consensus/raft/raft.ts";
 import { start } from "../../../../impl/kit/start.ts";
 import { keyValue } from "../../../../impl/services/key-value/key-value.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const protocols = { raft: raft(keyValue), "multi-paxos": multiPaxos(keyValue) } as const;
 
 test.for(["raft", "multi-paxos"] as const)(
   "a %s log from before key expiry existed opens and accepts writes",
   async (name) => {
-    const data = mkdtempSync(join(tmpdir(), "quorate-log-"));
-    onTestFinished(() => rmSync(data, { recursive: true, force: true }));
+    const data = temporaryFolder();
     cpSync(join(import.meta.dirname, "key-value-logs", name), data, { recursive: true });
     const node = await start(protocols[name] as typeof protocols.raft, {
       data,
