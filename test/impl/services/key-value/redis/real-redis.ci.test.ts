@@ -3,6 +3,7 @@ import { connect } from "node:net";
 import fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Address } from "../../../../../impl/runtime/tcp/address.ts";
+import { isLarge, seedCount } from "../../../../large.ts";
 import { anyCommands, anyInlineArguments } from "./any-command.ts";
 import { answers, type RealServer, realServer, startRealServer } from "./real-server.ts";
 import { startTestServer, type TestServer } from "./test-server.ts";
@@ -11,16 +12,15 @@ const MISSING =
   "there is no redis-server or valkey-server; put one on the PATH, or its path into QUORATE_REDIS_SERVER";
 
 let ours: TestServer;
-let theirs: RealServer | undefined;
+let theirs: RealServer;
 beforeAll(async () => {
+  if (realServer === undefined) throw new Error(MISSING);
   ours = await startTestServer();
-  if (realServer === undefined)
-    process.stderr.write(`Answers are not compared with a real server: ${MISSING}\n`);
-  else theirs = await startRealServer(realServer);
+  theirs = await startRealServer(realServer);
 });
 afterAll(async () => {
   await theirs?.close();
-  await ours.close();
+  await ours?.close();
 });
 
 /** Sorts keys, and removes the parts that depend on the clock or on the server's version. */
@@ -56,8 +56,7 @@ const alignTimesLeft = (answer: string, other: string, hasTimesLeft: boolean): s
 
 test.for(["2", "3"])(
   "random commands get the same replies as from real Redis, with RESP%s",
-  async (version, { skip }) => {
-    if (theirs === undefined) return skip(MISSING);
+  async (version) => {
     const { address } = theirs;
     await fc.assert(
       fc.asyncProperty(anyCommands, async (commands) => {
@@ -74,7 +73,7 @@ test.for(["2", "3"])(
           ),
         ).toEqual(withCommands(expected));
       }),
-      { numRuns: 500 },
+      { numRuns: isLarge ? seedCount(500) : 200 },
     );
   },
 );
@@ -97,8 +96,7 @@ const exchange = async (address: Address, lines: readonly string[]): Promise<str
   return received;
 };
 
-test("inline commands are split into the same arguments as by real Redis", async ({ skip }) => {
-  if (theirs === undefined) return skip(MISSING);
+test("inline commands are split into the same arguments as by real Redis", async () => {
   const { address } = theirs;
   // We follow the quoting rules of Redis. Valkey 9 has its own: it accepts `'a'b` and `"\"`. Lines with quotes are not compared with it.
   const hasOtherQuoting = (await exchange(address, ["ECHO 'a'b", "QUIT"])).startsWith("$2");
@@ -113,6 +111,6 @@ test("inline commands are split into the same arguments as by real Redis", async
       ]);
       expect(found).toBe(expected);
     }),
-    { numRuns: 1_000, examples: [["k voil\xc3\xa0"]] },
+    { numRuns: isLarge ? seedCount(1_000) : 300, examples: [["k voil\xc3\xa0"]] },
   );
 });
