@@ -47,17 +47,3 @@ test.each(isLarge ? [...models, ...large] : models)(
     expect(await check(instance, options)).toMatchObject({ verdict: "verified", ...counts });
   },
 );
-
-// The published model lets a replica learn that a slot is committed, and then apply the command that it has accepted there in an
-// older ballot. Clients only hear from leaders, so what they see stays linearizable.
-test.runIf(isLarge)(
-  "in MultiPaxos.tla two replicas can apply different commands in one slot",
-  async () => {
-    const { verdict, violations } = await check(threeReplicas, {
-      ...SYMMETRY,
-      properties: ["sameLog"],
-    });
-    expect(verdict).toBe("violated");
-    expect(violations[0].steps).toHaveLength(14);
-  },
-);

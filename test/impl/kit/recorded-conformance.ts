@@ -37,10 +37,10 @@ export const recordedConformance = <W extends Schema, S, State, C, D extends Any
   table: ConformanceTable<W, S, State, C, D>,
 ): void => {
   conformance(table);
-  test.runIf(isLarge)(
-    `${name}: the manual's conformance table matches the followed rows`,
-    async () => expectRecord(name, await describeFollowedRows(table as unknown as AnyTable)),
-  );
+  // Most followed rows are marked `large`, so their record is checked along with them.
+  if (isLarge)
+    test(`${name}: the manual's conformance table matches the followed rows`, async () =>
+      expectRecord(name, await describeFollowedRows(table as unknown as AnyTable)));
 };
 
 const describeFollowedRows = async (table: AnyTable): Promise<FollowedRecord> => {

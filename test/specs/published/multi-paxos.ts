@@ -266,7 +266,7 @@ const multiPaxos = ({ replicas, ballots }: { replicas: number; ballots: number }
         );
       },
 
-      /** Not a property of the published model, and it does not hold there: see the test. */
+      /** The published model omits and violates this. See published-models.large.test.ts. */
       sameLog: (s) =>
         Slot.every((slot) => {
           const learnt = Replica.filter((r) => s.node[r].committed >= slot);

@@ -15,7 +15,7 @@ import { backupDatabase, restoreDatabase } from "../../../../impl/services/datab
 import { TransactionFailed } from "../../../../impl/services/database/client/errors.ts";
 import { database } from "../../../../impl/services/database/database.ts";
 import type { Isolation } from "../../../../impl/services/database/directory.ts";
-import { connectDatabase, startDatabase } from "../../../../impl/services/database/embedded.ts";
+import { startDatabase } from "../../../../impl/services/database/embedded.ts";
 import type { Shard } from "../../../../impl/services/database/shard-tables.ts";
 import { onKey } from "../../../../impl/transactions/lock-manager.ts";
 import { isLarge } from "../../../large.ts";
@@ -209,35 +209,6 @@ test("a folder is refused if its checkpoint depends on a shard that never arrive
   expect(await backUpAndRestore(records)).not.toBe("refused");
   expect(await backUpAndRestore(records.filter(({ of }) => of !== 1))).toBe("refused");
 });
-
-test.runIf(isLarge)(
-  "a client that outlives a restore does not hold back later backups",
-  async () => {
-    const { optionsOf, at } = await planCluster("a");
-    const start = (data: string) => startDatabase({ ...optionsOf("a"), data, election: [5, 10] });
-    const [first, second, third] = [temporaryFolder(), temporaryFolder(), temporaryFolder()];
-    const copy = async (from: string, data: string) => {
-      const file = newBackupFile();
-      const { warning } = await backupDatabase({ file, data: from });
-      await restoreDatabase({ ...optionsOf("a"), file, data });
-      expect(warning).toBeUndefined();
-    };
-    const client = connectDatabase({ at });
-    const put = async (data: string, key: string) => {
-      const node = await start(data);
-      await client.transaction((tx) => tx.put(key, "1")).finally(node.close);
-    };
-    await put(first, "ann");
-    await copy(first, second);
-    for (const key of ["tom", "zoe"]) await put(first, key);
-    await put(second, "bob");
-    await client.close();
-    await copy(second, third);
-    const node = await start(third);
-    const rows = await node.transaction((tx) => tx.list()).finally(node.close);
-    expect(rows.map(({ key }) => key)).toEqual(["ann", "bob"]);
-  },
-);
 
 test("the folder of an earlier release is backed up with a warning", async () => {
   const [data, file] = [temporaryFolder(), newBackupFile()];
