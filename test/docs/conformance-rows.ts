@@ -127,7 +127,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["cas-paxos"],
     part: "lost disks",
-    test: "impl/consensus/cas-paxos-replacement.test.ts",
+    test: "impl/consensus/cas-paxos-replacement.large.test.ts",
     record: "cas-paxos-replacement",
     runs: "random",
     size: "3",
@@ -135,8 +135,8 @@ export const DRIVEN: readonly DrivenRow[] = [
     // The larger runs must take all actions.
     actions: "all",
     bugs: [
-      "counts before it has caught up",
-      "keeps nothing of what it is told",
+      "votes before it has caught up",
+      "discards the recalled registers",
       "answers to rounds from before the loss",
     ],
     leftOut: "more than two requests",
@@ -165,7 +165,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     faults: "crashes, partitions",
     observed: "each node's leader, once the cluster is at rest",
     actions: "single steps are not compared",
-    bugs: ["a node is content with a lower leader"],
+    bugs: ["a node that accepts a lower-ranked leader"],
     leftOut: "faults during an election",
   },
   {
@@ -185,7 +185,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: "every step of the spec, with a clock",
     size: "2",
     faults: "late messages, a crash of the watched node",
-    bugs: ["the timer is set to the first timeout, though that has grown", "heartbeats stop"],
+    bugs: ["a detector that keeps using its initial timeout", "a node that stops sending heartbeats"],
     leftOut: "timeouts that grow beyond the spec's bound",
   },
   {
@@ -196,7 +196,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     size: "the state machine, with up to 3 clients",
     faults: "leases that end at any time",
     bugs: [
-      "a renewal is no new lease",
+      "a renewal does not start a new lease",
       "a former holder releases the lock",
       "tokens begin anew after a release",
     ],
@@ -331,7 +331,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: ALL_RUNS,
     size: "2 nodes, 2 events each",
     faults: ANY_DELIVERY,
-    bugs: kind === "lamport" ? ["a receiver ignores the stamp that it receives"] : [],
+    bugs: kind === "lamport" ? ["a clock that ignores received timestamps"] : [],
     leftOut: "`compare`",
   })),
   {
@@ -343,7 +343,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     faults: "clocks that are off within their uncertainty",
     observed: "the timestamps; that a wait ends exactly when the spec may commit",
     actions: "all",
-    bugs: ["the wait ends at the timestamp, not after it", "the timestamp is what the clock shows"],
+    bugs: ["a wait that ends at the timestamp instead of after it", "a timestamp that ignores the uncertainty"],
     leftOut: "",
   },
   {
@@ -353,7 +353,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: ALL_RUNS,
     size: "up to 3 transactions",
     faults: "aborts after a deadlock",
-    bugs: ["reads lock nothing"],
+    bugs: ["a lock manager without read locks"],
     leftOut: "locks on ranges; the transactions and their store are the test's own",
   },
   {
@@ -363,7 +363,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: ALL_RUNS,
     size: "up to 3 transactions",
     faults: NONE,
-    bugs: ["any committer wins"],
+    bugs: ["a store without first-committer-wins"],
     leftOut: "a second node; the transactions are the test's own",
   },
   {
@@ -373,7 +373,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: ALL_RUNS,
     size: "3 transactions",
     faults: "aborts at any time",
-    bugs: ["a read does not wait for the writer"],
+    bugs: ["a read that does not wait for the writer"],
     leftOut:
       "the values that are read; writes that no abort can bring back, which the library drops",
   },
@@ -433,7 +433,7 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: "20 random ones for each call",
     size: "the records of 2 transactions",
     faults: "a power failure at each call, and after the recovery",
-    bugs: ["a commit is acknowledged without a sync"],
+    bugs: ["a log that acknowledges a commit without a sync"],
     leftOut: "truncation; cells, undo and redo, which the library does not have",
   },
   {
