@@ -5,6 +5,7 @@ import { seededRandom } from "../../../support/seeded-random.ts";
 import { forEachChoiceSequence } from "./choices.ts";
 import { type Choose, FakeDisk, type Fault, type Faults } from "./fake-disk.ts";
 import { History, type Operation, openAndVerify, runOperations } from "./workload.ts";
+import { isLarge } from "../../../large.ts";
 
 const append = (...sizes: number[]): Operation => ({ kind: "append", sizes });
 export const sync: Operation = { kind: "sync" };
@@ -70,7 +71,7 @@ export const testCrashPoints = (names: readonly string[]): void => {
       test(name, async () => {
         const calls = await countDiskCalls(operations);
         for (let call = 0; call < calls; call++)
-          await forEachChoiceSequence(100, async (choose) => {
+          await forEachChoiceSequence(isLarge ? 100 : 20, async (choose) => {
             const history = new History();
             const disk = new FakeDisk(faultAt(call, "die"));
             expect(await runOperations(history, disk, operations)).toBe("died");
