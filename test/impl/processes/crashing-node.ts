@@ -4,6 +4,7 @@ import { commit } from "../../../impl/commit/two-phase-commit/commit.ts";
 import { commitConfig } from "../../../impl/commit/two-phase-commit/config.ts";
 import * as commitWire from "../../../impl/commit/two-phase-commit/schema.ts";
 import type { Presumed } from "../../../impl/commit/two-phase-commit/variants.ts";
+import { resolveConfig } from "../../../impl/kit/config.ts";
 import { createLiveCore } from "../../../impl/kit/create-core.ts";
 import { quorumStoreConfig } from "../../../impl/replication/quorum-store/config.ts";
 import { store } from "../../../impl/replication/quorum-store/store.ts";
@@ -62,7 +63,7 @@ const runCommit = (presumption: Presumed) => {
   });
   return run({
     core: createLiveCore(commit),
-    config,
+    config: resolveConfig(commit, { ...config, nodes }),
     isMessage: commitWire.isMessage,
     isCommand: commitWire.isCommand,
   });
@@ -72,7 +73,7 @@ const runStore = () => {
   const config = quorumStoreConfig({ nodes, retry: { milliseconds: [50, 100], times: 20 } });
   return run({
     core: createLiveCore(store),
-    config,
+    config: resolveConfig(store, config),
     isMessage: storeWire.isMessage,
     isCommand: storeWire.isCommand,
   });
