@@ -25,25 +25,38 @@ export function* parseCsv(text: string, file: string): Generator<CsvRecord> {
   // If the header has a space after its separators, the same space in the rows is not part of their
   // values.
   const padding = header.includes(`${separator} `) ? " *" : "";
-  const fieldPattern = new RegExp(
-    `(?: *"([^"]*(?:""[^"]*)*)" *|(?! *")${padding}([^${separator}\\r\\n]*))([${separator}]|\\r\\n|\\r|\\n|$)`,
-    "y",
-  );
+  const endSource = `([${separator}]|\\r\\n|\\r|\\n|$)`;
+  // This matches an opening quote, or a whole field without quotes.
+  const fieldPattern = new RegExp(` *"|${padding}([^${separator}\\r\\n]*)${endSource}`, "y");
+  const closingPattern = new RegExp(`" *${endSource}`, "y");
+  const readField = (): { quoted?: string; plain?: string; end: string } | undefined => {
+    const [, plain, end] = fieldPattern.exec(text)!;
+    if (plain !== undefined) return { plain, end };
+    // A regular expression would need stack space for each doubled quote.
+    const start = fieldPattern.lastIndex;
+    let close = text.indexOf('"', start);
+    while (close >= 0 && text[close + 1] === '"') close = text.indexOf('"', close + 2);
+    closingPattern.lastIndex = close;
+    const closing = close < 0 ? null : closingPattern.exec(text);
+    if (closing === null) return undefined;
+    fieldPattern.lastIndex = closingPattern.lastIndex;
+    return { quoted: text.slice(start, close), end: closing[1] };
+  };
   fieldPattern.lastIndex = preamble.length;
   for (let line = 1; fieldPattern.lastIndex < text.length; line++) {
     const record = { line, fields: [] as Field[] };
     let isBlank = true;
     for (let end = separator; end === separator; ) {
-      const match = fieldPattern.exec(text);
-      if (match === null)
+      const field = readField();
+      if (field === undefined)
         throw new QueryError(
           `${file}, line ${line}: a quoted value does not end at a separator. Write a quote inside it as "".`,
         );
-      const [, quoted, plain] = match;
+      const { quoted, plain = "" } = field;
       record.fields.push(quoted === undefined ? plain || null : quoted.replaceAll('""', '"'));
       isBlank &&= quoted === undefined && plain.trim() === "";
       line += quoted?.match(LINE_END)?.length ?? 0;
-      end = match[3];
+      end = field.end;
     }
     if (!isBlank) yield record;
   }

@@ -2,6 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PGlite } from "@electric-sql/pglite";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { parseCsv } from "../../../../impl/services/queries/csv.ts";
 import { loadRows } from "../../../../impl/services/queries/load-rows.ts";
 import type { Table } from "../../../../impl/services/queries/table.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
@@ -24,4 +25,9 @@ test("loadRows warns if a CSV file lacks a declared column", async () => {
   expect(warn).toHaveBeenCalledWith(expect.stringContaining("orders.csv has no column amount"), {
     code: "QUORATE_MISSING_COLUMN",
   });
+});
+
+test("parseCsv accepts a field with six million quotes", () => {
+  const [, row] = parseCsv(`a\n"${'""'.repeat(6_000_000)}"`, "a.csv");
+  expect(row.fields[0]?.length).toBe(6_000_000);
 });
