@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import type { HistoryEvent } from "../../checker/index.ts";
-import { randomOf } from "../checker/history/random-history.ts";
+import { seededRandom } from "../support/seeded-random.ts";
 import { median } from "./figures.ts";
 import { buildGoProgram } from "./go-program.ts";
 import { table } from "./table.ts";
@@ -26,7 +26,7 @@ const WORKLOADS: readonly Workload[] = [
 
 /** A correct compare-and-set register with five values. A client that timed out continues under a new number, as in Jepsen. */
 const generateHistory = ({ clients, operations, unknownPercent }: Workload): HistoryEvent[] => {
-  const random = randomOf(1);
+  const random = seededRandom(1);
   const events: HistoryEvent[] = [];
   const processes = Array.from({ length: clients }, (_, client) => client);
   const pending = new Map<number, HistoryEvent>();

@@ -1,4 +1,5 @@
-// Every model and level, except those of Elle's transactions, against a search that tries all orders of small random histories.
+// Compares every model and level, except Elle's transactions, with a brute-force search over all
+// orders of small random histories.
 import { describe, expect, test } from "vitest";
 import { SESSION_GUARANTEES, type SessionGuarantee } from "../../../checker/history/consistency.ts";
 import {
@@ -8,7 +9,7 @@ import {
   type HistoryModel,
 } from "../../../checker/index.ts";
 import { isLarge } from "../../large.ts";
-import { randomOf } from "./random-history.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 
 const SEEDS = Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100));
 
@@ -172,9 +173,9 @@ const multiRegister: Reference = {
   },
 };
 
-/** Three clients of a store that sometimes works on an old state, or on that of a replica that gets other operations. */
+/** Generates the calls of three clients to a store that sometimes uses a stale or diverged state. */
 const generate = (seed: number, reference: Reference, keys: number): Call[] => {
-  const random = randomOf(seed);
+  const random = seededRandom(seed);
   const versions = Array.from({ length: keys }, () => [reference.initial]);
   const calls: Call[] = [];
   const pending = new Map<number, Call>();
@@ -221,7 +222,7 @@ const toEvents = (calls: readonly Call[]): HistoryEvent[] =>
     .sort((a, b) => a.at - b.at)
     .map(({ event }) => event);
 
-/** A drain is a row of dequeues that ends with an empty one. One of unknown outcome is any number of dequeues. */
+/** A drain is a series of dequeues that ends with an empty one. One of unknown outcome is any number of dequeues. */
 const splitDrains = (calls: readonly Call[]): Call[] =>
   calls.flatMap((call): Call[] => {
     if (call.f !== "drain") return [call];
@@ -292,24 +293,28 @@ const compare = (
   expect(Math.min(counts.holds, counts.violated)).toBeGreaterThan(SEEDS / 50);
 };
 
-describe.each(["linearizable", "sequential"] as const)("%s", (level) => {
-  test.each(Object.entries(REFERENCES))("%s", (_, reference) => compare(reference, level, 2));
+describe.each(["linearizable", "sequential"] as const)(
+  "the %s check agrees with brute force",
+  (level) => {
+    test.each(Object.entries(REFERENCES))("%s", (_, reference) => compare(reference, level, 2));
 
-  test("a custom model", () => {
-    const reference = REFERENCES["set with all operations"];
-    compare(reference, level, 2, {
-      initial: reference.initial,
-      step: (state, { f, input, output }) => {
-        const [next, expected] = reference.apply(state, f, input) as [Any, Any];
-        return [output === undefined || same(output, expected), next];
-      },
-      isReadOnly: ({ f }) => f === "read",
+    test("a custom model", () => {
+      const reference = REFERENCES["set with all operations"];
+      compare(reference, level, 2, {
+        initial: reference.initial,
+        step: (state, { f, input, output }) => {
+          const [next, expected] = reference.apply(state, f, input) as [Any, Any];
+          return [output === undefined || same(output, expected), next];
+        },
+        isReadOnly: ({ f }) => f === "read",
+      });
     });
-  });
-});
+  },
+);
 
-test.each(["strict-serializable", "serializable"] as const)("multi-register: %s", (level) =>
-  compare(multiRegister, level, 1),
+test.each(["strict-serializable", "serializable"] as const)(
+  "the multi-register check for %s agrees with brute force",
+  (level) => compare(multiRegister, level, 1),
 );
 
 const permutations = <T>(items: readonly T[]): T[][] =>
@@ -319,7 +324,7 @@ const permutations = <T>(items: readonly T[]): T[][] =>
         permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
       );
 
-/** For an earlier and a later call of one client: the kinds of pairs whose versions must be in that order. */
+/** The pairs of one client's calls whose versions each guarantee requires to be in order. */
 const SESSION_PAIRS: Record<SessionGuarantee, string[]> = {
   "read-your-writes": ["write write", "write read"],
   "monotonic-reads": ["read read"],
@@ -349,11 +354,11 @@ const keepsSessions = (recorded: readonly Call[], guarantee: SessionGuarantee): 
   });
 };
 
-test.each(SESSION_GUARANTEES)("%s", (guarantee) => {
+test.each(SESSION_GUARANTEES)("the %s check agrees with brute force", (guarantee) => {
   const counts = { holds: 0, violated: 0 };
   for (let seed = 0; seed < SEEDS; seed++) {
-    const random = randomOf(seed);
-    // Reads return any version, also a later one or one that nobody writes.
+    const random = seededRandom(seed);
+    // A read may return any version, even a future one or one that is never written.
     const calls = generate(seed, register("register", ["read", "read", "write"], true), 1);
     const versions = [null, ...calls.filter(({ f }) => f === "write").map(({ input }) => input)];
     for (const call of calls)

@@ -1,22 +1,18 @@
-// Histories as people and programs save them.
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+// Reads history files in each supported format and encoding.
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkOperations } from "../../../checker/history/check-history.ts";
 import { readHistory } from "../../../checker/history/input/read-history.ts";
 import { historyText } from "../../../checker/report/history-text.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
-let folder: string;
-beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-history-"));
-});
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("suite");
 
-const drawn = async (content: string | Buffer): Promise<string> => {
+const checkFile = async (content: string | Buffer): Promise<string> => {
   writeFileSync(join(folder, "run.ndjson"), content);
-  const { operations, locate: place } = await readHistory("run.ndjson", folder);
-  return historyText({ ...checkOperations(operations, {}, place), seconds: 0 }, "run.ndjson");
+  const { operations, locate } = await readHistory("run.ndjson", folder);
+  return historyText({ ...checkOperations(operations, {}, locate), seconds: 0 }, "run.ndjson");
 };
 
 const STALE = `{"process":"ann","type":"invoke","f":"write","key":"x","value":1}
@@ -28,7 +24,7 @@ const STALE = `{"process":"ann","type":"invoke","f":"write","key":"x","value":1}
 {"process":"ann","type":"ok","f":"read","key":"x","value":1}
 {"process":"bob","type":"info","f":"write","key":"x"}
 `;
-const DRAWN = `× linearizable: a value reappeared after it had been overwritten (key "x")
+const STALE_REPORT = `× linearizable: a value reappeared after it had been overwritten (key "x")
     line 1-2  client ann  write x 1          ├─┤
     line 3-8  client bob  write x 2 unknown      ├─────────?
     line 4-5  client cy   read x → 2               ├─┤
@@ -36,15 +32,15 @@ const DRAWN = `× linearizable: a value reappeared after it had been overwritten
 violated run.ndjson model=register operations=4 unknown=1 linearizable=violated sequential=holds seconds=0.0`;
 
 test.each([
-  ["as it is", STALE],
+  ["with LF line breaks", STALE],
   ["with a byte order mark", `\uFEFF${STALE}`],
-  ["with the line breaks of Windows", STALE.replaceAll("\n", "\r\n")],
-  ["with the line breaks of old programs", STALE.replaceAll("\n", "\r")],
+  ["with CRLF line breaks", STALE.replaceAll("\n", "\r\n")],
+  ["with CR line breaks", STALE.replaceAll("\n", "\r")],
   ["without a last line break", STALE.trimEnd()],
   ["with empty lines at the end", `${STALE}\n  \n`],
   ["in UTF-16", Buffer.from(`\uFEFF${STALE}`, "utf16le")],
-])("the same file %s gives the same result", async (_, content) => {
-  expect(await drawn(content)).toBe(DRAWN);
+])("a file %s gives the same report", async (_, content) => {
+  expect(await checkFile(content)).toBe(STALE_REPORT);
 });
 
 test("Jepsen's EDN gives the same result, line by line, in a vector, and with tags", async () => {
@@ -59,10 +55,12 @@ test("Jepsen's EDN gives the same result, line by line, in a vector, and with ta
     line 1-2  client 0  write x 1      ├─┤
     line 3-5  client 1  read x → null      ├─┤
 violated run.ndjson model=register operations=2 linearizable=violated sequential=holds seconds=0.0`;
-  expect(await drawn(events.join("\n"))).toBe(result);
-  expect(await drawn(`[${events.join("\n ")}\n]`)).toBe(result);
-  expect(await drawn(events.join("\r"))).toBe(result);
-  expect(await drawn(events.map((event) => `#jepsen.history.Op${event}`).join("\n"))).toBe(result);
+  expect(await checkFile(events.join("\n"))).toBe(result);
+  expect(await checkFile(`[${events.join("\n ")}\n]`)).toBe(result);
+  expect(await checkFile(events.join("\r"))).toBe(result);
+  expect(await checkFile(events.map((event) => `#jepsen.history.Op${event}`).join("\n"))).toBe(
+    result,
+  );
 });
 
 test.each([
@@ -111,8 +109,8 @@ test.each([
     '{"process":1,"start":1,"end":2,"f":"push","value":1}',
     'run.ndjson:1: unknown operation "push"; did you mean put?',
   ],
-])("%s is refused: %s", async (content, message) => {
-  await expect(drawn(content)).rejects.toThrow(message);
+])("the file %j is rejected with: %s", async (content, message) => {
+  await expect(checkFile(content)).rejects.toThrow(message);
 });
 
 const JEPSEN = [
@@ -153,14 +151,14 @@ test.each([
     "Jepsen's JSON",
     JSON.stringify(records.map((record, index) => ({ ...record, index, time: index, node: "n1" }))),
   ],
-])("%s is read", async (_, content) => {
-  expect(await drawn(content)).toMatch(
+])("readHistory accepts %s", async (_, content) => {
+  expect(await checkFile(content)).toMatch(
     /write 1 .*\n.*read → null .*\nviolated run.ndjson model=register operations=2 /,
   );
 });
 
-/** Operations one after the other, each as its process, f, the fields of its invocation, and those of its result. */
-const inEdn = (...operations: (readonly [string, string, string, string?])[]): string =>
+/** Formats sequential operations, each given as [process, f, invocation fields, result fields]. */
+const toEdn = (...operations: (readonly [string, string, string, string?])[]): string =>
   operations
     .flatMap(([process, f, input, output = input]) => [
       `{:process ${process}, :type :invoke, :f :${f}, ${input}}`,
@@ -170,118 +168,118 @@ const inEdn = (...operations: (readonly [string, string, string, string?])[]): s
 const write = (value: string) => ["0", "write", `:value ${value}`] as const;
 const read = (value: string, input = "nil") =>
   ["1", "read", `:value ${input}`, `:value ${value}`] as const;
-const inJson = (written: string, found: string) =>
+const toJson = (written: string, found: string) =>
   `{"process":0,"f":"write","value":${written},"start":0,"end":1}\n{"process":0,"f":"read","value":${found},"start":2,"end":3}`;
 
 test.each([
   [
     "keys in :key",
     "violated",
-    inEdn(["0", "put", ':key "a", :value 1'], ["0", "get", ':key "b"', ':key "b", :value 1']),
+    toEdn(["0", "put", ':key "a", :value 1'], ["0", "get", ':key "b"', ':key "b", :value 1']),
   ],
   [
-    "a key in the result alone",
+    "a key only in the result",
     "holds",
-    inEdn(["0", "put", ":key 1, :value 1"], ["0", "get", "", ":key 1, :value 1"]),
+    toEdn(["0", "put", ":key 1, :value 1"], ["0", "get", "", ":key 1, :value 1"]),
   ],
-  ["large integers in EDN", "violated", inEdn(write("9007199254740993"), read("9007199254740992"))],
+  ["large integers in EDN", "violated", toEdn(write("9007199254740993"), read("9007199254740992"))],
   [
-    "the same with and without N",
+    "one integer with and without the suffix N",
     "holds",
-    inEdn(write("9007199254740993"), read("9007199254740993N")),
+    toEdn(write("9007199254740993"), read("9007199254740993N")),
   ],
-  ["large integers in JSON", "violated", inJson("9007199254740993", "9007199254740992")],
-  ["a large integer and its digits", "violated", inJson("9007199254740993", '"9007199254740993"')],
+  ["large integers in JSON", "violated", toJson("9007199254740993", "9007199254740992")],
+  ["a large integer and its digits", "violated", toJson("9007199254740993", '"9007199254740993"')],
   [
     "times in nanoseconds",
     "violated",
-    inJson("1", "null").replace(/"(start|end)":/g, '"$1":170000000000000000'),
+    toJson("1", "null").replace(/"(start|end)":/g, '"$1":170000000000000000'),
   ],
-  ["named clients", "violated", inEdn(write("1"), [":reader", "read", ":value nil", ":value 7"])],
-  ["a read invoked without its key", "holds", inEdn(write("[1 5]"), write("[2 6]"), read("[1 5]"))],
-  ["a read that returns no key", "violated", inEdn(write("[1 5]"), read("nil", "[1 nil]"))],
+  ["named clients", "violated", toEdn(write("1"), [":reader", "read", ":value nil", ":value 7"])],
+  ["a read invoked without its key", "holds", toEdn(write("[1 5]"), write("[2 6]"), read("[1 5]"))],
+  ["a read that returns no key", "violated", toEdn(write("[1 5]"), read("nil", "[1 nil]"))],
   [
     "independent sets",
     "holds",
-    inEdn(["0", "add", ":value [1 5]"], read("[2 #{}]", "[2 nil]"), read("[1 #{5}]", "[1 nil]")),
+    toEdn(["0", "add", ":value [1 5]"], read("[2 #{}]", "[2 nil]"), read("[1 #{5}]", "[1 nil]")),
   ],
   [
     "compare-and-set without keys",
     "holds",
-    inEdn(write("1"), ["0", "cas", ":value [1 2]"], read("2")),
+    toEdn(write("1"), ["0", "cas", ":value [1 2]"], read("2")),
   ],
   [
     "fields in another order",
     "holds",
-    inJson('{"a":1,"b":{"c":2,"d":3}}', '{"b":{"d":3,"c":2},"a":1}'),
+    toJson('{"a":1,"b":{"c":2,"d":3}}', '{"b":{"d":3,"c":2},"a":1}'),
   ],
   [
     "members in another order",
     "holds",
-    inEdn(write("{:a #{1 2 3}, [1] 2}"), read("{[1] 2, :a #{3 1 2}}")),
+    toEdn(write("{:a #{1 2 3}, [1] 2}"), read("{[1] 2, :a #{3 1 2}}")),
   ],
-  ["maps that differ in a key", "violated", inEdn(write("{{:a 1} 2}"), read("{{:a 2} 2}"))],
+  ["maps that differ in a key", "violated", toEdn(write("{{:a 1} 2}"), read("{{:a 2} 2}"))],
   [
     "a write acknowledged with nil",
     "violated",
-    inEdn(["0", "write", ":value 1", ":value nil"], read("nil")),
+    toEdn(["0", "write", ":value 1", ":value nil"], read("nil")),
   ],
-  ["brackets in strings", "holds", inEdn(write('"}\\";]"'), read('"\\u007d\\";]"'))],
+  ["brackets in strings", "holds", toEdn(write('"}\\";]"'), read('"\\u007d\\";]"'))],
   [
     "transactions named read and write",
     "holds",
-    inEdn(write("[[:w 9 1]]"), read("[[:r 9 1]]", "[[:r 9 nil]]")),
+    toEdn(write("[[:w 9 1]]"), read("[[:r 9 1]]", "[[:r 9 nil]]")),
   ],
-])("%s: %s", async (_, verdict, content) => {
-  expect(await drawn(content)).toMatch(new RegExp(`^${verdict} run.ndjson`, "m"));
+])("a history with %s gets the verdict %s", async (_, verdict, content) => {
+  expect(await checkFile(content)).toMatch(new RegExp(`^${verdict} run.ndjson`, "m"));
 });
 
 test.each([
   [
-    "reads of maps alone",
-    inEdn(read("{0 5, 1 5}")),
+    "only reads of maps",
+    toEdn(read("{0 5, 1 5}")),
     "reads return lists or maps, which nothing writes",
   ],
   [
     "values in other fields",
-    inEdn(["0", "write", ":v 1"], ["0", "read", ":v 2"]),
+    toEdn(["0", "write", ":v 1"], ["0", "read", ":v 2"]),
     "no operation has a value",
   ],
   [
     "reads with arguments",
-    inEdn(write("{:id 1, :v 2}"), read("{:id 1, :v 2}", "{:id 1}")),
+    toEdn(write("{:id 1, :v 2}"), read("{:id 1, :v 2}", "{:id 1}")),
     "is invoked with arguments",
   ],
   [
     "a key that changes",
-    inEdn(["0", "put", ":key 1, :value 1", ":key 2, :value 1"]),
+    toEdn(["0", "put", ":key 1, :value 1", ":key 2, :value 1"]),
     "line 1 invoked it on 1",
   ],
   [
-    "a value that is no pair",
-    inEdn(write("5"), read("[1 5]", "[1 nil]")),
+    "a value that is not a pair",
+    toEdn(write("5"), read("[1 5]", "[1 nil]")),
     "this history has [key value] pairs",
   ],
-])("a history with %s is refused", async (_, content, message) => {
-  await expect(drawn(content)).rejects.toThrow(message);
+])("a history with %s is rejected", async (_, content, message) => {
+  await expect(checkFile(content)).rejects.toThrow(message);
 });
 
 test("a guess that values are pairs is reported, and can be overridden", async () => {
-  writeFileSync(join(folder, "pairs.edn"), inEdn(write("[1 5]"), write("[2 6]"), read("[1 5]")));
+  writeFileSync(join(folder, "pairs.edn"), toEdn(write("[1 5]"), write("[2 6]"), read("[1 5]")));
   expect((await readHistory("pairs.edn", folder)).notes).toEqual([
     expect.stringContaining("--keys field"),
   ]);
-  const { operations, locate: place } = await readHistory("pairs.edn", folder, "field");
-  expect(checkOperations(operations, {}, place).verdict).toBe("violated");
+  const { operations, locate } = await readHistory("pairs.edn", folder, "field");
+  expect(checkOperations(operations, {}, locate).verdict).toBe("violated");
 });
 
-test("what somebody wrote cannot steer the terminal", async () => {
+test("the report escapes control characters in values and client names", async () => {
   const value = "\u001b[2J\u202e";
   const events = [
     { process: "\u009b1m", f: "write", value, start: 0, end: 1 },
     { process: 2, f: "read", value: null, start: 2, end: 3 },
   ];
-  const text = await drawn(events.map((event) => JSON.stringify(event)).join("\n"));
+  const text = await checkFile(events.map((event) => JSON.stringify(event)).join("\n"));
   expect(text).toContain("client \\u009b1m");
   expect(text.match(/[\p{Cc}\p{Bidi_Control}]/gu)).toEqual(text.match(/\n/g));
 });

@@ -20,21 +20,23 @@ const permutations = <T>(items: T[]): T[][] =>
         permutations(items.toSpliced(i, 1)).map((rest) => [item, ...rest]),
       );
 
-export const writesOf = (steps: Step[], key: string): number[] =>
+export const listWrites = (steps: Step[], key: string): number[] =>
   steps.flatMap((step) => (step[0] !== "r" && step[1] === key ? [step[2]] : []));
 
 export const valuesAfter = (txns: Txn[], key: string): number[] =>
-  txns.flatMap(({ steps }) => writesOf(steps, key));
+  txns.flatMap(({ steps }) => listWrites(steps, key));
 
 export const conflict = (one: Txn, other: Txn): boolean =>
-  one.steps.some(([type, key]) => type !== "r" && writesOf(other.steps, key).length > 0);
+  one.steps.some(([type, key]) => type !== "r" && listWrites(other.steps, key).length > 0);
 
 /** The reads that a transaction reported, each with its own earlier writes to the key. */
-const readsOf = ({ steps, outcome }: Txn) =>
+const listReads = ({ steps, outcome }: Txn) =>
   steps.flatMap(([type, key, value], i) =>
-    type === "r" && outcome === "ok" ? [{ key, value, own: writesOf(steps.slice(0, i), key) }] : [],
+    type === "r" && outcome === "ok"
+      ? [{ key, value, own: listWrites(steps.slice(0, i), key) }]
+      : [],
   );
-type Read = ReturnType<typeof readsOf>[number];
+type Read = ReturnType<typeof listReads>[number];
 
 const matches = ({ key, value, own }: Read, visible: Txn[]): boolean => {
   const values = [...valuesAfter(visible, key), ...own];
@@ -54,7 +56,7 @@ const hasCausalSnapshots = (order: Txn[], seen = new Map<Txn, Txn[]>()): boolean
     (visible) =>
       earlier.every((other) => visible.includes(other) || !conflict(txn, other)) &&
       visible.every((other) => seen.get(other)?.every((each) => visible.includes(each))) &&
-      readsOf(txn).every((read) => matches(read, visible)) &&
+      listReads(txn).every((read) => matches(read, visible)) &&
       hasCausalSnapshots(order, new Map([...seen, [txn, visible]])),
   );
 };
@@ -62,7 +64,7 @@ const hasCausalSnapshots = (order: Txn[], seen = new Map<Txn, Txn[]>()): boolean
 /** A read may show writes of any transaction, finished or not. Those that committed are applied in commit order. */
 const isDirtyRead = (read: Read, reader: Txn, order: Txn[], all: Txn[]): boolean => {
   const { key, value, own } = read;
-  const written = (txn: Txn) => (txn === reader ? own : writesOf(txn.steps, key));
+  const written = (txn: Txn) => (txn === reader ? own : listWrites(txn.steps, key));
   if (!Array.isArray(value))
     return own.length > 0
       ? value === own.at(-1)
@@ -82,7 +84,7 @@ const isDirtyRead = (read: Read, reader: Txn, order: Txn[], all: Txn[]): boolean
 const allows = (level: Isolation, order: Txn[], all: Txn[]): boolean => {
   if (level === "parallel-snapshot-isolation") return hasCausalSnapshots(order);
   return order.every((txn, i) => {
-    const [earlier, reads] = [order.slice(0, i), readsOf(txn)];
+    const [earlier, reads] = [order.slice(0, i), listReads(txn)];
     const seesAll = (visible: Txn[]) => reads.every((read) => matches(read, visible));
     switch (level) {
       case "strict-serializable":

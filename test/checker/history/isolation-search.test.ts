@@ -11,8 +11,8 @@ import {
   VersionSolver,
 } from "../../../checker/history/transactions/version-solver.ts";
 import { isLarge } from "../../large.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 import { holdsByBruteForce, type Step, type Txn } from "./isolation-brute-force.ts";
-import { randomOf } from "./random-history.ts";
 import {
   simulateDatabase,
   smallHistory,
@@ -22,7 +22,7 @@ import {
 
 const MODELS = ["list-append", "rw-register"] as const;
 
-const checkerOf = (txns: Txn[], model: TxnModel) =>
+const createChecker = (txns: Txn[], model: TxnModel) =>
   createIsolationCheck(toOperations(txns), model, String);
 
 /** Concurrent transactions in the notation `w x 1, r y -, a z 2, r z [1,2]`. A leading `?` marks one that timed out. */
@@ -90,7 +90,7 @@ test.each<[name: string, weakestBroken: Isolation, anomaly: string | undefined, 
     ["r x [], a y 1, a z 1", "r y [], a x 2, a z 2"],
   ],
 ])("%s breaks %s and all stronger levels", (_, weakestBroken, anomaly, texts) => {
-  const decide = checkerOf(
+  const decide = createChecker(
     parse(...texts),
     texts.some((text) => text.includes("[")) ? "list-append" : "rw-register",
   );
@@ -103,7 +103,7 @@ test.each(MODELS)("%s agrees with brute force at every level", { timeout: 600_00
   const counts = new Map<string, number>();
   for (let seed = 0; seed < (isLarge ? 3_000 : 400); seed++) {
     const txns = smallHistory(seed, model, (isLarge ? 5 : 4) + (seed % 5 === 0 ? 1 : 0));
-    const decide = checkerOf(txns, model);
+    const decide = createChecker(txns, model);
     const expected = ISOLATION_LEVELS.map(
       (level) => `${level} ${holdsByBruteForce(txns, level) ? "holds" : "violated"}`,
     );
@@ -129,7 +129,7 @@ test("the solver finds acyclic choices exactly when enumeration does", { timeout
   };
   const outcomes = new Set<boolean>();
   for (let seed = 1; seed <= (isLarge ? 5_000 : 200); seed++) {
-    const next = randomOf(seed);
+    const next = seededRandom(seed);
     const randomArc = (): Arc => {
       const from = next(nodes.length);
       return { from, to: (from + 1 + next(nodes.length - 1)) % nodes.length };
@@ -160,9 +160,12 @@ test("the solver finds acyclic choices exactly when enumeration does", { timeout
 const workload = { transactions: isLarge ? 5_000 : 500, clients: 20, keys: 5 };
 
 test.each(MODELS)("%s histories of a correct database hold", { timeout: 600_000 }, (model) => {
-  const serial = checkerOf(simulateDatabase(1, { ...workload, model, hasSnapshots: false }), model);
+  const serial = createChecker(
+    simulateDatabase(1, { ...workload, model, hasSnapshots: false }),
+    model,
+  );
   for (const level of ISOLATION_LEVELS) expect(serial(level), level).toBeUndefined();
-  const snapshots = checkerOf(
+  const snapshots = createChecker(
     simulateDatabase(1, { ...workload, model, hasSnapshots: true }),
     model,
   );
@@ -181,7 +184,7 @@ test("a violation that needs the search is found in a long history, and only its
     start,
     end: start + 50,
   }));
-  const decide = checkerOf([...txns, ...planted], "rw-register");
+  const decide = createChecker([...txns, ...planted], "rw-register");
   for (const level of ISOLATION_LEVELS.slice(0, 5)) {
     expect(decide(level), level).toMatchObject({
       why: 'every order of the writes to "x", "y" leads to a cycle of dependencies',
@@ -198,13 +201,13 @@ test("a cycle is found among hundreds of readers and writers of one version", ()
     "a x 400, a y 1",
     "r x [], r y [1]",
   );
-  const decide = checkerOf(txns, "list-append");
+  const decide = createChecker(txns, "list-append");
   for (const level of ["serializable", "snapshot-isolation", PSI] as const)
     expect(decide(level), level).toBeTypeOf("object");
 });
 
 test("a write of the initial value is refused, because a read of it is ambiguous", () => {
-  expect(() => checkerOf(parse("w x -"), "rw-register")).toThrow("also the initial value");
+  expect(() => createChecker(parse("w x -"), "rw-register")).toThrow("also the initial value");
 });
 
 test("a write of null is decided by the multi-register model if no model is given", () => {
@@ -229,7 +232,10 @@ test("transactions with different keys run on different stores", () => {
 });
 
 test("a search that runs out of steps is unknown at every level that needs one", () => {
-  const decide = checkerOf(parse("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2"), "rw-register");
+  const decide = createChecker(
+    parse("w x 1, w y 1", "w x 2, w y 2", "r x 1, r y 2"),
+    "rw-register",
+  );
   for (const level of ISOLATION_LEVELS.slice(0, 5))
     expect(decide(level, Budget.unlimited().limitSteps(0)), level).toBe("unknown");
 });

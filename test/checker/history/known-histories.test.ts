@@ -1,20 +1,20 @@
-// Histories that are known by name, each with what it breaks and what it keeps.
+// Well-known anomalies, each with a consistency level that it violates and one that it satisfies.
 import { expect, test } from "vitest";
 import { type Consistency, checkHistory, type HistoryEvent } from "../../../checker/index.ts";
 
 type Steps = readonly (readonly [string, string, unknown])[];
 
-/** Transactions that all overlap. */
-const together = (...transactions: readonly Steps[]): HistoryEvent[] =>
-  inTurn(transactions, (i) => ({ start: i, end: 100 + i }));
-/** One after the other. */
-const inTurn = (
+/** Builds a history in which all transactions overlap. */
+const concurrent = (...transactions: readonly Steps[]): HistoryEvent[] =>
+  sequential(transactions, (i) => ({ start: i, end: 100 + i }));
+/** Builds a history in which the transactions run one after the other. */
+const sequential = (
   transactions: readonly Steps[],
   time: (i: number) => { start: number; end: number } = (i) => ({ start: 2 * i, end: 2 * i + 1 }),
 ): HistoryEvent[] =>
   transactions.map((value, i) => ({ process: i, f: "txn", value: value as never, ...time(i) }));
 
-/** `write x 1` by client 1, and so on: each client's operations in its order, and all at once. */
+/** Builds a history of concurrent clients, each of which runs its operations in order. */
 const clients = (
   ...programs: readonly (readonly (readonly [f: string, key: string, value: unknown])[])[]
 ): HistoryEvent[] =>
@@ -34,7 +34,7 @@ test.each<
 >([
   [
     "write skew",
-    together(
+    concurrent(
       [
         ["r", "x", []],
         ["r", "y", []],
@@ -52,7 +52,7 @@ test.each<
   ],
   [
     "lost update",
-    together(
+    concurrent(
       [
         ["r", "x", null],
         ["w", "x", 1],
@@ -68,7 +68,7 @@ test.each<
   ],
   [
     "long fork",
-    together(
+    concurrent(
       [["append", "x", 1]],
       [["append", "y", 2]],
       [
@@ -86,7 +86,7 @@ test.each<
   ],
   [
     "read-only anomaly",
-    together(
+    concurrent(
       [
         ["r", "checking", [0]],
         ["r", "saving", [0]],
@@ -111,7 +111,7 @@ test.each<
   ],
   [
     "read skew",
-    together(
+    concurrent(
       [
         ["append", "x", 1],
         ["append", "y", 2],
@@ -127,7 +127,7 @@ test.each<
   ],
   [
     "each transaction overwrites the other",
-    together(
+    concurrent(
       [
         ["append", "x", 1],
         ["append", "y", 1],
@@ -146,13 +146,13 @@ test.each<
     "dirty write",
   ],
   [
-    "a read that is late",
-    inTurn([[["append", "x", 1]], [["r", "x", []]]]),
+    "stale read",
+    sequential([[["append", "x", 1]], [["r", "x", []]]]),
     "strict-serializable",
     "serializable",
     "stale read",
   ],
-])("%s", (_, history, breaks, keeps, anomaly) => {
+])("checkHistory names the anomaly: %s", (_, history, breaks, keeps, anomaly) => {
   const result = checkHistory(history, { consistency: breaks });
   expect(result).toMatchObject({ verdict: "violated", violations: [{ anomaly }] });
   if (keeps !== breaks) expect(checkHistory(history, { consistency: keeps }).verdict).toBe("holds");
@@ -160,7 +160,7 @@ test.each<
 
 test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consistency]>([
   [
-    "both see the store before the other's write",
+    "two clients each miss the other's write",
     clients(
       [
         ["write", "x", 1],
@@ -192,7 +192,7 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
     "monotonic-reads",
   ],
   [
-    "a client does not see what it wrote",
+    "a client misses its own write",
     clients([
       ["write", "x", 1],
       ["read", "x", null],
@@ -228,7 +228,7 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
     "monotonic-reads",
   ],
   [
-    "an answer is seen before what it answers",
+    "a write is seen before the write that it depends on",
     clients(
       [["write", "x", 1]],
       [
@@ -243,14 +243,14 @@ test.each<[string, readonly HistoryEvent[], breaks: Consistency, keeps: Consiste
     "writes-follow-reads",
     "monotonic-writes",
   ],
-])("%s", (_, history, breaks, keeps) => {
+])("checkHistory finds a violation when %s", (_, history, breaks, keeps) => {
   expect(checkHistory(history, { consistency: [breaks, keeps] }).consistency).toEqual({
     [breaks]: "violated",
     [keeps]: "holds",
   });
 });
 
-test("an operation of unknown outcome may have happened, late, or never", () => {
+test("an operation of unknown outcome may take effect late or never", () => {
   const read = (value: unknown, start: number): HistoryEvent => ({
     process: "reader",
     f: "read",
@@ -265,6 +265,6 @@ test("an operation of unknown outcome may have happened, late, or never", () => 
   });
   expect(checkHistory([unknown, read(null, 2), read(null, 4)]).verdict).toBe("holds");
   expect(checkHistory([unknown, read(1, 2), read(null, 4)]).verdict).toBe("violated");
-  // What failed did not happen.
+  // A failed write has no effect.
   expect(checkHistory([{ ...unknown, type: "fail", end: 1 }, read(1, 2)]).verdict).toBe("violated");
 });

@@ -15,7 +15,7 @@ import { randomHistory } from "./random-history.ts";
 
 type Call = { readonly f: string; readonly value: unknown };
 
-/** The same question to the definition, which tries all orders. */
+/** Decides linearizability by its definition, which tries all orders. */
 const isLinearizable = (history: readonly Operation[]): boolean =>
   linearizable(
     history
@@ -41,12 +41,12 @@ const isLinearizable = (history: readonly Operation[]): boolean =>
   );
 
 test.each([
-  ["values written once", { unique: true, cas: false }],
-  ["values written once, and compared", { unique: true, cas: true }],
+  ["unique values", { unique: true, cas: false }],
+  ["unique values and compare-and-set", { unique: true, cas: true }],
   ["three values", { unique: false, cas: false }],
-  ["three values, and compared", { unique: false, cas: true }],
-])("random histories with %s are judged as the definition judges them", (_, kind) => {
-  const answers = [0, 0];
+  ["three values and compare-and-set", { unique: false, cas: true }],
+])("the linearizability check agrees with the definition on histories with %s", (_, kind) => {
+  const verdictCounts = [0, 0];
   for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
     const history = randomHistory(seed, { ...kind, clients: 3, operations: 7 });
     const [register] = groupIntoRegisters(history, null);
@@ -56,21 +56,21 @@ test.each([
       findLinearizabilityViolation(register, Budget.unlimited()) === undefined,
       `seed ${seed}`,
     ).toBe(expected);
-    answers[Number(expected)]++;
+    verdictCounts[Number(expected)]++;
   }
-  expect(Math.min(...answers)).toBeGreaterThan(30);
+  expect(Math.min(...verdictCounts)).toBeGreaterThan(30);
 });
 
-test("of many operations that are all needed, the last are shown", () => {
-  const turns = Array.from({ length: 30 }, (_, i) => ["cas", [i % 2, (i + 1) % 2]] as const);
-  const done = [
+test("a violation that needs many operations shows only the last ones", () => {
+  const toggles = Array.from({ length: 30 }, (_, i) => ["cas", [i % 2, (i + 1) % 2]] as const);
+  const calls = [
     ["write", 0] as const,
-    ...turns,
+    ...toggles,
     ["cas", [0, 1]] as const,
     ["cas", [0, 1]] as const,
   ];
   // The last two overlap, so that only a search finds that they cannot both succeed.
-  const history = done.map(([f, value], i) => ({
+  const history = calls.map(([f, value], i) => ({
     process: i,
     f,
     value,
@@ -95,7 +95,7 @@ test("the register's own search agrees with the general one on longer histories"
   for (let seed = 0; seed < Number(process.env.SEEDS ?? (isLarge ? 3_000 : 100)); seed++) {
     const history = randomHistory(seed, { unique: false, cas: true, clients: 5, operations: 30 });
     const { verdict } = checkOperations(history, { model, consistency: "linearizable" }, String);
-    // Without the shortcut for stale reads, which would decide most violations.
+    // This bypasses the shortcut for stale reads, which would decide most violations.
     const { kind } = searchOrder(
       dropUnobservedWrites(groupIntoRegisters(history, null)[0].accesses),
       Budget.unlimited(),

@@ -6,9 +6,9 @@ import {
   type HistoryEvent,
   type Json,
 } from "../../../checker/index.ts";
-import { randomOf } from "./random-history.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 
-const inTurn = (...operations: (readonly [f: string, value?: Json])[]): HistoryEvent[] =>
+const sequential = (...operations: (readonly [f: string, value?: Json])[]): HistoryEvent[] =>
   operations.map(([f, value = null], i) => ({
     process: 0,
     f,
@@ -21,21 +21,25 @@ const transfer = ["transfer", { from: 0, to: 1, amount: 3 }] as const;
 const rewrite = ["txn", [["write", "x", 1]]] as const;
 
 test.each([
-  ["mutex", "holds", inTurn(["acquire"], ["release"], ["acquire"])],
-  ["mutex", "violated", inTurn(["acquire"], ["acquire"])],
-  ["counter", "holds", inTurn(["add", 2], ["add", 2], ["read", 4])],
-  ["counter", "violated", inTurn(["add", 2], ["add", 2], ["read", 2])],
-  ["set", "holds", inTurn(["add", 2], ["add", 2], ["read", [2]])],
-  ["bank", "holds", inTurn(["read", [5, 5]], transfer, ["read", { 0: 2, 1: 8 }])],
-  ["bank", "violated", inTurn(["read", [5, 5]], transfer, ["read", [2, 5]])],
-  ["bank", "violated", inTurn(["read", [2, 5]], transfer, ["read", [-1, 8]])],
-  ["string-append", "holds", inTurn(["get", ""], ["append", "a"], ["append", "b"], ["get", "ab"])],
-  ["string-append", "violated", inTurn(["append", "a"], ["append", "b"], ["get", "ba"])],
-  ["queue", "violated", inTurn(["enqueue", 1], ["enqueue", 2], ["drain", [1]])],
-  ["queue", "violated", inTurn(["enqueue", 1], ["enqueue", 2], ["drain", [2, 1]])],
-  ["multi-register", "holds", inTurn(["txn", [["read", "x", 0]]], rewrite, rewrite)],
-  ["multi-register", "violated", inTurn(rewrite, rewrite, ["txn", [["read", "x", 0]]])],
-])("a history of a %s is recognized: %s", (model, verdict, history) => {
+  ["mutex", "holds", sequential(["acquire"], ["release"], ["acquire"])],
+  ["mutex", "violated", sequential(["acquire"], ["acquire"])],
+  ["counter", "holds", sequential(["add", 2], ["add", 2], ["read", 4])],
+  ["counter", "violated", sequential(["add", 2], ["add", 2], ["read", 2])],
+  ["set", "holds", sequential(["add", 2], ["add", 2], ["read", [2]])],
+  ["bank", "holds", sequential(["read", [5, 5]], transfer, ["read", { 0: 2, 1: 8 }])],
+  ["bank", "violated", sequential(["read", [5, 5]], transfer, ["read", [2, 5]])],
+  ["bank", "violated", sequential(["read", [2, 5]], transfer, ["read", [-1, 8]])],
+  [
+    "string-append",
+    "holds",
+    sequential(["get", ""], ["append", "a"], ["append", "b"], ["get", "ab"]),
+  ],
+  ["string-append", "violated", sequential(["append", "a"], ["append", "b"], ["get", "ba"])],
+  ["queue", "violated", sequential(["enqueue", 1], ["enqueue", 2], ["drain", [1]])],
+  ["queue", "violated", sequential(["enqueue", 1], ["enqueue", 2], ["drain", [2, 1]])],
+  ["multi-register", "holds", sequential(["txn", [["read", "x", 0]]], rewrite, rewrite)],
+  ["multi-register", "violated", sequential(rewrite, rewrite, ["txn", [["read", "x", 0]]])],
+])("checkHistory infers the model %s and gives the verdict %s", (model, verdict, history) => {
   expect(checkHistory(history)).toMatchObject({ model, verdict });
 });
 
@@ -50,15 +54,15 @@ test.each(["fail", "info"] as const)(
   },
 );
 
-test("values that JSON would merge stay apart, or are refused", () => {
-  const verdictOf = (written: unknown, read: unknown) =>
-    checkHistory(inTurn(["write", written as Json], ["read", read as Json])).verdict;
-  expect(verdictOf(new Set([1, 2]), new Set([2, 1]))).toBe("holds");
-  expect(verdictOf(new Set([1]), new Set([2]))).toBe("violated");
-  expect(verdictOf(new Map([[1, 2]]), new Map([[1, 3]]))).toBe("violated");
-  expect(verdictOf(2n ** 53n, 2n ** 53n + 1n)).toBe("violated");
-  expect(() => verdictOf(1, Number.NaN)).toThrow("event 2: NaN is not a JSON value");
-  expect(() => verdictOf(1, Promise.resolve(1))).toThrow("event 2: a value is a promise");
+test("values that JSON would merge stay apart, or are rejected", () => {
+  const getVerdict = (written: unknown, read: unknown) =>
+    checkHistory(sequential(["write", written as Json], ["read", read as Json])).verdict;
+  expect(getVerdict(new Set([1, 2]), new Set([2, 1]))).toBe("holds");
+  expect(getVerdict(new Set([1]), new Set([2]))).toBe("violated");
+  expect(getVerdict(new Map([[1, 2]]), new Map([[1, 3]]))).toBe("violated");
+  expect(getVerdict(2n ** 53n, 2n ** 53n + 1n)).toBe("violated");
+  expect(() => getVerdict(1, Number.NaN)).toThrow("event 2: NaN is not a JSON value");
+  expect(() => getVerdict(1, Promise.resolve(1))).toThrow("event 2: a value is a promise");
 });
 
 const stack: CustomModel<readonly Json[]> = {
@@ -71,10 +75,10 @@ const stack: CustomModel<readonly Json[]> = {
 };
 
 test("a custom model decides the verdict", () => {
-  const popping = (value: number) =>
-    checkHistory(inTurn(["push", 1], ["push", 2], ["pop", value]), { model: stack });
-  expect(popping(2)).toMatchObject({ verdict: "holds", model: "stack" });
-  expect(popping(1)).toMatchObject({
+  const checkPop = (value: number) =>
+    checkHistory(sequential(["push", 1], ["push", 2], ["pop", value]), { model: stack });
+  expect(checkPop(2)).toMatchObject({ verdict: "holds", model: "stack" });
+  expect(checkPop(1)).toMatchObject({
     verdict: "violated",
     violations: [{ operations: [{ id: 0 }, { id: 1 }, { id: 2 }] }],
   });
@@ -86,9 +90,9 @@ test.each([
   ["its step changes the state", { isReadOnly: () => true }],
   ["holds a Date. Give the model a stateKey", { initial: new Date(0) }],
   ['unknown member "init"', { init: [] }],
-])("a mistake in a custom model is an error: %s", (message, mistake) => {
-  const model = { ...stack, ...mistake } as unknown as typeof stack;
-  expect(() => checkHistory(inTurn(["push", 1]), { model })).toThrow(message);
+])("an invalid custom model is rejected: %s", (message, overrides) => {
+  const model = { ...stack, ...overrides } as unknown as typeof stack;
+  expect(() => checkHistory(sequential(["push", 1]), { model })).toThrow(message);
 });
 
 test.each([
@@ -100,9 +104,9 @@ test.each([
     "the function that computes the model's next state",
     { step: () => [true, Promise.resolve([])], stateKey: String },
   ],
-])("a promise from a custom model is rejected: %s", (callback, mistake) => {
-  const model = { ...stack, ...mistake } as unknown as typeof stack;
-  expect(() => checkHistory(inTurn(["push", 1]), { model })).toThrow(
+])("a promise from a custom model is rejected: %s", (callback, overrides) => {
+  const model = { ...stack, ...overrides } as unknown as typeof stack;
+  expect(() => checkHistory(sequential(["push", 1]), { model })).toThrow(
     `${callback} returned a promise, but it must be synchronous`,
   );
 });
@@ -121,7 +125,7 @@ test("a part that cannot be decided does not hide a violation in another", () =>
 });
 
 test("many transfers of unknown outcome are not tried in every combination", () => {
-  const random = randomOf(1);
+  const random = seededRandom(1);
   const lost = Array.from({ length: 40 }, (_, i) => ({
     process: `lost${i}`,
     f: "transfer",

@@ -1,33 +1,26 @@
-// Small random histories of a register: some come from a real order of operations, and some have a result that was changed.
+// Generates small histories of a register. Some are correct, and some have a corrupted result.
 import type { Operation } from "../../../checker/history/operation.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 
-export const randomOf = (seed: number) => {
-  let state = seed * 2_654_435_761 + 1;
-  return (below: number): number => {
-    state = (Math.imul(state ^ (state >>> 15), 0x2c1b3c6d) + 0x9e3779b9) | 0;
-    return ((state ^ (state >>> 13)) >>> 0) % below;
-  };
-};
-
-interface Kind {
+interface HistoryOptions {
   readonly clients: number;
   readonly operations: number;
-  /** Values are written once; else there are only three. */
+  /** Whether each value is written only once. Otherwise there are three values. */
   readonly unique: boolean;
   readonly cas: boolean;
 }
 
-/** Each operation takes effect at some moment while it is pending, now and then by a wrong value. */
+/** Each operation takes effect while it is pending. A few return a wrong result. */
 export const randomHistory = (
   seed: number,
-  { clients, operations, unique, cas }: Kind,
+  { clients, operations, unique, cas }: HistoryOptions,
 ): Operation[] => {
-  const random = randomOf(seed);
+  const random = seededRandom(seed);
   const pending = new Map<number, { -readonly [K in keyof Operation]: Operation[K] }>();
   const done = new Set<number>();
   const all: Operation[] = [];
   let [value, clock, written] = [null as number | null, 0, 0];
-  const fresh = () => (unique ? ++written : random(3));
+  const nextValue = () => (unique ? ++written : random(3));
   while (all.length < operations || pending.size > 0) {
     const client = random(clients);
     const open = pending.get(client);
@@ -35,12 +28,12 @@ export const randomHistory = (
       if (all.length === operations) continue;
       const f = ["read", "write", cas ? "cas" : "read"][random(3)];
       const expected = unique ? random(written + 1) : random(3);
-      const given = f === "read" ? null : f === "write" ? fresh() : [expected, fresh()];
+      const input = f === "read" ? null : f === "write" ? nextValue() : [expected, nextValue()];
       const started = {
         id: all.length,
         process: `${client}.${all.length}`,
         f,
-        value: given,
+        value: input,
         outcome: "info" as const,
         start: clock++,
         end: Infinity,

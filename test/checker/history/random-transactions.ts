@@ -1,7 +1,7 @@
 // Random histories of transactions: small ones with every kind of anomaly, and large ones from a simulated database.
 import type { Operation } from "../../../checker/history/operation.ts";
-import { conflict, type Step, type Txn, valuesAfter, writesOf } from "./isolation-brute-force.ts";
-import { randomOf } from "./random-history.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
+import { conflict, listWrites, type Step, type Txn, valuesAfter } from "./isolation-brute-force.ts";
 
 export type TxnModel = "list-append" | "rw-register";
 
@@ -22,7 +22,7 @@ export const toOperations = (txns: Txn[]): Operation[] =>
       lines: [id + 1],
     }));
 
-const readOf = (model: TxnModel, values: number[]) =>
+const toReadResult = (model: TxnModel, values: number[]) =>
   model === "list-append" ? values : (values.at(-1) ?? null);
 
 /**
@@ -30,7 +30,7 @@ const readOf = (model: TxnModel, values: number[]) =>
  * has only blind writers and then readers, which leaves the version order open.
  */
 export const smallHistory = (seed: number, model: TxnModel, maxSize: number): Txn[] => {
-  const next = randomOf(seed + 1);
+  const next = seededRandom(seed + 1);
   const isBlind = seed % 2 === 0;
   const keys = ["x", "y", "z"].slice(0, isBlind ? 2 + next(2) : 1 + next(3));
   const [isCausal, hasFailures] = [next(2) === 0, next(2) === 0];
@@ -67,9 +67,9 @@ export const smallHistory = (seed: number, model: TxnModel, maxSize: number): Tx
     );
     steps.forEach((step, i) => {
       if (step[0] === "r")
-        step[2] = readOf(model, [
+        step[2] = toReadResult(model, [
           ...valuesAfter(visible, step[1]),
-          ...writesOf(steps.slice(0, i), step[1]),
+          ...listWrites(steps.slice(0, i), step[1]),
         ]);
     });
     seen.set(txn, visible);
@@ -86,7 +86,7 @@ export const smallHistory = (seed: number, model: TxnModel, maxSize: number): Tx
         0,
         ...(next(2) === 0 ? values.splice(-1) : [1 + next(lastValue + 1)]),
       );
-    corrupted[2] = readOf(model, values.slice(0, next(values.length + 2)));
+    corrupted[2] = toReadResult(model, values.slice(0, next(values.length + 2)));
   }
   return txns;
 };
@@ -105,7 +105,7 @@ export const simulateDatabase = (
   seed: number,
   { model, hasSnapshots, transactions, clients, keys }: Workload,
 ): Txn[] => {
-  const next = randomOf(seed + 1);
+  const next = seededRandom(seed + 1);
   const store = new Map<string, number[]>();
   const writeCounts = new Array<number>(keys).fill(0);
   const txns: Txn[] = [];
@@ -131,7 +131,7 @@ export const simulateDatabase = (
       const commits = !hasConflict && (!isTimedOut || next(2) === 0);
       for (const step of commits ? steps : []) {
         const values = snapshot.get(step[1]) ?? [];
-        if (step[0] === "r") step[2] = readOf(model, values);
+        if (step[0] === "r") step[2] = toReadResult(model, values);
         else for (const map of [snapshot, store]) map.set(step[1], [...values, step[2]]);
       }
       yield;

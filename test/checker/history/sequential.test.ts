@@ -9,18 +9,18 @@ import {
   readYourWrites,
   sequentiallyConsistent,
 } from "../../../specs/histories/consistency.ts";
-import { randomOf } from "./random-history.ts";
+import { seededRandom } from "../../support/seeded-random.ts";
 
 type Call = { readonly f: string; readonly key: string; readonly value: number };
 
-/** Clients that read from copies which are late, and may change the copy. */
-const random = (
+/** Generates a history of clients that read from lagging replicas, and may switch replicas. */
+const generateHistory = (
   seed: number,
   { keys, unique }: { readonly keys: number; readonly unique: boolean },
 ): Operation[] => {
-  const next = randomOf(seed);
+  const next = seededRandom(seed);
   const versions: number[][] = Array.from({ length: keys }, () => [0]);
-  const shown = new Map<string, number>();
+  const lastSeenVersion = new Map<string, number>();
   return Array.from({ length: 7 }, (_, id) => {
     const process = String(next(3));
     const key = next(keys);
@@ -36,7 +36,7 @@ const random = (
     if (next(5) < 2) {
       const value = unique ? id + 1 : 1 + next(2);
       versions[key].push(value);
-      if (next(3) > 0) shown.set(`${process} ${key}`, versions[key].length - 1);
+      if (next(3) > 0) lastSeenVersion.set(`${process} ${key}`, versions[key].length - 1);
       return {
         ...common,
         f: "write",
@@ -44,17 +44,17 @@ const random = (
         ...(next(8) === 0 ? { outcome: "info" as const, end: Infinity } : {}),
       };
     }
-    const least = next(6) === 0 ? 0 : (shown.get(`${process} ${key}`) ?? 0);
-    const at = least + next(versions[key].length - least);
-    shown.set(`${process} ${key}`, at);
+    const oldest = next(6) === 0 ? 0 : (lastSeenVersion.get(`${process} ${key}`) ?? 0);
+    const at = oldest + next(versions[key].length - oldest);
+    lastSeenVersion.set(`${process} ${key}`, at);
     return { ...common, f: "read", value: versions[key][at] };
   });
 };
 
-const asSpec = (history: readonly Operation[]) =>
+const toSpecHistory = (history: readonly Operation[]) =>
   history.map(({ id, process, f, key, value, outcome, start }) => ({
     id,
-    // What follows an operation of unknown outcome does not wait for it.
+    // Later operations do not wait for one of unknown outcome.
     client: process,
     call: { f, key: String(key), value: value as number },
     result: outcome === "ok" ? { value: f === "read" ? (value as number) : -1 } : undefined,
@@ -72,36 +72,37 @@ const registers = {
 test.each([
   ["one key", { keys: 1, unique: true }],
   ["two keys", { keys: 2, unique: true }],
-  ["two keys and values that come again", { keys: 2, unique: false }],
+  ["two keys and repeated values", { keys: 2, unique: false }],
 ])(
-  "random histories with %s are sequentially consistent where the definition says so",
+  "the sequential consistency check agrees with the definition on histories with %s",
   (_, kind) => {
-    const answers = [0, 0];
+    const verdictCounts = [0, 0];
     for (let seed = 0; seed < Number(process.env.SEEDS ?? 300); seed++) {
-      const history = random(seed, kind);
-      const expected = sequentiallyConsistent(asSpec(history), registers);
+      const history = generateHistory(seed, kind);
+      const expected = sequentiallyConsistent(toSpecHistory(history), registers);
       const found = findSequentialViolation(groupIntoRegisters(history, 0), Budget.unlimited());
       expect(found, `seed ${seed}`).not.toBe("unknown");
       expect(found === undefined, `seed ${seed}`).toBe(expected);
-      // Operations are looked at in groups, too, in which they stand in any order.
+      // The order of the input must not matter, because the checker also regroups operations.
       expect(
         findSequentialViolation(groupIntoRegisters(history.toReversed(), 0), Budget.unlimited()) ===
           undefined,
         `seed ${seed}, reversed`,
       ).toBe(expected);
-      answers[Number(expected)]++;
-      // What is shown is wrong by itself.
+      verdictCounts[Number(expected)]++;
+      // The reported operations must be a violation on their own.
       if (typeof found === "object")
-        expect(sequentiallyConsistent(asSpec(found.operations), registers), `seed ${seed}`).toBe(
-          false,
-        );
+        expect(
+          sequentiallyConsistent(toSpecHistory(found.operations), registers),
+          `seed ${seed}`,
+        ).toBe(false);
     }
-    expect(Math.min(...answers)).toBeGreaterThan(20);
+    expect(Math.min(...verdictCounts)).toBeGreaterThan(20);
   },
 );
 
 /** Whether the definition holds for some order of all writes. */
-const inSomeOrder = (
+const holdsInSomeOrder = (
   writes: readonly string[],
   holds: (order: readonly string[]) => boolean,
 ): boolean => {
@@ -116,20 +117,22 @@ test.each([
   ["read-your-writes", readYourWrites],
   ["monotonic-reads", monotonicReads],
 ] as const)(
-  "%s: random histories are judged as the definition judges them with the best order of writes",
+  "the %s check holds exactly if the definition holds for some order of writes",
   (name, definition) => {
-    const answers = [0, 0];
+    const verdictCounts = [0, 0];
     for (let seed = 0; seed < Number(process.env.SEEDS ?? 400); seed++) {
-      const made = random(seed, { keys: 1, unique: true });
-      const history = made.map((one): Operation => ({ ...one, outcome: "ok", end: one.start + 1 }));
-      const operations = asSpec(history);
+      const generated = generateHistory(seed, { keys: 1, unique: true });
+      const history = generated.map(
+        (one): Operation => ({ ...one, outcome: "ok", end: one.start + 1 }),
+      );
+      const operations = toSpecHistory(history);
       const isUpdate = ({ call }: { call: Call }) => call.f === "write";
       const ids = operations.filter(isUpdate).map(({ id }) => String(id));
-      const expected = inSomeOrder(ids, (order) => {
+      const expected = holdsInSomeOrder(ids, (order) => {
         const precedes = (one: { id: number }, other: { id: number }) =>
           order.indexOf(String(one.id)) < order.indexOf(String(other.id));
         // A client's own writes are versions in the order in which it made them.
-        const isKept = operations.every((one) =>
+        const keepsClientOrder = operations.every((one) =>
           operations.every(
             (two) =>
               !isUpdate(one) ||
@@ -140,14 +143,14 @@ test.each([
           ),
         );
         return (
-          (name === "monotonic-reads" || isKept) &&
+          (name === "monotonic-reads" || keepsClientOrder) &&
           definition(operations, registers, { isUpdate, precedes })
         );
       });
       const all = groupIntoRegisters(history, 0);
       expect(findSessionViolation(all, name, String) === undefined, `seed ${seed}`).toBe(expected);
-      answers[Number(expected)]++;
+      verdictCounts[Number(expected)]++;
     }
-    expect(Math.min(...answers)).toBeGreaterThan(10);
+    expect(Math.min(...verdictCounts)).toBeGreaterThan(10);
   },
 );

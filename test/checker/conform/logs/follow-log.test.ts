@@ -13,14 +13,14 @@ import {
   setOf,
   spec,
 } from "../../../../specs/language/index.ts";
-import { randomOf } from "../../history/random-history.ts";
+import { seededRandom } from "../../../support/seeded-random.ts";
 import { inBatches, logged, randomRun } from "./logs.ts";
 
 const three = instance(twoPhaseCommit, { resourceManagers: 3 });
 
 test("what a run of the spec logs is followed, whatever it leaves out", async () => {
   for (let seed = 0; seed < 20; seed++) {
-    const random = randomOf(seed);
+    const random = seededRandom(seed);
     const events = randomRun(three, 30, random).map(({ does, args, after = {} }): LogEvent => {
       const some = Object.fromEntries(Object.entries(after).filter(() => random(2) === 0));
       return {
@@ -75,7 +75,7 @@ const locally = (event: LogEvent): LogEvent => {
 
 test("logs of several nodes are followed in any order that fits", async () => {
   for (let seed = 0; seed < 20; seed++) {
-    const events = randomRun(three, 40, randomOf(seed)).map(locally);
+    const events = randomRun(three, 40, seededRandom(seed)).map(locally);
     const files = ["rm3", "tm", "rm1", "rm2"].map((node) =>
       events.filter((event) => event.node === node),
     );
@@ -164,7 +164,7 @@ const writers = instance(
 );
 
 test("long logs are followed in memory that does not grow, and a mistake far on is found", async () => {
-  const events = randomRun(writers, 10_000, randomOf(1)).map(
+  const events = randomRun(writers, 10_000, seededRandom(1)).map(
     (event): LogEvent => ({ does: event.does as string, args: event.args ?? {} }),
   );
   const alone = await followLog(writers, inBatches(logged(events), 500), {});

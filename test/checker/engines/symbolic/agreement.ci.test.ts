@@ -16,7 +16,7 @@ const numRuns = Number(process.env.QUORATE_RUNS ?? (isLarge ? 100 : 2));
 const seed = Number(process.env.QUORATE_SEED ?? 1);
 const REFERENCE = { engine: "reference", states: isLarge ? 1_000 : 100 } as const;
 
-test("random specs that use every type", async () => {
+test("the engines agree on random specs that use every type", async () => {
   let compared = 0;
   await fc.assert(
     fc.asyncProperty(plans, fc.boolean(), async (plan, keepGoing) => {
@@ -27,7 +27,7 @@ test("random specs that use every type", async () => {
   expect(compared).toBeGreaterThanOrEqual(numRuns / 2);
 });
 
-test("random specs of loosely coupled processes", async () => {
+test("the engines agree on random specs of loosely coupled processes", async () => {
   let compared = 0;
   for (let i = 0; i < 4 * numRuns; i++) {
     const options = { keepGoing: i % 2 === 0 };
@@ -36,15 +36,19 @@ test("random specs of loosely coupled processes", async () => {
   expect(compared).toBeGreaterThan(numRuns);
 });
 
-describe.runIf(isLarge)("specs that hold every construct of the language", () => {
-  const specimens = [...values, ...nested, ...sets, ...networks, ...wideNetworks, ...parameters];
-  let compared = 0;
-  test.for(specimens)("$target", async (instance, { skip }) => {
-    if (!(await compareIfFinished(instance, { states: 20_000 }))) skip("an engine does not finish");
-    compared++;
-  });
+describe.runIf(isLarge)(
+  "the engines agree on specs that use every construct of the language",
+  () => {
+    const specimens = [...values, ...nested, ...sets, ...networks, ...wideNetworks, ...parameters];
+    let compared = 0;
+    test.for(specimens)("$target", async (instance, { skip }) => {
+      if (!(await compareIfFinished(instance, { states: 20_000 })))
+        skip("an engine does not finish");
+      compared++;
+    });
 
-  test("most of them were compared", () => {
-    expect(compared).toBeGreaterThan(specimens.length / 2);
-  });
-});
+    test("both engines finish more than half of the specs", () => {
+      expect(compared).toBeGreaterThan(specimens.length / 2);
+    });
+  },
+);

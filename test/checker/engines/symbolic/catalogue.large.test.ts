@@ -33,7 +33,7 @@ describe.for([
     ),
     minCompared: 480,
   },
-])("default $kind", ({ all, minCompared }) => {
+])("the engines agree on the default $kind", ({ all, minCompared }) => {
   const cases = all.filter(([, { options }]) => options.default !== false);
   let compared = 0;
 
@@ -50,7 +50,7 @@ describe.for([
   });
 
   // The minimum is a little below the number that finish, so that a loss of reach is noticed.
-  test("most of them were compared", () => {
+  test("both engines finish at least the recorded number", () => {
     expect(compared).toBeGreaterThanOrEqual(minCompared);
   });
 });

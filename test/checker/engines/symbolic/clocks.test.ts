@@ -1,4 +1,4 @@
-// Waiting for a clock is told from a deadlock as in the reference engine.
+// The symbolic engine distinguishes waiting for a clock from a deadlock as the reference engine does.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { boolean, instance, range, spec } from "../../../../specs/language/index.ts";
@@ -17,7 +17,7 @@ const plans = fc.record({
   jump: fc.nat(7),
 });
 
-test("random clocks, with bounds and ticks that leave the types", async () => {
+test("the engines agree on random clocks, with bounds and ticks that leave the types", async () => {
   const verdicts = new Set<string>();
   const property = fc.asyncProperty(plans, async ({ ticks, works, isTerminal, isBeyond, jump }) => {
     const timer = spec({

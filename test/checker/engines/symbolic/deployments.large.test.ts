@@ -3,12 +3,12 @@ import { expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { DEPLOYMENTS } from "./deployments.ts";
 
-test("there are six of them", () => {
+test("the catalogue has six deployment-size instances", () => {
   expect(DEPLOYMENTS).toHaveLength(6);
 });
 
 test.for(DEPLOYMENTS)(
-  "$instance.target comes out as recorded",
+  "$instance.target is verified with the recorded counts",
   async ({ instance, properties }) => {
     const result = await check(instance, { properties, memory: 4_096 });
     expect(result, result.message).toMatchObject({

@@ -38,11 +38,12 @@ function* countUp() {
 }
 
 /** Counts the switches that are on with `note`, and fails if there are 6. */
-const tallying = (note: (tally: Tally, isOn: boolean) => boolean) => (Switch: Loose, s: Loose) => {
-  const tally = { count: 0 } as Tally;
-  Switch.every((i: Loose) => note(tally, s.on[i]));
-  return tally.count !== 6;
-};
+const createTallyInvariant =
+  (note: (tally: Tally, isOn: boolean) => boolean) => (Switch: Loose, s: Loose) => {
+    const tally = { count: 0 } as Tally;
+    Switch.every((i: Loose) => note(tally, s.on[i]));
+    return tally.count !== 6;
+  };
 
 // Each is false in one state of 64, so samples would hardly notice.
 const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
@@ -88,12 +89,12 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
     });
     return found.size !== 6;
   },
-  "a helper that writes": tallying(bump),
-  "a helper in an array": tallying((tally, isOn) => inArray[0](tally, isOn)),
-  "a helper in a map": tallying((tally, isOn) => inMap.get("bump")!(tally, isOn)),
-  "a helper behind a getter": tallying((tally, isOn) => behindGetter.bump(tally, isOn)),
-  "a bound helper": tallying(bump.bind(undefined)),
-  "Object.assign under another name": tallying(
+  "a helper that writes": createTallyInvariant(bump),
+  "a helper in an array": createTallyInvariant((tally, isOn) => inArray[0](tally, isOn)),
+  "a helper in a map": createTallyInvariant((tally, isOn) => inMap.get("bump")!(tally, isOn)),
+  "a helper behind a getter": createTallyInvariant((tally, isOn) => behindGetter.bump(tally, isOn)),
+  "a bound helper": createTallyInvariant(bump.bind(undefined)),
+  "Object.assign under another name": createTallyInvariant(
     (tally, isOn) => assign(tally, { count: tally.count + Number(isOn) }) === tally,
   ),
   "a method of an object that is passed on": (Switch, s) => {
@@ -202,19 +203,24 @@ const invariants: Record<string, (Switch: Loose, s: Loose) => boolean> = {
     }),
 };
 
-test.for(Object.entries(invariants))("the result is right with %s", async ([, holds]) => {
-  const one = switches(6, (Switch) => ({ invariants: { holds: (s: Loose) => holds(Switch, s) } }));
-  for (const tuning of [SATURATION_FIRST, SUMS_FIRST]) {
-    const result = await check(one, { engine: "symbolic", ...tuning });
-    expect(result.properties.holds, result.message).toMatchObject({
-      verdict: "violated",
-      depth: 7,
-    });
-  }
-});
+test.for(Object.entries(invariants))(
+  "the violation is found in an invariant with %s",
+  async ([, holds]) => {
+    const one = switches(6, (Switch) => ({
+      invariants: { holds: (s: Loose) => holds(Switch, s) },
+    }));
+    for (const tuning of [SATURATION_FIRST, SUMS_FIRST]) {
+      const result = await check(one, { engine: "symbolic", ...tuning });
+      expect(result.properties.holds, result.message).toMatchObject({
+        verdict: "violated",
+        depth: 7,
+      });
+    }
+  },
+);
 
 describe("a callback that writes to the state", () => {
-  const noting = (getAction: (note: (s: Loose) => boolean) => object) =>
+  const createWritingSpec = (getAction: (note: (s: Loose) => boolean) => object) =>
     switches(3, (Switch) => ({
       state: { seen: setOf(Switch), count: range(0, 3) },
       init: { seen: [], count: 0 },
@@ -230,12 +236,12 @@ describe("a callback that writes to the state", () => {
     }));
 
   test("takes effect in an effect", async () => {
-    const one = noting((note) => ({ effect: (s: Loose) => void note(s) }));
+    const one = createWritingSpec((note) => ({ effect: (s: Loose) => void note(s) }));
     expect(await compareEngines(one, { engine: "reference" })).toMatchObject({ states: 15 });
   });
 
   test("is an error in a guard", async () => {
-    const one = noting((note) => ({ guard: note, effect: () => {} }));
+    const one = createWritingSpec((note) => ({ guard: note, effect: () => {} }));
     expect(await compareEngines(one, { engine: "reference" })).toMatchObject({ verdict: "error" });
   });
 });

@@ -9,7 +9,7 @@ import { expectSameResult, SUMS_FIRST } from "./compare.ts";
 import { switches } from "./switches.ts";
 
 test("a ranking function over many processes is decided, and can fail", async () => {
-  const rising = (weigh: (i: number) => number) =>
+  const createRanked = (weigh: (i: number) => number) =>
     switches(40, (Switch) => {
       const rank = (s: Loose) => {
         let sum = 0;
@@ -25,7 +25,7 @@ test("a ranking function over many processes is decided, and can fail", async ()
   const options = { engine: "symbolic", ...SUMS_FIRST } as const;
   expect(
     await check(
-      rising((i) => i),
+      createRanked((i) => i),
       options,
     ),
   ).toMatchObject({
@@ -33,7 +33,7 @@ test("a ranking function over many processes is decided, and can fail", async ()
     states: 2 ** 40,
   });
   const { properties } = await check(
-    rising((i) => 38 - i),
+    createRanked((i) => 38 - i),
     options,
   );
   expect(properties.rises).toMatchObject({ verdict: "violated", depth: 2 });
@@ -95,7 +95,7 @@ const createProperties = (Switch: Loose, statements: readonly string[]) =>
     };`,
   )(Switch);
 
-test("random arithmetic", async () => {
+test("merged sums agree with the compiled engine on random arithmetic", async () => {
   const compare = async (statements: string[]) => {
     const one = switches(2, (Switch) => {
       const { steps, probe } = createProperties(Switch, statements);

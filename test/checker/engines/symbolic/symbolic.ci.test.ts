@@ -1,4 +1,4 @@
-// What is particular to the symbolic engine: its limits, its refusals, and specs that could mislead it.
+// Tests the symbolic engine's limits, its unsupported options, and specs that could mislead it.
 import { describe, expect, test } from "vitest";
 import { check } from "../../../../checker/check/check.ts";
 import { type EngineOptions, SYMBOLIC_TUNING_OPTION } from "../../../../checker/check/engine.ts";
@@ -62,7 +62,7 @@ test("an instance can name the engine", async () => {
 });
 
 test.for([{ symmetry: true }, { workers: 2 }, { hash: true }, { checkpoint: "folder" }])(
-  "%o is refused",
+  "the option %o is rejected",
   async (options) => {
     const { verdict, message } = await checkSymbolically(switches(1), options);
     expect(verdict).toBe("error");
@@ -92,7 +92,7 @@ test("a state may have more bits than the call stack has frames", async () => {
   expect(result).toMatchObject({ verdict: "violated", states: 2, generated: 3 });
 });
 
-describe("the rules of the language are enforced in a single state of many", () => {
+describe("the rules of the language are enforced even if only one state breaks them", () => {
   const whenAllOn = (Switch: Loose, effect: (s: Loose) => void) => ({
     last: { guard: (s: Loose) => Switch.every((i: Loose) => s.on[i]), effect },
   });

@@ -1,4 +1,4 @@
-// Whatever somebody records gets a result, or an error that says what is wrong with it.
+// Any history, however malformed, gets a verdict or a SpecError.
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { listConsistencyLevels, MODEL_NAMES } from "../../../checker/history/models.ts";
@@ -37,7 +37,7 @@ const value = fc.oneof(
   fc.array(step, { maxLength: 3 }),
   fc.constant({ a: 1 }),
 );
-const eventOf = (model: HistoryModel) =>
+const arbitraryEvent = (model: HistoryModel) =>
   fc
     .record(
       {
@@ -47,19 +47,19 @@ const eventOf = (model: HistoryModel) =>
         value,
         type: fc.constantFrom("ok", "fail", "info"),
         start: fc.nat(20),
-        lasts: fc.nat(10),
+        duration: fc.nat(10),
       },
-      { requiredKeys: ["process", "f", "start", "lasts"] },
+      { requiredKeys: ["process", "f", "start", "duration"] },
     )
-    .map(({ lasts, ...rest }) => ({ ...rest, end: rest.start + lasts }));
+    .map(({ duration, ...rest }) => ({ ...rest, end: rest.start + duration }));
 
 const histories = fc
   .constantFrom(...MODEL_NAMES)
   .chain((model) =>
-    fc.tuple(fc.constant(model), fc.array(eventOf(model), { minLength: 1, maxLength: 8 })),
+    fc.tuple(fc.constant(model), fc.array(arbitraryEvent(model), { minLength: 1, maxLength: 8 })),
   );
 
-test("random events of every model are judged, or refused with a reason", () => {
+test("random events of every model get a verdict or a SpecError", () => {
   fc.assert(
     fc.property(histories, ([model, events]) => {
       try {
@@ -75,7 +75,7 @@ test("random events of every model are judged, or refused with a reason", () => 
   );
 });
 
-test("a set's read that did not come back says nothing, though others did and elements are removed", () => {
+test("a timed-out read of a set with removals is not a violation", () => {
   const at = { start: 0, end: 0 };
   const events: HistoryEvent[] = [
     { process: 0, f: "read", value: [], ...at },
