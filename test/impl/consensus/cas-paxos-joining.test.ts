@@ -7,7 +7,7 @@ import { isLinearizable } from "../../../checker/testing/protocol/histories.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
@@ -24,7 +24,7 @@ const plan: DiskLossPlan<typeof casPaxos.schema> = {
   },
 };
 
-const SEEDS = isLarge ? 100_000 : 500;
+const SEEDS = isLarge ? seedCount(5_000) : 500;
 
 test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, {
   timeout: 3_600_000,

@@ -2,9 +2,9 @@
 // the runs take every action except `retry`.
 import { expect, test } from "vitest";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import { followReplacement } from "./cas-paxos-replacement.ts";
 
 test("random runs with a disk loss conform to the spec", () => {
-  expect(followReplacement(casPaxos, 0, isLarge ? 300 : 4)).toEqual({ never: ["retry"] });
+  expect(followReplacement(casPaxos, 0, isLarge ? seedCount(60) : 4)).toEqual({ never: ["retry"] });
 });

@@ -1,11 +1,11 @@
 // Checks CASPaxos against a linearizable register: in every interleaving (`explored`), along the
 // spec's transitions (`toured`), in random runs with faults (`simulated`) and as real processes.
 
-import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos as spec } from "../../../specs/consensus/cas-paxos.ts";
 import { register, registerCommand } from "../kit/register.ts";
 import { casPaxos, mutants } from "./cas-paxos.mutants.ts";
+import { testTable } from "../kit/conformance.ts";
 
 // Two puts would not be enough, because a lost put looks like an overwritten one.
 const requests = [
@@ -21,7 +21,7 @@ const race = (nodes: number) =>
   }) as const;
 const module = new URL("./cas-paxos.mutants.ts", import.meta.url);
 
-conformance({
+testTable({
   protocol: casPaxos,
   spec,
   mapping: (target, { nodes }) => casPaxosMapping(nodes, ["a", "b"], plan)(target),

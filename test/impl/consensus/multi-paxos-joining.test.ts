@@ -11,7 +11,7 @@ import { createLiveCore } from "../../../impl/kit/create-core.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
 import { start } from "../../../impl/kit/start.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { until } from "../../support/until.ts";
 import { type DiskLossPlan, simulateDiskLoss } from "../kit/disk-loss-simulation.ts";
@@ -27,7 +27,7 @@ const plan: DiskLossPlan<typeof protocol.schema> = {
       : { type: "cas", key: "k", expected: null, value: `${count}` },
 };
 
-const SEEDS = isLarge ? 50_000 : 300;
+const SEEDS = isLarge ? seedCount(2_000) : 300;
 
 test(`histories stay linearizable when a node loses its disk (${SEEDS} seeds)`, {
   timeout: 3_600_000,

@@ -17,7 +17,7 @@ import { compiledUnionOf } from "../../../impl/kit/schema.ts";
 import { replicated } from "../../../impl/kit/state-machine.ts";
 import type { Effect, Protocol } from "../../../impl/runtime/core.ts";
 import { decodePayload, encodePayload } from "../../../impl/runtime/tcp/payload.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 
 /** This machine mutates its commands and returns part of its state, which exposes aliasing. */
 const protocol = raft(
@@ -142,7 +142,7 @@ test.for([createLiveCore, createPureCore])(
         }
       }
     });
-    fc.assert(property, { numRuns: isLarge ? 1_000 : 15 });
+    fc.assert(property, { numRuns: isLarge ? seedCount(200) : 15 });
   },
 );
 

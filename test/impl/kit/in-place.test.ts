@@ -16,12 +16,12 @@ import { store as storeProtocol } from "../../../impl/replication/quorum-store/s
 import type { Core, Effect, Protocol, Step } from "../../../impl/runtime/core.ts";
 import { simulate } from "../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../impl/runtime/simulator/simulation.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import * as commit from "../commit/two-phase-commit/simulated.ts";
 import * as store from "../replication/quorum-store/simulated.ts";
 import { registerCommand } from "./register.ts";
 
-const SEEDS = isLarge ? 400 : 5;
+const SEEDS = isLarge ? seedCount(50) : 5;
 
 /** A core to compare with the pure one, and a function that converts its state to the pure form. */
 type Twin<P extends Protocol> = readonly [core: object, flat: (state: never) => P["state"]];

@@ -1,6 +1,5 @@
 // `conformance`, with one more test that records the `followed` rows for docs/explanation/tables/conformance.md.
 import { expect, test } from "vitest";
-import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import { buildClientScene, followInSpec } from "../../../checker/testing/protocol/followed.ts";
 import type { AnyTable } from "../../../checker/testing/protocol/rows.ts";
 import type { ConformanceTable } from "../../../checker/testing/protocol/table.ts";
@@ -13,6 +12,7 @@ import {
   summarizeCoverage,
   trackViews,
 } from "../../spec-coverage.ts";
+import { testTable } from "./conformance.ts";
 
 /** Here `neverTaken` has the actions that no row requires. Runs may still take them. */
 export interface FollowedRecord extends CoverageRecord {
@@ -36,7 +36,7 @@ export const recordedConformance = <W extends Schema, S, State, C, D extends Any
   name: string,
   table: ConformanceTable<W, S, State, C, D>,
 ): void => {
-  conformance(table);
+  testTable(table);
   // Most followed rows are marked `large`, so their record is checked along with them.
   if (isLarge)
     test(`${name}: the manual's conformance table matches the followed rows`, async () =>

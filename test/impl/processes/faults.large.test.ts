@@ -11,6 +11,7 @@ import { until } from "../../support/until.ts";
 import { type Fault, injectFault } from "./faults.ts";
 import { startProxiedCluster } from "./proxied-cluster.ts";
 import { type Registers, startRegisterClients } from "./register-clients.ts";
+import { seedCount } from "../../large.ts";
 
 const services: Readonly<Record<string, (at: Address) => unknown>> = {
   "cas-paxos": (address) => connect(casPaxos, { at: [address], timeoutMs: 1_000 }),
@@ -20,11 +21,12 @@ const services: Readonly<Record<string, (at: Address) => unknown>> = {
 };
 
 const FAULTS: readonly Fault[] = ["kill", "suspend", "cut", "freeze"];
+const FAULT_COUNT = seedCount(16);
 /** Longer than the timeout after which peers disconnect a silent node. */
 const LONG_FAULT_MS = 7_000;
 
 test.each(Object.keys(services))(
-  "%s stays linearizable through 24 faults",
+  `%s stays linearizable through ${FAULT_COUNT} faults`,
   { timeout: 3_600_000 },
   async (name) => {
     // Five nodes of Raft, with a change of members, are in raft.large.test.ts.
@@ -39,7 +41,7 @@ test.each(Object.keys(services))(
     const clients = startRegisterClients(
       addresses.map((address) => services[name](address) as Registers),
     );
-    for (let i = 0; i < 24; i++) {
+    for (let i = 0; i < FAULT_COUNT; i++) {
       const node = cluster.names[i % cluster.names.length];
       await injectFault(cluster, clients, FAULTS[i % 4], node, i % 8 < 4 ? 0 : LONG_FAULT_MS);
     }

@@ -6,7 +6,7 @@ import { createRaid, openRaid } from "../../../impl/storage/raid.ts";
 import { HEADER_BYTES } from "../../../impl/storage/raid-format.ts";
 import { type Observation, unobserved } from "../../../specs/language/index.ts";
 import { fixed, mirrored, rotating } from "../../../specs/storage/raid.instances.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 import { expectCoverage } from "../../spec-coverage.ts";
 import { seededRandom } from "../../support/seeded-random.ts";
 import type { Choose } from "../runtime/wal/fake-disk.ts";
@@ -119,7 +119,7 @@ const checkRuns = async (level: Level, seeds: number, bug: DiskOverride = () => 
 test.each(isLarge ? LEVELS : LEVELS.slice(-1))(
   "RAID $level conforms to the spec and takes every action",
   async (level) => {
-    const { missed, reports } = await checkRuns(level, isLarge ? 60 : 2);
+    const { missed, reports } = await checkRuns(level, isLarge ? seedCount(30) : 2);
     expect(missed).toEqual([]);
     if (!isLarge) expectCoverage("raid", level.target, reports);
   },

@@ -1,7 +1,6 @@
 // Each detection method (probes, a central detector, timeouts) must resolve deadlocks. Each mutant
 // is a seeded bug that the check named by `foundBy` must detect.
 
-import { conformance } from "../../../checker/testing/protocol/conformance.ts";
 import type { Scripted } from "../../../checker/testing/protocol/scripted.ts";
 import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import { deadlockDetectionMapping } from "../../../impl/transactions/deadlock-detection.mapping.ts";
@@ -13,6 +12,7 @@ import { lockManager } from "../../../impl/transactions/lock-manager.ts";
 import { deadlockDetection as spec } from "../../../specs/transactions/deadlock-detection.ts";
 import { noObject } from "../kit/no-object.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
+import { testTable } from "../kit/conformance.ts";
 
 type DetectionSchema = typeof deadlockDetection.schema;
 const lock = (transaction: string, key: string) =>
@@ -68,7 +68,7 @@ const deadlockScript = (
   },
 });
 
-conformance({
+testTable({
   protocol: deadlockDetection,
   config: { patience: [200, 200] },
   model: noObject,

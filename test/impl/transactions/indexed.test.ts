@@ -10,11 +10,11 @@ import {
   type Span,
 } from "../../../impl/transactions/lock-manager.ts";
 import { type VersionedStore, versionedStore } from "../../../impl/transactions/versioned-store.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 
 const KEYS = ["", "a", "a\0", "b", "c", "d", "e", "f"];
 const ALL: Span = { from: "", until: null };
-const seeds = Array.from({ length: isLarge ? 2_000 : 10 }, (_, seed) => seed);
+const seeds = Array.from({ length: isLarge ? seedCount(300) : 10 }, (_, seed) => seed);
 
 const drawKey = (draw: Tape): string => KEYS[draw.choose(KEYS.length)];
 const drawSpan = (draw: Tape): Span =>

@@ -5,7 +5,7 @@ import { shrink } from "../../../../impl/runtime/simulator/shrink.ts";
 import { simulate } from "../../../../impl/runtime/simulator/simulate.ts";
 import type { Simulation } from "../../../../impl/runtime/simulator/simulation.ts";
 import { createSystem } from "../../../../impl/runtime/system/system.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { append, reply, type Script, type Scripted, scripted, send } from "../scripted-core.ts";
 import type { Tally } from "../tally.ts";
 import { recordRun, tallySimulation, transcript } from "./tally-simulation.ts";
@@ -156,7 +156,7 @@ describe("failures", () => {
   const run = tallySimulation("backup answers before its disk");
 
   test("a seeded bug is found, and its run shrinks to a single crash", () => {
-    const found = seeds(isLarge ? 200 : 60)
+    const found = seeds(isLarge ? seedCount(200) : 60)
       .map((seed) => simulate(run, { seed }))
       .filter(({ failure }) => failure !== undefined);
     expect(found.length).toBeGreaterThan(2);

@@ -12,6 +12,7 @@ import {
 } from "./crash-points.ts";
 import { FakeDisk, type Fault } from "./fake-disk.ts";
 import { History, type Operation, runOperations } from "./workload.ts";
+import { seedCount } from "../../../large.ts";
 
 testCrashPoints(Object.keys(workloads));
 
@@ -59,7 +60,7 @@ test("the log survives random sequences of operations, faults and restarts", asy
         await expectRecovery(history, disk.powerFailed(choose), choose);
       },
     ),
-    { numRuns: 1500 },
+    { numRuns: seedCount(1_500) },
   );
   for (const count of Object.values(ends)) expect(count).toBeGreaterThan(100);
 });

@@ -18,7 +18,7 @@ import type { Isolation } from "../../../../impl/services/database/directory.ts"
 import { startDatabase } from "../../../../impl/services/database/embedded.ts";
 import type { Shard } from "../../../../impl/services/database/shard-tables.ts";
 import { onKey } from "../../../../impl/transactions/lock-manager.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { newBackupFile, planCluster } from "../../runtime/backup/clusters.ts";
 import { moveRanges } from "./moving-ranges.ts";
@@ -165,6 +165,7 @@ const checkRows = (
   expect(rows).toEqual(Object.assign({}, ...included.map((id) => attempts[id].writes)));
 };
 
+const seeds = isLarge ? Array.from({ length: seedCount(4) }, (_, i) => 3 + i) : [6];
 const compactions = { rare: { keep: 10_000, slack: 10_000 }, constant: { keep: 3, slack: 40 } };
 const cases = [
   ["serializable", "rare"],
@@ -178,7 +179,7 @@ test.each(isLarge ? cases : cases.slice(0, 1))(
   { timeout: 3_600_000 },
   async (isolation, compaction) => {
     let [taken, refused, required] = [0, 0, 0];
-    for (const seed of isLarge ? [3, 4, 5, 6] : [6]) {
+    for (const seed of seeds) {
       const options = { seed, isolation, ...compactions[compaction] };
       const { attempts, samples } = await runTransfers(options, 2);
       for (const sample of samples) {

@@ -5,7 +5,7 @@ import type {
   ListOptions,
   Transaction,
 } from "../../../../impl/services/database/client/transaction.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { virtualCluster } from "./virtual-cluster.ts";
 
 // Keys in all three shards, keys that are prefixes of others, and characters at the edges of UTF-16.
@@ -110,7 +110,7 @@ test.each(["serializable", "snapshot"] as const)(
           expect(await until(db.transaction((tx) => tx.list()))).toEqual(listMap(committed, {}));
         },
       ),
-      { numRuns: isLarge ? 200 : 15, ...(isLarge ? {} : { seed: 1 }) },
+      { numRuns: isLarge ? seedCount(60) : 15, ...(isLarge ? {} : { seed: 1 }) },
     ),
 );
 

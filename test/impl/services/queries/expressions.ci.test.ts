@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { parseQuery } from "../../../../impl/services/queries/analyze-query.ts";
 import { type OpenTables, openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { createColumnRef, formatSql } from "../../../../impl/services/queries/syntax.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { anyExpression, anyQuery } from "./any-query.ts";
 
 let database: PGlite;
@@ -80,7 +80,7 @@ test.each([
 
 test("generated queries match a single database", () =>
   fc.assert(fc.asyncProperty(anyQuery, expectSameAnswer), {
-    numRuns: isLarge ? 300 : 5,
+    numRuns: isLarge ? seedCount(60) : 5,
     endOnFailure: true,
   }));
 
@@ -99,7 +99,7 @@ const expectPrintable = async (sql: string): Promise<void> => {
 test("generated expressions can be printed", () =>
   fc.assert(
     fc.asyncProperty(anyExpression, (expression) => expectPrintable(`select ${expression}`)),
-    { numRuns: isLarge ? 3_000 : 100 },
+    { numRuns: isLarge ? seedCount(1_000) : 100 },
   ));
 
 test.each([

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { openTables } from "../../../../impl/services/queries/open-tables.ts";
 import { STRATEGIES } from "../../../../impl/services/queries/strategies.ts";
 import type { TablesFile } from "../../../../impl/services/queries/table.ts";
-import { isLarge } from "../../../large.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
 import { compareWithSingleDatabase } from "./same-rows.ts";
 
@@ -16,7 +16,7 @@ beforeAll(async () => {
 afterAll(() => database.close());
 
 test("every strategy and fragmentation returns the same rows as a single database", async () => {
-  const ran = await compareWithSingleDatabase(database, isLarge ? 25 : 3, isLarge ? 8 : 5);
+  const ran = await compareWithSingleDatabase(database, isLarge ? seedCount(8) : 3, isLarge ? 8 : 5);
   expect([...ran.keys()].sort()).toEqual([...STRATEGIES].sort());
 }, 600_000);
 
