@@ -158,7 +158,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["bully-election"],
     part: "exact timeouts",
-    test: "impl/consensus/bully-conformance.large.test.ts",
+    test: "impl/consensus/bully-conformance.ci.test.ts",
     spec: "leader-election",
     runs: "all sequences of faults of `bully-majority`",
     size: "3",
@@ -368,7 +368,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["timestampOrdering"],
-    test: "impl/transactions/timestamp-ordering-mapping.large.test.ts",
+    test: "impl/transactions/timestamp-ordering-mapping.ci.test.ts",
     record: "timestamp-ordering",
     runs: ALL_RUNS,
     size: "3 transactions",
@@ -417,7 +417,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   },
   {
     names: ["replaceFile"],
-    test: "impl/storage/shadow-copy-conformance.large.test.ts",
+    test: "impl/storage/shadow-copy-conformance.ci.test.ts",
     record: "shadow-copy",
     runs: ALL_RUNS,
     size: "2 saves",
@@ -428,7 +428,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["quorate/runtime"],
     part: "the log on disk",
-    test: "impl/runtime/wal/conformance.large.test.ts",
+    test: "impl/runtime/wal/conformance.ci.test.ts",
     record: "write-ahead-log",
     runs: "20 random ones for each call",
     size: "the records of 2 transactions",
@@ -439,7 +439,7 @@ export const DRIVEN: readonly DrivenRow[] = [
   {
     names: ["quorate/runtime"],
     part: "TCP links: fair-loss between nodes, stubborn from a client, perfect up to a protocol's handler",
-    test: "impl/runtime/tcp/links-conformance.large.test.ts",
+    test: "impl/runtime/tcp/links-conformance.ci.test.ts",
     spec: "links",
     runs: "one for each link",
     size: "2 ends, 3 messages",

@@ -1,5 +1,5 @@
 // Compares the catalogue's recorded counts with those published for the same models. TLC's are in
-// the manifest.json files of tlaplus/Examples. consensus/tlc.large.test.ts explains why `generated`
+// the manifest.json files of tlaplus/Examples. consensus/tlc.ci.test.ts explains why `generated`
 // sometimes differs.
 import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
