@@ -7,7 +7,7 @@ import { built, builtCommand } from "../../../build.setup.ts";
 import { expectGolden } from "../../../golden.ts";
 import { isInstance } from "../../../support/is-instance.ts";
 import { temporaryFolder } from "../../../support/temporary-folder.ts";
-import { quorate } from "../../cli/quorate.ts";
+import { runCliProcess } from "../../cli/spawn-cli.ts";
 
 const stored = join(import.meta.dirname, "stored");
 
@@ -19,7 +19,7 @@ const createProject = () => {
     copyFileSync(join(stored, `${file}.txt`), join(cwd, file));
   cpSync(join(stored, "1d859d69"), join(cwd, "saved"), { recursive: true });
   const check = async (target: string) => {
-    const { stdout } = await quorate(
+    const { stdout } = await runCliProcess(
       cwd,
       "check",
       target,
