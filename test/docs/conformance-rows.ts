@@ -185,7 +185,10 @@ export const DRIVEN: readonly DrivenRow[] = [
     runs: "every step of the spec, with a clock",
     size: "2",
     faults: "late messages, a crash of the watched node",
-    bugs: ["a detector that keeps using its initial timeout", "a node that stops sending heartbeats"],
+    bugs: [
+      "a detector that keeps using its initial timeout",
+      "a node that stops sending heartbeats",
+    ],
     leftOut: "timeouts that grow beyond the spec's bound",
   },
   {
@@ -343,7 +346,10 @@ export const DRIVEN: readonly DrivenRow[] = [
     faults: "clocks that are off within their uncertainty",
     observed: "the timestamps; that a wait ends exactly when the spec may commit",
     actions: "all",
-    bugs: ["a wait that ends at the timestamp instead of after it", "a timestamp that ignores the uncertainty"],
+    bugs: [
+      "a wait that ends at the timestamp instead of after it",
+      "a timestamp that ignores the uncertainty",
+    ],
     leftOut: "",
   },
   {

@@ -2,8 +2,8 @@
 import { expect, test } from "vitest";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.ts";
 import { mutate } from "../../../impl/kit/protocol.ts";
-import { followReplacement } from "./cas-paxos-replacement.ts";
 import { seedCount } from "../../large.ts";
+import { followReplacement } from "./cas-paxos-replacement.ts";
 
 test("random runs with a disk loss, a crash and a retry conform to the spec", () => {
   expect(followReplacement(casPaxos, 1, seedCount(40))).toEqual({ never: [] });

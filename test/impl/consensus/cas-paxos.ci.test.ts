@@ -3,9 +3,9 @@
 
 import { casPaxosMapping } from "../../../impl/consensus/cas-paxos.mapping.ts";
 import { casPaxos as spec } from "../../../specs/consensus/cas-paxos.ts";
+import { testTable } from "../kit/conformance.ts";
 import { register, registerCommand } from "../kit/register.ts";
 import { casPaxos, mutants } from "./cas-paxos.mutants.ts";
-import { testTable } from "../kit/conformance.ts";
 
 // Two puts would not be enough, because a lost put looks like an overwritten one.
 const requests = [

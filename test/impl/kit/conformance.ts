@@ -5,7 +5,7 @@ import type { SimulatedRow } from "../../../checker/testing/protocol/trials.ts";
 import type { Protocol } from "../../../impl/kit/protocol.ts";
 import type { Schema } from "../../../impl/kit/schema.ts";
 import type { AnySpec } from "../../../specs/language/index.ts";
-import { seedCount, isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 
 export type Mutant<W extends Schema, S> = ProtocolMutant<W, S> & { readonly foundBy: string };
 

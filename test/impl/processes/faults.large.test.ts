@@ -7,11 +7,11 @@ import { connectStore } from "../../../impl/entries/quorum-store.ts";
 import { connect } from "../../../impl/kit/client.ts";
 import type { Address } from "../../../impl/runtime/tcp/address.ts";
 import { keyValue } from "../../../impl/services/key-value/key-value.ts";
+import { seedCount } from "../../large.ts";
 import { until } from "../../support/until.ts";
 import { type Fault, injectFault } from "./faults.ts";
 import { startProxiedCluster } from "./proxied-cluster.ts";
 import { type Registers, startRegisterClients } from "./register-clients.ts";
-import { seedCount } from "../../large.ts";
 
 const services: Readonly<Record<string, (at: Address) => unknown>> = {
   "cas-paxos": (address) => connect(casPaxos, { at: [address], timeoutMs: 1_000 }),

@@ -10,9 +10,9 @@ import {
 } from "../../../impl/transactions/deadlock-detection.ts";
 import { lockManager } from "../../../impl/transactions/lock-manager.ts";
 import { deadlockDetection as spec } from "../../../specs/transactions/deadlock-detection.ts";
+import { testTable } from "../kit/conformance.ts";
 import { noObject } from "../kit/no-object.ts";
 import { recordedConformance } from "../kit/recorded-conformance.ts";
-import { testTable } from "../kit/conformance.ts";
 
 type DetectionSchema = typeof deadlockDetection.schema;
 const lock = (transaction: string, key: string) =>

@@ -1,11 +1,11 @@
 // Injects a crash or an I/O error at every call that changes the disk. The log must then reopen
 // with every record that it reported as durable, even if the recovery crashes too.
 import { describe, expect, test } from "vitest";
+import { isLarge } from "../../../large.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import { forEachChoiceSequence } from "./choices.ts";
 import { type Choose, FakeDisk, type Fault, type Faults } from "./fake-disk.ts";
 import { History, type Operation, openAndVerify, runOperations } from "./workload.ts";
-import { isLarge } from "../../../large.ts";
 
 const append = (...sizes: number[]): Operation => ({ kind: "append", sizes });
 export const sync: Operation = { kind: "sync" };

@@ -1,6 +1,7 @@
 // Crashes the log at every disk call of each workload, and at random calls of random workloads.
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { seedCount } from "../../../large.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
 import {
   expectRecovery,
@@ -12,7 +13,6 @@ import {
 } from "./crash-points.ts";
 import { FakeDisk, type Fault } from "./fake-disk.ts";
 import { History, type Operation, runOperations } from "./workload.ts";
-import { seedCount } from "../../../large.ts";
 
 testCrashPoints(Object.keys(workloads));
 

@@ -16,7 +16,11 @@ beforeAll(async () => {
 afterAll(() => database.close());
 
 test("every strategy and fragmentation returns the same rows as a single database", async () => {
-  const ran = await compareWithSingleDatabase(database, isLarge ? seedCount(8) : 3, isLarge ? 8 : 5);
+  const ran = await compareWithSingleDatabase(
+    database,
+    isLarge ? seedCount(8) : 3,
+    isLarge ? 8 : 5,
+  );
   expect([...ran.keys()].sort()).toEqual([...STRATEGIES].sort());
 }, 600_000);
 
