@@ -30,9 +30,18 @@ const toDefinition = (target: Scenario | ScenarioDefinition): ScenarioDefinition
 const search = async (run: Scenario, options: ExploreOptions): Promise<ScenarioResult> => {
   const settings = resolveOptions(options);
   return withSandbox(async () => {
-    const exploration = new Exploration(run, settings);
+    let exploration = new Exploration(run, settings);
     const deadline = readRealSeconds() + settings.seconds;
     await exploration.search();
+    if (await exploration.hasMissedImport()) {
+      exploration = new Exploration(
+        run,
+        { ...settings, seconds: deadline - readRealSeconds() },
+        true,
+      );
+      await exploration.search();
+    }
+    exploration.announceViolation();
     const shouldStopShrinking = () =>
       settings.replay !== undefined || settings.signal?.aborted || readRealSeconds() > deadline;
     const { failed } = exploration;

@@ -23,6 +23,7 @@ export {
   type TableStatements,
   type TableTransaction,
 } from "./fakes/sql/fake-tables.ts";
+export type { SqlResult } from "./fakes/sql/pg-results.ts";
 export {
   type PGliteInstance,
   type RemotePGliteOptions,
@@ -30,7 +31,6 @@ export {
   type SqlConnection,
   type SqlPool,
   type SqlQueryable,
-  type SqlResult,
 } from "./fakes/sql/remote-pglite.ts";
 export type { ColumnType, TableSchema } from "./fakes/sql/schema.ts";
 export type {

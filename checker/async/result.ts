@@ -5,7 +5,7 @@ import type { Json, Limits, StopReason } from "../result.ts";
 /**
  * - `lose`: a call fails, before or after it took effect.
  * - `duplicate`: a request arrives twice.
- * - `late`: the clock moves to the next timer while a message or another timer is still waiting.
+ * - `late`: a pause of any length, during which some messages or timers are held up.
  * - `crash`: a process dies, and stops or restarts.
  * - `partition`: a process or a remote object is cut off from the others for a while.
  * - `skew`: the `Date` of a process or a remote object jumps forward or back by `skewMs`.
@@ -27,6 +27,10 @@ export interface ExploreProgress {
   readonly faults: number;
   /** The time since the search started. */
   readonly seconds: number;
+  /** A rough estimate of `schedules` when the exhaustive search with this many faults ends. */
+  readonly estimatedSchedules?: number;
+  /** The message of a bug that was just found. Shrinking it comes next, and can take a while. */
+  readonly violation?: string;
 }
 
 /** The options of `explore`. The limit `seconds` is 30 by default. */
@@ -44,7 +48,10 @@ export interface ExploreOptions extends Limits {
   readonly reduce?: boolean | "states" | "sleep";
   /** Try only schedules that switch away from a runnable process at most this many times. */
   readonly preemptions?: number;
-  /** The number of random schedules before the exhaustive search (default: 100). */
+  /**
+   * The number of random schedules before the exhaustive search (default: 100).
+   * Unless it is 0, more run beside a long exhaustive search.
+   */
   readonly randomSchedules?: number;
   /** Set to `false` to run only the random schedules. The verdict is then never `verified`. */
   readonly exhaustive?: boolean;
@@ -142,17 +149,23 @@ export interface ScenarioResult {
   /** The version of this format. */
   readonly schema: 1;
   /** `verified` means that every schedule within `bounds` passes, given the `assumptions`. */
-  readonly verdict: "verified" | "violated" | "deadlocked" | "incomplete" | "error";
+  readonly verdict: "verified" | "violated" | "deadlocked" | "unwitnessed" | "incomplete" | "error";
   /** The name of the scenario. */
   readonly target: string;
   /** What the search covers. */
   readonly bounds: ScenarioBounds;
   /** What a `verified` relies on and the search cannot check, as sentences. */
   readonly assumptions: readonly string[];
+  /** Signs that the scenario checks less than it seems to, such as a method that always threw. */
+  readonly warnings?: readonly string[];
+  /** Whether each condition of `world.sometimes` was true in some schedule. */
+  readonly witnesses?: Readonly<Record<string, boolean>>;
   /** The kinds of fault in the budget that no schedule injected. */
   readonly unusedFaults: readonly Fault[];
   /** The number of schedules that were run, random ones included. */
   readonly schedules: number;
+  /** How many of the schedules were random. */
+  readonly randomSchedules?: number;
   /** The number of steps in all schedules. */
   readonly steps: number;
   /** The number of states of the exhaustive search. They are distinct only with state caching. */

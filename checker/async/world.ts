@@ -21,15 +21,32 @@ type EmitterMethod =
   | "getMaxListeners"
   | "setMaxListeners";
 
+/** The fields of a remote object that are handed out as they are. */
+type BuiltInData =
+  | Date
+  | RegExp
+  | Error
+  | ReadonlyMap<unknown, unknown>
+  | ReadonlySet<unknown>
+  | ArrayBuffer
+  | ArrayBufferView
+  | Promise<unknown>
+  | string
+  | number;
+
+type RemoteField<T> = T extends BuiltInData | ((...args: never[]) => unknown) ? T : Remote<T>;
+
 /** An object as its callers see it: every method returns a promise, except an emitter's. */
 export type Remote<T> = {
   [K in keyof T]: [T, K] extends [Record<"emit" | "on" | "listenerCount", unknown>, EmitterMethod]
     ? T[K]
-    : T[K] extends (...args: never[]) => Promise<unknown>
+    : unknown extends T[K]
       ? T[K]
-      : T[K] extends (...args: infer Args) => infer Value
-        ? (...args: Args) => Promise<Awaited<Value>>
-        : T[K];
+      : T[K] extends (...args: never[]) => Promise<unknown>
+        ? T[K]
+        : T[K] extends (...args: infer Args) => infer Value
+          ? (...args: Args) => Promise<Awaited<Value>>
+          : RemoteField<T[K]>;
 };
 
 /** The process that made a remote call. */
@@ -57,7 +74,9 @@ export interface RemoteOptions<T> {
   readonly on?: {
     readonly [K in keyof T]?: T[K] extends (...args: infer Args) => infer Value
       ? (result: Awaited<Value>, ...args: Args) => void
-      : never;
+      : T[K] extends object
+        ? RemoteOptions<T[K]>["on"]
+        : never;
   };
   /**
    * Runs in a step of its own some time after a process that called the object has crashed, and
@@ -86,6 +105,10 @@ export interface World {
   process(name: string, main: () => unknown, options?: ProcessOptions): void;
   /** Declares a condition that must be true after every step. */
   invariant(name: string, holds: () => boolean): void;
+  /** Declares a witness: a condition that must be true after some step of some schedule. */
+  sometimes(name: string, holds: () => boolean): void;
+  /** Adds a sentence to the assumptions of the result. A fake calls it for what it leaves out. */
+  assume(assumption: string): void;
   /** Returns one of the values. The search tries each. */
   choose<const T>(values: readonly T[]): T;
   /** Resolves at any later point of the schedule. */

@@ -2,7 +2,11 @@
 import { SpecError } from "../../specs/language/spec-error.ts";
 import { collectScenarioFindings, summarizeScenario } from "../async/report/scenario-findings.ts";
 import { renderScenarioPage } from "../async/report/scenario-page.ts";
-import { formatExploreProgress, formatScenarioResult } from "../async/report/scenario-text.ts";
+import {
+  formatExploreProgress,
+  formatScenarioResult,
+  formatViolationNotice,
+} from "../async/report/scenario-text.ts";
 import type { ExploreOptions } from "../async/result.ts";
 import { chooseColors } from "../report/colors.ts";
 import type { ResultSummary } from "../report/last-line.ts";
@@ -88,8 +92,12 @@ export const checkScenarios = async (
       ...toExploreOptions(flags, definition.options),
       name: target,
       signal,
-      onProgress: (progress) =>
-        status.show((columns) => formatExploreProgress(target, progress, columns)),
+      onProgress: (progress) => {
+        if (progress.violation === undefined)
+          return status.show((columns) => formatExploreProgress(target, progress, columns));
+        status.clear();
+        process.stderr.write(`${formatViolationNotice(target, progress.violation)}\n`);
+      },
     });
     status.clear();
     const formatCommand = (schedule: string) =>

@@ -97,6 +97,7 @@ class ScheduledWorld {
   later = (): Promise<void> => this.scheduler.schedule(Promise.resolve());
   invariant = (name: string, holds: () => boolean) => this.invariants.set(name, holds);
   choose = <T>(values: readonly T[]): T => values[this.draw(values.length)];
+  assume = () => {};
   monitor = () => () => {};
   outside = <T>(work: () => Promise<T>) => work();
   self = () => ({ process: running.getStore() ?? "test", id: running.getStore() ?? "test" });

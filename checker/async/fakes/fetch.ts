@@ -3,7 +3,9 @@
 
 import { isUtf8 } from "node:buffer";
 import { STATUS_CODES } from "node:http";
+import { listFaults, type Service } from "../run/calls.ts";
 import type { Remote, World } from "../world.ts";
+import { type BodyOptions, createBodyStream } from "./fetch-body.ts";
 import { createRouter, type FetchHandler, type FetchRoutes } from "./fetch-routes.ts";
 import { type FakeOptions, requireKnownOptions, reserveName } from "./options.ts";
 
@@ -22,6 +24,10 @@ interface HttpServer {
   fetch(line: string, message: Message, signal?: AbortSignal): Promise<ResponseMessage>;
 }
 
+interface Origin extends Service {
+  readonly server: Remote<HttpServer>;
+}
+
 /** The options of `fakeFetch`. */
 export interface FakeFetchOptions extends FakeOptions {
   /** Returns everything that the handlers remember, as for `world.remote`. */
@@ -31,10 +37,20 @@ export interface FakeFetchOptions extends FakeOptions {
 const MAX_REDIRECTS = 20;
 const REDIRECT_STATUSES = [301, 302, 303, 307, 308];
 const BODYLESS_STATUSES = [204, 205, 304];
-const BODY_HEADERS = ["content-encoding", "content-language", "content-location", "content-type"];
+const BODY_HEADERS = [
+  "content-encoding",
+  "content-language",
+  "content-length",
+  "content-location",
+  "content-type",
+];
 const CREDENTIAL_HEADERS = ["authorization", "proxy-authorization", "cookie"];
+/** Node refuses to send these. */
+const FORBIDDEN_HEADERS = ["transfer-encoding", "keep-alive", "upgrade", "expect"];
+/** Node draws the digits from real randomness. */
+const FORM_BOUNDARY = /formdata-undici-\d+/;
 
-const serversByWorld = new WeakMap<World, Map<string, Remote<HttpServer>>>();
+const serversByWorld = new WeakMap<World, Map<string, Origin>>();
 
 /**
  * Serves an origin, such as `https://bank.example`, with a handler or a table of routes. The global
@@ -52,12 +68,13 @@ export const fakeFetch = (
     return world.unsupported(
       `fakeFetch: ${origin} is not an origin. Write it like https://bank.example, without a path.`,
     );
-  const servers = serversByWorld.get(world) ?? new Map<string, Remote<HttpServer>>();
+  const servers = serversByWorld.get(world) ?? new Map<string, Origin>();
   if (servers.has(url.origin)) world.unsupported(`fakeFetch: ${url.origin} is already served.`);
   const { name = url.host.replace(/\W+/g, "-").replace(/^-/, ""), ...remoteOptions } = options;
   reserveName(world, name);
-  const handler = typeof routes === "function" ? routes : createRouter(world, routes);
-  servers.set(url.origin, world.remote(name, createServer(world, url, handler), remoteOptions));
+  const handler = typeof routes === "function" ? routes : createRouter(world, name, routes);
+  const server = world.remote(name, createServer(world, url, handler), remoteOptions);
+  servers.set(url.origin, { name, options, server });
   serversByWorld.set(world, servers);
   const replacement: typeof fetch = (input, init) => send(world, servers, input, init);
   world.setFetch(replacement);
@@ -100,16 +117,11 @@ const createServer = (world: World, origin: URL, handler: FetchHandler): HttpSer
 
 const send = async (
   world: World,
-  servers: ReadonlyMap<string, Remote<HttpServer>>,
+  servers: ReadonlyMap<string, Origin>,
   input: Parameters<typeof fetch>[0],
   init: RequestInit | undefined,
 ): Promise<Response> => {
-  // Node reads a Blob asynchronously, which the sandbox would report as real I/O.
-  const blob = init?.body instanceof Blob ? init.body : undefined;
-  const bytes = blob && (await world.outside(() => blob.arrayBuffer()));
-  const request = new Request(input, bytes ? { ...init, body: bytes } : init);
-  if (blob?.type && !request.headers.has("content-type"))
-    request.headers.set("content-type", blob.type);
+  const request = new Request(input, init);
   if (request.integrity !== "" || init?.dispatcher !== undefined)
     world.unsupported("the fake fetch does not support the options integrity and dispatcher.");
   // A call with a signal cannot be duplicated, so pass one only if the caller did.
@@ -118,15 +130,17 @@ const send = async (
   let { method } = request;
   let url = new URL(request.url);
   let body = request.body === null ? undefined : await readBody(request);
+  checkHeaders(headers, body);
   const isStream = Symbol.asyncIterator in Object(init?.body);
   let type = "basic";
   for (let redirects = 0; ; redirects++) {
     url.hash = "";
-    const server =
+    const origin =
       servers.get(url.origin) ??
       world.unsupported(
         `fetch: nothing serves ${url}. Call fakeFetch for its origin. Served so far: ${[...servers.keys()].join(", ")}.`,
       );
+    const { server } = origin;
     const line = `${method} ${url.pathname}${url.search}`;
     const message = toMessage(headers, body);
     let reply: ResponseMessage;
@@ -140,8 +154,11 @@ const send = async (
     if (isRedirect && request.redirect === "error")
       throw createNetworkError(new Error("unexpected redirect"));
     const { location } = reply.headers;
-    if (!isRedirect || typeof location !== "string")
-      return createResponse(reply, method, { url: url.href, redirected: redirects > 0, type });
+    if (!isRedirect || typeof location !== "string") {
+      const canBeLost = listFaults(origin, world.self().process, origin.name).includes("lose");
+      const content = method === "HEAD" ? null : createBody(world, reply, { signal, canBeLost });
+      return createResponse(reply, content, { url: url.href, redirected: redirects > 0, type });
+    }
     if (redirects === MAX_REDIRECTS) throw createNetworkError(new Error("redirect count exceeded"));
     if (!URL.canParse(location, url.href)) throw createNetworkError(new TypeError("Invalid URL"));
     if (isStream && body !== undefined && status !== 303)
@@ -162,17 +179,40 @@ const send = async (
 
 const createNetworkError = (cause: unknown): TypeError => new TypeError("fetch failed", { cause });
 
+const checkHeaders = (headers: Headers, body: Message["body"]): void => {
+  const forbidden = FORBIDDEN_HEADERS.find((name) => headers.has(name));
+  if (forbidden !== undefined) throw createNetworkError(new Error(`invalid ${forbidden} header`));
+  const length = headers.get("content-length");
+  if (length !== null && body !== undefined && Number(length) !== Buffer.byteLength(body))
+    throw createNetworkError(new Error("Request body length does not match content-length header"));
+};
+
+const createBody = (world: World, reply: ResponseMessage, options: BodyOptions) =>
+  BODYLESS_STATUSES.includes(reply.status)
+    ? null
+    : createBodyStream(world, toBytes(reply) ?? Buffer.alloc(0), options);
+
+const rejectEdit = (): never => {
+  throw new TypeError("immutable");
+};
+
+const freezeHeaders = (headers: Headers): Headers =>
+  Object.defineProperties(headers, {
+    set: { value: rejectEdit },
+    append: { value: rejectEdit },
+    delete: { value: rejectEdit },
+  });
+
 const createResponse = (
   reply: ResponseMessage,
-  method: string,
+  body: ReadableStream | null,
   origin: { url: string; redirected: boolean; type: string },
 ) => {
   const { status, statusText = STATUS_CODES[status] ?? "unknown" } = reply;
-  const hasBody = method !== "HEAD" && !BODYLESS_STATUSES.includes(status);
-  const body = hasBody ? (toBytes(reply) ?? Buffer.alloc(0)) : null;
   // The constructor cannot set these fields.
   const addOrigin = (response: Response): Response =>
     Object.defineProperties(response, {
+      headers: { value: freezeHeaders(response.headers) },
       url: { value: origin.url },
       redirected: { value: origin.redirected },
       type: { value: origin.type },
@@ -189,7 +229,15 @@ const readBody = async (source: Request | Response): Promise<string | Buffer> =>
 const toMessage = (source: Headers, body: Message["body"]): Message => {
   const headers: Message["headers"] = Object.fromEntries(source);
   if (source.has("set-cookie")) headers["set-cookie"] = source.getSetCookie();
-  return body === undefined ? { headers } : { headers, body };
+  if (body === undefined) return { headers };
+  const [boundary] = FORM_BOUNDARY.exec(source.get("content-type") ?? "") ?? [];
+  if (boundary === undefined) return { headers, body };
+  const fix = (text: string) => text.replaceAll(boundary, boundary.replace(/\d/g, "0"));
+  return {
+    headers: { ...headers, "content-type": fix(source.get("content-type")!) },
+    body:
+      typeof body === "string" ? fix(body) : Buffer.from(fix(body.toString("latin1")), "latin1"),
+  };
 };
 
 const toHeaders = ({ headers }: Message): Headers =>

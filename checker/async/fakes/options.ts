@@ -1,6 +1,7 @@
 // Options and connection names shared by the ready-made fakes.
 
 import { rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
+import { READY_MADE } from "../run/coverage.ts";
 import type { NetworkFault, World } from "../world.ts";
 
 /** The options that every ready-made fake takes. */
@@ -26,6 +27,9 @@ export const requireKnownOptions = (
     world.unsupported((error as Error).message);
   }
 };
+
+/** Spread into the options of `world.remote`, so that unused commands are not reported. */
+export const READY_MADE_OPTIONS: object = { [READY_MADE]: true };
 
 const fakeNames = new WeakMap<World, Set<string>>();
 

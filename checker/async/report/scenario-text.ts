@@ -24,7 +24,7 @@ export const formatScenarioResult = (
   colors: Colors,
   formatReplay = (schedule: string) => `{ replay: ${JSON.stringify(schedule)} }`,
 ): string[] => {
-  const { target, counterexample, verdict, message, coveredFaults, unusedFaults } = result;
+  const { target, counterexample, verdict, message, unusedFaults } = result;
   const head = escapeControlCharacters(target);
   const lastLine = formatLastLine(result, colors);
   if (counterexample !== undefined) {
@@ -33,22 +33,33 @@ export const formatScenarioResult = (
     return [head, ...formatSteps(counterexample, colors), ...failure, ...replay, lastLine];
   }
   const isVerified = verdict === "verified";
-  const covered =
-    isVerified || coveredFaults === undefined
-      ? undefined
-      : `every schedule with at most ${formatCount(coveredFaults, "fault")}`;
+  const witnesses = Object.entries(result.witnesses ?? {}).map(
+    ([name, isReached]) => `${name} is ${isReached ? "reached" : "not reached"}`,
+  );
   const rows = formatRows(
     [
       ["bounds", formatBounds(result.bounds)],
-      ["assumes", result.assumptions.join("\n")],
+      ["assumes", result.assumptions.map(escapeControlCharacters).join("\n")],
+      ["witness", witnesses.map(escapeControlCharacters).join("\n")],
+      ["warning", result.warnings?.map(escapeControlCharacters).join("\n")],
       ["never injected", isVerified ? unusedFaults.join(", ") : undefined],
-      ["covered", covered],
-      ["incomplete", message],
+      ["covered", verdict === "incomplete" ? formatCovered(result) : undefined],
+      [verdict, message && escapeControlCharacters(message)],
     ],
     colors,
   );
   return [head, ...rows, lastLine];
 };
+
+const formatCovered = ({ coveredFaults, randomSchedules }: ScenarioResult): string =>
+  [
+    ...(coveredFaults === undefined
+      ? []
+      : [`every schedule with at most ${formatCount(coveredFaults, "fault")}`]),
+    ...(randomSchedules
+      ? [`${formatCount(randomSchedules, "random schedule")} within the bounds`]
+      : []),
+  ].join("\n");
 
 export const formatLocation = ({ file, line }: SourceLocation): string =>
   escapeControlCharacters(`${file}:${line}`);
@@ -116,13 +127,34 @@ const formatLastLine = (result: ScenarioResult, colors: Colors): string => {
   ].join(" ");
 };
 
-/** For example: `5200 schedules, 4100/s, up to 1 fault, 1 s  checkout`. */
+const SECONDS_PER_UNIT = { day: 86_400, hour: 3600, minute: 60, second: 1 };
+
+/** For example: `roughly 6 hours (86M schedules)`. */
+export const formatEstimate = (schedules: number, schedulesPerSecond: number): string => {
+  const seconds = Math.max(1, schedules / schedulesPerSecond);
+  if (seconds > 365 * SECONDS_PER_UNIT.day) return "more than a year";
+  const [unit, size] = Object.entries(SECONDS_PER_UNIT).find(([, each]) => seconds >= each)!;
+  const count = schedules.toLocaleString("en-US", {
+    notation: "compact",
+    maximumSignificantDigits: 2,
+  });
+  return `roughly ${formatCount(Math.round(seconds / size), unit)} (${count} schedules)`;
+};
+
+/** The line that announces a bug before it is shrunk. */
+export const formatViolationNotice = (target: string, violation: string): string =>
+  formatStepText(`${target}: shrinking a failing schedule: ${violation.split("\n")[0]}`);
+
+/** For example: `5200 schedules, 4100/s, up to 1 fault, 1 s of roughly 9 seconds (37K schedules)`. */
 export const formatExploreProgress = (
   target: string,
-  { phase, schedules, faults, seconds }: ExploreProgress,
+  { phase, schedules, faults, seconds, estimatedSchedules }: ExploreProgress,
   columns: number,
 ): string => {
   const stage = phase === "random" ? "random" : `up to ${formatCount(faults, "fault")}`;
-  const line = `${schedules} schedules, ${Math.round(schedules / seconds)}/s, ${stage}, ${Math.floor(seconds)} s  ${escapeControlCharacters(target)}`;
+  const total = estimatedSchedules
+    ? ` of ${formatEstimate(estimatedSchedules, schedules / seconds)}`
+    : "";
+  const line = `${schedules} schedules, ${Math.round(schedules / seconds)}/s, ${stage}, ${Math.floor(seconds)} s${total}  ${escapeControlCharacters(target)}`;
   return line.slice(0, Math.max(0, columns - 1));
 };

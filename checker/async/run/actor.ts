@@ -3,17 +3,31 @@
 
 import { createRandom, type Random } from "../../simulate/random.ts";
 import type { SourceLocation } from "../result.ts";
-import type { Context, Host, VirtualTimer } from "../sandbox/host.ts";
+import {
+  type Context,
+  type Host,
+  runOutside,
+  START_TIME_MS,
+  type VirtualTimer,
+} from "../sandbox/host.ts";
+import { isLoadingModule } from "../sandbox/module-loading.ts";
 import type { Caller, ProcessOptions } from "../world.ts";
+import type { Coverage } from "./coverage.ts";
 import type { History } from "./history.ts";
 
-/** The value of `Date.now()` when a run starts. */
-export const START_TIME_MS = Date.UTC(2030, 0, 1);
+/** The part of the event loop in which a step runs. After "other", any part can be next. */
+export type LoopPhase = "timeouts" | "io" | "other";
 
 /** What an actor needs from its run. */
 export interface ActorEnvironment {
   readonly nowMs: number;
   readonly seed: number;
+  readonly step: number;
+  readonly phase: LoopPhase;
+  readonly coverage: Coverage;
+  readonly isAbandoned: boolean;
+  readonly watchesImports: boolean;
+  usesImmediates: boolean;
   usesRandomness: boolean;
   usesClock: boolean;
   readonly fetch: typeof fetch | undefined;
@@ -23,6 +37,8 @@ export interface ActorEnvironment {
   offerSkew(actor: Actor): void;
   /** Returns the user's line on the stack, if the run is being traced. */
   locate(): SourceLocation | undefined;
+  defer(actor: Actor, description: string, callback: () => void, realWork?: Promise<unknown>): void;
+  awaitImport(loading: Promise<unknown>): void;
   reportEscape(actor: Actor, operation: string): void;
 }
 
@@ -31,6 +47,11 @@ export interface PendingTimer {
   readonly dueMs: number;
   /** The event that made the actor set the timer. */
   readonly cause: string;
+  /** The step that set the timer, and its phase. */
+  readonly step: number;
+  readonly phase: LoopPhase;
+  /** Whether it is among the immediates that the event loop has started to run. */
+  isInCurrentBatch: boolean;
   readonly at: SourceLocation | undefined;
 }
 
@@ -47,12 +68,16 @@ export class Actor implements Host {
   skewMs = 0;
   clockReads = 0;
   randomDraws = 0;
+  /** The number of times that a fake has offered it an unusual outcome. */
+  offers = 0;
   /** The event that it is handling, or handled last. */
   event = "";
   /** What it has done in the current step. */
   reaction = "";
   /** The `state` functions of its remote objects; undefined for an object that has none. */
   readonly stateReaders: ((() => unknown) | undefined)[] = [];
+  /** Whether the user wrote one of them. Those of the ready-made fakes need no inspection. */
+  hasCustomState = false;
   /** The callbacks and handles that it has given out, described for the state of the search. */
   readonly exports: string[] = [];
   /** The number of its own calls whose responses it is waiting for. */
@@ -77,6 +102,14 @@ export class Actor implements Host {
 
   get fetch(): typeof fetch | undefined {
     return this.environment.fetch;
+  }
+
+  get isAbandoned(): boolean {
+    return this.environment.isAbandoned;
+  }
+
+  get watchesImports(): boolean {
+    return this.environment.watchesImports;
   }
 
   belongsTo(environment: ActorEnvironment): boolean {
@@ -109,6 +142,8 @@ export class Actor implements Host {
   }
 
   random(): number {
+    // A module loads only once, so its draws would shift the numbers of that one schedule.
+    if (this.watchesImports && isLoadingModule()) return runOutside(Math.random);
     const { seed } = this.environment;
     this.environment.verifyRunning(this);
     this.observe(`random ${seed}`);
@@ -119,20 +154,34 @@ export class Actor implements Host {
   }
 
   setTimer(timer: VirtualTimer, at = this.environment.locate()): void {
-    this.clearTimer(timer);
+    this.removeTimer(timer);
     if (this.isDead) return;
     timer.id ||= ++this.timerCount;
-    const dueMs = this.environment.nowMs + timer.delayMs;
-    this.timers.push({ timer, dueMs, cause: this.event, at });
+    const { nowMs, step, phase, coverage } = this.environment;
+    const dueMs = nowMs + timer.delayMs;
+    this.timers.push({ timer, dueMs, cause: this.event, step, phase, isInCurrentBatch: false, at });
+    if (timer.isImmediate) this.environment.usesImmediates = true;
+    else coverage.usesTimers = true;
     // The time decides the order in which its timers fire.
     this.observe(`timer due ${dueMs}`);
     this.recordReaction(`set a timer of ${timer.delayMs} ms`);
   }
 
-  clearTimer(timerOrId: unknown): void {
+  removeTimer(removed: VirtualTimer): void {
     this.environment.verifyRunning(this);
-    const id = Number(timerOrId);
-    this.timers = this.timers.filter(({ timer }) => timer.id !== id);
+    this.timers = this.timers.filter(({ timer }) => timer !== removed);
+  }
+
+  findTimer(id: number): VirtualTimer | undefined {
+    return this.timers.find(({ timer }) => timer.id === id)?.timer;
+  }
+
+  defer(description: string, callback: () => void, realWork?: Promise<unknown>): void {
+    this.environment.defer(this, description, callback, realWork);
+  }
+
+  awaitImport(loading: Promise<unknown>): void {
+    this.environment.awaitImport(loading);
   }
 
   reportEscape(operation: string): void {

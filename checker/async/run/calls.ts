@@ -1,10 +1,14 @@
 // A remote call as two messages, the request and the response, with everything that can go wrong.
 
+import { AsyncResource } from "node:async_hooks";
 import { resolve as resolvePath } from "node:path";
 import type { Fault, SourceLocation } from "../result.ts";
+import { contexts } from "../sandbox/host.ts";
 import type { RemoteOptions } from "../world.ts";
 import type { Actor } from "./actor.ts";
+import type { MethodCoverage } from "./coverage.ts";
 import { describeList, describeValue } from "./describe-value.ts";
+import { isProgrammingError } from "./programming-errors.ts";
 import { type Message, type Simulation, TEST_ACTOR } from "./simulation.ts";
 
 /** A remote object. Its callbacks and handles share its options. */
@@ -53,7 +57,7 @@ export const listFaults = (service: Service, from: string, to: string): readonly
   from === TEST_ACTOR || to === TEST_ACTOR ? [] : (service.options.faults ?? ALL_FAULTS);
 
 /** Tells when it is first awaited. Most callbacks are listeners, which need no response. */
-class ObservedPromise extends Promise<unknown> {
+export class ObservedPromise extends Promise<unknown> {
   static override readonly [Symbol.species] = Promise;
   onAwaited: (() => void) | undefined;
 
@@ -78,6 +82,10 @@ export class Call {
   private readonly owner: string;
   private readonly faults: readonly Fault[];
   private readonly at: SourceLocation | undefined;
+  private readonly coverage: MethodCoverage;
+  private readonly requestedInIoStep: number | undefined;
+  /** The client's `AsyncLocalStorage`, if the call passes callbacks or is one of them. */
+  private readonly clientScope: AsyncResource | undefined;
   private isAwaited = false;
   /** The response of a callback that nobody has awaited yet. */
   private heldResponse: Message | undefined;
@@ -93,6 +101,9 @@ export class Call {
     this.owner = endpoint.isCallback ? this.to : caller.name;
     this.faults = listFaults(endpoint.service, caller.name, this.to);
     this.at = simulation.locate();
+    this.coverage = simulation.coverage.addCall(endpoint.label, this.id);
+    this.requestedInIoStep = simulation.phase === "io" ? simulation.step : undefined;
+    this.clientScope = this.findClientScope();
     this.promise = new (endpoint.isCallback ? ObservedPromise : Promise)((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
@@ -112,6 +123,13 @@ export class Call {
     if (endpoint.service.options.oneWay) this.resolve(undefined);
     else if (promise instanceof ObservedPromise) promise.onAwaited = () => this.awaitResponse();
     else this.awaitResponse();
+  }
+
+  private findClientScope(): AsyncResource | undefined {
+    if (!this.endpoint.isCallback)
+      return this.payload.copyArgs === undefined ? new AsyncResource("RemoteCall") : undefined;
+    const context = contexts.getStore();
+    return context?.caller === this.endpoint.owner?.identity ? context?.callerScope : undefined;
   }
 
   private sendRequest(): void {
@@ -166,7 +184,8 @@ export class Call {
 
   private awaitResponse(): void {
     this.isAwaited = true;
-    this.caller.openCalls++;
+    if (++this.caller.openCalls > 1 && !this.endpoint.service.options.ordered)
+      this.simulation.assume("replies arrive one at a time, except from an ordered remote object");
     if (this.heldResponse !== undefined) this.respond(this.heldResponse);
   }
 
@@ -177,8 +196,16 @@ export class Call {
       if (!isDuplicate) this.abandon();
       return;
     }
-    const context = { host: server, caller: this.caller.identity };
-    this.simulation.runIn(context, () => this.execute({ server, args, isDuplicate }));
+    const { simulation, clientScope } = this;
+    const caller = this.caller.identity;
+    const execute = () => this.execute({ server, args, isDuplicate });
+    if (!this.endpoint.isCallback) {
+      simulation.runIn({ host: server, caller, callerScope: clientScope }, execute);
+      return;
+    }
+    const callBack = () => simulation.runAsCallback({ host: server, caller }, execute);
+    if (clientScope === undefined) callBack();
+    else clientScope.runInAsyncScope(callBack);
   }
 
   private execute(execution: Execution): void {
@@ -209,6 +236,7 @@ export class Call {
   }
 
   private finishReturn(execution: Execution, result: unknown): void {
+    this.coverage.hasReturned = true;
     const copy = this.payload.copyResult(result, execution.server);
     this.endpoint.onReturn?.(result, ...execution.args);
     const outcome = copy === undefined ? "returns" : `returns ${describeValue(copy)}`;
@@ -216,7 +244,12 @@ export class Call {
   }
 
   private finishThrow(execution: Execution, error: unknown): void {
-    if (!this.isAwaited) this.simulation.reportThrow(error, execution.server.id);
+    const { simulation, endpoint } = this;
+    if (!this.isAwaited) simulation.reportThrow(error, execution.server.id);
+    if (endpoint.isCallback) simulation.callbackErrors.push(error);
+    else if (isProgrammingError(error) && !simulation.callbackErrors.includes(error))
+      simulation.reportThrow(error, endpoint.label);
+    this.coverage.firstError ??= describeValue(error);
     this.finish(execution, `throws ${describeValue(error)}`, () => this.reject(error));
   }
 
@@ -241,6 +274,7 @@ export class Call {
       to: caller.name,
       owner: this.owner,
       channel: isOrdered ? `${from.id}>${caller.name}` : undefined,
+      requestedInIoStep: this.requestedInIoStep,
       faults,
       at: this.at,
       arrive: this.receiveResponse.bind(this, settle),

@@ -1,6 +1,7 @@
 // The interface between a run, which offers choices, and a search, which picks among them.
 
 import type { Fault, Faults, ScheduleStep, SourceLocation } from "../result.ts";
+import type { Coverage } from "./coverage.ts";
 import type { History } from "./history.ts";
 
 /** Something that can happen next. */
@@ -46,6 +47,11 @@ export interface RunOptions {
   readonly skewMs: number;
   /** The root of all histories. Given only if the search uses reductions. */
   readonly histories?: History | undefined;
+  readonly coverage?: Coverage;
+  /** Whether a step waits for `import()`. Looking for one is slow. A traced run always does. */
+  readonly watchesImports?: boolean | undefined;
+  /** Lets events overtake immediates freely, as they do in the schedules of earlier releases. */
+  readonly allowsAnyOrder?: boolean | undefined;
   /** Whether to record the steps with their source lines, which is slow. */
   readonly isTraced?: boolean;
 }

@@ -4,8 +4,10 @@ import { SpecError } from "../../../specs/language/spec-error.ts";
 import { listMembers, rejectUnknownMembers } from "../../../specs/language/unknown-members.ts";
 import { contexts, runOutside } from "../sandbox/host.ts";
 import type { ProcessOptions, RemoteOptions, World } from "../world.ts";
+import { ObservedPromise } from "./calls.ts";
 import type { Choice } from "./choice.ts";
 import { describeValue } from "./describe-value.ts";
+import { findInvalidHook } from "./members.ts";
 import { startProcess } from "./processes.ts";
 import { Remotes } from "./remotes.ts";
 import { type Simulation, TEST_ACTOR } from "./simulation.ts";
@@ -24,6 +26,9 @@ const NETWORK_FAULTS = ["lose", "duplicate", "partition"];
 /** Names are part of a schedule's line, which is pasted into code and shells. */
 const NAME = /^[\p{L}\p{N}_][\p{L}\p{N}_/-]*$/u;
 
+const NOT_AWAITED =
+  "world.settled() was not awaited, so the code after it ran before any process. Write await world.settled().";
+
 const SIMULATION = Symbol("simulation");
 
 type RunningWorld = World & { readonly [SIMULATION]?: Simulation };
@@ -38,6 +43,8 @@ export const getSimulation = (world: RunningWorld): Simulation => {
 
 export const createWorld = (simulation: Simulation): World => {
   const remotes = new Remotes(simulation);
+  const { coverage } = simulation;
+  let processes = 0;
 
   const validate = (method: string, name: string, options: object, known: readonly string[]) => {
     if (typeof name !== "string" || !NAME.test(name) || name === TEST_ACTOR)
@@ -62,6 +69,11 @@ export const createWorld = (simulation: Simulation): World => {
         simulation.rejectUsage(
           `world.remote: the faults of ${name} must be among ${NETWORK_FAULTS.join(", ")}.`,
         );
+      const hook = options.on && findInvalidHook(options.on, object);
+      if (hook !== undefined)
+        simulation.rejectUsage(
+          `world.remote: the hook on.${hook} would never run. It must be a function with the name of a method of ${name}.`,
+        );
       return remotes.add(name, object, options);
     },
 
@@ -74,6 +86,7 @@ export const createWorld = (simulation: Simulation): World => {
       const actor = simulation.getActor(name);
       if (actor.process !== undefined)
         simulation.rejectUsage(`world.process: there is already a process named ${name}.`);
+      coverage.maxProcesses = Math.max(coverage.maxProcesses, ++processes);
       startProcess(simulation, actor, main, options);
     },
 
@@ -83,7 +96,17 @@ export const createWorld = (simulation: Simulation): World => {
       simulation.invariants.push({ name, holds, at: simulation.locate() });
     },
 
+    sometimes(name, holds) {
+      if (typeof name !== "string" || typeof holds !== "function")
+        simulation.rejectUsage("world.sometimes needs a name and a function.");
+      if (!coverage.witnesses.has(name)) coverage.witnesses.set(name, false);
+      simulation.witnesses.push({ name, holds, at: simulation.locate() });
+    },
+
+    assume: (assumption) => simulation.assume(String(assumption)),
+
     choose(values) {
+      if (simulation.isAbandoned) return values[0];
       const actor = simulation.getRunningActor();
       if (values.length === 0) simulation.rejectUsage("world.choose needs at least one value.");
       const choices = values.map(
@@ -101,22 +124,7 @@ export const createWorld = (simulation: Simulation): World => {
 
     later() {
       const actor = simulation.getRunningActor();
-      if (actor.isDead) return new Promise(() => {});
-      actor.openCalls++;
-      actor.recordReaction("waited");
-      return new Promise((resolve) =>
-        simulation.send({
-          id: actor.createMessageId(),
-          text: `${actor.id} continues`,
-          to: actor.name,
-          owner: actor.name,
-          at: simulation.locate(),
-          arrive: () => {
-            actor.openCalls--;
-            resolve();
-          },
-        }),
-      );
+      return new Promise((resolve) => actor.defer("continues", resolve));
     },
 
     settled(ms = Infinity) {
@@ -124,12 +132,20 @@ export const createWorld = (simulation: Simulation): World => {
         simulation.rejectUsage("only the scenario can call world.settled, and one call at a time.");
       if (!(ms >= 0)) simulation.rejectUsage(`world.settled: ${ms} is not a duration in ms.`);
       simulation.horizonMs = simulation.nowMs + ms;
-      return new Promise((resolve) => {
-        simulation.onSettled = resolve;
+      const at = simulation.locate();
+      let finish: (value?: unknown) => void;
+      const promise = new ObservedPromise((resolve) => {
+        finish = resolve;
       });
+      simulation.onSettled = () => simulation.fail({ kind: "invalid", message: NOT_AWAITED }, at);
+      promise.onAwaited = () => {
+        simulation.onSettled = finish;
+      };
+      return promise as Promise<void>;
     },
 
     outside(work) {
+      if (simulation.isAbandoned) return new Promise(() => {});
       const promise = runOutside(async () => work());
       simulation.outsideWork.push(promise);
       return promise;

@@ -94,7 +94,7 @@ export class EventRelay {
         channel: `${from.id}>${to.name}`,
         faults: listFaults(service, from.name, to.name),
         at: simulation.locate(),
-        arrive: () => listeners.emit(event, ...copy),
+        arrive: () => simulation.runAsCallback(to.context, () => listeners.emit(event, ...copy)),
       });
     }
     return hasSubscribers;

@@ -1,8 +1,17 @@
 // Lists everything that can happen next in a run, within the budget of faults.
 
-import type { Actor, PendingTimer } from "./actor.ts";
+import type { Actor } from "./actor.ts";
 import type { Choice } from "./choice.ts";
-import { CUT_OFF, DELIVERED, DUPLICATED, LOST, MessageChoice } from "./message-choice.ts";
+import { addTimerChoices, waitsForImmediate } from "./event-loop.ts";
+import {
+  CUT_OFF,
+  createBatchChoice,
+  DELIVERED,
+  DUPLICATED,
+  LOST,
+  MessageChoice,
+} from "./message-choice.ts";
+import { addPauseChoices, formatTime } from "./pauses.ts";
 import { crashProcess } from "./processes.ts";
 import type { Message, Simulation } from "./simulation.ts";
 
@@ -10,26 +19,24 @@ import type { Message, Simulation } from "./simulation.ts";
 export const listChoices = (simulation: Simulation): Choice[] => {
   if (simulation.isOver) return [];
   const choices: Choice[] = [];
-  const deliverable = listDeliverable(simulation.messages);
+  const deliverable = listDeliverable(simulation);
   for (const message of deliverable) addMessageChoices(simulation, message, choices);
   let nextDueMs = Infinity;
   let isAlive = false;
   for (const actor of simulation.actors.values()) {
-    let first: PendingTimer | undefined;
     for (const pending of actor.timers) {
       if (pending.dueMs > simulation.nowMs) nextDueMs = Math.min(nextDueMs, pending.dueMs);
-      else if (first === undefined || pending.dueMs < first.dueMs) first = pending;
       isAlive ||= pending.timer.hasRef();
     }
     isAlive ||= isWaiting(simulation, actor);
-    if (first !== undefined) choices.push(createFiring(simulation, actor, first));
+    addTimerChoices(simulation, actor, choices);
   }
   const isIdle = choices.length === 0;
   const canTick = nextDueMs < Infinity && nextDueMs <= simulation.horizonMs;
   if (isIdle && !(canTick && isAlive))
     return listFinalChoices(simulation, isAlive ? nextDueMs : Infinity);
-  if (canTick && (isIdle || simulation.canInject("late")))
-    choices.push(createTick(simulation, nextDueMs, !isIdle));
+  if (isIdle) choices.push(createTick(simulation, nextDueMs));
+  else if (simulation.options.faults.late) addPauseChoices(simulation, deliverable, choices);
   addCrashes(simulation, choices);
   if (simulation.options.faults.partition) addPartitionChoices(simulation, deliverable, choices);
   return choices;
@@ -40,11 +47,18 @@ const isWaiting = (simulation: Simulation, actor: Actor): boolean =>
   actor.isBusy &&
   (actor === simulation.test ? simulation.onSettled === undefined : !actor.process?.options.daemon);
 
-const listDeliverable = (messages: readonly Message[]): Message[] =>
-  messages.filter(
-    ({ channel, isBlocked }, index) =>
-      !isBlocked?.() &&
-      (channel === undefined || messages.findIndex((each) => each.channel === channel) === index),
+const isHeldBack = (simulation: Simulation, message: Message): boolean =>
+  message.isBlocked?.() ||
+  (simulation.usesImmediates &&
+    !simulation.options.allowsAnyOrder &&
+    waitsForImmediate(simulation, message));
+
+const listDeliverable = (simulation: Simulation): Message[] =>
+  simulation.messages.filter(
+    (message, index, messages) =>
+      !isHeldBack(simulation, message) &&
+      (message.channel === undefined ||
+        messages.findIndex(({ channel }) => channel === message.channel) === index),
   );
 
 /** Returns the two ends of a message that a partition can stop. */
@@ -63,24 +77,21 @@ const addMessageChoices = (simulation: Simulation, message: Message, choices: Ch
     choices.push(new MessageChoice(simulation, message, LOST));
   if (duplicate && faults?.includes("duplicate") && simulation.canInject("duplicate"))
     choices.push(new MessageChoice(simulation, message, DUPLICATED));
+  if (message.channel !== undefined) addBatchChoices(simulation, message, choices);
 };
 
-const createFiring = (simulation: Simulation, actor: Actor, pending: PendingTimer): Choice => {
-  const { timer, at } = pending;
-  const take = () =>
-    simulation.enter(actor, `timer ${actor.timers.indexOf(pending)}`, () => {
-      if (timer.repeats) actor.setTimer(timer, at);
-      else actor.clearTimer(timer);
-      timer.fire();
-    });
-  const text = `${actor.id}: a timer of ${timer.delayMs} ms fires`;
-  return { id: `${actor.id}:timer`, text, actor: actor.name, owner: actor.name, at, take };
+/** A process handles all the messages of one packet before any promise callback runs. */
+const addBatchChoices = (simulation: Simulation, first: Message, choices: Choice[]): void => {
+  // A fake server stands for a system that takes its requests one at a time.
+  if (first.owner !== first.to && simulation.getActor(first.to).process === undefined) return;
+  const queue = simulation.messages.filter(({ channel }) => channel === first.channel);
+  for (let last = 1; last < queue.length && !isHeldBack(simulation, queue[last]); last++)
+    choices.push(createBatchChoice(simulation, queue.slice(0, last + 1)));
 };
 
-const createTick = (simulation: Simulation, timeMs: number, isLate: boolean): Choice => ({
-  id: isLate ? ":late" : ":tick",
-  text: `${isLate ? "LATE: " : ""}the clock moves to ${timeMs} ms`,
-  fault: isLate ? "late" : undefined,
+const createTick = (simulation: Simulation, timeMs: number): Choice => ({
+  id: ":tick",
+  text: `the clock moves to ${formatTime(timeMs)}`,
   take: () => {
     simulation.nowMs = timeMs;
   },

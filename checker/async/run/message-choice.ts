@@ -63,3 +63,26 @@ export class MessageChoice implements Choice {
     else simulation.deliver(subject);
   }
 }
+
+/** Delivers the first messages of a channel in one step. */
+export const createBatchChoice = (simulation: Simulation, batch: readonly Message[]): Choice => {
+  const [first, ...others] = batch;
+  const { id, text, actor, owner, at, message } = new MessageChoice(simulation, first, DELIVERED);
+  const take = () => {
+    const receiver = simulation.getActor(actor);
+    receiver.observe(`batch of ${batch.length}`);
+    for (const other of others) simulation.addNote(other.text);
+    simulation.runAsCallback(receiver.context, () => {
+      for (const each of batch) new MessageChoice(simulation, each, DELIVERED).take();
+    });
+  };
+  return {
+    id: `${id}+${others.length}`,
+    text: `${text}, in one packet with ${others.length} more`,
+    actor,
+    owner,
+    at,
+    message,
+    take,
+  };
+};

@@ -57,3 +57,10 @@ export const crashProcess = (simulation: Simulation, actor: Actor): void => {
   simulation.actors.set(actor.name, next);
   startProcess(simulation, next, actor.process.main, actor.process.options);
 };
+
+/** `settled(ms)` can end a run while a process hangs, and its assertions then never run. */
+export const reportUnfinishedProcesses = (simulation: Simulation): void => {
+  for (const { name, isBusy, process } of simulation.actors.values())
+    if (isBusy && process !== undefined && !process.options.daemon)
+      simulation.warn(`the process ${name} never ended in at least one schedule`);
+};

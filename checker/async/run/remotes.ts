@@ -1,12 +1,16 @@
 // Creates the stubs through which processes reach remote objects, handles and callbacks.
 
 import type { EventEmitter } from "node:events";
+import { types } from "node:util";
+import { contexts } from "../sandbox/host.ts";
 import type { Remote, RemoteOptions } from "../world.ts";
-import type { Actor } from "./actor.ts";
+import { Actor } from "./actor.ts";
 import { Call, type Endpoint, isThenable, type Service } from "./calls.ts";
 import { copyValue } from "./copy-value.ts";
+import { READY_MADE } from "./coverage.ts";
 import { describeValue, getLabel, setLabel } from "./describe-value.ts";
 import { EventRelay, isEmitter, LISTENER_METHODS } from "./events.ts";
+import { hasMethods, isNestedService, listMethodLabels } from "./members.ts";
 import type { Simulation } from "./simulation.ts";
 
 /** The way that a value travels. */
@@ -31,11 +35,16 @@ interface Reference {
   readonly stub: object;
 }
 
-type Hooks = Readonly<Record<string, Endpoint["onReturn"]>>;
+/** A function for each method, and an object of more hooks for each nested object. */
+type Hooks = Readonly<Record<string, unknown>>;
+
+/** What the language, test runners and libraries look for on any object. */
+const PROBES = /^(then|toJSON|inspect|asymmetricMatch|nodeType|length|_.*|\$\$.*|@@.*)$/;
 
 export class Remotes {
   private readonly references: Reference[] = [];
   private readonly stubs = new Map<object, object>();
+  private readonly nestedStubs = new Map<string, Pick<Reference, "target" | "stub">>();
   private readonly relays = new Map<object, EventRelay>();
 
   constructor(private readonly simulation: Simulation) {}
@@ -43,13 +52,55 @@ export class Remotes {
   add<T extends object>(name: string, object: T, options: RemoteOptions<T>): Remote<T> {
     const { state, on = {} } = options;
     const service: Service = { name, options };
-    this.simulation.getActor(name).stateReaders.push(state && (() => state(object)));
-    const stub = this.createProxy(service, name, object, undefined, on as Hooks, (key) =>
-      Reflect.get(object, key),
-    );
-    setLabel(stub, `<${name}>`);
+    const { coverage } = this.simulation;
+    const actor = this.simulation.getActor(name);
+    const count = actor.stateReaders.push(state && (() => state(object)));
+    if (!(READY_MADE in options)) {
+      actor.hasCustomState = true;
+      const id = count === 1 ? name : `${name} ${count}`;
+      if (!coverage.remotes.has(id))
+        for (const label of listMethodLabels(name, object)) coverage.addMethod(label);
+      coverage.remotes.add(id);
+    }
+    const stub = this.createStub(service, name, object, on);
     this.stubs.set(object, stub);
     return stub as Remote<T>;
+  }
+
+  private createStub(service: Service, label: string, target: object, hooks: Hooks): object {
+    const stub = this.createProxy(service, label, target, undefined, hooks, (key) => {
+      const field = Reflect.get(target, key);
+      if (typeof key === "symbol") return field;
+      if (field !== undefined || key in target)
+        return this.exposeField(service, `${label}.${key}`, field, Object(hooks[key]));
+      if (!PROBES.test(key)) this.simulation.warn(`${label}.${key} was used, but does not exist`);
+      return undefined;
+    });
+    setLabel(stub, `<${label}>`);
+    return stub;
+  }
+
+  /** Makes the methods of a nested object remote. Invariants get the field itself. */
+  private exposeField(service: Service, label: string, field: unknown, hooks: Hooks): unknown {
+    const reader = contexts.getStore()?.host;
+    if (!(reader instanceof Actor)) return field;
+    if (isNestedService(field)) {
+      if (Array.isArray(field))
+        return Array.from(this.createStub(service, label, field, hooks) as ArrayLike<unknown>);
+      const known = this.nestedStubs.get(label);
+      if (known?.target === field) return known.stub;
+      const stub = this.createStub(service, label, field, hooks);
+      this.nestedStubs.set(label, { target: field, stub });
+      return stub;
+    }
+    const isClient = reader !== this.simulation.test && reader.name !== service.name;
+    if (!isClient || getLabel(Object(field)) !== undefined) return field;
+    if (types.isMap(field) || types.isSet(field))
+      this.simulation.rejectUsage(
+        `${reader.id} uses the collection ${label} directly, which would hide its races. Add methods to ${service.name}, or give the collection a world.remote of its own.`,
+      );
+    this.simulation.assume(`the field ${label} is read without a remote call`);
+    return field;
   }
 
   private createProxy(
@@ -71,7 +122,8 @@ export class Remotes {
       if (relay !== undefined && LISTENER_METHODS.includes(key))
         return (...args: unknown[]) => relay.callListenerMethod(key, args, stub);
       const invoke = Function.prototype.apply.bind(member, target);
-      const endpoint = { service, label: `${label}.${key}`, owner, invoke, onReturn: hooks[key] };
+      const onReturn = hooks[key] as Endpoint["onReturn"];
+      const endpoint = { service, label: `${label}.${key}`, owner, invoke, onReturn };
       return (...args: unknown[]) => this.call(endpoint, args);
     };
     // The prototype and `has` keep `instanceof` and `in` working.
@@ -80,6 +132,16 @@ export class Remotes {
       has(overrides, key) {
         return key in overrides || key in target;
       },
+      // Spreading a remote object, or listing its nested objects, gives stubs too.
+      ownKeys: (overrides) => [
+        ...new Set([...Reflect.ownKeys(overrides), ...(owner ? [] : Object.keys(target))]),
+      ],
+      getOwnPropertyDescriptor: (overrides, key) =>
+        Reflect.getOwnPropertyDescriptor(overrides, key) ??
+        (owner === undefined && Object.hasOwn(target, key)
+          ? { value: get(overrides, key), enumerable: true, configurable: true, writable: true }
+          : undefined),
+      set: (overrides, key, value) => Reflect.set(overrides, key, value),
     });
     return stub;
   }
@@ -98,7 +160,7 @@ export class Remotes {
     const { service, isCallback = false } = endpoint;
     const caller = this.simulation.getRunningActor();
     // Code of a crashed process can still be woken by a promise that it shares with another.
-    if (caller.isDead) return new Promise(() => {});
+    if (caller.isDead || caller.isAbandoned) return new Promise(() => {});
     const to = endpoint.owner?.name ?? service.name;
     const signals = new Map<AbortSignal, AbortController>();
     const route: Route = { service, from: caller, to, isFromServer: isCallback, signals };
@@ -234,12 +296,3 @@ export class Remotes {
     return stub;
   }
 }
-
-const hasMethods = (instance: object): boolean => {
-  for (let level = instance; Object.getPrototypeOf(level) !== null; ) {
-    for (const [key, { value }] of Object.entries(Object.getOwnPropertyDescriptors(level)))
-      if (typeof value === "function" && key !== "constructor") return true;
-    level = Object.getPrototypeOf(level);
-  }
-  return false;
-};

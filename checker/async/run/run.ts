@@ -5,24 +5,25 @@
 // scenario sees, and remotes.ts, calls.ts and events.ts turn calls into messages.
 
 import { findThrowSite } from "../sandbox/call-site.ts";
-import { type Context, contexts } from "../sandbox/host.ts";
+import { type Context, contexts, type Host, START_TIME_MS } from "../sandbox/host.ts";
 import { afterMicrotasks } from "../sandbox/microtasks.ts";
 import { areTimersVirtual, setErrorHandler } from "../sandbox/sandbox.ts";
 import type { Scenario } from "../world.ts";
-import { START_TIME_MS } from "./actor.ts";
 import type { Choice, RunOptions } from "./choice.ts";
 import { createWorld } from "./create-world.ts";
 import { describeValue, isError } from "./describe-value.ts";
 import { listChoices } from "./list-choices.ts";
 import { DELIVERED, MessageChoice } from "./message-choice.ts";
-import { runMain } from "./processes.ts";
+import { reportUnfinishedProcesses, runMain } from "./processes.ts";
 import { recordState, recordStep } from "./record-steps.ts";
 import { type Invariant, Simulation, TEST_ACTOR } from "./simulation.ts";
 import { computeStateKey, finishHistory, refreshHistories } from "./state-key.ts";
 
+/** A module whose top level waits for a virtual timer or a remote call never finishes loading. */
+const MAX_IMPORT_SECONDS = 60;
+
 export class Run {
   readonly simulation: Simulation;
-  steps = 0;
   /** Whether it was stopped after `maxSteps`. */
   isCut = false;
   private preemptions = 0;
@@ -32,7 +33,11 @@ export class Run {
 
   constructor(private readonly options: RunOptions) {
     this.simulation = new Simulation(options);
-    this.observer = createObserver(this.simulation);
+    this.observer = { host: new Observer(this.simulation) };
+  }
+
+  get steps(): number {
+    return this.simulation.step;
   }
 
   /** Runs until the scenario ends, something fails, or the picker gives up. */
@@ -45,6 +50,7 @@ export class Run {
       await this.runSteps();
     } finally {
       setErrorHandler(undefined);
+      simulation.isAbandoned = true;
     }
     if (!areTimersVirtual())
       simulation.failure = {
@@ -68,12 +74,16 @@ export class Run {
   }
 
   private runSteps(): Promise<void> {
-    const { outsideWork } = this.simulation;
+    const { outsideWork, imports } = this.simulation;
     const finishStep = this.finishStep.bind(this);
     return new Promise((resolve, reject) => {
       const advance = (): void => {
         if (outsideWork.length > 0) {
           void Promise.allSettled(outsideWork.splice(0)).then(() => afterMicrotasks(advance));
+          return;
+        }
+        if (imports.length > 0) {
+          void this.awaitImports().then(() => afterMicrotasks(advance));
           return;
         }
         try {
@@ -88,10 +98,24 @@ export class Run {
     });
   }
 
+  private async awaitImports(): Promise<void> {
+    const { simulation } = this;
+    let timer: NodeJS.Timeout | undefined;
+    const hasLoaded = await new Promise((resolve) => {
+      timer = setTimeout(resolve, MAX_IMPORT_SECONDS * 1000, false);
+      void Promise.allSettled(simulation.imports.splice(0)).then(() => resolve(true));
+    });
+    clearTimeout(timer);
+    if (hasLoaded) return;
+    const message = `an import() did not finish within ${MAX_IMPORT_SECONDS} seconds. If the module awaits a timer or a call at its top level, import it before the scenario starts.`;
+    simulation.fail({ kind: "invalid", message });
+  }
+
   private finishStep(): void {
     const { simulation } = this;
     const { histories, isTraced } = this.options;
     for (const invariant of simulation.invariants) checkInvariant(simulation, invariant);
+    for (const witness of simulation.witnesses) checkWitness(simulation, witness);
     if (isTraced) recordState(simulation);
     const actor = simulation.current;
     simulation.current = undefined;
@@ -109,7 +133,7 @@ export class Run {
     // The scenario can look into every actor, so it observes the whole state.
     if (this.options.histories !== undefined && choice.actor === TEST_ACTOR)
       simulation.test.observe(this.computeKey());
-    this.steps++;
+    simulation.step++;
     if (this.options.isTraced) recordStep(simulation, choice);
     simulation.take(choice);
     return true;
@@ -132,6 +156,7 @@ export class Run {
     let choices = listChoices(simulation);
     if (choices.length === 0) {
       for (const check of simulation.finalChecks) if (simulation.failure === undefined) check();
+      reportUnfinishedProcesses(simulation);
       return undefined;
     }
     this.isCut = this.steps >= maxSteps;
@@ -192,18 +217,42 @@ const checkInvariant = (simulation: Simulation, { name, holds, at }: Invariant):
   simulation.fail({ kind: "invalid", message }, at);
 };
 
-/** Invariants and state functions see the true virtual time, and must have no effects. */
-const createObserver = (simulation: Simulation): Context => {
-  const reject = (action: string) =>
-    simulation.rejectUsage(`an invariant or a state function must not ${action}.`);
-  return {
-    host: {
-      readWallClock: () => START_TIME_MS + simulation.nowMs,
-      readMonotonicClock: () => simulation.nowMs,
-      random: () => reject("use random numbers"),
-      setTimer: () => reject("set a timer"),
-      clearTimer: () => reject("clear a timer"),
-      reportEscape: (operation) => simulation.reportEscape(simulation.test, operation),
-    },
-  };
+const checkWitness = (simulation: Simulation, { name, holds, at }: Invariant): void => {
+  const reject = (problem: string) =>
+    simulation.fail({ kind: "invalid", message: `the witness ${name} ${problem}` }, at);
+  try {
+    const value: unknown = holds();
+    if (value === true) simulation.coverage.witnesses.set(name, true);
+    else if (value !== false) reject("must return true or false.");
+  } catch (error) {
+    reject(`threw: ${describeError(error)}`);
+  }
 };
+
+/** Invariants and state functions see the true virtual time, and must have no effects. */
+class Observer implements Host {
+  readonly watchesImports = false;
+
+  constructor(private readonly simulation: Simulation) {}
+
+  get isAbandoned(): boolean {
+    return this.simulation.isAbandoned;
+  }
+
+  readWallClock = () => START_TIME_MS + this.simulation.nowMs;
+  readMonotonicClock = () => this.simulation.nowMs;
+  random = () => this.reject("use random numbers");
+  setTimer = () => this.reject("set a timer");
+  removeTimer = () => this.reject("clear a timer");
+  findTimer = this.removeTimer;
+  defer = () => this.reject("start asynchronous work");
+  awaitImport = this.defer;
+
+  reportEscape(operation: string): void {
+    this.simulation.reportEscape(this.simulation.test, operation);
+  }
+
+  private reject(action: string): never {
+    return this.simulation.rejectUsage(`an invariant or a state function must not ${action}.`);
+  }
+}

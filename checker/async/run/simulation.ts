@@ -4,8 +4,10 @@ import type { Json } from "../../result.ts";
 import type { Failure, Fault, ScheduleStep, SourceLocation } from "../result.ts";
 import { findCallSite, findThrowSite } from "../sandbox/call-site.ts";
 import { type Context, contexts } from "../sandbox/host.ts";
-import { Actor, type ActorEnvironment } from "./actor.ts";
+import { realNextTick } from "../sandbox/sandbox.ts";
+import { Actor, type ActorEnvironment, type LoopPhase } from "./actor.ts";
 import type { Choice, RunOptions } from "./choice.ts";
+import { Coverage } from "./coverage.ts";
 import { describeValue, isError } from "./describe-value.ts";
 
 /** The name of the actor that runs the scenario function. */
@@ -26,6 +28,8 @@ export interface Message {
   readonly isRequest?: boolean;
   /** For an abort or a disconnect: whether a request that it must not overtake is in flight. */
   readonly isBlocked?: () => boolean;
+  /** For a response, the step that made the call, if that step was an I/O callback. */
+  readonly requestedInIoStep?: number | undefined;
   readonly faults?: readonly Fault[];
   readonly at?: SourceLocation | undefined;
   /** Runs in the receiver. */
@@ -42,6 +46,16 @@ export interface Invariant {
   readonly at: SourceLocation | undefined;
 }
 
+/** The latest `late` fault. */
+export interface Pause {
+  readonly startMs: number;
+  /** The messages that were in flight at its start. */
+  readonly messages: ReadonlySet<Message>;
+  /** How often it has moved the clock. */
+  readonly moves: number;
+  readonly lastMoveStep: number;
+}
+
 export interface RecordedStep extends ScheduleStep {
   readonly notes: string[];
   readonly state: Record<string, Json>;
@@ -51,7 +65,12 @@ const doNothing = (): void => {};
 
 export class Simulation implements ActorEnvironment {
   nowMs = 0;
+  /** The number of the current step. The setup is step 0. */
+  step = 0;
+  phase: LoopPhase = "other";
+  pause: Pause | undefined;
   readonly seed: number;
+  readonly coverage: Coverage;
   /** The current life of each actor, by name. */
   readonly actors = new Map<string, Actor>();
   readonly test: Actor;
@@ -62,11 +81,18 @@ export class Simulation implements ActorEnvironment {
   /** The actors that have listened to a remote event emitter. */
   readonly listeners = new Set<Actor>();
   readonly invariants: Invariant[] = [];
+  readonly witnesses: Invariant[] = [];
   readonly monitors: (() => unknown)[] = [];
   /** Run when nothing more can happen. */
   readonly finalChecks: (() => void)[] = [];
   /** The real work that must finish before the current step ends. */
   readonly outsideWork: Promise<unknown>[] = [];
+  /** The modules that must load before the current step ends. */
+  readonly imports: Promise<unknown>[] = [];
+  readonly watchesImports: boolean;
+  hasImported = false;
+  /** The errors that callbacks threw. A fake that passes one on is not at fault. */
+  readonly callbackErrors: unknown[] = [];
   /** Resolves the scenario's pending `settled`. */
   onSettled: (() => void) | undefined;
   /** The clock does not move past this time. */
@@ -76,21 +102,28 @@ export class Simulation implements ActorEnvironment {
   /** The actor whose step is running. */
   current: Actor | undefined;
   readonly schedule: string[] = [];
+  /** The text of each choice in `schedule`. */
+  readonly stepTexts: string[] = [];
   readonly faults: Fault[] = [];
   /** Whether a fault was ruled out only by `maxFaults`. */
   hasReachedMaxFaults = false;
   usesRandomness = false;
   usesClock = false;
+  usesImmediates = false;
   fetch: typeof fetch | undefined;
   failure: Failure | undefined;
   /** Set by a last step after which not even a fault can happen. */
   isOver = false;
+  /** Set once the search has moved on. Nothing that the code does afterwards has any effect. */
+  isAbandoned = false;
   readonly trace: RecordedStep[] = [];
   /** In a traced run, the step that sent each message. */
   readonly sendSteps: Map<Message, number> | undefined;
 
   constructor(readonly options: RunOptions) {
     this.seed = options.seed;
+    this.coverage = options.coverage ?? new Coverage();
+    this.watchesImports = Boolean(options.watchesImports || options.isTraced);
     this.sendSteps = options.isTraced ? new Map() : undefined;
     this.test = this.getActor(TEST_ACTOR);
   }
@@ -125,8 +158,9 @@ export class Simulation implements ActorEnvironment {
   }
 
   /** Hands an event to an actor. */
-  enter(actor: Actor, event: string, work: () => void): void {
+  enter(actor: Actor, event: string, work: () => void, phase: LoopPhase = "other"): void {
     this.current = actor;
+    this.phase = phase;
     actor.event = event;
     actor.observe(event);
     this.runIn(actor.context, work);
@@ -140,6 +174,42 @@ export class Simulation implements ActorEnvironment {
     }
   }
 
+  /** Steps start inside a promise, but after a real callback `process.nextTick` goes first. */
+  runAsCallback(context: Context, work: () => void): void {
+    realNextTick(() => this.runIn(context, work));
+  }
+
+  /** Runs the callback at any later point of the schedule. */
+  defer(
+    actor: Actor,
+    description: string,
+    callback: () => void,
+    realWork?: Promise<unknown>,
+  ): void {
+    if (actor.isDead) return;
+    this.verifyRunning(actor);
+    if (realWork !== undefined) this.outsideWork.push(realWork);
+    actor.openCalls++;
+    actor.recordReaction("waited");
+    this.send({
+      id: actor.createMessageId(),
+      text: `${actor.id} ${description}`,
+      to: actor.name,
+      owner: actor.name,
+      at: this.locate(),
+      arrive: () => {
+        actor.openCalls--;
+        this.runAsCallback(actor.context, callback);
+      },
+    });
+  }
+
+  awaitImport(loading: Promise<unknown>): void {
+    this.hasImported = true;
+    this.imports.push(loading);
+    this.assume("import() finishes before any other event");
+  }
+
   send(message: Message, step = this.trace.length - 1): void {
     this.messages.push(message);
     this.sendSteps?.set(message, step);
@@ -148,14 +218,15 @@ export class Simulation implements ActorEnvironment {
   deliver(message: Message): void {
     const receiver = this.getActor(message.to);
     receiver.observe(message.id);
-    this.enter(receiver, message.text, () => message.arrive(receiver));
+    const phase = message.from === undefined ? "other" : "io";
+    this.enter(receiver, message.text, () => message.arrive(receiver), phase);
   }
 
   canInject(fault: Fault): boolean {
     const budget = this.options.faults[fault] ?? 0;
     let count = 0;
     for (const used of this.faults) if (used === fault) count++;
-    if (count >= budget) return false;
+    if (count >= budget || this.isAbandoned) return false;
     if (this.faults.length < this.options.maxFaults) return true;
     this.hasReachedMaxFaults = true;
     return false;
@@ -164,6 +235,7 @@ export class Simulation implements ActorEnvironment {
   /** Adds a choice to the schedule, and carries it out. */
   take(choice: Choice): void {
     this.schedule.push(choice.id);
+    this.stepTexts.push(choice.text);
     if (choice.fault !== undefined) this.faults.push(choice.fault);
     choice.take();
   }
@@ -190,8 +262,33 @@ export class Simulation implements ActorEnvironment {
     this.addNote(choice.text);
   }
 
+  /**
+   * Lets the search try an unusual outcome within the step, and returns whether it happens. Unlike
+   * `world.choose`, the usual outcome leaves no mark in the schedule.
+   */
+  offer(name: string, text: string, fault?: Fault): boolean {
+    const actor = this.getRunningActor();
+    const id = `${actor.id}:${name}@${++actor.offers}`;
+    if (this.isAbandoned || (fault !== undefined && !this.canInject(fault))) return false;
+    const usual: Choice = { id: "", text: `${actor.id} goes on`, take: doNothing };
+    const unusual: Choice = { id, text, fault, take: doNothing };
+    if (this.options.picker.pickValue([usual, unusual]) === usual) return false;
+    actor.observe(id);
+    this.take(unusual);
+    this.addNote(text);
+    return true;
+  }
+
+  assume(assumption: string): void {
+    this.coverage.assumptions.add(assumption);
+  }
+
+  warn(warning: string): void {
+    this.coverage.warnings.add(warning);
+  }
+
   markShared(): void {
-    this.options.picker.markShared?.();
+    if (!this.isAbandoned) this.options.picker.markShared?.();
   }
 
   addNote(text: string): void {
@@ -204,6 +301,7 @@ export class Simulation implements ActorEnvironment {
 
   /** The first failure ends the run. */
   fail(failure: Failure, at?: SourceLocation): void {
+    if (this.isAbandoned) return;
     this.failure ??= at === undefined ? failure : { ...failure, at };
   }
 

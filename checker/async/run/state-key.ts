@@ -2,7 +2,9 @@
 
 import type { Actor } from "./actor.ts";
 import { describeList, describeValue } from "./describe-value.ts";
+import { findHiddenState } from "./hidden-state.ts";
 import type { History } from "./history.ts";
+import { describePause } from "./pauses.ts";
 import type { Message, Simulation } from "./simulation.ts";
 
 /** Two runs with the same key have the same futures, provided that actors share no memory. */
@@ -14,7 +16,14 @@ export const computeStateKey = (simulation: Simulation, histories: History): str
   for (const { history } of actors.values()) key += ` ${history?.id}`;
   for (const { id, text } of messages.toSorted(compareQueues))
     key += ` ${numbers.extend(id).extend(text).id}`;
-  for (const readState of monitors) key += ` ${numbers.extend(describeValue(readState())).id}`;
+  for (const readState of monitors) {
+    const state = readState();
+    const hidden = findHiddenState(state);
+    if (hidden !== undefined)
+      simulation.rejectUsage(`world.monitor cannot read ${hidden}. Return plain data.`);
+    key += ` ${numbers.extend(describeValue(state)).id}`;
+  }
+  if (simulation.pause !== undefined) key += ` ${describePause(simulation)}`;
   return key;
 };
 
@@ -31,7 +40,7 @@ const compareQueues = (a: Message, b: Message): number => {
 export const finishHistory = (simulation: Simulation, actor: Actor, histories: History): void => {
   const { history } = actor;
   if (history === undefined) return;
-  const state = describeState(actor);
+  const state = describeState(simulation, actor);
   const reaction = state === undefined ? actor.reaction : `${actor.reaction}state ${state}`;
   actor.reaction = "";
   history.reaction ??= reaction;
@@ -46,7 +55,7 @@ export const finishHistory = (simulation: Simulation, actor: Actor, histories: H
 /** The scenario may create or change any remote object directly, so read all their states anew. */
 export const refreshHistories = (simulation: Simulation, histories: History): void => {
   for (const actor of simulation.actors.values()) {
-    const state = describeState(actor);
+    const state = describeState(simulation, actor);
     if (state !== undefined) mergeHistory(actor, state, histories);
     // What it does from here on may depend on what the scenario has done to it.
     else if (actor !== simulation.test) actor.observe(`scenario ${simulation.test.history?.id}`);
@@ -63,9 +72,16 @@ const mergeHistory = (actor: Actor, state: string, histories: History): void => 
 };
 
 /** Returns undefined if the actor remembers more than its `state`, such as a suspended call. */
-const describeState = (actor: Actor): string | undefined => {
+const describeState = (simulation: Simulation, actor: Actor): string | undefined => {
   const { stateReaders, process, serving, openCalls } = actor;
   if (stateReaders.length === 0 || stateReaders.includes(undefined)) return undefined;
   if (process !== undefined || serving.size > 0 || openCalls > 0) return undefined;
-  return describeList(stateReaders.map((readState) => readState?.()));
+  if (actor.timers.some(({ timer }) => timer.isImmediate)) return undefined;
+  const states = stateReaders.map((readState) => readState?.());
+  const hidden = actor.hasCustomState ? findHiddenState(states) : undefined;
+  if (hidden === undefined) return describeList(states);
+  simulation.warn(
+    `reduce ignores the state of ${actor.name}, because it cannot read ${hidden}. Return plain data`,
+  );
+  return undefined;
 };

@@ -1,15 +1,28 @@
 // Detects real I/O in a scenario. The scheduler cannot order it, so no verdict could be trusted.
 
 import asyncHooks from "node:async_hooks";
-import childProcess from "node:child_process";
 import fs from "node:fs";
-import { Socket } from "node:net";
 import { captureStack } from "./call-site.ts";
+import { adoptCryptoJob, adoptZlibHandle, isCryptoJob } from "./computation.ts";
 import { contexts, type Host, runOutside } from "./host.ts";
-import { intercept, type Patch } from "./patch.ts";
+import {
+  isCalledByLoader,
+  isCalledByNode,
+  isImportPromise,
+  listCallerFiles,
+} from "./module-loading.ts";
+import { intercept, type Patch, type VirtualFunction } from "./patch.ts";
 
-/** Promises, and what writing to stdout needs. */
-const HARMLESS_RESOURCES = ["PROMISE", "WRITEWRAP", "TTYWRAP", "PIPEWRAP", "SIGNALWRAP"];
+/** What writing to stdout needs, and what works on data in memory. */
+const HARMLESS_RESOURCES = [
+  "WRITEWRAP",
+  "TTYWRAP",
+  "PIPEWRAP",
+  "SIGNALWRAP",
+  "BLOBREADER",
+  "HTTPINCOMINGMESSAGE",
+  "HTTPCLIENTREQUEST",
+];
 
 const REAL_RESOURCES = new Set(
   ["Timeout", "Immediate", ...Object.keys(Reflect.get(asyncHooks, "asyncWrapProviders"))].filter(
@@ -20,18 +33,39 @@ const REAL_RESOURCES = new Set(
 const describeResource = (type: string): string => {
   if (type === "Timeout" || type === "Immediate")
     return "a real timer, from a module that was loaded before quorate/async";
+  if (type === "RANDOMBYTESREQUEST")
+    return "real randomness, from a module that was loaded before quorate/async";
+  if (type === "TCPWRAP" || type === "TLSWRAP") return "a network connection";
   return /^(FS|FILE|DIR)/.test(type) ? "a file operation" : `an operation of type ${type}`;
+};
+
+const isExpected = (host: Host, type: string): boolean => {
+  // Node draws the boundary of a form, which the fake fetch replaces.
+  if (type === "RANDOMBYTESREQUEST")
+    return listCallerFiles().some((file) => file.startsWith("node:internal/deps/undici"));
+  // Loading node:dns, or a package that uses it, creates a resolver without sending a query.
+  if (type === "DNSCHANNEL") return true;
+  if (!host.watchesImports) return false;
+  return isCalledByLoader() || (type !== "Timeout" && type !== "Immediate" && isCalledByNode());
 };
 
 /** Sees everything that Node will finish later. It can report the operation, but not prevent it. */
 export const resourceHook: asyncHooks.AsyncHook = asyncHooks.createHook({
-  init: (_id, type) => {
-    if (type !== "PROMISE" && REAL_RESOURCES.has(type))
-      contexts.getStore()?.host.reportEscape(describeResource(type));
+  init: (_id, type, _triggerId, resource) => {
+    const host = contexts.getStore()?.host;
+    if (host === undefined) return;
+    if (type === "PROMISE") {
+      if (host.watchesImports && isImportPromise()) host.awaitImport(resource as Promise<unknown>);
+      return;
+    }
+    if (!REAL_RESOURCES.has(type)) return;
+    if (type === "ZLIB") adoptZlibHandle(host, resource);
+    else if (isCryptoJob(type)) adoptCryptoJob(host, resource);
+    else if (!isExpected(host, type)) host.reportEscape(describeResource(type));
   },
 });
 
-const refuse = (host: Host, operation: string): never => {
+export const refuse = (host: Host, operation: string): never => {
   host.reportEscape(operation);
   throw new Error(`${operation} is not allowed in a scenario`);
 };
@@ -46,10 +80,21 @@ const isReadingSource = (): boolean => {
   return SOURCE_READERS.test(scenarioFrames);
 };
 
-const isStandardStream = (fd: unknown): boolean => fd === 1 || fd === 2;
+export const isStandardStream = (fd: unknown): boolean => fd === 1 || fd === 2;
 
-const listSynchronousFunctions = (module: object): string[] =>
+export const listSynchronousFunctions = (module: object): string[] =>
   Object.keys(module).filter((name) => name.endsWith("Sync"));
+
+/** Loggers such as pino write to the descriptor, and hold later lines back until it is done. */
+const writeToFile: VirtualFunction = ({ callOriginal }, fd, data, ...rest) => {
+  if (!isStandardStream(fd)) return callOriginal();
+  const callback = rest.pop();
+  const [offset = 0, length = Infinity] = rest.filter((arg) => typeof arg === "number");
+  const bytes =
+    typeof data === "string" ? Buffer.from(data, rest[1]) : data.subarray(offset, offset + length);
+  runOutside(() => (fd === 1 ? process.stdout : process.stderr).write(bytes));
+  return process.nextTick(callback, null, bytes.length, data);
+};
 
 const CONSOLE_METHODS = ["log", "info", "warn", "error", "debug", "trace", "dir", "table"];
 
@@ -57,27 +102,17 @@ const CONSOLE_METHODS = ["log", "info", "warn", "error", "debug", "trace", "dir"
 export const listEscapePatches = (): Patch[] => [
   ...listSynchronousFunctions(fs).map((name) =>
     intercept(fs, name, ({ host, callOriginal }, file) =>
-      isStandardStream(file) || isReadingSource()
+      host.isAbandoned || isStandardStream(file) || isCalledByLoader() || isReadingSource()
         ? runOutside(callOriginal)
         : refuse(host, `fs.${name}`),
     ),
   ),
-  ...listSynchronousFunctions(childProcess).map((name) =>
-    intercept(childProcess, name, ({ host }) => refuse(host, `child_process.${name}`)),
-  ),
-  intercept(Socket.prototype, "connect", ({ host }) => refuse(host, "a network connection")),
-  intercept(Socket.prototype, "write", ({ host, self, callOriginal }) =>
-    isStandardStream(Object(self).fd)
-      ? runOutside(callOriginal)
-      : refuse(host, "a write to a socket"),
+  intercept(fs, "write", writeToFile),
+  intercept(fs, "fsync", ({ callOriginal }, fd, callback) =>
+    isStandardStream(fd) ? process.nextTick(callback, null) : callOriginal(),
   ),
   // Test runners collect the console's output with timers and messages of their own.
   ...CONSOLE_METHODS.map((name) =>
     intercept(console, name, ({ callOriginal }) => runOutside(callOriginal)),
   ),
 ];
-
-/** Applied only on import, so that a `fetch` which a test installs later is left alone. */
-export const FETCH_PATCH: Patch = intercept(globalThis, "fetch", ({ host }, input, init) =>
-  (host.fetch ?? (async () => refuse(host, "fetch")))(input, init),
-);

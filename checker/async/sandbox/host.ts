@@ -3,8 +3,15 @@
 import { AsyncLocalStorage, AsyncResource } from "node:async_hooks";
 import type { Caller } from "../world.ts";
 
+/** The value of `Date.now()` when a run starts. */
+export const START_TIME_MS = Date.UTC(2030, 0, 1);
+
 /** The virtual operating system of a simulated process. */
 export interface Host {
+  /** Whether its run is over. Real I/O that was under way can still wake its code up. */
+  readonly isAbandoned: boolean;
+  /** Whether to look for `import()` behind each new promise, which is slow. */
+  readonly watchesImports: boolean;
   /** The scenario's replacement for the global `fetch`. */
   readonly fetch?: typeof fetch | undefined;
   /** Returns the milliseconds since 1970, for `Date`. */
@@ -14,15 +21,24 @@ export interface Host {
   /** Returns a number in [0, 1). */
   random(): number;
   setTimer(timer: VirtualTimer): void;
-  /** Takes a timer or its id. */
-  clearTimer(timer: unknown): void;
+  removeTimer(timer: VirtualTimer): void;
+  findTimer(id: number): VirtualTimer | undefined;
+  /** Runs the callback in a later step. The current step lasts until `realWork` has settled. */
+  defer(description: string, callback: () => void, realWork?: Promise<unknown>): void;
+  /** Makes the current step last until the module has loaded. */
+  awaitImport(loading: Promise<unknown>): void;
   reportEscape(operation: string): void;
 }
 
 export interface Context {
-  readonly host: Host;
+  /** Absent during real I/O. */
+  readonly host?: Host;
   /** Set while a remote call is being served. */
   readonly caller?: Caller;
+  /** The caller's own `AsyncLocalStorage`, for the callbacks that it has passed. */
+  readonly callerScope?: AsyncResource | undefined;
+  /** What `Date` shows during real I/O, so that an embedded database sees the virtual time. */
+  readonly frozenDateMs?: number;
 }
 
 /** Follows promises and `process.nextTick`. It is empty outside scenarios. */
@@ -36,6 +52,7 @@ export class VirtualTimer {
   /** Assigned by the host. */
   id = 0;
   private keepsAlive = true;
+  private isCleared = false;
   /** Carries the application's own `AsyncLocalStorage` to the callback, as a real timer does. */
   private readonly scope = new AsyncResource("VirtualTimer");
 
@@ -45,6 +62,10 @@ export class VirtualTimer {
     readonly delayMs: number,
     readonly repeats: boolean,
   ) {}
+
+  get isImmediate(): boolean {
+    return this.delayMs === 0;
+  }
 
   fire(): void {
     this.scope.runInAsyncScope(this.callback);
@@ -65,13 +86,18 @@ export class VirtualTimer {
   }
 
   refresh(): this {
-    this.host.setTimer(this);
+    if (!this.isCleared) this.host.setTimer(this);
     return this;
   }
 
   close(): this {
-    this.host.clearTimer(this);
+    this.isCleared = true;
+    this.host.removeTimer(this);
     return this;
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
   }
 
   [Symbol.toPrimitive](): number {

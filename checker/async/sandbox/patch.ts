@@ -10,6 +10,7 @@ type AnyFunction = (...args: any[]) => any;
 export interface Patch {
   readonly owner: object;
   readonly name: string;
+  readonly isGetter?: boolean;
   readonly wrap: (original: AnyFunction) => AnyFunction;
 }
 
@@ -18,6 +19,8 @@ export interface InterceptedCall {
   readonly host: Host;
   readonly self: unknown;
   readonly callOriginal: () => unknown;
+  /** Calls the original with other arguments. */
+  readonly callWith: (...args: unknown[]) => unknown;
 }
 
 export type VirtualFunction = (call: InterceptedCall, ...args: Parameters<AnyFunction>) => unknown;
@@ -38,7 +41,11 @@ export const intercept = (
     function intercepted(this: unknown, ...args: unknown[]): unknown {
       const host = contexts.getStore()?.host;
       if (host === undefined) return original.apply(this, args);
-      return virtual({ host, self: this, callOriginal: () => original.apply(this, args) }, ...args);
+      const callWith = (...others: unknown[]) => original.apply(this, others);
+      return virtual(
+        { host, self: this, callWith, callOriginal: () => callWith(...args) },
+        ...args,
+      );
     }
     const properties = Object.getOwnPropertyDescriptors<object>(original);
     const custom = Reflect.get(original, promisify.custom);
@@ -53,23 +60,29 @@ const wrappers = new WeakSet<AnyFunction>();
 
 export const isPatched = (fn: AnyFunction): boolean => wrappers.has(fn);
 
+const read = ({ owner, name, isGetter }: Patch): AnyFunction | undefined =>
+  isGetter ? Object.getOwnPropertyDescriptor(owner, name)?.get : Reflect.get(owner, name);
+
+const write = ({ owner, name, isGetter }: Patch, fn: AnyFunction): boolean =>
+  isGetter ? Reflect.defineProperty(owner, name, { get: fn }) : Reflect.set(owner, name, fn);
+
 /**
  * Applies the patches that are not in place, and returns a function that removes those again. Fake
  * timers of a test runner get wrapped like the real ones.
  */
 export const applyPatches = (patches: readonly Patch[]): (() => void) => {
   const undoSteps: (() => void)[] = [];
-  for (const { owner, name, wrap } of patches) {
-    const original = Reflect.get(owner, name);
+  for (const patch of patches) {
+    const original = read(patch);
     if (typeof original !== "function" || wrappers.has(original)) continue;
-    const wrapper = wrap(original);
+    const wrapper = patch.wrap(original);
     wrappers.add(wrapper);
-    Reflect.set(owner, name, wrapper);
+    write(patch, wrapper);
     undoSteps.push(() => {
-      if (Reflect.get(owner, name) === wrapper) Reflect.set(owner, name, original);
+      if (read(patch) === wrapper) write(patch, original);
     });
   }
-  syncBuiltinESMExports();
+  if (undoSteps.length > 0) syncBuiltinESMExports();
   return () => {
     for (const undo of undoSteps) undo();
     syncBuiltinESMExports();

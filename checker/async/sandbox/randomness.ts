@@ -1,8 +1,8 @@
 // Virtual `Math.random` and `crypto` randomness. Each process draws from a seeded stream of its own.
 
 import nodeCrypto from "node:crypto";
-import type { Host } from "./host.ts";
-import { type InterceptedCall, intercept, type Patch } from "./patch.ts";
+import { type Host, runOutside } from "./host.ts";
+import { type InterceptedCall, intercept, type Patch, type VirtualFunction } from "./patch.ts";
 
 const fillRandomly = <T extends ArrayBufferView>(host: Host, view: T): T => {
   const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
@@ -14,6 +14,19 @@ const createUuid = ({ host }: InterceptedCall): string =>
   fillRandomly(host, Buffer.alloc(15))
     .toString("hex")
     .replace(/(.{8})(.{4})(.{3})(.{3})/, "$1-$2-4$3-8$4-");
+
+const createTimeOrderedUuid = (call: InterceptedCall): string => {
+  const time = call.host.readWallClock().toString(16).padStart(12, "0");
+  return `${time.slice(0, 8)}-${time.slice(8)}-7${createUuid(call).slice(15)}`;
+};
+
+/** Calls the original first, without the caller's callback, so that Node checks the arguments. */
+const withChecks =
+  (virtual: VirtualFunction): VirtualFunction =>
+  (call, ...args) => {
+    runOutside(() => call.callWith(...args.filter((arg) => typeof arg !== "function")));
+    return virtual(call, ...args);
+  };
 
 /** Returns the value, or passes it to the callback if the last argument is one. */
 const returnOrCallBack = (value: unknown, args: readonly unknown[]): unknown => {
@@ -45,12 +58,21 @@ const drawInteger = ({ host }: InterceptedCall, ...args: unknown[]): unknown => 
 export const listRandomnessPatches = (): Patch[] => [
   intercept(Math, "random", ({ host }) => host.random()),
   intercept(nodeCrypto, "randomUUID", createUuid),
-  intercept(nodeCrypto, "randomInt", drawInteger),
+  intercept(nodeCrypto, "randomUUIDv7", createTimeOrderedUuid),
+  intercept(nodeCrypto, "randomInt", withChecks(drawInteger)),
   intercept(nodeCrypto, "randomFill", fillRange),
-  intercept(nodeCrypto, "randomFillSync", fillRange),
-  intercept(nodeCrypto, "randomBytes", ({ host }, size, ...args) =>
-    returnOrCallBack(fillRandomly(host, Buffer.alloc(size)), args),
+  intercept(nodeCrypto, "randomFillSync", withChecks(fillRange)),
+  intercept(
+    nodeCrypto,
+    "randomBytes",
+    withChecks(({ host }, size, ...args) =>
+      returnOrCallBack(fillRandomly(host, Buffer.alloc(size)), args),
+    ),
   ),
   intercept(nodeCrypto.webcrypto, "randomUUID", createUuid),
-  intercept(nodeCrypto.webcrypto, "getRandomValues", ({ host }, view) => fillRandomly(host, view)),
+  intercept(
+    nodeCrypto.webcrypto,
+    "getRandomValues",
+    withChecks(({ host }, view) => fillRandomly(host, view)),
+  ),
 ];

@@ -4,15 +4,18 @@
 import type { EventEmitter } from "node:events";
 import { runInThisContext } from "node:vm";
 import { SpecError } from "../../../specs/language/spec-error.ts";
-import { FETCH_PATCH, listEscapePatches, resourceHook } from "./escapes.ts";
+import { listClockPatches } from "./clocks.ts";
+import { listComputationPatches } from "./computation.ts";
+import { listEscapePatches, resourceHook } from "./escapes.ts";
 import { contexts } from "./host.ts";
+import { FETCH_PATCH, listNetworkPatches } from "./network.ts";
 import { applyPatches, intercept, isPatched, type Patch } from "./patch.ts";
 import { listRandomnessPatches } from "./randomness.ts";
-import { DATE_CONSTRUCTOR_PATCH, listTimePatches } from "./time.ts";
+import { listTimerPatches } from "./timers.ts";
 
 /** Jest gives each test file a copy of `process`, which receives no events. */
 const realProcess: NodeJS.Process = runInThisContext("process");
-const realNextTick = realProcess.nextTick;
+export const realNextTick: typeof process.nextTick = realProcess.nextTick;
 
 /** Returns the real time in seconds. Fake timers leave this clock alone. */
 export const readRealSeconds: () => number = realProcess.uptime.bind(realProcess);
@@ -22,9 +25,18 @@ export const areTimersVirtual = (): boolean => isPatched(setTimeout);
 /** Fake timers mark the functions that they install with their clock. */
 const isFake = (fn: object): boolean => "clock" in fn;
 
+const listGlobalPatches = (): Patch[] => [
+  ...listTimerPatches(),
+  ...listClockPatches(),
+  ...listRandomnessPatches(),
+  ...listComputationPatches(),
+];
+
 /** Call this before the code under test is loaded, since it may keep a reference to a global. */
 export const installGlobals = (): void => {
-  applyPatches([...listTimePatches(), ...listRandomnessPatches(), FETCH_PATCH]);
+  applyPatches([...listGlobalPatches(), ...listNetworkPatches(), FETCH_PATCH]);
+  // Keeps `date.constructor === Date` true.
+  if (!isFake(Date)) Date.prototype.constructor = Date;
 };
 
 const listMicrotaskPatches = (): Patch[] =>
@@ -45,6 +57,7 @@ const captureErrors = (event: string): (() => void) => {
   const emitter: EventEmitter = realProcess;
   const others = emitter.rawListeners(event) as ((...args: unknown[]) => void)[];
   const listener = (error: unknown, ...args: unknown[]) => {
+    if (contexts.getStore()?.host?.isAbandoned) return;
     if (errorHandler !== undefined) return errorHandler(error);
     if (others.length === 0) throw error;
     for (const other of others) other(error, ...args);
@@ -57,14 +70,10 @@ const captureErrors = (event: string): (() => void) => {
 };
 
 const runExclusively = async <T>(work: () => Promise<T>): Promise<T> => {
+  // These stay, and so do the contexts, because abandoned code can outlive the search.
+  applyPatches(listNetworkPatches());
   const cleanups = [
-    applyPatches([
-      ...listTimePatches(),
-      ...listRandomnessPatches(),
-      ...listMicrotaskPatches(),
-      ...listEscapePatches(),
-      DATE_CONSTRUCTOR_PATCH,
-    ]),
+    applyPatches([...listGlobalPatches(), ...listMicrotaskPatches(), ...listEscapePatches()]),
     captureErrors("unhandledRejection"),
     captureErrors("uncaughtException"),
   ];
@@ -73,8 +82,6 @@ const runExclusively = async <T>(work: () => Promise<T>): Promise<T> => {
     return await work();
   } finally {
     resourceHook.disable();
-    // Tracking contexts slows down every promise in the process.
-    contexts.disable();
     for (const cleanup of cleanups) cleanup();
   }
 };

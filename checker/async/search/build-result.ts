@@ -1,8 +1,11 @@
 // Decides the verdict of an exploration, and says what it rests on.
 
+import { formatCount } from "../../report/text-layout.ts";
 import type { StopReason } from "../../result.ts";
 import { FAULTS } from "../options.ts";
+import { formatEstimate } from "../report/scenario-text.ts";
 import type { Counterexample, ScenarioBounds, ScenarioResult } from "../result.ts";
+import { listAssumptions, listWarnings } from "./caveats.ts";
 import type { Exploration } from "./exploration.ts";
 
 export const buildResult = (
@@ -13,17 +16,23 @@ export const buildResult = (
   const verdict = decideVerdict(exploration, counterexample);
   const message =
     counterexample?.message ??
-    (verdict === "incomplete" ? explainIncomplete(exploration) : undefined);
+    (verdict === "incomplete" ? explainIncomplete(exploration) : explainUnreached(exploration));
+  const { witnesses } = exploration.coverage;
+  const hasSearched = counterexample === undefined && settings.replay === undefined;
+  const warnings = hasSearched ? listWarnings(exploration) : [];
   return {
     schema: 1,
     verdict,
     target: settings.name,
     bounds: listBounds(exploration),
     assumptions: listAssumptions(exploration),
+    ...(warnings.length === 0 ? {} : { warnings }),
+    ...(witnesses.size === 0 ? {} : { witnesses: Object.fromEntries(witnesses) }),
     unusedFaults: FAULTS.filter(
       (fault) => settings.faults[fault] && !exploration.injectedFaults.has(fault),
     ),
     schedules,
+    randomSchedules: exploration.randomSchedules,
     steps,
     states,
     cut,
@@ -36,10 +45,13 @@ export const buildResult = (
 };
 
 const decideVerdict = (
-  { coveredFaults, maxFaults }: Exploration,
+  exploration: Exploration,
   counterexample: Counterexample | undefined,
 ): ScenarioResult["verdict"] => {
-  if (counterexample === undefined) return coveredFaults === maxFaults ? "verified" : "incomplete";
+  if (counterexample === undefined) {
+    if (exploration.coveredFaults !== exploration.maxFaults) return "incomplete";
+    return explainUnreached(exploration) === undefined ? "verified" : "unwitnessed";
+  }
   const { kind } = counterexample;
   if (kind === "inconclusive") return "incomplete";
   return kind === "violated" || kind === "deadlocked" ? kind : "error";
@@ -55,13 +67,11 @@ const listBounds = ({ settings, reachedHorizonMs }: Exploration): ScenarioBounds
   };
 };
 
-const listAssumptions = ({ settings, usesRandomness, usesClock }: Exploration): string[] => [
-  ...(settings.reduce
-    ? ["processes and remote objects share no memory, and each state function is complete"]
-    : []),
-  ...(usesClock ? ["the clock moves only to times at which a timer is due"] : []),
-  ...(usesRandomness ? [`random numbers are those of seed ${settings.seed}`] : []),
-];
+const explainUnreached = ({ coverage }: Exploration): string | undefined => {
+  const names = [...coverage.witnesses].flatMap(([name, isReached]) => (isReached ? [] : [name]));
+  if (names.length === 0) return undefined;
+  return `no schedule reaches the ${names.length === 1 ? "witness" : "witnesses"} ${names.join(", ")}`;
+};
 
 const STOP_REASONS: Readonly<Record<StopReason, string>> = {
   time: "the search reached its time limit",
@@ -70,17 +80,27 @@ const STOP_REASONS: Readonly<Record<StopReason, string>> = {
   interrupted: "the search was interrupted",
 };
 
-const explainIncomplete = ({ settings, stoppedBy, cut }: Exploration): string => {
+const explainIncomplete = (exploration: Exploration): string => {
+  const { settings, stoppedBy, cut } = exploration;
   if (settings.replay !== undefined)
     return "the replayed schedule passes. Remove the replay to check the others.";
   const cutOff = `${cut} ${cut === 1 ? "schedule was" : "schedules were"} cut off after ${settings.steps} steps. Raise the option steps, bound the retries, or end the run with world.settled(ms).`;
   if (stoppedBy === undefined)
     return settings.exhaustive ? cutOff : "only random schedules were tried.";
-  const reason = `${STOP_REASONS[stoppedBy]}.`;
+  const reason = `${STOP_REASONS[stoppedBy]}.${describeRemainingWork(exploration)}`;
   if (cut > 0) return `${reason} ${cutOff}`;
   if (stoppedBy === "interrupted") return reason;
   const advice = settings.reduce
     ? "use fewer processes or faults"
     : "set reduce: true if the processes share no memory";
-  return `${reason} Raise the limit, or ${advice}.`;
+  const bound =
+    settings.preemptions === undefined
+      ? " The option preemptions: 2 checks a smaller set in full."
+      : "";
+  return `${reason} Raise the limit, or ${advice}.${bound}`;
 };
+
+const describeRemainingWork = ({ round, estimatedSchedules, schedules, seconds }: Exploration) =>
+  round === undefined || estimatedSchedules === undefined || schedules === round.schedulesBefore
+    ? ""
+    : ` Covering up to ${formatCount(round.faults, "fault")} takes ${formatEstimate(estimatedSchedules, schedules / seconds)}.`;

@@ -26,13 +26,17 @@ function* listCandidates(ids: readonly string[]): Generator<readonly string[]> {
 }
 
 const shrink = async (scenario: Scenario, failed: Run, shouldStop: () => boolean): Promise<Run> => {
-  const { seed, options } = failed.simulation;
+  const { seed, options, hasImported } = failed.simulation;
   let best = failed;
   let candidates = listCandidates(best.simulation.schedule);
   for (let runs = 0; runs < MAX_SHRINK_RUNS && !shouldStop(); runs++) {
     const { done, value: ids } = candidates.next();
     if (done) break;
-    const run = await runSchedule(scenario, { seed, ids }, options.maxSteps, false);
+    const run = await runSchedule(
+      scenario,
+      { seed, ids },
+      { maxSteps: options.maxSteps, watchesImports: hasImported },
+    );
     if (classify(run) !== classify(best) || !isSimpler(run, best)) continue;
     best = run;
     candidates = listCandidates(best.simulation.schedule);
@@ -49,7 +53,11 @@ export const buildCounterexample = async (
   let failure = failed.simulation.failure!;
   const shortest = isBug(failure) ? await shrink(scenario, failed, shouldStop) : failed;
   const schedule = formatSchedule(getSchedule(shortest));
-  const replayed = await runSchedule(scenario, getSchedule(shortest), shortest.steps + 1, true);
+  const replayed = await runSchedule(scenario, getSchedule(shortest), {
+    maxSteps: shortest.steps + 1,
+    isTraced: true,
+    allowsAnyOrder: failed.simulation.options.allowsAnyOrder,
+  });
   if (isBug(failure)) {
     const isConfirmed =
       classify(replayed) === classify(shortest) &&

@@ -47,6 +47,18 @@ export class DepthFirstSearch implements Picker {
 
   constructor(private readonly reductions: Reductions) {}
 
+  /** The share of the tree that lies before the current path, if all branches are equally large. */
+  get completedShare(): number {
+    return this.path.reduceRight(
+      (below, { index, transitions }) => (index + below) / Math.max(1, transitions.length),
+      1,
+    );
+  }
+
+  hasVisited(stateKey: string): boolean {
+    return this.visited.has(stateKey);
+  }
+
   /** Prepares the next schedule. Returns false if there is none. */
   advance(): boolean {
     const { path } = this;

@@ -4,14 +4,18 @@ import { getHeapStatistics } from "node:v8";
 import type { StopReason } from "../../result.ts";
 import type { Settings } from "../options.ts";
 import type { ExploreProgress, Fault } from "../result.ts";
-import type { Picker } from "../run/choice.ts";
+import type { Picker, RunOptions } from "../run/choice.ts";
+import { Coverage } from "../run/coverage.ts";
 import { History } from "../run/history.ts";
 import { Run } from "../run/run.ts";
 import { readRealSeconds } from "../sandbox/sandbox.ts";
 import type { Scenario } from "../world.ts";
+import { isBug } from "./counterexample.ts";
 import { DepthFirstSearch } from "./depth-first.ts";
 import { RandomPicker } from "./random-picker.ts";
-import { parseSchedule, replaySchedule } from "./schedule.ts";
+import { findDifferenceOnRepeat } from "./repeat-run.ts";
+import { getSchedule, parseSchedule, replaySchedule, runSchedule } from "./schedule.ts";
+import { StateSample } from "./state-sample.ts";
 
 const PROGRESS_INTERVAL_SECONDS = 0.1;
 /** The expected length of the first random schedule. */
@@ -19,9 +23,23 @@ const INITIAL_STEPS = 20;
 const BYTES_PER_MIB = 2 ** 20;
 /** Stopping here gives `incomplete` instead of a crash. */
 const MAX_HEAP_SHARE = 0.8;
+/** An exhaustive search that ends within this many schedules needs no help from random ones. */
+const SHORT_SEARCH_SCHEDULES = 500;
+/** These count schedules rather than time, so that results are reproducible. */
+const SCHEDULES_PER_RANDOM_RUN = 4;
+const SCHEDULES_PER_SAMPLE = 50;
+
+/** The exhaustive search with one number of faults. */
+interface Round {
+  readonly faults: number;
+  readonly search: DepthFirstSearch;
+  readonly sample: StateSample | undefined;
+  readonly schedulesBefore: number;
+}
 
 export class Exploration {
   schedules = 0;
+  randomSchedules = 0;
   steps = 0;
   states = 0;
   cut = 0;
@@ -30,6 +48,8 @@ export class Exploration {
   usesRandomness = false;
   usesClock = false;
   readonly injectedFaults = new Set<Fault>();
+  readonly coverage = new Coverage();
+  round: Round | undefined;
   stoppedBy: StopReason | undefined;
   failed: Run | undefined;
   readonly maxFaults: number;
@@ -37,10 +57,13 @@ export class Exploration {
   private readonly startSeconds = readRealSeconds();
   private readonly startHeapBytes = process.memoryUsage().heapUsed;
   private lastProgressSeconds = 0;
+  private randomSteps = 0;
+  private firstRun: Run | undefined;
 
   constructor(
     private readonly scenario: Scenario,
     readonly settings: Settings,
+    private watchesImports = false,
   ) {
     this.maxFaults = Object.values(settings.faults).reduce((sum, count) => sum + count, 0);
     this.histories = settings.reduce ? new History() : undefined;
@@ -48,6 +71,15 @@ export class Exploration {
 
   get seconds(): number {
     return readRealSeconds() - this.startSeconds;
+  }
+
+  /** Estimates the value of `schedules` at the end of the current round. */
+  get estimatedSchedules(): number | undefined {
+    if (this.round === undefined) return undefined;
+    const { search, sample, schedulesBefore } = this.round;
+    const share = (sample ?? search).completedShare;
+    if (!share) return undefined;
+    return Math.round(schedulesBefore + (this.schedules - schedulesBefore) / share);
   }
 
   private get isOver(): boolean {
@@ -59,8 +91,29 @@ export class Exploration {
       this.count(await replaySchedule(this.scenario, parseSchedule(this.settings.replay), false));
       return;
     }
-    await this.searchRandomly();
-    if (!this.settings.exhaustive) return;
+    // With reductions, these runs also test the assumption, in orders that sleep sets would skip.
+    while (this.randomSchedules < this.settings.randomSchedules && !this.shouldStop())
+      await this.runRandomly({ histories: this.histories });
+    if (this.settings.exhaustive) await this.searchAllRounds();
+    // Any schedule since may have left something behind.
+    if (this.firstRun !== undefined) await this.requireSameOnRepeat(this.firstRun);
+  }
+
+  /** Whether the failure may only come from an `import()` that its run did not wait for. */
+  async hasMissedImport(): Promise<boolean> {
+    const { failed } = this;
+    if (failed === undefined || failed.simulation.watchesImports) return false;
+    const options = { maxSteps: failed.steps, watchesImports: true };
+    return (await runSchedule(this.scenario, getSchedule(failed), options)).simulation.hasImported;
+  }
+
+  announceViolation(): void {
+    const failure = this.failed?.simulation.failure;
+    if (failure !== undefined && isBug(failure) && this.settings.replay === undefined)
+      this.settings.onProgress?.({ ...this.describeProgress(), violation: failure.message });
+  }
+
+  private async searchAllRounds(): Promise<void> {
     // Raising the number of faults one by one finds the simplest failures first.
     for (let faults = 0; faults <= this.maxFaults && !this.isOver; faults++) {
       const allowsMore = await this.searchExhaustively(faults);
@@ -70,42 +123,55 @@ export class Exploration {
     }
   }
 
-  /** With reductions, these runs also test the assumption, in orders that sleep sets would skip. */
-  private async searchRandomly(): Promise<void> {
-    const { randomSchedules, seed } = this.settings;
-    for (let index = 0; index < randomSchedules; index++) {
-      if (this.shouldStop("random", this.maxFaults)) return;
-      const expectedSteps = index === 0 ? INITIAL_STEPS : Math.max(1, this.steps / index);
-      const picker = new RandomPicker(seed, index, expectedSteps);
-      await this.run(picker, (seed + index) % Number.MAX_SAFE_INTEGER, this.maxFaults);
-    }
+  private async runRandomly(options: Partial<RunOptions>, sample?: StateSample): Promise<void> {
+    const { seed } = this.settings;
+    const index = this.randomSchedules++;
+    const expectedSteps = index === 0 ? INITIAL_STEPS : Math.max(1, this.randomSteps / index);
+    const picker = new RandomPicker(seed, index, expectedSteps);
+    const run = await this.run(sample?.observe(picker) ?? picker, {
+      seed: (seed + index) % Number.MAX_SAFE_INTEGER,
+      ...options,
+    });
+    this.randomSteps += run.steps;
   }
 
   /** Returns whether a higher number of faults would allow more schedules. */
   private async searchExhaustively(maxFaults: number): Promise<boolean> {
     const { reduce, preemptions, seed } = this.settings;
+    const cachesStates = reduce === true || reduce === "states";
     const search = new DepthFirstSearch({
-      cachesStates: reduce === true || reduce === "states",
+      cachesStates,
       // Sleep sets would skip an order in favor of an equivalent one with too many preemptions.
       usesSleepSets: (reduce === true || reduce === "sleep") && preemptions === undefined,
     });
+    const sample = cachesStates ? new StateSample(search) : undefined;
+    this.round = { faults: maxFaults, search, sample, schedulesBefore: this.schedules };
+    const options = { seed, maxFaults, histories: this.histories };
     let allowsMore = false;
     // The very first schedule runs twice, to test that the scenario is deterministic.
     let isRepeated = maxFaults > 0;
-    while (!this.shouldStop("exhaustive", maxFaults)) {
-      const { simulation, isCut } = await this.run(search, seed, maxFaults);
+    while (!this.shouldStop()) {
+      const { simulation, isCut } = await this.run(search, options);
       allowsMore ||= simulation.hasReachedMaxFaults;
       if (isCut && isRepeated) this.cut++;
       this.states = Math.max(this.states, search.states);
       if (!isRepeated) search.rewind();
       else if (!search.advance()) break;
       isRepeated = true;
+      const count = this.schedules - this.randomSchedules;
+      if (count < SHORT_SEARCH_SCHEDULES || this.settings.randomSchedules === 0 || this.isOver)
+        continue;
+      // A large search may never get to the faults, or to another order of its first steps.
+      if (sample && count % SCHEDULES_PER_SAMPLE === 0) await this.runRandomly(options, sample);
+      else if (count % SCHEDULES_PER_RANDOM_RUN === 0) await this.runRandomly({});
     }
     return allowsMore;
   }
 
-  private async run(picker: Picker, seed: number, maxFaults: number): Promise<Run> {
-    const { faults, steps, preemptions, skewMs } = this.settings;
+  private async run(picker: Picker, options: Partial<RunOptions>): Promise<Run> {
+    const { seed, faults, steps, preemptions, skewMs } = this.settings;
+    const { coverage, maxFaults } = this;
+    const { distinctCalls } = coverage;
     const run = await new Run({
       picker,
       seed,
@@ -114,10 +180,23 @@ export class Exploration {
       maxSteps: steps,
       maxPreemptions: preemptions,
       skewMs,
-      histories: this.histories,
+      coverage,
+      watchesImports: this.watchesImports || this.firstRun === undefined,
+      ...options,
     }).execute(this.scenario);
     this.count(run);
+    this.watchesImports ||= run.simulation.hasImported;
+    this.firstRun ??= run;
+    // The first run to reach some code is the one that uses up the state behind it.
+    if (run === this.firstRun || coverage.distinctCalls > distinctCalls)
+      await this.requireSameOnRepeat(run);
     return run;
+  }
+
+  private async requireSameOnRepeat(run: Run): Promise<void> {
+    if (this.failed !== undefined) return;
+    run.simulation.failure = await findDifferenceOnRepeat(this.scenario, run);
+    if (run.simulation.failure !== undefined) this.failed = run;
   }
 
   private count(run: Run): void {
@@ -135,13 +214,25 @@ export class Exploration {
     if (simulation.failure !== undefined) this.failed = run;
   }
 
+  private describeProgress(): ExploreProgress {
+    const { round, schedules, states, seconds, estimatedSchedules } = this;
+    return {
+      phase: round === undefined ? "random" : "exhaustive",
+      schedules,
+      states,
+      faults: round?.faults ?? this.maxFaults,
+      seconds,
+      ...(estimatedSchedules === undefined ? {} : { estimatedSchedules }),
+    };
+  }
+
   /** Also reports the progress. */
-  private shouldStop(phase: ExploreProgress["phase"], faults: number): boolean {
+  private shouldStop(): boolean {
     if (this.isOver) return true;
-    const { seconds, schedules, states, settings } = this;
+    const { seconds, states, settings } = this;
     if (seconds - this.lastProgressSeconds >= PROGRESS_INTERVAL_SECONDS) {
       this.lastProgressSeconds = seconds;
-      settings.onProgress?.({ phase, schedules, states, faults, seconds });
+      settings.onProgress?.(this.describeProgress());
       if (this.exceedsMemory()) this.stoppedBy = "memory";
     }
     if (settings.signal?.aborted) this.stoppedBy = "interrupted";

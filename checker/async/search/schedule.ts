@@ -2,7 +2,7 @@
 
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { FAULTS } from "../options.ts";
-import type { Choice, Picker } from "../run/choice.ts";
+import type { Choice, Picker, RunOptions } from "../run/choice.ts";
 import { Run } from "../run/run.ts";
 import type { Scenario } from "../world.ts";
 
@@ -29,7 +29,7 @@ export const parseSchedule = (line: string): Schedule => {
 };
 
 /** Skips the ids that cannot happen. After the last one, it lets the oldest event go first. */
-class SchedulePicker implements Picker {
+export class SchedulePicker implements Picker {
   private next = 0;
 
   constructor(private readonly ids: readonly string[]) {}
@@ -58,17 +58,15 @@ const UNLIMITED_FAULTS = Object.fromEntries(FAULTS.map((fault) => [fault, Infini
 export const runSchedule = (
   scenario: Scenario,
   { seed, ids }: Schedule,
-  maxSteps: number,
-  isTraced: boolean,
+  options: Pick<RunOptions, "maxSteps" | "isTraced" | "watchesImports" | "allowsAnyOrder">,
 ): Promise<Run> =>
   new Run({
     picker: new SchedulePicker(ids),
     seed,
     faults: UNLIMITED_FAULTS,
     maxFaults: Infinity,
-    maxSteps,
     skewMs: Number(/:skew[+-](\d+)@/.exec(ids.join(" "))?.[1] ?? 1),
-    isTraced,
+    ...options,
   }).execute(scenario);
 
 /** How far a replay goes on after the end of its schedule, if the failure is gone. */
@@ -78,4 +76,10 @@ export const replaySchedule = (
   scenario: Scenario,
   schedule: Schedule,
   isTraced: boolean,
-): Promise<Run> => runSchedule(scenario, schedule, schedule.ids.length + MAX_EXTRA_STEPS, isTraced);
+): Promise<Run> =>
+  runSchedule(scenario, schedule, {
+    maxSteps: schedule.ids.length + MAX_EXTRA_STEPS,
+    isTraced,
+    watchesImports: true,
+    allowsAnyOrder: true,
+  });

@@ -17,6 +17,9 @@ export const BUDGETS: ExploreOptions[] = [
   { preemptions: 1 },
 ];
 
+/** From this seed on, programs also depend on immediates and on replies that share a packet. */
+export const FIRST_EVENT_LOOP_SEED = 1000;
+
 /** Its value depends on the order of all its writes. */
 class Cell extends EventEmitter {
   value = 0;
@@ -63,6 +66,12 @@ export const createProgram =
     for (const [index, name] of ["a", "b"].entries()) {
       const createOperation = () => {
         const [cell, other, delayMs] = [pick(remotes), pick(remotes), pick([1, 2])];
+        if (seed >= FIRST_EVENT_LOOP_SEED && pick([true, false]))
+          return pick<() => Promise<unknown>>([
+            async () => void setImmediate(() => seen[index].push("immediate")),
+            () => Promise.race([sleep(1), new Promise((resolve) => setImmediate(resolve, 1))]),
+            () => Promise.race([cell.get().then(String), cell.get()]),
+          ]);
         return pick<() => Promise<unknown>>([
           () => cell.get(),
           () => cell.add(index + 1),

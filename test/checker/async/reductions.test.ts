@@ -1,13 +1,16 @@
 // On random programs, every reduction must reach the same states as the search without any.
 import { expect, test } from "vitest";
 import { explore } from "../../../checker/async/index.ts";
-import { isLarge } from "../../large.ts";
-import { BUDGETS, createProgram } from "./random-program.ts";
+import { isLarge, seedCount } from "../../large.ts";
+import { BUDGETS, createProgram, FIRST_EVENT_LOOP_SEED } from "./random-program.ts";
 
 /** The short list has a seed for each budget, and seeds that expose a wrong independence. */
 const SEEDS = isLarge
-  ? Array.from({ length: 450 }, (_, seed) => seed)
-  : [1, 2, 3, 4, 5, 6, 7, 8, 9, 48, 118, 122, 246, 324];
+  ? Array.from(
+      { length: seedCount(300) },
+      (_, index) => index + (index % 2) * FIRST_EVENT_LOOP_SEED,
+    )
+  : [1, 2, 3, 4, 5, 6, 7, 8, 9, 48, 118, 122, 246, 324, 1003, 1008, 1017];
 /** Larger programs are left out, since the unreduced search would take too long. */
 const MAX_STATES = isLarge ? 6000 : 500;
 

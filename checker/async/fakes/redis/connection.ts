@@ -1,13 +1,23 @@
 // Puts a fake Redis behind the network, and gives its clients their connections.
 
 import type { NetworkFault, World } from "../../world.ts";
-import { createIdSource } from "../options.ts";
+import { createIdSource, READY_MADE_OPTIONS } from "../options.ts";
 import { getLoadedLua, loadLua } from "./lua.ts";
-import { type Reply, UnsupportedError } from "./protocol.ts";
+import { PendingCommands } from "./pending-commands.ts";
+import { decodeReply, type Reply, UnsupportedError } from "./protocol.ts";
 import { ARITIES, type Listener, type RedisServer, SCRIPT_COMMANDS, type Words } from "./server.ts";
 
 /** The remote object. It has a method for each command, so that traces show `redis.get("key")`. */
 type Endpoint = Readonly<Record<string, (...args: unknown[]) => Promise<Reply>>>;
+
+/** What differs between the client libraries. */
+export interface ClientTraits {
+  readonly resends: boolean;
+  readonly createReplyError: (message: string) => Error;
+  readonly createClosedError: () => Error;
+}
+
+export type Connect = (traits: ClientTraits) => Connection;
 
 export const refuse = (world: World, what: string): never =>
   world.unsupported(`the fake Redis does not support ${what}.`);
@@ -61,46 +71,91 @@ export const listen = (
   name: string,
   server: RedisServer,
   faults: readonly NetworkFault[] | undefined,
-): (() => Connection) => {
+): Connect => {
   const endpoint = world.remote(name, createEndpoint(world, server), {
+    ...READY_MADE_OPTIONS,
     ordered: true,
     ...(faults && { faults }),
     state: () => server.describe(),
     onDisconnect: ({ id }) => server.disconnect((each) => each.startsWith(`${id} `)),
   }) as Endpoint;
   const createId = createIdSource(world);
-  return () => new Connection(world, endpoint, createId());
+  return (traits) => {
+    const id = createId();
+    if (!id.endsWith("#1"))
+      world.assume("the Redis commands of one process stay in order, even on different clients");
+    return new Connection(world, endpoint, id, traits);
+  };
 };
+
+interface ConnectionState {
+  readonly pending: PendingCommands;
+  isWatching: boolean;
+  hasCalledConnect: boolean;
+}
 
 export class Connection {
   isOpen = true;
   /** The channels that it has subscribed to. */
   readonly channels = new Set<string>();
   private readonly creator: string;
+  /** Processes may share a client, and each then has a connection of its own. */
+  private readonly states = new Map<string, ConnectionState>();
 
   constructor(
     readonly world: World,
     private readonly endpoint: Endpoint,
     private readonly id: string,
+    private readonly traits: ClientTraits,
   ) {
     this.creator = world.self().id;
+  }
+
+  /** The state for the running process. */
+  get state(): ConnectionState {
+    const { id } = this.world.self();
+    const state = this.states.get(id) ?? {
+      pending: new PendingCommands(this.world, () => this.traits.resends && this.isOpen),
+      isWatching: false,
+      hasCalledConnect: false,
+    };
+    this.states.set(id, state);
+    return state;
+  }
+
+  /** A new connection has a new id, so it does not have the watches of the old one. */
+  private get currentId(): string {
+    return this.id + "'".repeat(this.state.pending.reconnects);
+  }
+
+  decode(reply: Reply, decodeBytes?: (bytes: string) => unknown): unknown {
+    return decodeReply(reply, this.traits.createReplyError, decodeBytes);
+  }
+
+  requireOpen(): void {
+    if (!this.isOpen) throw this.traits.createClosedError();
   }
 
   send([command = "", ...args]: Words): Promise<Reply> {
     const name = command.toLowerCase();
     if (name === "unwatch" || (name === "watch" && args.length > 0))
-      return this.request(name, this.id, ...args).then(() => ({ ok: "OK" }));
+      return this.request(name, () => [this.currentId, ...args]).then(() => {
+        this.state.isWatching = name === "watch";
+        return { ok: "OK" };
+      });
     if (!ARITIES.has(name)) refuse(this.world, `the command ${name.toUpperCase()}`);
-    return this.request(name, ...args);
+    return this.request(name, () => args);
   }
 
   sendAtomically(commands: readonly Words[]): Promise<Reply> {
     const normalized = commands.map(([name, ...args]) => [name.toLowerCase(), ...args]);
-    return this.request("exec", this.id, ...normalized);
+    this.state.isWatching = false;
+    return this.request("exec", () => [this.currentId, ...normalized]);
   }
 
   async subscribe(channels: Words, listener: Listener): Promise<number> {
     this.requireCreator("subscribe");
+    this.requireOpen();
     for (const channel of channels) this.channels.add(channel);
     const { size } = this.channels;
     await this.endpoint.subscribe(this.id, channels, listener);
@@ -109,6 +164,7 @@ export class Connection {
 
   /** Without channels, it unsubscribes from all. */
   async unsubscribe(channels: Words): Promise<number> {
+    this.requireOpen();
     const removed = channels.length > 0 ? channels : [...this.channels];
     for (const channel of removed) this.channels.delete(channel);
     const { size } = this.channels;
@@ -118,17 +174,17 @@ export class Connection {
 
   async close(): Promise<void> {
     this.requireCreator("close");
-    if (!this.isOpen) return;
+    this.requireOpen();
     this.isOpen = false;
     await this.endpoint.quit(this.id);
   }
 
-  private request(name: string, ...args: unknown[]): Promise<Reply> {
+  private request(name: string, listArgs: () => unknown[]): Promise<Reply> {
     // The reply would depend on the client's version and protocol.
     if (this.channels.size > 0)
       refuse(this.world, `${name.toUpperCase()} on a client that has subscribed. Use duplicate()`);
-    if (!this.isOpen) return Promise.reject(new Error("Connection is closed."));
-    return this.endpoint[name](...args);
+    if (!this.isOpen) return Promise.reject(this.traits.createClosedError());
+    return this.state.pending.add(() => this.endpoint[name](...listArgs()));
   }
 
   private requireCreator(action: string): void {

@@ -4,7 +4,7 @@
 import type { World } from "../../world.ts";
 import { type FakeOptions, requireKnownOptions, reserveName } from "../options.ts";
 import { listen } from "./connection.ts";
-import { createIoredisClient } from "./ioredis.ts";
+import { createIoredisClient, type IoredisClass } from "./ioredis.ts";
 import { createNodeRedisClient, type NodeRedisErrors } from "./node-redis.ts";
 import { toBytes, toText } from "./protocol.ts";
 import { RedisServer } from "./server.ts";
@@ -17,7 +17,7 @@ export type UntypedClient = any;
 export interface FakeRedis {
   /** Returns a connected client of `ioredis`. Pass the class `Redis` for its type and `instanceof`. */
   ioredis<Client = UntypedClient>(redisClass?: { readonly prototype: Client }): Client;
-  /** Returns a connected client of `redis`. Pass the module if your code looks for `WatchError`. */
+  /** Returns a connected client of `redis`. Pass the module if your code uses its error classes. */
   nodeRedis<Client = UntypedClient>(module?: NodeRedisErrors): Client;
   /** Returns the string that a key holds, without a request. Invariants can call it. */
   peek(key: string): string | undefined;
@@ -28,11 +28,11 @@ export const fakeRedis = (world: World, options: FakeOptions = {}): FakeRedis =>
   requireKnownOptions(world, "the options of fakeRedis", options, ["name", "faults"]);
   const { name = "redis", faults } = options;
   reserveName(world, name);
-  const server = new RedisServer();
+  const server = new RedisServer(world);
   const connect = listen(world, name, server, faults);
   return {
     ioredis: (redisClass): UntypedClient =>
-      createIoredisClient(connect, redisClass?.prototype as object | undefined),
+      createIoredisClient(connect, redisClass as IoredisClass | undefined),
     nodeRedis: (module): UntypedClient => createNodeRedisClient(connect, module),
     peek(key) {
       const entry = server.keyspace.entries.get(toBytes(key));

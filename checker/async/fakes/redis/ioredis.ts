@@ -1,19 +1,11 @@
 // A client with the interface of ioredis.
 
-import { EventEmitter } from "node:events";
 import { requireKnownOptions } from "../options.ts";
-import { type Connection, refuse } from "./connection.ts";
-import {
-  decodeReply,
-  isErrorReply,
-  type Reply,
-  toBuffer,
-  toBytes,
-  toPairs,
-  toText,
-} from "./protocol.ts";
+import { createClientEvents } from "./client-events.ts";
+import { type Connect, type Connection, refuse } from "./connection.ts";
+import { isErrorReply, type Reply, toBuffer, toBytes, toPairs, toText } from "./protocol.ts";
 import { ARITIES, type Words } from "./server.ts";
-import { guardMembers, isCommonProbe } from "./unsupported-members.ts";
+import { guardMembers, guardOptions, isCommonProbe } from "./unsupported-members.ts";
 
 type Callback = (error: unknown, result?: unknown) => void;
 type Outcome = [error: unknown, result?: unknown];
@@ -21,7 +13,7 @@ type Outcome = [error: unknown, result?: unknown];
 interface Request {
   readonly words: Words;
   /** Throws if the reply is an error. */
-  readonly decode: (reply: Reply) => unknown;
+  readonly decode: (connection: Connection, reply: Reply) => unknown;
   readonly callback: Callback | undefined;
 }
 
@@ -46,8 +38,8 @@ const spreadFields = (name: string, args: unknown[]): unknown[] => {
 
 const createRequest = (name: string, args: unknown[], isBuffer: boolean): Request => {
   const callback = takeCallback(args);
-  const decode = (reply: Reply) => {
-    const value = decodeReply(reply, isBuffer ? toBuffer : toText);
+  const decode = (connection: Connection, reply: Reply) => {
+    const value = connection.decode(reply, isBuffer ? toBuffer : toText);
     if (isErrorReply(reply)) throw value;
     return name === "hgetall" ? Object.fromEntries(toPairs(value as string[])) : value;
   };
@@ -75,7 +67,10 @@ const withCallback = <T>(promise: Promise<T>, callback: Callback | undefined): P
 };
 
 const send = (connection: Connection, { words, decode, callback }: Request): Promise<unknown> =>
-  withCallback(connection.send(words).then(decode), callback);
+  withCallback(
+    connection.send(words).then((reply) => decode(connection, reply)),
+    callback,
+  );
 
 /** Other clients can run between the commands of a pipeline, so each is a request of its own. */
 const sendPipeline = (connection: Connection, requests: Request[]): Promise<Outcome[]> =>
@@ -92,11 +87,13 @@ const sendTransaction = async (connection: Connection, requests: Request[]) => {
   if (requests.some(({ callback }) => callback))
     refuse(connection.world, "callbacks of single commands in multi(). Use the result of exec()");
   const replies = await connection.sendAtomically(requests.map(({ words }) => words));
-  if (isErrorReply(replies)) throw decodeReply(replies);
+  if (isErrorReply(replies)) throw connection.decode(replies);
   return (
     (replies as Reply[] | null)?.map(
       (reply, index): Outcome =>
-        isErrorReply(reply) ? [decodeReply(reply)] : [null, requests[index].decode(reply)],
+        isErrorReply(reply)
+          ? [connection.decode(reply)]
+          : [null, requests[index].decode(connection, reply)],
     ) ?? null
   );
 };
@@ -109,11 +106,16 @@ const createBatch = (
 ): object => {
   if (!Array.isArray(commands)) return refuse(connection.world, "options of multi()");
   const requests: Request[] = [];
-  let result: Promise<unknown> | undefined;
+  let isExecuted = false;
   const members = {
     exec: (callback?: Callback) => {
-      result ??= execute(connection, requests);
-      return withCallback(result, callback);
+      if (isExecuted)
+        refuse(
+          connection.world,
+          "a second exec() of a pipeline, which sends all its commands again. Create a new pipeline",
+        );
+      isExecuted = true;
+      return withCallback(execute(connection, requests), callback);
     },
     get length() {
       return requests.length;
@@ -145,26 +147,46 @@ const isProbe = (name: string): boolean =>
   name !== "client" &&
   (isCommonProbe(name) || (/[A-Z]/.test(name) && !MIXED_CASE_METHOD.test(name)));
 
-/** With the real `prototype`, the client passes `instanceof`. It inherits no behavior. */
-export const createIoredisClient = (connect: () => Connection, prototype?: object): object => {
-  const connection = connect();
+/** The class `Redis`, which also has the exports of its module. */
+export interface IoredisClass {
+  readonly prototype: object;
+  readonly ReplyError?: new (message: string) => Error;
+}
+
+/** With the real class, the client and its errors pass `instanceof`. It inherits no behavior. */
+export const createIoredisClient = (connect: Connect, redisClass?: IoredisClass): object => {
+  const { prototype, ReplyError } = redisClass ?? {};
+  const connection: Connection = connect({
+    resends: true,
+    createClosedError: () => new Error("Connection is closed."),
+    createReplyError: (message) => {
+      if (ReplyError !== undefined) return new ReplyError(message);
+      world.assume("no code tests instanceof ReplyError (if it does, call ioredis(Redis))");
+      return Object.assign(new Error(message), { name: "ReplyError" });
+    },
+  });
   const { world } = connection;
   const scripts = new Map<string, Script>();
-  const events = new EventEmitter();
+  const { events } = createClientEvents(world, () => connection.isOpen);
   const onMessage = (channel: string, message: string) => {
     events.emit("message", toText(channel), toText(message));
     events.emit("messageBuffer", toBuffer(channel), toBuffer(message));
   };
-  const close = () => {
+  const close = async () => {
+    connection.requireOpen();
     members.status = "end";
     return connection.close().finally(() => events.emit("end"));
   };
   const members = Object.assign(events, {
     status: "ready",
-    options: {},
+    options: guardOptions(world, { keyPrefix: "" }),
     isCluster: false,
     connect: async () => {
       if (!connection.isOpen) refuse(world, "connecting a closed client again");
+      if (connection.state.hasCalledConnect)
+        throw new Error("Redis is already connecting/connected");
+      connection.state.hasCalledConnect = true;
+      world.assume("a client of ioredis on which connect() is called has the option lazyConnect");
     },
     quit: (callback?: Callback) =>
       withCallback(
@@ -177,7 +199,7 @@ export const createIoredisClient = (connect: () => Connection, prototype?: objec
     },
     duplicate: (options: object = {}) => {
       requireKnownOptions(world, "the options of duplicate in the fake Redis", options, []);
-      return createIoredisClient(connect, prototype);
+      return createIoredisClient(connect, redisClass);
     },
     defineCommand: (name: string, script: Script) => {
       requireKnownOptions(world, `defineCommand("${name}")`, script, ["lua", "numberOfKeys"]);

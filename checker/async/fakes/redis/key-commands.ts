@@ -37,7 +37,7 @@ const set = (keyspace: Keyspace, name: string, key: string, value: string, args:
   const previous = flags.has("GET") ? get(keyspace, key) : null;
   if (flags.has(keyspace.find(key) ? "NX" : "XX")) return previous;
   const deadlineMs = expiry && toDeadlineMs(keyspace, expiry.unit, Number(expiry.amount));
-  if (deadlineMs !== undefined && deadlineMs <= keyspace.nowMs) keyspace.delete(key);
+  if (deadlineMs !== undefined && deadlineMs <= keyspace.nowMs) keyspace.writeExpired(key);
   else {
     keyspace.write(key, "string", value);
     if (!flags.has("KEEPTTL")) keyspace.setExpiry(key, deadlineMs);

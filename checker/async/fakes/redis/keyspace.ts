@@ -20,7 +20,8 @@ interface Entry {
 
 interface Watch {
   readonly keys: Set<string>;
-  isChanged: boolean;
+  /** "maybe" if versions of Redis disagree. */
+  isChanged: boolean | "maybe";
 }
 
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -80,6 +81,12 @@ export class Keyspace {
     if (this.entries.delete(key)) this.touch(key);
   }
 
+  /** If the key was absent, this counts as a change for WATCH in Redis 7.0, but not in Redis 8. */
+  writeExpired(key: string): void {
+    this.delete(key);
+    for (const watch of this.watches.values()) if (watch.keys.has(key)) watch.isChanged ||= "maybe";
+  }
+
   /** Sets or removes the expiry of a key that exists. */
   setExpiry(key: string, expiresAtMs: number | undefined): void {
     const entry = this.entries.get(key)!;
@@ -100,7 +107,7 @@ export class Keyspace {
   }
 
   /** Returns whether a watched key has changed or expired. */
-  unwatch(connection: string): boolean {
+  unwatch(connection: string): Watch["isChanged"] {
     const watch = this.watches.get(connection);
     for (const key of watch?.keys ?? []) this.find(key);
     this.watches.delete(connection);
@@ -127,7 +134,7 @@ export class Keyspace {
   }
 
   private touch(key: string): void {
-    for (const watch of this.watches.values()) watch.isChanged ||= watch.keys.has(key);
+    for (const watch of this.watches.values()) if (watch.keys.has(key)) watch.isChanged = true;
   }
 }
 

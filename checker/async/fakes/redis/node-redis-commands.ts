@@ -24,7 +24,7 @@ const listFields = (fields: Any): unknown[] =>
   Array.isArray(fields) ? fields : fields instanceof Map ? [...fields] : Object.entries(fields);
 
 const encodeScore = (score: unknown): unknown =>
-  score === Infinity ? "+inf" : score === -Infinity ? "-inf" : score;
+  score === Infinity ? "+inf" : score === -Infinity ? "-inf" : String(score);
 
 const decodeScore = (reply: string | null) => (reply === null ? null : parseScore(reply));
 
@@ -165,4 +165,13 @@ export const RAW_COMMAND: Method = {
       throw new UnsupportedError(`${words[0]} as a raw command. Call its method`);
     return words;
   },
+};
+
+const TAKE_AN_AMOUNT = /^(p?setex|p?expire(at)?|incrby|decrby|lrem|eval(sha)?)$/i;
+const TAKE_NUMBERS = /^(h?set|lrange|ltrim|zrange(byscore)?|zremrangebyrank)$/i;
+
+/** Whether the real method converts a number at this index of the command. Elsewhere it throws. */
+export const acceptsNumber = (command: string, index: number): boolean => {
+  if (TAKE_NUMBERS.test(command)) return index >= 2;
+  return /^hincrby$/i.test(command) ? index === 3 : TAKE_AN_AMOUNT.test(command) && index === 2;
 };

@@ -31,12 +31,16 @@ export const toBuffer = (bytes: string): Buffer => Buffer.from(bytes, "latin1");
 export const toText = (bytes: string): string => toBuffer(bytes).toString();
 
 /** Converts a reply to what a client returns. An error inside an array stays there. */
-export const decodeReply = (reply: Reply, decode: (bytes: string) => unknown = toText): unknown => {
+export const decodeReply = (
+  reply: Reply,
+  createError: (message: string) => Error,
+  decode: (bytes: string) => unknown = toText,
+): unknown => {
   if (typeof reply === "string") return decode(reply);
   if (typeof reply === "number" || reply === null) return reply;
   if ("ok" in reply) return decode(reply.ok);
-  if ("err" in reply) return Object.assign(new Error(toText(reply.err)), { name: "ReplyError" });
-  return reply.map((item) => decodeReply(item, decode));
+  if ("err" in reply) return createError(toText(reply.err));
+  return reply.map((item) => decodeReply(item, createError, decode));
 };
 
 export const toPairs = <T>(items: readonly T[]): [T, T][] =>

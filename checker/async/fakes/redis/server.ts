@@ -1,5 +1,7 @@
 // Executes the commands of a fake Redis: those on keys, and scripts, transactions and channels.
 
+import { getSimulation } from "../../run/create-world.ts";
+import type { World } from "../../world.ts";
 import { createArityError, parseInteger } from "./arguments.ts";
 import { COLLECTION_COMMANDS } from "./collection-commands.ts";
 import { KEY_COMMANDS } from "./key-commands.ts";
@@ -42,9 +44,13 @@ export class RedisServer {
   /** The listeners of each channel, by connection. */
   private readonly channels = new Map<string, Map<string, Listener>>();
 
+  constructor(private readonly world: World) {}
+
   execute(words: Words): Reply {
     const name = words[0].toLowerCase();
     const args = words.slice(1);
+    if (name === "keys" || name === "smembers")
+      this.world.assume("Redis returns the results of KEYS and SMEMBERS in sorted order");
     try {
       if (!hasValidArity(words)) throw createArityError(name);
       if (name === "publish") return this.publish(args[0], args[1]);
@@ -62,7 +68,11 @@ export class RedisServer {
     const isChanged = this.keyspace.unwatch(connection);
     if (!commands.every(hasValidArity))
       return { err: "EXECABORT Transaction discarded because of previous errors." };
-    return isChanged ? null : commands.map((words) => this.execute(words));
+    const isAborted =
+      isChanged === "maybe"
+        ? getSimulation(this.world).offer("abort", "WATCH notices a key that expired as it was set")
+        : isChanged;
+    return isAborted ? null : commands.map((words) => this.execute(words));
   }
 
   subscribe(connection: string, channels: Words, listener: Listener): void {

@@ -34,3 +34,10 @@ const createTrap = (world: World, what: string): unknown =>
   });
 
 export const isCommonProbe = (name: string): boolean => PROBES.test(name);
+
+/** A real client would obey a changed option, such as `keyPrefix`. */
+export const guardOptions = (world: World, options: object): object =>
+  new Proxy(options, {
+    set: (_, name, value) =>
+      Reflect.get(options, name) === value || refuse(world, `changing the option ${String(name)}`),
+  });

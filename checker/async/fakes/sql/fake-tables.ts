@@ -2,7 +2,13 @@
 // transactions, table.ts their statements, and serializable.ts decides which must fail.
 
 import type { World } from "../../world.ts";
-import { createIdSource, type FakeOptions, requireKnownOptions, reserveName } from "../options.ts";
+import {
+  createIdSource,
+  type FakeOptions,
+  READY_MADE_OPTIONS,
+  requireKnownOptions,
+  reserveName,
+} from "../options.ts";
 import { Database } from "./database.ts";
 import { type TableSchema, validateSchemas, validateStatement } from "./schema.ts";
 import { DEFAULT_SQL_FAULTS, runTransaction, Session } from "./session.ts";
@@ -110,6 +116,7 @@ export const fakeTables = <const Schemas extends Record<string, TableSchema>>(
   if (faults.includes("duplicate"))
     world.unsupported("fakeTables: a database connection cannot duplicate a request.");
   reserveName(world, name);
+  world.assume(`a statement of ${name} runs alone until it ends or waits for a lock`);
   const database = createDatabase(world, schemas);
   const rollback = (id: string) => database.rollback((each) => each === id);
   // The scope comes last, so that a trace starts with the table.
@@ -129,6 +136,7 @@ export const fakeTables = <const Schemas extends Record<string, TableSchema>>(
     name,
     { ...statements, commit: (id: string) => database.commit(id), rollback },
     {
+      ...READY_MADE_OPTIONS,
       faults,
       state: () => database.describe(),
       onDisconnect: ({ id }) => database.rollback((each) => each.startsWith(`${id}#`)),
@@ -137,7 +145,7 @@ export const fakeTables = <const Schemas extends Record<string, TableSchema>>(
   const reliable = world.remote(
     name,
     { disconnect: rollback },
-    { faults: [], oneWay: true, state: () => null },
+    { ...READY_MADE_OPTIONS, faults: [], oneWay: true, state: () => null },
   );
   const createId = createIdSource(world);
 

@@ -1,7 +1,25 @@
 // Real SQL in a scenario, on PGlite. PGlite has one connection, so transactions cannot overlap.
 
+import { EventEmitter } from "node:events";
+import { contexts } from "../../sandbox/host.ts";
 import type { World } from "../../world.ts";
-import { createIdSource, type FakeOptions, requireKnownOptions, reserveName } from "../options.ts";
+import {
+  createIdSource,
+  type FakeOptions,
+  READY_MADE_OPTIONS,
+  requireKnownOptions,
+  reserveName,
+} from "../options.ts";
+import {
+  buildPgResult,
+  encodeParameter,
+  inferCommand,
+  parseQuery,
+  type Query,
+  type RawResult,
+  type SqlResult,
+  TEXT,
+} from "./pg-results.ts";
 import { DEFAULT_SQL_FAULTS, runTransaction, Session } from "./session.ts";
 
 /** The part of `PGlite` that `remotePGlite` uses. */
@@ -14,15 +32,14 @@ export interface PGliteInstance {
   execProtocolRaw(message: Uint8Array): Promise<Uint8Array>;
 }
 
-/** The result of a statement, with the fields of both `pg` and PGlite. */
-export interface SqlResult<Row> {
-  /** The rows that it returned. */
-  readonly rows: Row[];
-  /** The number of rows that it returned or changed. */
-  readonly rowCount: number;
-  /** The number of rows that it changed. */
-  readonly affectedRows: number;
-}
+/** `query` with the options and the fields that only `remotePGlite` needs. */
+type RawQuery = (
+  sql: string,
+  params: unknown[],
+  options: object,
+) => Promise<Partial<SqlResult<(string | null)[]>>>;
+
+const getParsers = (pglite: PGliteInstance) => Object(Reflect.get(pglite, "parsers"));
 
 /** Something that runs SQL. */
 export interface SqlQueryable {
@@ -32,8 +49,8 @@ export interface SqlQueryable {
 
 /** A connection of the pool, on which you can send BEGIN and COMMIT. */
 export interface SqlConnection extends SqlQueryable {
-  /** Closes the connection, and rolls back a transaction that is still open. */
-  release(): void;
+  /** Returns the connection to the pool. With an error or `true`, closes it and rolls back. */
+  release(destroy?: unknown): void;
 }
 
 /** A pool of connections to PGlite. */
@@ -58,8 +75,15 @@ export interface RemotePGliteOptions extends FakeOptions {
 /** Everything that a run creates goes into this schema, and nothing else is ever dropped. */
 const SCHEMA = "quorate_scenario";
 
+/** The schema comes first in the path, so its seeded `gen_random_uuid` hides the real one. */
 const RESET = `ROLLBACK; RESET ALL; DISCARD TEMP; SELECT pg_advisory_unlock_all(); DEALLOCATE ALL;
-  DROP SCHEMA IF EXISTS ${SCHEMA} CASCADE; CREATE SCHEMA ${SCHEMA}; SET search_path TO ${SCHEMA}`;
+  DROP SCHEMA IF EXISTS ${SCHEMA} CASCADE; CREATE SCHEMA ${SCHEMA};
+  SET search_path TO ${SCHEMA}, pg_catalog; SELECT setseed(0);
+  CREATE FUNCTION gen_random_uuid() RETURNS uuid LANGUAGE sql AS
+  $$ SELECT overlay(overlay(md5(random()::text) PLACING '4' FROM 13) PLACING '8' FROM 17)::uuid $$`;
+
+/** Types that the setup creates have ids from here on, which differ in each schedule. */
+const FIRST_USER_TYPE_ID = 16_384;
 
 const FIND_FOREIGN_TABLE = `SELECT oid::regclass::text AS name FROM pg_class
   WHERE relkind IN ('r', 'p', 'S') AND relpersistence <> 't' AND relnamespace::regnamespace::text
@@ -90,9 +114,11 @@ export const remotePGlite = async (
   if (faults.includes("duplicate"))
     world.unsupported("remotePGlite: a database connection cannot duplicate a request.");
   reserveName(world, name);
-  await world
-    .outside(() => reset(pglite, setup))
-    .catch((error) => world.unsupported(`remotePGlite: the setup failed: ${error.message}`));
+  if (overlap === "wait")
+    world.assume(`the transactions of ${name} never overlap, so their races are not explored`);
+  await runAtVirtualTime(world, setup, () => reset(pglite, setup)).catch((error) =>
+    world.unsupported(`remotePGlite: the setup failed: ${error.message}`),
+  );
 
   const server = new SharedConnection(world, pglite, overlap);
   const query = (sql: string, params: unknown[], id: string, isPooled = false) =>
@@ -100,40 +126,112 @@ export const remotePGlite = async (
   const remote = world.remote(
     name,
     { query },
-    { faults, onDisconnect: ({ id }) => void server.close((each) => each.startsWith(`${id}#`)) },
+    {
+      ...READY_MADE_OPTIONS,
+      faults,
+      onDisconnect: ({ id }) => void server.close((each) => each.startsWith(`${id}#`)),
+    },
   );
   const disconnect = (id: string) => server.close((each) => each === id);
-  const reliable = world.remote(name, { disconnect }, { faults: [], oneWay: true });
+  const release = (id: string) => server.requireIdle(id);
+  const reliable = world.remote(
+    name,
+    { disconnect, release },
+    { ...READY_MADE_OPTIONS, faults: [], oneWay: true },
+  );
   const createId = createIdSource(world);
 
-  const send = <Row>(sql: string, params: unknown[], id: string, isPooled: boolean) => {
-    if (typeof sql !== "string" || !Array.isArray(params))
-      world.unsupported("remotePGlite: query takes the SQL as a string, and a list of parameters.");
+  const send = async (query: Query, id: string, isPooled: boolean) => {
+    const { sql, params } = query;
     if (SESSION_STATE.test(sql))
       world.unsupported(
         `remotePGlite: PGlite has one connection, so it cannot keep the state of a session apart: ${sql}`,
       );
     const result = isPooled ? remote.query(sql, params, id, true) : remote.query(sql, params, id);
-    return result as Promise<SqlResult<Row>>;
+    return buildPgResult(world, query, await result, getParsers(pglite));
   };
   const connect = (): SqlConnection => {
     const id = createId();
     const session = new Session(() => reliable.disconnect(id));
-    return {
-      query: (sql, params = []) => session.send(() => send(sql, params, id, false)),
-      release: () => void session.send(() => reliable.disconnect(id)).catch(() => {}),
-    };
+    let isReleased = false;
+    return Object.assign(new SilentEmitter(world), {
+      query: createQueryMethod(world, (query) => {
+        if (isReleased)
+          world.unsupported(
+            `remotePGlite: ${id} is used after release(), when another caller may have it.`,
+          );
+        return session.send(() => send(query, id, false));
+      }),
+      release(destroy?: unknown) {
+        if (isReleased)
+          throw new Error("Release called on client which has already been released to the pool.");
+        isReleased = true;
+        session
+          .send(() => (destroy ? reliable.disconnect(id) : reliable.release(id)))
+          .catch(() => {});
+      },
+    });
   };
-  return {
-    query: (sql, params = []) => send(sql, params, createId(), true),
-    connect: async () => connect(),
-    async transaction(work) {
+  const endedProcesses = new Set<string>();
+  const requireOpen = () => {
+    if (endedProcesses.has(world.self().id))
+      throw new Error("Cannot use a pool after calling end on the pool");
+  };
+  return Object.assign(new Pool(world), {
+    query: createQueryMethod(world, async (query) => {
+      requireOpen();
+      return send(query, createId(), true);
+    }),
+    async connect(callback?: unknown) {
+      if (callback !== undefined)
+        world.unsupported("remotePGlite: connect takes no callback. Await it.");
+      requireOpen();
+      world.assume(`the pool of ${name} never runs out of connections`);
+      return connect();
+    },
+    async end() {
+      requireOpen();
+      endedProcesses.add(world.self().id);
+    },
+    async transaction<T>(work: (transaction: SqlQueryable) => Promise<T>) {
+      requireOpen();
       const { query } = connect();
       await query("BEGIN");
       const ends = { commit: () => query("COMMIT"), rollback: () => query("ROLLBACK") };
       return runTransaction(ends, () => work({ query }));
     },
-  };
+  });
+};
+
+/** Accepts listeners, as `pg` does. */
+class SilentEmitter extends EventEmitter {
+  constructor(world: World) {
+    super();
+    this.on("newListener", (event) =>
+      world.assume(`remotePGlite never emits the event ${String(event)}`),
+    );
+  }
+}
+
+/** Drizzle recognizes a pool by the name of its class. */
+class Pool extends SilentEmitter {}
+
+/** As in `pg`, the last argument can be a callback. */
+const createQueryMethod = (world: World, run: (query: Query) => Promise<unknown>) =>
+  ((...args: unknown[]) => {
+    const callback = args.at(-1);
+    if (typeof callback !== "function") return run(parseQuery(world, args));
+    return void run(parseQuery(world, args.slice(0, -1))).then(
+      (result) => callback(null, result),
+      (error) => callback(error),
+    );
+  }) as SqlQueryable["query"];
+
+/** PGlite takes its time from `Date`. */
+const runAtVirtualTime = <T>(world: World, sql: string, work: () => Promise<T>): Promise<T> => {
+  if (/random/i.test(sql)) world.assume("random numbers in SQL are those of one seed");
+  const frozenDateMs = Date.now();
+  return world.outside(() => contexts.run({ frozenDateMs }, work));
 };
 
 const reset = async (pglite: PGliteInstance, setup: string): Promise<void> => {
@@ -144,6 +242,28 @@ const reset = async (pglite: PGliteInstance, setup: string): Promise<void> => {
     throw new Error(
       `${foreign.name} would keep its rows from one schedule to the next. Start from an empty PGlite, and create tables in the option setup, without naming a schema.`,
     );
+};
+
+const disableConversions = (byType: object = {}): object =>
+  Object.fromEntries(Object.keys(byType).map((id) => [id, (text: string) => text]));
+
+const execute = async (
+  pglite: PGliteInstance,
+  sql: string,
+  params: unknown[],
+): Promise<RawResult> => {
+  const result = await (pglite.query as RawQuery)(sql, params.map(encodeParameter), {
+    rowMode: "array",
+    parsers: disableConversions(getParsers(pglite)),
+    serializers: disableConversions(Reflect.get(pglite, "serializers")),
+  });
+  const { rows = [], fields = [], command = inferCommand(sql) } = result;
+  return {
+    rows,
+    command,
+    count: result.rowCount ?? (result.affectedRows || rows.length),
+    columns: fields.map(({ name, dataTypeID: id }) => [name, id < FIRST_USER_TYPE_ID ? id : TEXT]),
+  };
 };
 
 /** Lends PGlite's one connection to the simulated ones in turn. */
@@ -158,12 +278,7 @@ class SharedConnection {
     private readonly overlap: "error" | "wait",
   ) {}
 
-  async query(
-    sql: string,
-    params: unknown[],
-    id: string,
-    isPooled: boolean,
-  ): Promise<SqlResult<unknown>> {
+  async query(sql: string, params: unknown[], id: string, isPooled: boolean): Promise<RawResult> {
     const { world, pglite } = this;
     if (this.owner === undefined || this.owner === id) this.owner = id;
     else if (this.overlap === "wait") await new Promise<void>((wake) => this.waiting.set(id, wake));
@@ -172,8 +287,13 @@ class SharedConnection {
         `PGlite has one connection, so ${id} cannot run a statement while ${this.owner} is in a transaction. Use fakeTables to explore races between transactions, or pass overlap: "wait" to leave them out.`,
       );
     try {
-      const { rows, affectedRows = 0 } = await world.outside(() => pglite.query(sql, params));
-      return { rows, rowCount: affectedRows || rows.length, affectedRows };
+      return await runAtVirtualTime(world, sql, () => execute(pglite, sql, params));
+    } catch (error) {
+      // The caller would take these for errors of the server, but `pg` has neither.
+      const { code, message } = Object(error);
+      if (code === undefined || message.includes("cannot insert multiple commands"))
+        world.unsupported(`remotePGlite cannot run this as pg does (${message}): ${sql}`);
+      throw error;
     } finally {
       const answer = await world.outside(() => pglite.execProtocolRaw(SYNC));
       if (answer.at(-1) === IDLE) this.handOver();
@@ -182,6 +302,13 @@ class SharedConnection {
           "remotePGlite: a transaction needs one connection. Use connect() or transaction(), not the query of the pool.",
         );
     }
+  }
+
+  requireIdle(id: string): void {
+    if (this.owner === id)
+      this.world.fail(
+        `${id} was released in a transaction. pg does not roll it back, so its next user would commit it. Send COMMIT or ROLLBACK first.`,
+      );
   }
 
   async close(matches: (id: string) => boolean): Promise<void> {

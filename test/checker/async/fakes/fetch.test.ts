@@ -39,7 +39,7 @@ const application = async (request: Request): Promise<Response> => {
 
 const listen = async (): Promise<Server> => {
   const server = createServer(async (incoming, outgoing) => {
-    const body = await buffer(incoming);
+    const body = await buffer(incoming).catch(() => Buffer.alloc(0));
     const response = await application(
       new Request(`http://${incoming.headers.host}${incoming.url}`, {
         method: incoming.method!,
@@ -132,13 +132,21 @@ describe("compared with Node's fetch and a real server", () => {
     "endless redirects": () => fetch(`${a}/loop`),
     "a broken connection": () => fetch(`${a}/reset`),
     "an aborted signal": () => fetch(a, { signal: AbortSignal.abort() }),
+    "a content-length that is too large": () =>
+      fetch(a, { ...post, headers: { "content-length": "9" } }),
+    "a transfer-encoding": () => fetch(a, { ...post, headers: { "transfer-encoding": "chunked" } }),
+    "an edit of the response's headers": async () => {
+      const response = await fetch(a);
+      response.headers.set("x-tag", "1");
+      return response;
+    },
     "a timeout": () => fetch(`${a}/hang`, { signal: AbortSignal.timeout(20) }),
   };
   for (const status of [301, 302, 303, 307, 308])
     cases[`a redirect of POST with ${status}`] = () =>
       fetch(`${a}/redirect?status=${status}&to=/x`, post);
 
-  test.each(Object.keys(cases))("%s", async (name) => {
+  test.each(Object.keys(cases))("the fake gives the same result for %s", async (name) => {
     const real = await observe(cases[name]);
     const fake = await runOnce((world) => {
       for (const origin of [a, b]) fakeFetch(world, origin, application);
@@ -150,7 +158,7 @@ describe("compared with Node's fetch and a real server", () => {
 
 const BANK = "https://bank.example";
 
-test("a lost request and a lost response look the same to the caller", async () => {
+test("a loss can hit the request, the response or its body", async () => {
   const outcomes = await collectOutcomes(
     (world, log) => {
       fakeFetch(world, BANK, {
@@ -161,7 +169,7 @@ test("a lost request and a lost response look the same to the caller", async () 
       });
       world.process("shop", async () => {
         const response = fetch(`${BANK}/accounts/a%2Fb`, { method: "POST", body: "5" });
-        log.push(await response.then((each) => each.text(), String));
+        log.push(await response.then((each) => each.text()).catch(String));
       });
     },
     { faults: { lose: 1 } },
@@ -169,6 +177,7 @@ test("a lost request and a lost response look the same to the caller", async () 
   expect(outcomes).toEqual([
     "TypeError: fetch failed",
     "a/b=5 TypeError: fetch failed",
+    "a/b=5 TypeError: terminated",
     "a/b=5 ok",
   ]);
 });
@@ -185,6 +194,20 @@ test("a handler sees the abort, and goes on after it", async () => {
     );
   });
   expect(outcomes).toEqual(["TimeoutError true"]);
+});
+
+test("a timeout can abort a body that is being read", async () => {
+  const outcomes = await collectOutcomes(
+    (world, log) => {
+      fakeFetch(world, BANK, () => new Response("paid"));
+      world.process("shop", async () => {
+        const response = await fetch(BANK, { signal: AbortSignal.timeout(50) }).catch(() => {});
+        log.push(await response?.text().catch(({ name }) => name));
+      });
+    },
+    { faults: { late: 1 }, reduce: true },
+  );
+  expect(outcomes).toEqual(["", "TimeoutError", "paid"]);
 });
 
 test("a handler that throws is a violation, and the trace has the caller's line", async () => {
@@ -209,6 +232,6 @@ test.each<[RegExp, (world: World) => unknown]>([
   [/integrity/, (world) => fakeFetch(world, BANK, {})(BANK, { integrity: "sha256-a" })],
   [/must return a Response/, (world) => fakeFetch(world, BANK, () => "ok" as never)(BANK)],
   [/already served/, (world) => [fakeFetch(world, BANK, {}), fakeFetch(world, BANK, {})]],
-])("ends the check: %s", async (message, scenario) => {
+])("an unsupported use ends the check with an error: %s", async (message, scenario) => {
   expect(await findRefusal(scenario)).toMatch(message);
 });

@@ -79,34 +79,33 @@ export const listBugs = (
 ): PublishedBug[] => {
   const { Redis } = packages.ioredis;
 
-  /** A holder that pauses past its lease must hear of it if someone else took the lock meanwhile. */
+  /** A holder that pauses past its lease must not get the lock back after someone else had it. */
   const pausedHolder =
     ({ Mutex }: Library): Quorate.Scenario =>
     async (world) => {
       const redis = fakeRedis(world);
-      const holder = { isInside: false, wasOvertaken: false, wasWarned: false };
-      const note = world.monitor(() => holder);
-      const record = (change: Partial<typeof holder>) => {
-        Object.assign(holder, change);
-        note(JSON.stringify(change));
-      };
+      let holderId: string | undefined;
+      let wasOvertaken = false;
+      const options = { ...LEASE, onLockLost: () => {} };
       world.process("holder", async () => {
-        const onLockLost = () => record({ wasWarned: true });
-        const mutex = new Mutex(redis.ioredis(Redis), "report", { ...LEASE, onLockLost });
+        const mutex = new Mutex(redis.ioredis(Redis), "report", options);
         if (!(await mutex.tryAcquire())) return;
-        record({ isInside: true });
         await sleep(1700);
-        record({ isInside: false });
-        if (holder.wasOvertaken && !holder.wasWarned)
-          world.fail("the holder lost the lock without a warning");
         await mutex.release();
       });
       world.process("rival", async () => {
+        const client = redis.ioredis<Library>(Redis);
+        holderId = await client.get("mutex:report");
+        if (!holderId) return;
         await sleep(1000);
-        const mutex = new Mutex(redis.ioredis(Redis), "report", LEASE);
-        if (await mutex.tryAcquire()) record({ wasOvertaken: holder.isInside });
+        const mutex = new Mutex(client, "report", options);
+        wasOvertaken = await mutex.tryAcquire();
         await mutex.release();
       });
+      world.invariant(
+        "lostLockStaysLost",
+        () => !wasOvertaken || redis.peek("mutex:report") !== holderId,
+      );
       await world.settled();
     };
 
@@ -204,7 +203,7 @@ export const listBugs = (
     {
       name: "redis-semaphore 5.3.0 silently takes a lost lock again",
       report: "https://github.com/swarthy/redis-semaphore/issues/175",
-      message: /without a warning/,
+      message: /lostLockStaysLost/,
       faults: { late: 1 },
       reduce: true,
       broken: pausedHolder(packages.semaphore530),

@@ -10,15 +10,12 @@ import pg from "pg";
 /** Debian does not put the server's programs on the PATH. */
 const DEBIAN_FOLDER = "/usr/lib/postgresql";
 
-export const postgresFolder: string | undefined = [
+const programs: string | undefined = [
   ...(process.env.PATH ?? "").split(delimiter),
   ...(existsSync(DEBIAN_FOLDER) ? readdirSync(DEBIAN_FOLDER) : []).map((version) =>
     join(DEBIAN_FOLDER, version, "bin"),
   ),
 ].find((folder) => ["initdb", "postgres"].every((name) => existsSync(join(folder, name))));
-
-export const NO_POSTGRES =
-  "PostgreSQL is not installed: there is no initdb and postgres on the PATH";
 
 export interface RealPostgres {
   readonly config: pg.ClientConfig;
@@ -28,7 +25,9 @@ export interface RealPostgres {
 
 const NOBODY = 65534;
 
-export const startPostgres = async (programs: string): Promise<RealPostgres> => {
+export const startPostgres = async (): Promise<RealPostgres> => {
+  if (programs === undefined)
+    throw new Error("Install PostgreSQL: initdb and postgres were not found.");
   const folder = mkdtempSync(join(tmpdir(), "quorate-postgres-"));
   // PostgreSQL does not run as root.
   const isRoot = process.getuid?.() === 0;

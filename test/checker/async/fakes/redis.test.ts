@@ -1,4 +1,4 @@
-// What the fake Redis does in schedules. redis.large.test.ts compares its replies with a real one.
+// What the fake Redis does in schedules. redis.ci.test.ts compares its replies with a real one.
 
 import { Redis } from "ioredis";
 import { expect, test } from "vitest";
@@ -99,6 +99,32 @@ test("a client can pass for an instance of ioredis", async () => {
   );
 });
 
+test.each([
+  ["ioredis", ["1", "2", "failed"]],
+  ["nodeRedis", ["1", "failed"]],
+] as const)("after a loss, the first INCR of %s gives %j", async (library, expected) => {
+  const outcomes = await collectOutcomes(
+    (world, log) => {
+      const client = fakeRedis(world)[library]();
+      world.process("a", async () => log.push(await client.incr("n").catch(() => "failed")));
+    },
+    { faults: { lose: 1 } },
+  );
+  expect(outcomes).toEqual(expected);
+});
+
+test.each(["ioredis", "nodeRedis"] as const)(
+  "%s calls a listener for ready once",
+  async (library) => {
+    const outcomes = await collectOutcomes((world, log) => {
+      const client = fakeRedis(world)[library]();
+      for (const name of ["a", "b"])
+        world.process(name, () => client.on("ready", () => log.push(name)));
+    });
+    expect(outcomes).toEqual(["a b", "b a"]);
+  },
+);
+
 const io = (world: World) => fakeRedis(world).ioredis();
 const node = (world: World) => fakeRedis(world).nodeRedis();
 
@@ -120,8 +146,25 @@ test.each<[string, (world: World) => unknown]>([
   ["undefined as an argument", (world) => node(world).set("k", undefined)],
   ["HGETALL as a raw command", (world) => node(world).sendCommand(["HGETALL", "k"])],
   ['unknown member "keyPrefix"', (world) => io(world).duplicate({ keyPrefix: "a" })],
+  ["5 as an argument of setEx", (world) => node(world).setEx("k", 10, 5)],
+  ["5 as an argument of EVAL", (world) => node(world).eval("return 1", { arguments: [5] })],
+  ["changing the option keyPrefix", (world) => (io(world).options.keyPrefix = "a")],
+  [
+    "a second exec()",
+    (world) => {
+      const pipeline = io(world).pipeline();
+      return [pipeline.exec(), pipeline.exec()];
+    },
+  ],
+  [
+    "with pending commands",
+    (world) => {
+      const client = node(world);
+      return [client.incr("n"), client.destroy()];
+    },
+  ],
   ["already a fake named redis", (world) => [io(world), io(world)]],
-])("ends the check: %s", async (message, scenario) => {
+])("an unsupported use ends the check with an error: %s", async (message, scenario) => {
   expect(await findRefusal(scenario)).toContain(message);
 });
 

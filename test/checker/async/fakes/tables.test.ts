@@ -1,4 +1,4 @@
-// The fake tables in schedules. postgres.large.test.ts compares them with a real PostgreSQL.
+// The fake tables in schedules. postgres.ci.test.ts compares them with a real PostgreSQL.
 
 import { expect, test } from "vitest";
 import {
@@ -23,7 +23,7 @@ test.each<[string, number, string[]]>([
   ["duplicate key after a read", 3, ["waits, 23505", "waits, 23505", "waits, 40001"]],
   ["a commit that endangers two transactions", 7, ["1=10a,2=20,3=30", "1=10a,2=20,3=30", "40001"]],
   ["SKIP LOCKED", 1, ["2=20", "2=20", "2=20"]],
-])("%s", async (name, step, expected) => {
+])("each isolation level gives its own outcome for: %s", async (name, step, expected) => {
   const outcomes = [];
   for (const level of LEVELS)
     outcomes.push((await runSteps(createFakeDriver([level, level, level]), ANOMALIES[name]))[step]);
@@ -135,6 +135,6 @@ test.each<[string, (world: World) => unknown]>([
     "must name its columns",
     (world) => fakeTables(world, { t: { columns: { id: "text" }, key: "ID" } }),
   ],
-])("ends the check: %s", async (message, scenario) => {
+])("an unsupported use ends the check with an error: %s", async (message, scenario) => {
   expect(await findRefusal(scenario)).toContain(message);
 });

@@ -1,35 +1,28 @@
 // Sends the same calls to the fake and, through the real clients, to a real server.
 
+import { isDeepStrictEqual } from "node:util";
 import fc from "fast-check";
-import { Redis } from "ioredis";
+import { Redis, ReplyError } from "ioredis";
 import * as nodeRedis from "redis";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { METHODS } from "../../../../checker/async/fakes/redis/node-redis-commands.ts";
 import { ARITIES } from "../../../../checker/async/fakes/redis/server.ts";
-import { fakeRedis, type UntypedClient } from "../../../../checker/async/index.ts";
-import {
-  type RealServer,
-  realServer,
-  startRealServer,
-} from "../../../impl/services/key-value/redis/real-server.ts";
-import { findRefusal, runOnce } from "./run-once.ts";
+import { explore, fakeRedis, type UntypedClient } from "../../../../checker/async/index.ts";
+import { isLarge, seedCount } from "../../../large.ts";
+import { startRedis } from "./real-redis.ts";
+import { findRefusal } from "./run-once.ts";
 
-let server: RealServer | undefined;
+const server = await startRedis();
 const real: Record<string, UntypedClient> = {};
 
 beforeAll(async () => {
-  if (realServer === undefined) return;
-  server = await startRealServer(realServer);
   real.ioredis = new Redis(server.address);
   real.nodeRedis = await nodeRedis.createClient({ socket: server.address }).connect();
 });
-beforeEach(({ skip }) =>
-  skip(server === undefined, "there is no redis-server or valkey-server on the PATH"),
-);
 afterAll(async () => {
   real.ioredis?.disconnect();
   real.nodeRedis?.destroy();
-  await server?.close();
+  await server.close();
 });
 
 type Call = (client: UntypedClient) => unknown;
@@ -58,11 +51,22 @@ const compare = async (library: "ioredis" | "nodeRedis", calls: readonly [string
   await real.ioredis.flushall();
   await real.ioredis.script("FLUSH");
   const expected = await run(real[library]);
-  const actual = await runOnce((world) => {
-    const redis = fakeRedis(world);
-    return run(library === "ioredis" ? redis.ioredis() : redis.nodeRedis(nodeRedis));
-  });
-  expect(actual).toEqual(expected);
+  // Where versions of Redis differ, the fake has an outcome for each.
+  const outcomes: unknown[] = [];
+  const matched = new AbortController();
+  const { counterexample } = await explore(
+    async (world) => {
+      const redis = fakeRedis(world);
+      const outcome = await run(
+        library === "ioredis" ? redis.ioredis(Redis) : redis.nodeRedis(nodeRedis),
+      );
+      if (!matched.signal.aborted) outcomes.push(outcome);
+      if (isDeepStrictEqual(outcome, expected)) matched.abort();
+    },
+    { randomSchedules: 0, steps: 10_000, states: 20_000, seconds: 600, signal: matched.signal },
+  );
+  expect(counterexample?.message).toBeUndefined();
+  expect(outcomes.at(-1)).toEqual(expected);
 };
 
 const label = (calls: Call[]) => calls.map((call): [string, Call] => [String(call), call]);
@@ -118,43 +122,52 @@ test("the random programs use every command", () => {
   ]);
 });
 
-test.each(["directly", "in a script", "under WATCH"])("random commands, %s", async (mode) => {
-  const toCall =
-    ([name, ...args]: string[]): Call =>
-    async (client) => {
-      if (mode === "in a script")
-        return stabilize(
-          name,
-          await client.eval("return redis.call(unpack(ARGV))", 0, name, ...args),
+test.each(["directly", "in a script", "under WATCH"])(
+  "random commands get the replies of real Redis, %s",
+  async (mode) => {
+    const toCall =
+      ([name, ...args]: string[]): Call =>
+      async (client) => {
+        if (mode === "in a script")
+          return stabilize(
+            name,
+            await client.eval("return redis.call(unpack(ARGV))", 0, name, ...args),
+          );
+        if (mode === "directly") return stabilize(name, await client[name](...args));
+        await client.watch("a");
+        await client[name](...args).catch(() => {});
+        return client.multi().exec();
+      };
+    // Mostly commands of one type, since the others would only answer WRONGTYPE.
+    const programs = fc
+      .constantFrom(/^h/, /^z/, /^(l|rp)/, /^s[acimr]/, /^[^hzlr]/)
+      .chain((family) => {
+        const related = toCommands(TEMPLATES.filter(([name]) => family.test(name)));
+        const command = fc.oneof(
+          { arbitrary: related, weight: 5 },
+          { arbitrary: toCommands(TEMPLATES), weight: 1 },
         );
-      if (mode === "directly") return stabilize(name, await client[name](...args));
-      await client.watch("a");
-      await client[name](...args).catch(() => {});
-      return client.multi().exec();
-    };
-  // Mostly commands of one type, since the others would only answer WRONGTYPE.
-  const programs = fc
-    .constantFrom(/^h/, /^z/, /^(l|rp)/, /^s[acimr]/, /^[^hzlr]/)
-    .chain((family) => {
-      const related = toCommands(TEMPLATES.filter(([name]) => family.test(name)));
-      const command = fc.oneof(
-        { arbitrary: related, weight: 5 },
-        { arbitrary: toCommands(TEMPLATES), weight: 1 },
-      );
-      return fc.array(command, { maxLength: 80, size: "max" });
-    });
-  await fc.assert(
-    fc.asyncProperty(programs, (commands) =>
-      compare(
-        "ioredis",
-        commands.map((words) => [words.join(" "), toCall(words)]),
+        return fc.array(command, { maxLength: 80, size: "max" });
+      });
+    await fc.assert(
+      fc.asyncProperty(programs, (commands) =>
+        compare(
+          "ioredis",
+          commands.map((words) => [words.join(" "), toCall(words)]),
+        ),
       ),
-    ),
-    { numRuns: 100, endOnFailure: true },
-  );
-});
+      { numRuns: isLarge ? seedCount(100) : 25, endOnFailure: true },
+    );
+  },
+);
 
-test("scripts", async () => {
+test("WATCH treats a key that is set with a past expiry as real Redis does", () =>
+  compare(
+    "ioredis",
+    label([(c) => c.watch("a"), (c) => c.set("a", "x", "PXAT", 1), (c) => c.multi().exec()]),
+  ));
+
+test("Lua scripts get the replies of real Redis", async () => {
   const scripts = [
     "return {1, 2.9, -2.9, 'a', true, false, {KEYS[1], ARGV[1]}, nil, 3}",
     "return",
@@ -206,13 +219,15 @@ test("a script that never ends is refused", async () => {
 const SHA = "e0e1f9fabfc9d4800c877a703b823ac0578ff8db";
 const BYTES = Buffer.of(0, 255, 128);
 
-test("the interface of ioredis", () =>
+test("the fake ioredis answers as the real client does", () =>
   compare(
     "ioredis",
     label([
       (c) => c.set("k", BYTES),
       (c) => Promise.all([c.getBuffer("k"), c.get("k"), c.setBuffer("j", null), c.get("j")]),
       (c) => c.evalBuffer("return ARGV[1] .. redis.call('get', 'k')", 0, BYTES),
+      (c) => c.incr("k").catch((error: Error) => error instanceof ReplyError),
+      (c) => c.options.keyPrefix,
       (c) => c.mset({ a: 1, b: 2 }),
       (c) => c.mset(new Map([["c", 3]])),
       (c) => c.mget(["a", "b"], "c", "none"),
@@ -276,12 +291,25 @@ test("the interface of ioredis", () =>
           await other.unsubscribe(),
           await other.quit(),
         );
+        results.push(await other.quit().catch((error: Error) => error));
         return [...results, await other.get("a").catch((error: Error) => error)];
       },
     ]),
   ));
 
-test("the interface of redis", async () => {
+/** Puts a number in place of each string. The fake must refuse it if the real client does. */
+const compareNumberArguments = async (name: string, args: unknown[]) => {
+  for (const [index, arg] of args.entries()) {
+    if (typeof arg !== "string") continue;
+    const call = async (client: UntypedClient) => client[name](...args.with(index, 7));
+    if ((await call(real.nodeRedis).catch((error) => error)) instanceof TypeError)
+      expect(await findRefusal((world) => call(fakeRedis(world).nodeRedis())), name).toContain(
+        "7 as an argument",
+      );
+  }
+};
+
+test("the fake redis answers as the real client does", async () => {
   const far = new Date(4e12);
   const members = [
     { score: 1.5, value: "a" },
@@ -384,6 +412,7 @@ test("the interface of redis", async () => {
     [...METHODS.keys()].filter((name) => !used.has(name.toUpperCase().replace("_", ""))),
   ).toEqual(["time", "TIME"]);
   expect([...METHODS.keys()].filter((name) => real.nodeRedis[name] === undefined)).toEqual([]);
+  for (const [name, ...args] of calls) await compareNumberArguments(name, args);
   await compare("nodeRedis", [
     ...calls.map(([name, ...args]): [string, Call] => [name, (client) => client[name](...args)]),
     ...label([
@@ -396,6 +425,29 @@ test("the interface of redis", async () => {
           .zScore("z", "a")
           .addCommand(["INCR", "k"])
           .exec(),
+      (c) => c.incr("z").catch((error: Error) => error instanceof nodeRedis.ErrorReply),
+      (c) =>
+        c
+          .multi()
+          .incr("z")
+          .exec()
+          .catch((error: Error) => error instanceof nodeRedis.MultiErrorReply),
+      (c) => c.duplicate().get("k"),
+      async (c) => [
+        c.isWatching,
+        await c.watch("k"),
+        c.isWatching,
+        await c.unwatch(),
+        c.isWatching,
+      ],
+      async (c) => {
+        const other = await c.duplicate().connect();
+        return [
+          await other.connect().catch(String),
+          await other.close(),
+          await other.close().catch(String),
+        ];
+      },
       (c) => c.multi().get("k").incr("k").execAsPipeline(),
       (c) =>
         c

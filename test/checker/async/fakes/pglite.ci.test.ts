@@ -59,10 +59,12 @@ test.each(["lose", "crash"])(
 );
 
 test.each([
+  ["SELECT 1; SELECT 2", "cannot run this as pg does"],
+  ["SELECT '1 day'::interval", "Cast it to text"],
   ["BEGIN", "a transaction needs one connection"],
   ["SELECT pg_try_advisory_lock(1)", "state of a session"],
   ["SET timezone TO 'UTC'", "state of a session"],
-])("ends the check: %s", async (sql, message) => {
+])("an unsupported use ends the check with an error: %s", async (sql, message) => {
   expect(
     await findRefusal(async (world) => (await remotePGlite(world, pglite, { setup })).query(sql)),
   ).toContain(message);
@@ -75,4 +77,32 @@ test("tables that the instance already has are refused and kept", async () => {
   );
   expect((await pglite.query("SELECT n FROM public.mine")).rows).toEqual([{ n: 1 }]);
   await pglite.exec("DROP TABLE public.mine");
+});
+
+test("releasing a connection in a transaction is a violation, unless it is destroyed", async () => {
+  const abandon = (destroy: boolean) => async (db: SqlPool) => {
+    const connection = await db.connect();
+    await connection.query("BEGIN");
+    await increment(connection);
+    connection.release(destroy);
+  };
+  expect(await race(abandon(false), "error", { faults: {} })).toMatch(
+    /^violated: .*released in a transaction/,
+  );
+  expect(await race(abandon(true), "error", { faults: {} })).toEqual([0]);
+});
+
+test("defaults use the virtual time and seeded ids, and waiting is a printed assumption", async () => {
+  const setup = "CREATE TABLE t (id uuid DEFAULT gen_random_uuid(), at timestamptz DEFAULT now())";
+  const result = await explore(
+    async (world) => {
+      const db = await remotePGlite(world, pglite, { setup, overlap: "wait" });
+      await new Promise((resolve) => setTimeout(resolve, 5000));
+      const { rows } = await db.query("INSERT INTO t DEFAULT VALUES RETURNING *");
+      expect(rows[0].at).toEqual(new Date("2030-01-01T00:00:05Z"));
+    },
+    { randomSchedules: 0, seconds: 600 },
+  );
+  expect(result.verdict, result.message).toBe("verified");
+  expect(result.assumptions.join()).toContain("transactions of db never overlap");
 });

@@ -5,14 +5,17 @@ import { isDeepStrictEqual } from "node:util";
 import { PGlite } from "@electric-sql/pglite";
 import fc from "fast-check";
 import pg from "pg";
-import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { inferCommand } from "../../../../checker/async/fakes/sql/pg-results.ts";
 import type { Statement } from "../../../../checker/async/fakes/sql/statements.ts";
 import {
   type IsolationLevel,
   type RowFilter,
   remotePGlite,
   type SqlPool,
+  type SqlResult,
 } from "../../../../checker/async/index.ts";
+import { isLarge, seedCount } from "../../../large.ts";
 import {
   type Action,
   ANOMALIES,
@@ -23,7 +26,7 @@ import {
   runSteps,
   type Step,
 } from "./anomalies.ts";
-import { NO_POSTGRES, postgresFolder, type RealPostgres, startPostgres } from "./real-postgres.ts";
+import { type RealPostgres, startPostgres } from "./real-postgres.ts";
 import { runOnce } from "./run-once.ts";
 
 let postgres: RealPostgres | undefined;
@@ -31,8 +34,7 @@ let observer: pg.Client;
 const sessions: { client: pg.Client; pid: number }[] = [];
 
 beforeAll(async () => {
-  if (postgresFolder === undefined) return;
-  postgres = await startPostgres(postgresFolder);
+  postgres = await startPostgres();
   observer = await postgres.connect();
   for (const table of ["t", "u"])
     await observer.query(`CREATE TABLE ${table} (id int PRIMARY KEY, value int, tag text UNIQUE)`);
@@ -44,7 +46,6 @@ beforeAll(async () => {
     });
   }
 });
-beforeEach(({ skip }) => skip(postgres === undefined, NO_POSTGRES));
 afterAll(() => postgres?.close());
 
 const OPERATORS: Record<string, string> = { ne: "<>", lt: "<", lte: "<=", gt: ">", gte: ">=" };
@@ -161,7 +162,7 @@ const compare = async (levels: readonly IsolationLevel[], steps: readonly Step[]
 };
 
 describe.each(LEVELS)("under %s", (level) => {
-  test.each(Object.keys(ANOMALIES))("%s", (name) =>
+  test.each(Object.keys(ANOMALIES))("the fake tables behave as PostgreSQL does: %s", (name) =>
     compare([level, level, level], ANOMALIES[name]),
   );
 });
@@ -222,14 +223,14 @@ const action = fc.oneof(
 ) as fc.Arbitrary<Action>;
 
 test.each([...LEVELS.map((level) => [level, level, level]), LEVELS])(
-  "random interleavings under %s, %s and %s",
+  "random interleavings match PostgreSQL under %s, %s and %s",
   (...levels) =>
     fc.assert(
       fc.asyncProperty(
         fc.array(fc.tuple(fc.nat(2), action), { minLength: 8, maxLength: 20 }),
         (steps) => compare(levels, steps),
       ),
-      { numRuns: 100, endOnFailure: true },
+      { numRuns: isLarge ? seedCount(100) : 15, endOnFailure: true },
     ),
 );
 
@@ -238,15 +239,40 @@ test("SQL on PGlite gives the results and errors of a pool of pg", async () => {
     "CREATE TABLE orders (id serial PRIMARY KEY, name text UNIQUE, data jsonb, at timestamptz, paid boolean CHECK (paid))";
   const run = async (pool: Pick<SqlPool, "query" | "connect">) => {
     const results: unknown[] = [];
-    const record = (result: Promise<{ rows: unknown[]; rowCount: number }>) =>
+    const record = (result: Promise<SqlResult<unknown>>) =>
       result.then(
-        ({ rows, rowCount }) => results.push([rows, rowCount ?? 0]),
+        ({ rows, rowCount, command, fields }) =>
+          results.push([
+            rows,
+            rowCount,
+            command,
+            fields?.map(({ name, dataTypeID }) => [name, dataTypeID]),
+          ]),
         ({ code, constraint }) => results.push([code, constraint]),
       );
     const insert = "INSERT INTO orders (name, data, at) VALUES ($1, $2, $3) RETURNING *";
     await record(pool.query(insert, ["é'", { a: [1] }, new Date(0)]));
     await record(pool.query(insert, ["é'", null, null]));
     await record(pool.query("UPDATE orders SET paid = true"));
+    await record(pool.query(insert, ["an array is not JSON", [1, 2], null]));
+    await record(
+      pool.query(
+        "SELECT count(*), 1.5 AS n, '2030-01-02'::date, '2030-01-02 03:04'::timestamp, '{1,NULL}'::int8[], '{1.5}'::numeric[]",
+      ),
+    );
+    await record(
+      pool.query("SELECT $1::bytea, $2::text[], $3::bool, $4::int, $5::json", [
+        Buffer.of(0, 255),
+        ['a"\\', null],
+        false,
+        0,
+        '{"a":1}',
+      ]),
+    );
+    await record(pool.query({ text: "SELECT $1::int, 2", values: [1], rowMode: "array" } as never));
+    await record(
+      pool.query({ text: "SELECT 1 AS n", types: { getTypeParser: () => String } } as never),
+    );
     const client = await pool.connect();
     const statements = `BEGIN; DELETE FROM orders; ROLLBACK; START TRANSACTION; INSERT INTO orders (name) VALUES ('b');
       SAVEPOINT s; UPDATE orders SET paid = false; SELECT 1; ROLLBACK TO s; COMMIT; BEGIN; DELETE FROM orders; SELECT nonsense; COMMIT`;
@@ -262,4 +288,13 @@ test("SQL on PGlite gives the results and errors of a pool of pg", async () => {
   expect(await runOnce(async (world) => run(await remotePGlite(world, pglite, { setup })))).toEqual(
     expected,
   );
+});
+
+test.each([
+  "/* select */ update t set value = 1",
+  "WITH gone AS (DELETE FROM t RETURNING ')') SELECT * FROM gone",
+  "WITH one AS (SELECT 1) DELETE FROM t",
+  "VALUES (1)",
+])("inferCommand agrees with PostgreSQL on %s", async (sql) => {
+  expect(inferCommand(sql)).toBe((await observer.query(sql)).command);
 });

@@ -1,0 +1,45 @@
+// What the runs of a search have exercised and relied on. It becomes the assumptions and the
+// warnings of the result.
+
+export interface MethodCoverage {
+  /** The ids of its calls, which say which process made them and when. */
+  readonly callIds: Set<string>;
+  hasReturned: boolean;
+  firstError: string | undefined;
+}
+
+/** Marks the options of a ready-made fake, whose unused methods are not worth a warning. */
+export const READY_MADE: unique symbol = Symbol("ready-made");
+
+export class Coverage {
+  readonly assumptions = new Set<string>();
+  readonly warnings = new Set<string>();
+  /** By label, such as `db.get`. */
+  readonly methods = new Map<string, MethodCoverage>();
+  /** The remote objects whose methods have been listed. */
+  readonly remotes = new Set<string>();
+  /** Whether each witness has been true. */
+  readonly witnesses = new Map<string, boolean>();
+  /** Grows when a process calls a method at a point where it never did before. */
+  distinctCalls = 0;
+  usesTimers = false;
+  maxProcesses = 0;
+
+  addMethod(label: string): MethodCoverage {
+    let method = this.methods.get(label);
+    if (method === undefined) {
+      method = { callIds: new Set(), hasReturned: false, firstError: undefined };
+      this.methods.set(label, method);
+    }
+    return method;
+  }
+
+  addCall(label: string, id: string): MethodCoverage {
+    const method = this.addMethod(label);
+    if (!method.callIds.has(id)) {
+      method.callIds.add(id);
+      this.distinctCalls++;
+    }
+    return method;
+  }
+}

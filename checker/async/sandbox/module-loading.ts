@@ -1,0 +1,58 @@
+// Recognizes the work of module loaders on the stack. Node 20 has no hook that tells when an
+// `import()` starts or ends, and test runners bring loaders of their own.
+
+import { dirname } from "node:path";
+
+const MAX_FRAMES = 40;
+/** Enough to get past the async hooks, to the function that created a promise. */
+const MAX_PROMISE_FRAMES = 10;
+
+/** Much faster than a formatted stack, which applies source maps. */
+const captureFrames = (limit: number): NodeJS.CallSite[] => {
+  const { stackTraceLimit, prepareStackTrace } = Error;
+  Error.stackTraceLimit = limit;
+  Error.prepareStackTrace = (_, frames) => frames;
+  const frames = new Error().stack as unknown as NodeJS.CallSite[];
+  Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+  return frames;
+};
+
+const SANDBOX_FOLDER = dirname(captureFrames(1)[0].getFileName() ?? "");
+
+const getFile = (frame: NodeJS.CallSite): string => frame.getFileName() ?? "";
+
+/** Returns the files of the synchronous callers, innermost first, without those of the sandbox. */
+export const listCallerFiles = (): string[] =>
+  captureFrames(MAX_FRAMES)
+    .filter((frame) => !frame.isAsync())
+    .map(getFile)
+    .filter((file) => file !== "" && !file.startsWith(SANDBOX_FOLDER));
+
+const LOADER =
+  /^node:internal\/modules\/|node_modules[\\/](tsx|esbuild|vite|vite-node|vitest|jest-runtime)[\\/]/;
+
+/** Whether a loader makes the current call, as opposed to a module that it evaluates. */
+export const isCalledByLoader = (): boolean =>
+  LOADER.test(
+    listCallerFiles().find((file) => LOADER.test(file) || !file.startsWith("node:")) ?? "",
+  );
+
+/** Whether Node is continuing an operation by itself, as `readFile` does after opening the file. */
+export const isCalledByNode = (): boolean =>
+  listCallerFiles().every((file) => file.startsWith("node:"));
+
+/** Whether a module is being loaded or evaluated, which happens in only one schedule. */
+export const isLoadingModule = (): boolean =>
+  listCallerFiles().some((file) => file.startsWith("node:internal/modules/"));
+
+/** The functions that implement `import()` in Node and in Vitest. */
+const IMPORT_FUNCTIONS = ["importModuleDynamicallyCallback", "dynamicRequest"];
+
+/** In an async hook, whether the new promise belongs to an `import()`. */
+export const isImportPromise = (): boolean =>
+  captureFrames(MAX_PROMISE_FRAMES).some(
+    (frame) =>
+      IMPORT_FUNCTIONS.includes(frame.getFunctionName() ?? "") &&
+      !frame.isAsync() &&
+      LOADER.test(getFile(frame)),
+  );

@@ -1,0 +1,35 @@
+// Detects state that outlives a schedule, such as a flag or a cache in a module. An early schedule
+// would use it up, and all later ones would skip the code behind it.
+
+import type { Failure } from "../result.ts";
+import { Run } from "../run/run.ts";
+import type { Scenario } from "../world.ts";
+import { SchedulePicker } from "./schedule.ts";
+
+const listEvents = ({ simulation }: Run): string[] => [
+  ...simulation.stepTexts,
+  ...simulation.messages.map(({ text }) => text),
+  simulation.failure?.message ?? "the end",
+];
+
+/** Runs the schedule of a passing run again. Returns a failure if anything differs. */
+export const findDifferenceOnRepeat = async (
+  scenario: Scenario,
+  original: Run,
+): Promise<Failure | undefined> => {
+  const { options, schedule } = original.simulation;
+  const repeated = await new Run({
+    ...options,
+    picker: new SchedulePicker(schedule),
+    maxSteps: original.steps,
+    histories: undefined,
+    watchesImports: original.simulation.hasImported,
+  }).execute(scenario);
+  const [before, after] = [listEvents(original), listEvents(repeated)];
+  const index = before.findIndex((text, i) => text !== after[i]);
+  if (index === -1) return undefined;
+  return {
+    kind: "nondeterministic",
+    message: `the same schedule led to {${before[index]}} in one run and to {${after[index]}} in a later one. The scenario depends on something outside the run, such as a module-level variable. Create or reset all state inside the scenario.`,
+  };
+};

@@ -1,0 +1,170 @@
+// The orders and argument checks of Node. real-node.ci.test.ts compares generated programs.
+import { randomBytes, randomInt } from "node:crypto";
+import { setTimeout as wait } from "node:timers/promises";
+import { describe, expect, test } from "vitest";
+import { explore, replay, type Scenario } from "../../../checker/async/index.ts";
+import { runOnce } from "./fakes/run-once.ts";
+import { collectOutcomes, sleep } from "./outcomes.ts";
+
+type Program = (log: (text: string) => void, call: () => Promise<void>) => unknown;
+
+const raceTimers = (log: (text: string) => void) => {
+  setTimeout(log, 0, "timeout");
+  setImmediate(log, "immediate");
+};
+
+test.each<[string, Program, string[]]>([
+  [
+    "at the start, a timeout and an immediate run in either order",
+    raceTimers,
+    ["immediate timeout", "timeout immediate"],
+  ],
+  [
+    "after I/O, an immediate runs before a timeout",
+    (log, call) => call().then(() => raceTimers(log)),
+    ["immediate timeout"],
+  ],
+  [
+    "after a timeout, an immediate runs before a new timeout",
+    (log) => setTimeout(raceTimers, 5, log),
+    ["immediate timeout"],
+  ],
+  [
+    "nothing runs between two immediates of one turn",
+    (log, call) => {
+      setImmediate(log, "1");
+      setImmediate(log, "2");
+      return call().then(() => log("reply"));
+    },
+    ["1 2 reply", "reply 1 2"],
+  ],
+  [
+    "one round trip can overtake an immediate, but two cannot",
+    async (log, call) => {
+      setImmediate(log, "immediate");
+      for (const text of ["1", "2"]) await call().then(() => log(text));
+    },
+    ["1 immediate 2", "immediate 1 2"],
+  ],
+  [
+    "after a timer, process.nextTick runs before promises",
+    (log) =>
+      setTimeout(() => {
+        void Promise.resolve("promise").then(log);
+        process.nextTick(log, "tick");
+      }),
+    ["tick promise"],
+  ],
+  [
+    "an interval can clear itself through this",
+    (log) =>
+      setInterval(function (this: NodeJS.Timeout) {
+        log("once");
+        clearInterval(this);
+      }),
+    ["once"],
+  ],
+  [
+    "refresh does not revive a disposed timer",
+    (log) => {
+      const timer = setTimeout(log, 1, "fired");
+      timer[Symbol.dispose]();
+      timer.refresh();
+    },
+    [""],
+  ],
+])("%s", async (_, program, expected) => {
+  const outcomes = await collectOutcomes((world, log) => {
+    const { call } = world.remote("db", { call() {} });
+    world.process("a", () => program((text) => log.push(text), call));
+  });
+  expect(outcomes).toEqual(expected);
+});
+
+test.each<[string, (argument: never) => unknown]>([
+  ["setTimeout", (callback) => setTimeout(callback)],
+  ["setImmediate", (callback) => setImmediate(callback)],
+  ["AbortSignal.timeout", (delay) => AbortSignal.timeout(delay)],
+  ["the delay of timers/promises", (delay) => wait(delay)],
+  ["the options of timers/promises", (options) => wait(1, 0, options)],
+  ["the signal of timers/promises", (signal) => wait(1, 0, { signal })],
+  ["randomInt", (max) => randomInt(max)],
+  ["randomBytes", (size) => randomBytes(size)],
+  ["process.hrtime", (since) => process.hrtime(since)],
+])("arguments are checked as in Node: %s", async (_, call) => {
+  const listErrors = async () => {
+    const codes = [];
+    for (const argument of [-1, 0, 1.5, 2, NaN, "1", null, undefined, {}])
+      codes.push(
+        await (async () => void (await call(argument as never)))().catch(({ code }) => code),
+      );
+    return codes;
+  };
+  expect(await runOnce(listErrors)).toEqual(await listErrors());
+});
+
+test("replies on an ordered connection can arrive before any promise callback runs", async () => {
+  const outcomes = await collectOutcomes((world, log) => {
+    const db = world.remote("db", { get() {} }, { ordered: true });
+    const handle = () =>
+      db
+        .get()
+        .then(() => log.push("check"))
+        .then(() => log.push("set"));
+    world.process("a", () => Promise.all([handle(), handle()]));
+  });
+  expect(outcomes).toEqual(["check check set set", "check set check set"]);
+});
+
+describe("one late fault", () => {
+  const options = { faults: { late: 1 }, reduce: true, randomSchedules: 0 };
+
+  test("holds a call while another process sleeps twice, beside an unrelated interval", async () => {
+    const outcomes = await collectOutcomes((world, log) => {
+      const db = world.remote(
+        "db",
+        { add: (name: string) => void log.push(name) },
+        { oneWay: true },
+      );
+      world.process("a", () => db.add("a"));
+      world.process("b", async () => {
+        const metrics = setInterval(() => {}, 70);
+        await sleep(100);
+        await sleep(100);
+        clearInterval(metrics);
+        await db.add("b");
+      });
+    }, options);
+    expect(outcomes).toEqual(["a b", "b a"]);
+  });
+
+  test("passes a deadline that has no timer, and its schedule replays", async () => {
+    const lease: Scenario = (world) =>
+      world.process("a", async () => {
+        const expiry = Date.now() + 86_400_000;
+        await world.later();
+        if (Date.now() > expiry) world.fail("expired");
+      });
+    const { counterexample } = await explore(lease, options);
+    expect(await replay(lease, counterexample!.schedule)).toMatchObject({
+      exact: true,
+      failure: { message: "expired" },
+    });
+  });
+
+  test("does not delay two calls that follow each other", async () => {
+    const outcomes = await collectOutcomes(
+      (world, log) =>
+        world.process("a", async () => {
+          for (let i = 0; i < 2; i++) {
+            const [timer, start] = [setTimeout(() => {}, 10), Date.now()];
+            await world.later();
+            clearTimeout(timer);
+            log.push(Date.now() > start ? "slow" : "fast");
+          }
+        }),
+      options,
+    );
+    expect(outcomes).toEqual(["fast fast", "fast slow", "slow fast"]);
+  });
+});

@@ -1,0 +1,16 @@
+import { readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import * as api from "../../../checker/async/index.ts";
+import { createReleasedScenario } from "./released-scenarios.ts";
+
+const samples: { seed: number; schedule: string; message: string }[] = JSON.parse(
+  readFileSync(new URL("released-schedules.json", import.meta.url), "utf8"),
+);
+
+test.each(samples)(
+  "a released replay line reproduces its failure (seed $seed)",
+  async ({ seed, schedule, message }) => {
+    const result = await api.replay(createReleasedScenario(api, seed), schedule);
+    expect(result).toMatchObject({ exact: true, failure: { message } });
+  },
+);
