@@ -15,7 +15,7 @@ import {
 import { type FastCheckSetup, findWithFastCheck } from "./async-fast-check.ts";
 import { built } from "./built.ts";
 import { median } from "./figures.ts";
-import { short, table } from "./table.ts";
+import { abbreviate, formatTable } from "./table.ts";
 
 type Api = typeof Quorate;
 type Bug = Omit<PublishedBug, "report">;
@@ -78,7 +78,9 @@ const measureRate = async (
       total.schedules += result.schedules;
       total.steps += result.steps;
     }
-    return [total.schedules, total.steps].map((count) => short(count / (readCpuSeconds() - start)));
+    return [total.schedules, total.steps].map((count) =>
+      abbreviate(count / (readCpuSeconds() - start)),
+    );
   };
   await runRound();
   return runRound();
@@ -102,7 +104,7 @@ const measureRates = async (api: Api, bugs: readonly Bug[], seconds: number): Pr
   const rows = [["", "schedules/s", "steps/s"]];
   for (const [name, scenario, options] of workloads)
     rows.push([name, ...(await measureRate(api, scenario, options, seconds))]);
-  return `Exhaustive searches, by CPU time\n${table(rows)}`;
+  return `Exhaustive searches, by CPU time\n${formatTable(rows)}`;
 };
 
 /** `count` returns Infinity for a seed with which the bug is not found. */
@@ -163,5 +165,5 @@ export const benchAsync = async (seconds: number): Promise<string> => {
       await countRuns(bug, { fakeTimers, faults: bug.faults }),
     ]);
   }
-  return `${rates}\n\nSchedules to find each bug; random ones are the median of ${SEEDS.length} seeds, up to ${MAX_SCHEDULES}\n${table(rows)}`;
+  return `${rates}\n\nSchedules to find each bug; random ones are the median of ${SEEDS.length} seeds, up to ${MAX_SCHEDULES}\n${formatTable(rows)}`;
 };

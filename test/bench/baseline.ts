@@ -4,7 +4,7 @@ import { join } from "node:path";
 
 const file = join(import.meta.dirname, "baseline.json");
 
-/** What was measured before: steps generated a second, by row. */
+/** The saved results of an earlier run: transitions per second, by row. */
 export interface Baseline {
   readonly recorded: string;
   readonly node: string;
@@ -12,29 +12,29 @@ export interface Baseline {
   readonly figures: Readonly<Record<string, number>>;
 }
 
-export const machine = (): Pick<Baseline, "node" | "cpu"> => ({
+export const describeMachine = (): Pick<Baseline, "node" | "cpu"> => ({
   node: process.version,
   cpu: `${cpus().length} x ${cpus()[0]?.model ?? "unknown"}`,
 });
 
-export const baseline = (): Baseline | undefined =>
+export const readBaseline = (): Baseline | undefined =>
   existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Baseline) : undefined;
 
-/** Rows that were not measured this time keep what they had. */
-export const save = (figures: Baseline["figures"]): void => {
-  const all = { ...baseline()?.figures, ...figures };
+/** Rows that were not measured keep their saved figure. */
+export const saveBaseline = (figures: Baseline["figures"]): void => {
+  const all = { ...readBaseline()?.figures, ...figures };
   const saved: Baseline = {
     recorded: new Date().toISOString().slice(0, 10),
-    ...machine(),
+    ...describeMachine(),
     figures: all,
   };
   writeFileSync(file, `${JSON.stringify(saved, null, 2)}\n`);
 };
 
-/** `+3 %`; nothing where there is no figure, or one of another machine, which no change could be told from. */
-export const changeSince = (before: Baseline | undefined, row: string, now: number): string => {
-  const was = before?.cpu === machine().cpu ? before.figures[row] : undefined;
-  if (was === undefined) return "";
-  const percent = Math.round((now / was - 1) * 100);
+/** Returns a text such as `+3 %`, or an empty one if this machine has no baseline for the row. */
+export const formatChange = (before: Baseline | undefined, row: string, now: number): string => {
+  const previous = before?.cpu === describeMachine().cpu ? before.figures[row] : undefined;
+  if (previous === undefined) return "";
+  const percent = Math.round((now / previous - 1) * 100);
   return `${percent > 0 ? "+" : ""}${percent} %`;
 };

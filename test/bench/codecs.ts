@@ -3,29 +3,29 @@ import { Decoder, Encoder } from "@msgpack/msgpack";
 import crcLibrary from "crc-32/crc32c.js";
 import { crc32c, toDataView } from "../../impl/runtime/crc32c.ts";
 import { pack, unpack } from "../../impl/runtime/msgpack.ts";
-import { table } from "./table.ts";
+import { formatTable } from "./table.ts";
 
 const MAX_DEPTH = 48;
 const ROUNDS = 9;
 const BYTES_PER_ROUND = 2_000_000;
 
-const requestOf = (seq: number) => ({ session: "3f9a1c0e5b7d2846", seq: 100_000 + seq });
-const putOf = (seq: number) => ({
+const createRequest = (seq: number) => ({ session: "3f9a1c0e5b7d2846", seq: 100_000 + seq });
+const createPut = (seq: number) => ({
   type: "put",
   key: `key-${seq}`,
   value: String(seq).padEnd(100, "v"),
 });
-const entriesOf = (count: number) =>
+const createEntries = (count: number) =>
   Array.from({ length: count }, (_, seq) => ({
     term: 3,
-    request: requestOf(seq),
-    command: putOf(seq),
+    request: createRequest(seq),
+    command: createPut(seq),
   }));
 
 const samples: Readonly<Record<string, object>> = {
-  reply: { type: "Answer", request: requestOf(1), result: { type: "ok" } },
-  request: { type: "Ask", request: requestOf(1), command: putOf(1) },
-  "16 entries": { type: "Entries", prevLogIndex: 123_456, entries: entriesOf(16) },
+  reply: { type: "Answer", request: createRequest(1), result: { type: "ok" } },
+  request: { type: "Ask", request: createRequest(1), command: createPut(1) },
+  "16 entries": { type: "Entries", prevLogIndex: 123_456, entries: createEntries(16) },
 };
 
 type Job = () => unknown;
@@ -81,5 +81,8 @@ export const benchCodecs = (): string => {
       ),
     ];
   });
-  return table([["library's CPU time / ours", "bytes", "encode", "decode", "CRC-32C"], ...rows]);
+  return formatTable([
+    ["library's CPU time / ours", "bytes", "encode", "decode", "CRC-32C"],
+    ...rows,
+  ]);
 };

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import type { RunningDatabase } from "../../impl/entries/database.ts";
 import type { Isolation } from "../../impl/services/database/directory.ts";
 import { built } from "./built.ts";
-import { table } from "./table.ts";
+import { formatTable } from "./table.ts";
 
 const { startDatabase } =
   await built<typeof import("../../impl/entries/database.ts")>("entries/database.js");
@@ -133,5 +133,5 @@ export const benchDatabase = async (): Promise<string> => {
   const [few, many] = [await measureRows(1e5), await measureRows(1e6)];
   for (const [i, name] of ["loaded row", "row at a restart", "listed row"].entries())
     add(`${name}: 10^5, 10^6 keys`, few[i], many[i]);
-  return table(lines);
+  return formatTable(lines);
 };

@@ -1,17 +1,17 @@
-/** What a search did, and how fast. */
+/** The size and the duration of a search. */
 export interface Figures {
   readonly states: number;
   readonly generated: number;
   readonly seconds: number;
-  /** All that the search allocated; unknown of what is not ours. */
+  /** The search's allocations divided by its states, if the program reports them. */
   readonly bytesPerState?: number;
-  /** The most memory that the process held; also unknown of what is not ours. */
+  /** The peak memory of the process. It is known only for Quorate. */
   readonly mebibytes?: number;
 }
 
 export const statesPerSecond = ({ states, seconds }: Figures): number => states / seconds;
 export const generatedPerSecond = ({ generated, seconds }: Figures): number => generated / seconds;
 
-/** The run in the middle: a mean would be of the machine's other work, and the best of luck. */
+/** Returns the median run. Other load would distort the mean, and luck the best run. */
 export const median = <T>(runs: readonly T[], by: (run: T) => number): T =>
   runs.toSorted((a, b) => by(a) - by(b))[Math.floor(runs.length / 2)];

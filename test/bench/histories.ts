@@ -7,7 +7,7 @@ import type { HistoryEvent } from "../../checker/index.ts";
 import { seededRandom } from "../support/seeded-random.ts";
 import { median } from "./figures.ts";
 import { buildGoProgram } from "./go-program.ts";
-import { table } from "./table.ts";
+import { formatTable } from "./table.ts";
 
 const PORCUPINE = "github.com/anishathalye/porcupine@v1.3.1";
 const MAIN = resolve(import.meta.dirname, "../../dist/checker/cli/main.js");
@@ -112,7 +112,9 @@ export const benchHistories = (runs: number): void => {
       return [name, describe(ours), describe(theirs), ...ratios.map((ratio) => ratio.toFixed(2))];
     });
     console.log(`\nCPU time and peak memory of the whole process; median of ${runs} runs`);
-    console.log(`${table([["", "Quorate", "Porcupine", "CPU ratio", "memory ratio"], ...rows])}\n`);
+    console.log(
+      `${formatTable([["", "Quorate", "Porcupine", "CPU ratio", "memory ratio"], ...rows])}\n`,
+    );
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -4,7 +4,7 @@ import { conformancePlans } from "../../checker/cli/conformance-plans.ts";
 import { Matcher, watchConformance } from "../../checker/conform/watch.ts";
 import { simulate } from "../../impl/runtime/simulator/simulate.ts";
 import { GROWING_STEPS, growingRuns } from "./growing.specs.ts";
-import { table } from "./table.ts";
+import { formatTable } from "./table.ts";
 
 const NODES = 5;
 const FAULTY_MS = 120_000;
@@ -30,7 +30,7 @@ const benchGrowingStates = (): string => {
     });
     lines.push([name, String(GROWING_STEPS), parts.join(", ")]);
   }
-  return table(lines);
+  return formatTable(lines);
 };
 
 const benchPlans = async (): Promise<string> => {
@@ -65,5 +65,5 @@ const benchPlans = async (): Promise<string> => {
       parts.map((part) => ((1_000 * sum(part)) / size).toFixed(0)).join(", "),
     ]);
   }
-  return table(lines);
+  return formatTable(lines);
 };

@@ -23,9 +23,9 @@ const PUTS = Number(process.env.PUTS ?? 50_000);
 const nodes = ["a", "b", "c"];
 const value = "v".repeat(100);
 
-const cluster = () => {
+const startCluster = () => {
   const engines: Record<string, Engine<Protocol>> = {};
-  const answered = new Map<number, () => void>();
+  const replyHandlers = new Map<number, () => void>();
   const protocol = raft(keyValue);
   const core = createLiveCore(protocol) as never as Parameters<typeof startEngine>[0];
   const config = resolveConfig(protocol, { nodes, election: [50, 100] });
@@ -46,13 +46,13 @@ const cluster = () => {
       {
         log: {
           append: (records: readonly unknown[]) => (lsn += records.length),
-          // As a disk does, it takes all that came in meanwhile.
+          // Like a disk, one sync covers everything that was appended in the meantime.
           sync: () => new Promise<number>((resolve) => setImmediate(() => resolve(lsn))),
           discard: () => Promise.resolve(),
         } as never,
         send: (to, message) =>
           void setImmediate(() => engines[to].take({ kind: "message", from: self, message })),
-        reply: (_, seq) => answered.get(seq)?.(),
+        reply: (_, seq) => replyHandlers.get(seq)?.(),
         rejected: () => undefined,
         failed: (error) => {
           throw error;
@@ -60,32 +60,32 @@ const cluster = () => {
       },
     );
   }
-  return { engines, answered };
+  return { engines, answered: replyHandlers };
 };
 
-const { engines, answered } = cluster();
-const leader = (): string | undefined =>
+const { engines, answered: replyHandlers } = startCluster();
+const findLeader = (): string | undefined =>
   nodes.find(
     (node) => (engines[node].state as { state: { role: string } }).state.role === "leader",
   );
-while (leader() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
+while (findLeader() === undefined) await new Promise((resolve) => setTimeout(resolve, 10));
 
 let seq = 0;
 const measure = async (inFlight: number, puts: number): Promise<number> => {
-  const at = engines[leader() as string];
-  const until = seq + puts;
+  const leaderEngine = engines[findLeader() as string];
+  const lastSeq = seq + puts;
   const worker = async () => {
-    while (seq < until) {
+    while (seq < lastSeq) {
       const number = ++seq;
-      const done = new Promise<void>((resolve) => answered.set(number, resolve));
-      at.take({
+      const done = new Promise<void>((resolve) => replyHandlers.set(number, resolve));
+      leaderEngine.take({
         kind: "request",
         session: "s",
         seq: number,
         command: { type: "put", key: `k${number % 10_000}`, value } as never,
       });
       await done;
-      answered.delete(number);
+      replyHandlers.delete(number);
     }
   };
   const before = process.cpuUsage();

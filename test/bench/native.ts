@@ -4,8 +4,11 @@ import type { Figures } from "./figures.ts";
 
 const source = join(import.meta.dirname, "two-phase-native.c");
 
-/** Compiles the native search into `folder`, and answers how to run it; nothing where there is no C compiler. */
-export const native = (folder: string, resourceManagers: number): (() => Figures) | undefined => {
+/** Compiles the search in C and returns its runner, or undefined if there is no C compiler. */
+export const prepareNative = (
+  folder: string,
+  resourceManagers: number,
+): (() => Figures) | undefined => {
   const program = join(folder, `two-phase-${resourceManagers}`);
   const flags = ["-O3", "-march=native", `-DN=${resourceManagers}`, source, "-o", program];
   if (spawnSync("cc", flags, { stdio: ["ignore", "ignore", "inherit"] }).status !== 0)

@@ -1,25 +1,25 @@
-// Programs that are not ours, and search the same space: two-phase commit with so many RMs.
+// Other programs that search the same state space of two-phase commit.
 import type { Figures } from "./figures.ts";
-import { native } from "./native.ts";
+import { prepareNative } from "./native.ts";
 import { type Row, resourceManagers } from "./rows.ts";
-import { spin } from "./spin.ts";
-import { tlc } from "./tlc.ts";
+import { prepareSpin } from "./spin.ts";
+import { prepareTlc } from "./tlc.ts";
 
 const peers = {
-  C: { ready: native, needs: "a C compiler" },
-  SPIN: { ready: spin, needs: "spin and a C compiler" },
-  TLC: { ready: tlc, needs: "java, and TLA2TOOLS to name its jar" },
+  C: { prepare: prepareNative, needs: "a C compiler" },
+  SPIN: { prepare: prepareSpin, needs: "spin and a C compiler" },
+  TLC: { prepare: prepareTlc, needs: "java, and TLA2TOOLS to name its jar" },
 };
 
-/** By the names of these rows: how to run each program that this machine has, made ready in a folder. Says which it has not. */
-export const peersFor = (
+/** Returns a runner for each row whose program is installed, and reports the missing programs. */
+export const preparePeers = (
   folder: string,
   rows: readonly Row[],
 ): ReadonlyMap<string, () => Figures> => {
   const found = new Map<string, () => Figures>();
   for (const { name, engine, resourceManagers: managers = resourceManagers } of rows) {
     if (engine === "compiled" || engine === "reference" || engine === "symbolic") continue;
-    const run = peers[engine].ready(folder, managers);
+    const run = peers[engine].prepare(folder, managers);
     if (run) found.set(name, run);
     else console.log(`${name} is left out: it needs ${peers[engine].needs}`);
   }

@@ -1,4 +1,4 @@
-// What is measured, and what is promised of it. A search that deserves a number of its own gets a row here.
+// The searches that the benchmark measures, and their targets.
 import { three } from "../../specs/commit/two-phase-commit-recovery/two-phase-commit-recovery.instances.ts";
 import { DEPLOYMENTS } from "../checker/engines/symbolic/deployments.ts";
 import * as styles from "./styles.specs.ts";
@@ -7,29 +7,29 @@ type Peer = "C" | "SPIN" | "TLC";
 
 export interface Row {
   readonly name: string;
-  /** Who searches: one of our engines, or a program that is not ours, with `resourceManagers`. */
+  /** One of Quorate's engines, or another program. */
   readonly engine: "compiled" | "reference" | "symbolic" | Peer;
-  /** What `quorate check` is given; of several targets the last is measured. */
+  /** The arguments of `quorate check`. If they name several instances, the last is measured. */
   readonly args: readonly string[];
-  /** Of a program that is not ours, if not the usual number. */
+  /** Overrides the default size for another program. */
   readonly resourceManagers?: number;
-  readonly promises?: {
-    /** Steps a second, as a share of another row's. */
-    readonly of?: readonly Share[];
+  readonly targets?: {
+    /** Transitions per second, relative to other rows. */
+    readonly rateRatios?: readonly RateRatio[];
     readonly bytesPerState?: number;
-    /** The most time for the search, and the most memory for its process. */
+    /** Limits for the time of the search and the memory of its process. */
     readonly within?: { readonly seconds: number; readonly mebibytes: number };
-    /** On the machine at hand, and so to be read beside the native search's. */
-    readonly statesPerSecond?: { readonly least: number; readonly goal?: number };
-    /** Seconds of the search, as a share of another row's. */
-    readonly timeOf?: { readonly row: string; readonly most: number };
+    /** This depends on the machine, so compare it with the rate of the search in C. */
+    readonly statesPerSecond?: { readonly min: number; readonly goal?: number };
+    /** The time of the search, relative to another row. */
+    readonly timeRatio?: { readonly row: string; readonly max: number };
   };
 }
 
-export interface Share {
+export interface RateRatio {
   readonly row: string;
   /** Without it, the ratio is only reported. */
-  readonly least?: number;
+  readonly min?: number;
   readonly goal?: number;
 }
 
@@ -47,25 +47,25 @@ const tenManagers = [
   "consistent",
 ];
 
-const withTwoWorkers = (alone: Row): Row[] => [
-  alone,
+const withTwoWorkers = (singleThreaded: Row): Row[] => [
+  singleThreaded,
   {
-    name: `${alone.name}, two workers`,
-    engine: alone.engine,
-    args: [...alone.args, "--workers", "2"],
-    promises: { of: [{ row: alone.name }] },
+    name: `${singleThreaded.name}, two workers`,
+    engine: singleThreaded.engine,
+    args: [...singleThreaded.args, "--workers", "2"],
+    targets: { rateRatios: [{ row: singleThreaded.name }] },
   },
 ];
 
-/** How many RMs the programs that are not ours search with, and so what they are compared with. */
+/** The size of two-phase commit at which Quorate is compared with other programs. */
 export const resourceManagers = 8;
 
-const byPeer = (engine: Peer): Row => ({
+const createPeerRow = (engine: Peer): Row => ({
   name: `two-phase-commit/${resourceManagers}, ${engine}`,
   engine,
   args: [],
 });
-const [C, SPIN, TLC] = [byPeer("C"), byPeer("SPIN"), byPeer("TLC")];
+const [C, SPIN, TLC] = [createPeerRow("C"), createPeerRow("SPIN"), createPeerRow("TLC")];
 const LONGER_C: Row = { ...C, name: "two-phase-commit/9, C", resourceManagers: 9 };
 
 const toPropertyArgs = (names: readonly string[]) => names.flatMap((name) => ["--property", name]);
@@ -85,14 +85,14 @@ const symbolicRows: readonly Row[] = [
     ...RECOVERY,
     name: "the same, symbolic",
     engine: "symbolic",
-    promises: { of: [{ row: RECOVERY.name, least: 10 }] },
+    targets: { rateRatios: [{ row: RECOVERY.name, min: 10 }] },
   },
   ...DEPLOYMENTS.map(
     ({ instance, properties }): Row => ({
       name: `${instance.target}, symbolic`,
       engine: "symbolic",
       args: [instance.target, ...toPropertyArgs(properties)],
-      promises: { within: { seconds: 120, mebibytes: 4_096 } },
+      targets: { within: { seconds: 120, mebibytes: 4_096 } },
     }),
   ),
 ];
@@ -105,11 +105,11 @@ export const rows: readonly Row[] = [
     name: "two-phase-commit/8, one invariant",
     engine: "compiled",
     args: ["two-phase-commit/8", "--property", "consistent"],
-    promises: {
-      of: [
-        { row: C.name, least: 0.2, goal: 0.5 },
-        { row: SPIN.name, least: 1 },
-        { row: TLC.name, least: 1 },
+    targets: {
+      rateRatios: [
+        { row: C.name, min: 0.2, goal: 0.5 },
+        { row: SPIN.name, min: 1 },
+        { row: TLC.name, min: 1 },
       ],
       bytesPerState: 40,
     },
@@ -123,13 +123,13 @@ export const rows: readonly Row[] = [
       "2000000",
       ...["agreement", "validity", "votesAreKept"].flatMap((name) => ["--property", name]),
     ],
-    promises: { of: [{ row: C.name, least: 0.08 }] },
+    targets: { rateRatios: [{ row: C.name, min: 0.08 }] },
   },
   {
     name: "raft, 3 servers, 2 terms, all properties",
     engine: "compiled",
     args: ["raft/3-2-1-2-crashes"],
-    promises: { statesPerSecond: { least: 250_000, goal: 800_000 }, bytesPerState: 120 },
+    targets: { statesPerSecond: { min: 250_000, goal: 800_000 }, bytesPerState: 120 },
   },
   {
     name: "two-phase-commit/5, one invariant",
@@ -140,9 +140,9 @@ export const rows: readonly Row[] = [
   {
     name: "the same, the last of ten in one process",
     engine: "compiled",
-    // V8 learns from the first model how recipes behave, and what it has learnt slows the tenth unless each has its own code.
+    // V8 optimizes for the first model, which slows the tenth unless each has its own code.
     args: [...nineOthers, "two-phase-commit/8"],
-    promises: { of: [{ row: "two-phase-commit/8, all properties", least: 0.8 }] },
+    targets: { rateRatios: [{ row: "two-phase-commit/8, all properties", min: 0.8 }] },
   },
   LONGER_C,
   // Each worker warms up by itself, which only a long search hides.
@@ -156,7 +156,7 @@ export const rows: readonly Row[] = [
     name: "two-phase-commit/9, one invariant",
     engine: "compiled",
     args: ["two-phase-commit/9", "--property", "consistent"],
-    promises: { of: [{ row: LONGER_C.name, least: 0.5 }] },
+    targets: { rateRatios: [{ row: LONGER_C.name, min: 0.5 }] },
   }),
   ...withTwoWorkers({
     name: "two-phase-commit/9, all properties",
@@ -167,7 +167,7 @@ export const rows: readonly Row[] = [
     name: "raft, the same compressed",
     engine: "compiled",
     args: ["raft/3-2-1-2-crashes", "--compress"],
-    promises: { bytesPerState: 16 },
+    targets: { bytesPerState: 16 },
   },
   ...symbolicRows,
   ...Object.entries(styles).map(
@@ -177,7 +177,7 @@ export const rows: readonly Row[] = [
       args: [`${import.meta.dirname}/styles.specs.ts#${name}`],
     }),
   ),
-  // Up to symmetry there is less to search, and more to do for each state: that must pay from three processes on.
+  // Symmetry means fewer states but more work for each. It must pay off from three processes.
   ...[
     ...[3, 4, 5, 6, 7].map((resourceManagers) => `two-phase-commit/${resourceManagers}`),
     "paxos/3-2-3",
@@ -187,10 +187,10 @@ export const rows: readonly Row[] = [
       name: `${target}, up to symmetry`,
       engine: "compiled",
       args: [target, "--symmetry"],
-      promises: { timeOf: { row: `${target}, whole`, most: 1 } },
+      targets: { timeRatio: { row: `${target}, whole`, max: 1 } },
     },
   ]),
 ];
 
-/** From the shell's prompt to a verdict: what a learner, a hook or an editor waits for. */
+/** The target for a whole small check, from the shell's prompt to the verdict. */
 export const startUp = { target: "two-phase-commit/3", seconds: 0.5, mebibytes: 120 };

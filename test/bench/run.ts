@@ -1,23 +1,24 @@
-// npm run bench -- [--runs N] [--only TEXT] [--seconds N] [--save]: how fast the built checker and services are, beside others.
+// Benchmarks the built checker and services against other programs. Usage: npm run bench -- [--runs
+// N] [--only TEXT] [--seconds N] [--save]
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { measureRows, selectRows } from "./alternate-runs.ts";
 import { benchAsync } from "./async.ts";
-import { baseline, changeSince, machine, save } from "./baseline.ts";
+import { describeMachine, formatChange, readBaseline, saveBaseline } from "./baseline.ts";
 import { benchCodecs } from "./codecs.ts";
-import { checked, started } from "./command.ts";
+import { measureSearch, measureStartup } from "./command.ts";
 import { benchDatabase } from "./database.ts";
 import { type Figures, generatedPerSecond, median, statesPerSecond } from "./figures.ts";
 import { benchHistories } from "./histories.ts";
-import { measured, rowsBy } from "./in-turn.ts";
 import { benchLockstep } from "./lockstep.ts";
-import { peersFor } from "./peers.ts";
-import { promiseOfStartUp, promisesOf } from "./promises.ts";
+import { preparePeers } from "./peers.ts";
 import { type Row, rows, startUp } from "./rows.ts";
 import { benchServices } from "./services/run.ts";
 import { simulatedLines } from "./simulated.ts";
-import { short, table } from "./table.ts";
+import { abbreviate, formatTable } from "./table.ts";
+import { formatStartupTarget, formatTargets } from "./targets.ts";
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +29,7 @@ const { values } = parseArgs({
   },
 });
 const seconds = Number(values.seconds);
-if (!(seconds > 0)) throw new RangeError(`--seconds: ${values.seconds} is no positive number`);
+if (!(seconds > 0)) throw new RangeError(`--seconds: ${values.seconds} is not a positive number`);
 if (values.only === "codecs" || values.only === "") console.log(`${benchCodecs()}\n`);
 if (values.only === "codecs") process.exit();
 if (values.only === "lockstep" || values.only === "") console.log(`${await benchLockstep()}\n`);
@@ -46,40 +47,40 @@ const isForHistories = values.only.startsWith("histor");
 if (isForHistories || values.only === "") benchHistories(runs);
 if (isForHistories) process.exit();
 
-const before = baseline();
+const baseline = readBaseline();
 
 const folder = mkdtempSync(join(tmpdir(), "quorate-bench-"));
-const chosen = rowsBy(rows, values.only);
-const peers = peersFor(folder, chosen);
+const chosen = selectRows(rows, values.only);
+const peers = preparePeers(folder, chosen);
 const isOurs = ({ engine }: Row) => ["compiled", "reference", "symbolic"].includes(engine);
 const runnable = chosen.filter((row) => isOurs(row) || peers.has(row.name));
-const figures = measured(runnable, (row) => peers.get(row.name)?.() ?? checked(row), runs);
+const figures = measureRows(runnable, (row) => peers.get(row.name)?.() ?? measureSearch(row), runs);
 rmSync(folder, { recursive: true });
 
 process.stderr.write("start-up ...\n");
-const starts = Array.from({ length: runs }, () => started(startUp.target));
+const starts = Array.from({ length: runs }, () => measureStartup(startUp.target));
 
-const share = (one: Figures, other: Figures | undefined) =>
+const formatRatio = (one: Figures, other: Figures | undefined) =>
   other === undefined ? "" : (generatedPerSecond(one) / generatedPerSecond(other)).toFixed(3);
-const rateOf = (engine: Row["engine"]) =>
+const findFigures = (engine: Row["engine"]) =>
   figures.get(rows.find((row) => row.engine === engine)?.name ?? "");
 
-const line = ({ name, engine }: Row, found: Figures) => [
+const formatRow = ({ name, engine }: Row, found: Figures) => [
   name,
   engine,
-  short(found.states),
-  short(statesPerSecond(found)),
-  short(generatedPerSecond(found)),
+  abbreviate(found.states),
+  abbreviate(statesPerSecond(found)),
+  abbreviate(generatedPerSecond(found)),
   found.bytesPerState?.toFixed(1) ?? "",
-  share(found, rateOf("C")),
-  changeSince(before, name, generatedPerSecond(found)),
+  formatRatio(found, findFigures("C")),
+  formatChange(baseline, name, generatedPerSecond(found)),
 ];
 
 console.log(
-  `\n${machine().cpu}, Node ${machine().node}; median of ${runs} runs, of short ones more, each in a process of its own`,
+  `\n${describeMachine().cpu}, Node ${describeMachine().node}; median of ${runs} runs (more for short searches), each in a separate process`,
 );
-if (before && before.cpu !== machine().cpu)
-  console.log(`the baseline is of another machine: ${before.cpu}`);
+if (baseline && baseline.cpu !== describeMachine().cpu)
+  console.log(`the baseline is from another machine: ${baseline.cpu}`);
 const heading = [
   "",
   "engine",
@@ -88,16 +89,18 @@ const heading = [
   "generated/s",
   "bytes/state",
   "of C",
-  `since ${before?.recorded ?? "-"}`,
+  `since ${baseline?.recorded ?? "-"}`,
 ];
 const lines = runnable.flatMap((row) => {
   const found = figures.get(row.name);
-  return found === undefined ? [] : [line(row, found)];
+  return found === undefined ? [] : [formatRow(row, found)];
 });
-console.log(`\n${table([heading, ...lines])}\n`);
+console.log(`\n${formatTable([heading, ...lines])}\n`);
 
 for (const name of peers.keys()) {
-  const compared = runnable.find(({ promises }) => promises?.of?.some(({ row }) => row === name));
+  const compared = runnable.find(({ targets }) =>
+    targets?.rateRatios?.some(({ row }) => row === name),
+  );
   const [theirs, ours] = [figures.get(name), figures.get(compared?.name ?? "")];
   if (theirs === undefined || ours === undefined) continue;
   if (theirs.states === ours.states && theirs.generated === ours.generated) continue;
@@ -105,12 +108,12 @@ for (const name of peers.keys()) {
     `NOT THE SAME SEARCH: ${name}: ${theirs.states} states, ${theirs.generated} generated; ours ${ours.states}, ${ours.generated}`,
   );
 }
-for (const row of chosen) for (const promise of promisesOf(row, figures)) console.log(promise);
-console.log(promiseOfStartUp(median(starts, ({ seconds }) => seconds)));
-if ("simulated".includes(values.only)) for (const said of simulatedLines()) console.log(said);
+for (const row of chosen) for (const target of formatTargets(row, figures)) console.log(target);
+console.log(formatStartupTarget(median(starts, ({ seconds }) => seconds)));
+if ("simulated".includes(values.only)) for (const line of simulatedLines()) console.log(line);
 
 if (values.save)
-  save(
+  saveBaseline(
     Object.fromEntries(
       [...figures].map(([name, found]) => [name, Math.round(generatedPerSecond(found))]),
     ),

@@ -4,12 +4,18 @@ import type { Figures } from "./figures.ts";
 
 const model = join(import.meta.dirname, "two-phase.pml");
 
-/** SPIN on the same protocol with the same invariant, one process; nothing where there is no SPIN or no C compiler. */
-export const spin = (folder: string, resourceManagers: number): (() => Figures) | undefined => {
-  const made = (command: string, args: readonly string[]) =>
+/**
+ * Returns a runner of SPIN on the same protocol and invariant, or undefined without SPIN or a C
+ * compiler.
+ */
+export const prepareSpin = (
+  folder: string,
+  resourceManagers: number,
+): (() => Figures) | undefined => {
+  const succeeds = (command: string, args: readonly string[]) =>
     spawnSync(command, args, { cwd: folder, stdio: ["ignore", "ignore", "inherit"] }).status === 0;
-  if (!made("spin", [`-DN=${resourceManagers}`, "-a", model])) return undefined;
-  if (!made("cc", ["-O3", "-march=native", "-DSAFETY", "-o", "pan", "pan.c"])) return undefined;
+  if (!succeeds("spin", [`-DN=${resourceManagers}`, "-a", model])) return undefined;
+  if (!succeeds("cc", ["-O3", "-march=native", "-DSAFETY", "-o", "pan", "pan.c"])) return undefined;
   return () => {
     // No run is longer than 1,000 steps, and with 2^24 slots the table need not grow.
     const { stdout, status } = spawnSync(join(folder, "pan"), ["-m1000", "-w24"], {

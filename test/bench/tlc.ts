@@ -6,10 +6,14 @@ import type { Figures } from "./figures.ts";
 const model = join(import.meta.dirname, "TwoPhase.tla");
 
 /**
- * TLC on the same protocol with the same invariant, one worker; nothing unless TLA2TOOLS names its jar. Its time is that of
- * the whole process: it reports its own in whole seconds only. Unverified, as the model is: no jar was at hand.
+ * Returns a runner of TLC with one worker, or undefined unless TLA2TOOLS names its jar. It times
+ * the whole process, because TLC reports only whole seconds. Neither this runner nor its model has
+ * been run with TLC.
  */
-export const tlc = (folder: string, resourceManagers: number): (() => Figures) | undefined => {
+export const prepareTlc = (
+  folder: string,
+  resourceManagers: number,
+): (() => Figures) | undefined => {
   const jar = process.env.TLA2TOOLS;
   if (jar === undefined) return undefined;
   const names = Array.from({ length: resourceManagers }, (_, i) => `rm${i + 1}`).join(", ");
@@ -20,7 +24,7 @@ export const tlc = (folder: string, resourceManagers: number): (() => Figures) |
   );
   return () => {
     const before = performance.now();
-    // A state in which all have decided may well go nowhere: -deadlock turns that check off.
+    // -deadlock turns the deadlock check off, because a final state may have no successor.
     const args = [
       "-XX:+UseParallelGC",
       "-cp",

@@ -1,4 +1,4 @@
-// Entries of the manual's tables: what the checker answers. A "no" links to the shortest run that shows it.
+// Computes the yes-or-no cells of the manual's tables. A "no" links to a shortest counterexample.
 import { check } from "../../checker/check/check.ts";
 import type { AnySpec, Instance, Mutant } from "../../specs/language/index.ts";
 import type { TableRuns } from "../table-runs.ts";
@@ -7,17 +7,17 @@ import type { TableRuns } from "../table-runs.ts";
 export const answer = async (
   runs: TableRuns,
   instance: Instance<AnySpec>,
-  ...named: readonly string[]
+  ...names: readonly string[]
 ): Promise<string> => {
-  const result = await check(instance, { properties: named });
+  const result = await check(instance, { properties: names });
   const { verdict, properties, message } = result;
   if (verdict === "verified") return "yes";
-  const broken = named.find((name) => properties[name].verdict === "violated");
+  const broken = names.find((name) => properties[name].verdict === "violated");
   if (broken === undefined)
-    throw new Error(`${instance.target}: ${named.join(", ")}: ${message ?? verdict}`);
+    throw new Error(`${instance.target}: ${names.join(", ")}: ${message ?? verdict}`);
   return `no: ${runs.link(instance, result, broken)}`;
 };
 
-/** Whether a protocol can do without what a mutant leaves out. */
+/** Whether a protocol stays correct with a mutant's change. */
 export const answerOfMutant = (runs: TableRuns, mutant: Mutant<AnySpec>): Promise<string> =>
   answer(runs, mutant, mutant.breaks);

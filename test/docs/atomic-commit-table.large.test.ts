@@ -1,4 +1,4 @@
-// docs/explanation/tables/atomic-commit.md: what atomic commit costs, and what it survives. Every entry is what the checker finds.
+// Generates docs/explanation/tables/atomic-commit.md from the checker's results.
 import { expect, test } from "vitest";
 import * as paxosCommit from "../../specs/commit/paxos-commit.instances.ts";
 import * as threePhase from "../../specs/commit/three-phase-commit/three-phase-commit.instances.ts";
@@ -15,7 +15,7 @@ import { answer, answerOfMutant } from "./answer.ts";
 
 const term = (count: number, unit: string) => (count === 1 ? unit : `${count}${unit}`);
 
-/** What three counts say of any N: `4N`, `3N + 2`. */
+/** Fits a formula such as `3N + 2` to the counts for N = 1, 2 and 3. */
 const formula = ([one, two, three]: readonly number[]): string => {
   const slope = two - one;
   if (three - two !== slope) throw new Error(`${one}, ${two}, ${three} is not linear`);
@@ -80,11 +80,11 @@ ${markdownTable(["", "two-phase commit", "three-phase commit", "Paxos Commit, F 
 Three-phase commit never blocks, but it is correct only if every site that does not answer has really crashed. The specs of the other two protocols allow a message to arrive late or never, as in a partition.
 `;
 
-test("the page says what the checker finds", () => {
+test("atomic-commit.md matches the checker's results", () => {
   expectTable("atomic-commit", page);
   runs.expectPage();
 });
 
-test("three phases cost 6N messages, and two 4N", () => {
+test("two-phase commit costs 4N messages, and three-phase commit 6N", () => {
   expect(costs.map(([, messages]) => messages).slice(0, 2)).toEqual(["4N", "6N"]);
 });

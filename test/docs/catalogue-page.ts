@@ -13,14 +13,14 @@ import { DEFAULT_SETTINGS, readKillRates } from "./kill-rates.ts";
 import { TOP } from "./pages.ts";
 import { FAMILIES } from "./protocol-list.ts";
 
-interface Listed {
+interface CatalogueEntry {
   readonly protocol: string;
   readonly family: string;
   readonly instances: readonly AnyInstance[];
   readonly mutants: readonly AnyMutant[];
 }
 
-const listed: readonly Listed[] = await Promise.all(
+const entries: readonly CatalogueEntry[] = await Promise.all(
   catalogue.map(async ({ protocol, family, load }) => {
     const { instances, mutants } = classifyExports(await load());
     return { protocol, family, instances: [...instances.values()], mutants: [...mutants.values()] };
@@ -29,20 +29,21 @@ const listed: readonly Listed[] = await Promise.all(
 
 const files = readdirSync(join(TOP, "specs"), { recursive: true, encoding: "utf8" });
 
-/** The spec's file, from the top of the repository: in the folder of its family, or in one of its own below. */
-const fileOf = ({ protocol, family }: Listed): string =>
+/** Returns the path of a spec's file, which may be in a subfolder of its family. */
+const findSpecFile = ({ protocol, family }: CatalogueEntry): string =>
   `specs/${files.find((file) => file.startsWith(`${family}/`) && basename(file) === `${protocol}.ts`)}`;
 
 /** The first sentence of the spec's doc comment, without the protocol's name. */
-const summary = (each: Listed): string => {
-  const [, essay = ""] =
-    /\/\*\*([\s\S]*?)(\n \*\s*\n|\*\/)/.exec(readFileSync(join(TOP, fileOf(each)), "utf8")) ?? [];
-  const text = essay.replace(/\s*\n \* ?/g, " ").trim();
+const summary = (each: CatalogueEntry): string => {
+  const [, comment = ""] =
+    /\/\*\*([\s\S]*?)(\n \*\s*\n|\*\/)/.exec(readFileSync(join(TOP, findSpecFile(each)), "utf8")) ??
+    [];
+  const text = comment.replace(/\s*\n \* ?/g, " ").trim();
   const [first] = /^.*?\.(?= [A-Z]|$)/.exec(text) ?? [text];
   return first.replace(/^[^:.]{1,60}: /, "");
 };
 
-const families = [...new Set(listed.map(({ family }) => family))];
+const families = [...new Set(entries.map(({ family }) => family))];
 
 /** The README's table, with one row for each family. */
 export const protocolList = (): string => {
@@ -52,7 +53,7 @@ export const protocolList = (): string => {
     const page = family === "lessons" ? "lessons" : `families/${family}`;
     return row([
       `[${family}](docs/explanation/${page}.md)`,
-      String(listed.filter((each) => each.family === family).length),
+      String(entries.filter((each) => each.family === family).length),
       FAMILIES[family],
     ]);
   });
@@ -78,7 +79,7 @@ const instanceRow = ({
 
 const killRates = readKillRates();
 
-const killRateText = ({ protocol, instances }: Listed): string => {
+const killRateText = ({ protocol, instances }: CatalogueEntry): string => {
   const rate = killRates[protocol];
   if (rate === undefined) return "Generated mutants: not measured.";
   const { mutants, killed, survived, undecided, maxStates } = rate;
@@ -96,10 +97,10 @@ const killRateText = ({ protocol, instances }: Listed): string => {
   );
 };
 
-const section = (each: Listed): string =>
+const section = (each: CatalogueEntry): string =>
   [
     `### ${each.protocol}`,
-    `[${fileOf(each)}](../../${fileOf(each)}): ${summary(each)}`,
+    `[${findSpecFile(each)}](../../${findSpecFile(each)}): ${summary(each)}`,
     `Properties: ${listProperties(each.instances)}. Hand-written mutants: ${each.mutants.length}, all killed.`,
     killRateText(each),
     [
@@ -125,7 +126,7 @@ export const cataloguePage = (): string =>
     TITLE,
     ...families.map(
       (family) =>
-        `## ${family}\n\n${listed
+        `## ${family}\n\n${entries
           .filter((each) => each.family === family)
           .map(section)
           .join("\n\n")}\n`,
@@ -140,14 +141,14 @@ interface Property {
 
 /** The properties that at least one instance checks, and the number of witnesses. */
 const listProperties = (instances: readonly AnyInstance[]): string => {
-  const named = (of: (spec: AnySpec) => object | undefined) => {
+  const collect = (of: (spec: AnySpec) => object | undefined) => {
     const all = instances.flatMap(({ spec }) => Object.entries<Property>({ ...of(spec) }));
     return new Map(all.filter(([, { when }]) => when !== false));
   };
-  const safe = named(({ invariants, steps }) => ({ ...invariants, ...steps }));
-  const live = named(({ liveness }) => liveness);
-  const refined = named(({ refines }) => refines);
-  const { size } = named(({ witnesses }) => witnesses);
+  const safe = collect(({ invariants, steps }) => ({ ...invariants, ...steps }));
+  const live = collect(({ liveness }) => liveness);
+  const refined = collect(({ refines }) => refines);
+  const { size } = collect(({ witnesses }) => witnesses);
   return [
     ...safe.keys(),
     ...[...live.keys()].map((name) => `${name} (liveness)`),

@@ -1,12 +1,13 @@
-// README.md and the manual as programs: their examples are run, and print what the pages say. `npm run docs` rewrites it.
+// Runs the examples of the README and the manual, and compares their output with the pages. `npm
+// run docs` updates the pages.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { normalised } from "../golden.ts";
 import { isLarge } from "../large.ts";
 import { blocks, blocksOf, type PageBlock, pages, rewrite, TOP, textOf } from "./pages.ts";
-import { projectWith, runLine } from "./project.ts";
-import { exchanges, isSame, transcript } from "./transcript.ts";
+import { createProject, runLine } from "./project.ts";
+import { formatTranscript, isSame, parseTranscript } from "./transcript.ts";
 
 const isUpdate = Boolean(process.env.UPDATE_GOLDEN);
 
@@ -14,7 +15,7 @@ const all = pages.map(textOf).join("\n");
 
 let project: string;
 beforeAll(() => {
-  project = projectWith(blocksOf("file"));
+  project = createProject(blocksOf("file"));
 });
 afterAll(() => rmSync(dirname(project), { recursive: true, force: true }));
 
@@ -29,15 +30,17 @@ const runAt = ({ drafts }: PageBlock, command: string): string => {
   }
 };
 
-test("every block is of a kind that is checked", () => {
+test("every code block is of a known kind", () => {
   expect(blocksOf("unknown").map(({ name }) => name)).toEqual([]);
   expect(all.match(/^ *(```|~~~)/gm)).toHaveLength(2 * blocks.length);
 });
 
-/** These start clusters or databases. `store.sh` stands for them; `npm run docs` and `npm run conformance` run them all. */
+/**
+ * These commands start clusters or databases. Except for `store.sh`, they run only in large mode.
+ */
 const SLOW =
   /^\$ (sh (?!store\.sh)|rm -rf |npx quorate query |npx tsx (accounts|redis|tours|watch)\.mts)/;
-/** The many steps of a tutorial, which run on drafts of its file, are also left to those two. */
+/** Commands on the early drafts of a tutorial's file also run only in large mode. */
 const isQuick = ({ name, drafts }: PageBlock) => !SLOW.test(name) && drafts.length === 0;
 const transcripts = blocksOf("console").filter((block) => isLarge || isQuick(block));
 
@@ -45,15 +48,15 @@ const transcripts = blocksOf("console").filter((block) => isLarge || isQuick(blo
 for (const block of transcripts)
   test(`${block.page} shows the output of ${block.name}`, () => {
     const { text } = block;
-    const shown = exchanges(text);
-    const seen = shown.map(({ command }) => ({ command, output: runAt(block, command) }));
-    expect(seen.map(({ command }) => command)).not.toEqual([]);
-    if (!isUpdate) expect(normalised(text)).toBe(normalised(transcript(seen)));
-    else if (!isSame(text, transcript(seen))) rewrite(text, transcript(seen));
+    const documented = parseTranscript(text);
+    const actual = documented.map(({ command }) => ({ command, output: runAt(block, command) }));
+    expect(actual.map(({ command }) => command)).not.toEqual([]);
+    if (!isUpdate) expect(normalised(text)).toBe(normalised(formatTranscript(actual)));
+    else if (!isSame(text, formatTranscript(actual))) rewrite(text, formatTranscript(actual));
   });
 
-// After the commands that save the runs.
-test("each run is shown again by the command that it ends with", () => {
+// This test needs the traces that the commands above have saved.
+test("each replay command in the manual confirms its trace", () => {
   const replays = transcripts.flatMap((block) =>
     [...block.text.matchAll(/^ +(quorate replay \S+)$/gm)].map(([, command]) => ({
       block,
@@ -65,7 +68,7 @@ test("each run is shown again by the command that it ends with", () => {
     expect(runAt(block, `npx ${command}`)).toMatch(/^confirmed /m);
 });
 
-test("the files pass the type check and the tests that are among them", () => {
+test("the example files compile, and their tests pass", () => {
   for (const [index, { name, text }] of blocksOf("draft").entries())
     writeFileSync(join(project, `draft-${index}-${name}`), text);
   expect(runLine(project, "npx tsc")).toEqual({ status: 0, output: "" });
@@ -73,7 +76,7 @@ test("the files pass the type check and the tests that are among them", () => {
   expect(status, output).toBe(0);
 });
 
-// One of them shows that the types hold; the others are for npm run conformance.
+// Each case runs the compiler, so only large mode has all three.
 test.each(
   [
     ["renamed in the server", 'yield { action: "serve",', 'yield { action: "served",'],
@@ -82,25 +85,25 @@ test.each(
   ].slice(isLarge ? 0 : 2),
 )("an action that is %s does not compile", (_, from, to) => {
   const file = join(project, "lock-server.ts");
-  const asItWas = readFileSync(file, "utf8");
-  expect(asItWas).toContain(from);
-  writeFileSync(file, asItWas.replace(from, to));
+  const original = readFileSync(file, "utf8");
+  expect(original).toContain(from);
+  writeFileSync(file, original.replace(from, to));
   try {
     expect(runLine(project, "npx tsc")).toMatchObject({
       status: 1,
       output: expect.stringContaining("lock-server.ts"),
     });
   } finally {
-    writeFileSync(file, asItWas);
+    writeFileSync(file, original);
   }
 });
 
-test.runIf(isLarge)(
-  "a package of the other type can hold them, too, and the scripts can be run again",
-  () => {
+// This test needs the project above, so it cannot move to a large file.
+if (isLarge)
+  test("the examples also work in a CommonJS package, and on a second run", () => {
     const file = join(project, "package.json");
-    const asItWas = readFileSync(file, "utf8");
-    writeFileSync(file, asItWas.replace('"type":"module"', '"type":"commonjs"'));
+    const original = readFileSync(file, "utf8");
+    writeFileSync(file, original.replace('"type":"module"', '"type":"commonjs"'));
     try {
       expect(runLine(project, "npx tsc")).toEqual({ status: 0, output: "" });
       expect(runLine(project, "npx quorate check ./lock.ts#two").output).toMatch(
@@ -109,22 +112,24 @@ test.runIf(isLarge)(
       expect(runLine(project, "npx tsx conform.mts").output).toMatch(/^conforms lock\/2 /m);
       expect(runLine(project, "sh store.sh").output).toMatch(/^green$/m);
     } finally {
-      writeFileSync(file, asItWas);
+      writeFileSync(file, original);
     }
+  });
+
+test.each(["%s.sh fails with a message if quorate is not installed", "bank"])(
+  "%s.sh gives up where no node can start, and says why",
+  (name) => {
+    const elsewhere = join(project, `no-${name}`);
+    mkdirSync(elsewhere);
+    expect(runLine(elsewhere, `sh ../${name}.sh`)).toEqual({
+      status: 1,
+      output: expect.stringMatching(/quorate.* not found/),
+    });
   },
 );
 
-test.each(["store", "bank"])("%s.sh gives up where no node can start, and says why", (name) => {
-  const elsewhere = join(project, `no-${name}`);
-  mkdirSync(elsewhere);
-  expect(runLine(elsewhere, `sh ../${name}.sh`)).toEqual({
-    status: 1,
-    output: expect.stringMatching(/quorate.* not found/),
-  });
-});
-
 test.each(blocksOf("quote"))(
-  "what is quoted from $name stands there, in this order",
+  "the lines quoted from $name appear in that file, in order",
   ({ name, text }) => {
     const lines = readFileSync(join(TOP, name), "utf8")
       .split("\n")
@@ -145,7 +150,7 @@ test.each(blocksOf("quote"))(
   },
 );
 
-test("named npm scripts exist", () => {
+test("every npm script that the manual mentions exists", () => {
   const { scripts } = JSON.parse(readFileSync(join(TOP, "package.json"), "utf8"));
   const named = [...all.matchAll(/\bnpm (?:run ([\w:-]+)|(test))\b/g)].map(
     ([, script, own]) => script ?? own,

@@ -4,7 +4,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { allPages, anchorOf, TOP, textOf } from "./pages.ts";
 
-test.each(allPages)("links of %s lead somewhere", (page) => {
+test.each(allPages)("%s has no broken link", (page) => {
   const links = [...textOf(page).matchAll(/\]\(([^)#:?]*)(?:\?[^)#]*)?(?:#([^)]+))?\)/g)];
   const broken = links.filter(([, path, heading]) => {
     const file = path === "" ? join(TOP, page) : join(TOP, dirname(page), path);

@@ -11,7 +11,7 @@ import { newBackupFile, startNode } from "../impl/runtime/backup/clusters.ts";
 import { temporaryFolder } from "../support/temporary-folder.ts";
 import { blocksOf, textOf } from "./pages.ts";
 
-test("the openssl commands give leaves with the roles that the page names", async () => {
+test("the openssl commands create certificates with the documented roles", async () => {
   const cwd = temporaryFolder();
   const lines =
     textOf("docs/how-to/operations.md")

@@ -1,4 +1,4 @@
-// README.md and the manual under docs/ as data: their fenced blocks by what they are for, and how one of them is replaced.
+// Reads the pages of the manual, classifies their code blocks, and rewrites them.
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { applyEdit } from "./edits.ts";
@@ -36,14 +36,14 @@ export interface Block {
    * `quote`: part of a source file; `console`: commands and what they print; `sh`: commands.
    */
   readonly kind: "file" | "draft" | "quote" | "console" | "sh" | "unknown";
-  /** The file that is saved or quoted; of a block of commands its first line. */
+  /** The name of the saved or quoted file, or the first line of a block of commands. */
   readonly name: string;
   readonly text: string;
 }
 
 const QUOTED = /^\/\/ (\S+), in part\n/;
 
-const blockOf = (info: string, text: string): Block => {
+const parseBlock = (info: string, text: string): Block => {
   const [language, file] = info.split(" file=");
   const quoted = QUOTED.exec(text);
   const [first] = text.split("\n");
@@ -64,7 +64,7 @@ export interface PageBlock extends Block {
 const readBlocks = (page: string): PageBlock[] => {
   const latest = new Map<string, Block>();
   const parsed = [...textOf(page).matchAll(/^```(.*)\n([\s\S]*?)^```$/gm)].map(([, info, text]) => {
-    let block = blockOf(info, text);
+    let block = parseBlock(info, text);
     if (info.startsWith("diff file="))
       block = { ...block, text: applyEdit(latest.get(block.name)?.text ?? "", text) };
     if (block.kind === "file") latest.set(block.name, block);
@@ -87,15 +87,15 @@ export const blocksOf = (kind: Block["kind"]): typeof blocks =>
 /** Replaces a text that one of the pages holds. */
 export const rewrite = (old: string, text: string): void => {
   const page = pages.find((each) => textOf(each).includes(old));
-  if (page === undefined) throw new Error(`no page holds what is to be rewritten:\n${old}`);
-  // A function, since a replacement's dollar signs would mean something.
+  if (page === undefined) throw new Error(`No page contains the text to replace:\n${old}`);
+  // A string replacement would interpret dollar signs.
   writeFileSync(
     join(TOP, page),
     textOf(page).replace(old, () => text),
   );
 };
 
-/** As GitHub makes it of a heading. */
+/** Returns the anchor that GitHub gives a heading. */
 export const anchorOf = (heading: string): string =>
   heading
     .toLowerCase()

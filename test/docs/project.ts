@@ -1,4 +1,4 @@
-// A user's project as the README tells her to make it, with Quorate installed.
+// Creates a user's project with Quorate installed, as the README describes.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { packageDist } from "../package/dist.ts";
 import { TOP } from "./pages.ts";
 
-// Nothing of what vitest and npm tell the processes that they start; nor where they find the house's own tools.
+// Commands must not inherit the variables of Vitest and npm, or find this repository's tools.
 const PATH = (process.env.PATH ?? "")
   .split(":")
   .filter((folder) => !folder.includes("node_modules"));
@@ -18,13 +18,13 @@ const environment = () => ({
   NO_COLOR: "1",
 });
 
-export interface Ran {
+export interface CommandResult {
   readonly status: number | null;
   readonly output: string;
 }
 
-/** Runs a line as a shell would, and `npx` as it runs what is installed. Says on one stream what was said on both. */
-export const runLine = (folder: string, line: string): Ran => {
+/** Runs a shell command, with `npx` limited to installed tools. It merges stderr into stdout. */
+export const runLine = (folder: string, line: string): CommandResult => {
   const command = `${line.replace(/^npx /, "node_modules/.bin/")} 2>&1`;
   const { status, stdout, error } = spawnSync("sh", ["-c", command], {
     cwd: folder,
@@ -42,8 +42,8 @@ const install = (folder: string): void => {
   symlinkSync(join(TOP, "node_modules"), join(folder, "node_modules"), "dir");
 };
 
-/** The project's folder, below one that the caller removes, with files by these names. */
-export const projectWith = (
+/** Creates a project with these files. The caller must remove the parent of the returned folder. */
+export const createProject = (
   files: readonly { readonly name: string; readonly text: string }[],
 ): string => {
   const folder = join(mkdtempSync(join(tmpdir(), "quorate-readme-")), "project");

@@ -1,4 +1,4 @@
-// docs/explanation/tables/replicated-log.md: how Multi-Paxos, Raft and Zab differ. Every entry is what the checker finds.
+// Generates docs/explanation/tables/replicated-log.md from the checker's results.
 import { expect, test } from "vitest";
 import * as multiPaxos from "../../specs/consensus/multi-paxos.instances.ts";
 import * as raft from "../../specs/consensus/raft/raft.instances.ts";
@@ -11,7 +11,7 @@ import { answer, answerOfMutant } from "./answer.ts";
 
 const COUNTED = ["roundTrips", "messages", "forced"] as const;
 
-/** What a leader costs before its first command, and what each command costs: the third adds what the second has added. */
+/** Splits the costs into a fixed part for a new leader and a constant part for each command. */
 const costRow = async (name: string, costsOf: (commands: number) => Promise<Costs>) => {
   const [one, two, three] = [await costsOf(1), await costsOf(2), await costsOf(3)];
   const each = COUNTED.map((field) => two[field] - one[field]);
@@ -79,11 +79,11 @@ A Multi-Paxos leader learns the missing commands from a majority, slot by slot, 
 Multi-Paxos and Raft replace servers by a command in the log. In Multi-Paxos the change takes effect some slots later, and a leader proposes no further ahead than that. During Raft's joint consensus, a majority of the old servers and a majority of the new ones must both agree. Zab as published has a fixed set of servers, and the mutant lets the next leader use a different set.
 `;
 
-test("the page says what the checker finds", () => {
+test("replicated-log.md matches the checker's results", () => {
   expectTable("replicated-log", page);
   runs.expectPage();
 });
 
-test("in its steady state each of them needs one round trip for a command", () => {
+test("with a stable leader, each protocol needs one round trip per command", () => {
   expect(costs.map(({ each: [roundTrips] }) => roundTrips)).toEqual([1, 1, 1]);
 });

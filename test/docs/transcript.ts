@@ -1,4 +1,4 @@
-// A block of commands and what was seen: `$ command`, then its output, again and again.
+// Parses and formats console blocks, in which each `$ command` is followed by its output.
 import { normalised } from "../golden.ts";
 
 export interface Exchange {
@@ -8,7 +8,7 @@ export interface Exchange {
 
 const isCommand = (line: string) => line.startsWith("$ ");
 
-export const exchanges = (text: string): Exchange[] => {
+export const parseTranscript = (text: string): Exchange[] => {
   const lines = text.split("\n");
   const starts = lines.flatMap((line, i) => (isCommand(line) ? [i] : []));
   return starts.map((start, i) => ({
@@ -20,11 +20,11 @@ export const exchanges = (text: string): Exchange[] => {
   }));
 };
 
-export const transcript = (all: readonly Exchange[]): string =>
+export const formatTranscript = (all: readonly Exchange[]): string =>
   all
     .map(({ command, output }) => `$ ${command}\n${output.trimEnd()}${output.trim() ? "\n" : ""}`)
     .join("");
 
-/** The same but for how long it took. */
+/** Compares two transcripts, ignoring timings. */
 export const isSame = (one: string, other: string): boolean =>
   normalised(one) === normalised(other);

@@ -5,11 +5,11 @@ import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { openBrowser, openPage } from "../checker/report/browser.ts";
 import { blocksOf, TOP } from "./pages.ts";
-import { projectWith, runLine } from "./project.ts";
+import { createProject, runLine } from "./project.ts";
 
 const VIEWPORT = { width: 1040, height: 458 };
 
-const project = projectWith(blocksOf("file").filter(({ page }) => page === "README.md"));
+const project = createProject(blocksOf("file").filter(({ page }) => page === "README.md"));
 try {
   const { status, output } = runLine(project, "npx quorate check booking.ts --html trace.html");
   if (status !== 1) throw new Error(`The README's example has no counterexample:\n${output}`);

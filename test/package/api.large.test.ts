@@ -1,19 +1,22 @@
 // Compares the named entry points with the committed report. After a deliberate change, `npm run api` rewrites the report.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Extractor, ExtractorConfig } from "@microsoft/api-extractor";
-import { afterAll, beforeAll, expect, test } from "vitest";
-import { textOf } from "../architecture/walk.ts";
+import { beforeAll, expect, test } from "vitest";
+import { readProjectFile } from "../architecture/project-files.ts";
 import { expectGolden } from "../golden.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 import { buildCopy } from "./dist.ts";
 
-const exported: Record<string, { types: string }> = JSON.parse(textOf("package.json")).exports;
+const exported: Record<string, { types: string }> = JSON.parse(
+  readProjectFile("package.json"),
+).exports;
 const entries = Object.entries(exported).filter(
   ([path]) => !path.includes("*") && path !== "./package.json",
 );
 
-let folder: string;
+const folder = temporaryFolder("suite");
 let report: string;
 
 /** API Extractor takes one entry point, so this one has a namespace for each of ours: `quorate_raft`. */
@@ -25,7 +28,6 @@ const combinedEntry = entries
   .join("\n");
 
 beforeAll(() => {
-  folder = mkdtempSync(join(tmpdir(), "quorate-api-"));
   // Not the cached build: below node_modules, the compiler writes other import paths for some types.
   buildCopy(folder);
   writeFileSync(join(folder, "api.d.ts"), combinedEntry);
@@ -55,8 +57,6 @@ beforeAll(() => {
   });
   report = readFileSync(join(folder, "quorate.api.md"), "utf8");
 });
-
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("the named entry points match the API report", () => {
   expect(report.match(/^declare namespace quorate/gm)).toHaveLength(entries.length);

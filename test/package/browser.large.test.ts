@@ -6,10 +6,10 @@ import { build, createLogger, type Rollup } from "vite";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as inNode from "../../checker/index.ts";
 import { twoPhaseCommit } from "../../specs/commit/two-phase-commit.ts";
-import { projectWith } from "../docs/project.ts";
+import { createProject } from "../docs/project.ts";
 import { brokenSpec } from "./user-project.ts";
 
-const project = projectWith([{ name: "lock.ts", text: brokenSpec }]);
+const project = createProject([{ name: "lock.ts", text: brokenSpec }]);
 const warnings: string[] = [];
 let quorate: typeof inNode;
 let specs: {

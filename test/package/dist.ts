@@ -1,16 +1,16 @@
-// The package's `dist` with its declarations, which takes much longer than what `build.setup.ts` compiles.
+// Provides a full build with declarations, which takes much longer than that of build.setup.ts.
 import { spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, rmSync, statSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { changed, SOURCES, top } from "../build.setup.ts";
 
-/** A copy of the sources: the source maps lead to where they are compiled. */
+/** The build uses a copy of the sources, because source maps point to where they were compiled. */
 const copy = join(top, "node_modules/.cache/quorate/package");
 
-/** Each build makes the folder anew before it reads a source. */
+/** A build recreates `dist` first, so the folder's creation time is when the build started. */
 const isCurrent = (dist: string): boolean => {
-  const begun = statSync(dist, { throwIfNoEntry: false })?.birthtimeMs ?? 0;
-  return SOURCES.every((source) => changed(join(top, source)) < begun);
+  const builtAtMs = statSync(dist, { throwIfNoEntry: false })?.birthtimeMs ?? 0;
+  return SOURCES.every((source) => changed(join(top, source)) < builtAtMs);
 };
 
 /** Copies the sources into the folder, and builds the package there. */
@@ -26,7 +26,7 @@ export const buildCopy = (folder: string): void => {
   if (status !== 0) throw new Error(`the package does not build:\n${stdout}${stderr}`);
 };
 
-/** That of `npm ci` or `npm run build`, unless something has changed since. */
+/** Returns the repository's `dist` if it is up to date, and otherwise that of a fresh build. */
 export const packageDist = (): string => {
   const dist = join(copy, "dist");
   const found = [join(top, "dist"), dist].find(isCurrent);

@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
-const top = resolve(import.meta.dirname, "../..");
+const root = resolve(import.meta.dirname, "../..");
 const sources = [
   ".build",
   "package.json",
@@ -24,7 +24,7 @@ const sources = [
   "impl",
 ];
 
-// What npm tells the scripts that it runs, this test among them, would lead an npm below to this project.
+// The variables that npm sets for a script would point a nested npm at this repository.
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(
     ([name]) =>
@@ -32,12 +32,12 @@ const environment = Object.fromEntries(
   ),
 );
 
-export interface Ran {
+export interface CommandResult {
   readonly status: number | null;
   readonly output: string;
 }
 
-export const run = (folder: string, command: string, ...args: readonly string[]): Ran => {
+export const run = (folder: string, command: string, ...args: readonly string[]): CommandResult => {
   const { status, stdout, stderr, error } = spawnSync(command, args, {
     cwd: folder,
     env: environment,
@@ -47,47 +47,47 @@ export const run = (folder: string, command: string, ...args: readonly string[])
   return { status, output: stdout + stderr };
 };
 
-const succeed = (folder: string, command: string, ...args: readonly string[]) => {
+const runOrThrow = (folder: string, command: string, ...args: readonly string[]) => {
   const { status, output } = run(folder, command, ...args);
   if (status !== 0)
     throw new Error(`${command} ${args.join(" ")} ended with ${status}:\n${output}`);
 };
 
-/** The package as npm would publish it. It is built from a copy, since other tests use `dist` meanwhile. */
-const packed = (folder: string): string => {
+/** Packs the package from a copy of the sources, because other tests use `dist` meanwhile. */
+const pack = (folder: string): string => {
   const copy = join(folder, "copy");
   mkdirSync(copy);
-  for (const source of sources.filter((name) => existsSync(join(top, name)))) {
-    cpSync(join(top, source), join(copy, source), { recursive: true });
+  for (const source of sources.filter((name) => existsSync(join(root, name)))) {
+    cpSync(join(root, source), join(copy, source), { recursive: true });
   }
-  symlinkSync(join(top, "node_modules"), join(copy, "node_modules"), "dir");
-  succeed(copy, "npm", "pack", "--pack-destination", folder);
+  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"), "dir");
+  runOrThrow(copy, "npm", "pack", "--pack-destination", folder);
   const [tarball] = readdirSync(folder).filter((name) => name.endsWith(".tgz"));
   return join(folder, tarball);
 };
 
-export interface Installed {
+export interface Installation {
   readonly folder: string;
   /** The user's project, with the package installed. */
   readonly project: string;
-  /** What was installed. */
+  /** The folder of the installed package. */
   readonly package: string;
 }
 
-/** An empty project of modules of this kind, with the packed package installed as anybody would. */
-export const installed = (): Installed => {
+/** Creates an empty ES module project, and installs the packed package with npm. */
+export const installPackage = (): Installation => {
   const folder = mkdtempSync(join(tmpdir(), "quorate-package-"));
-  const tarball = packed(folder);
+  const tarball = pack(folder);
   const project = join(folder, "project");
   mkdirSync(project);
   writeFileSync(
     join(project, "package.json"),
     JSON.stringify({ name: "project", private: true, type: "module" }),
   );
-  succeed(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", tarball);
+  runOrThrow(project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", tarball);
   return { folder, project, package: join(project, "node_modules/quorate") };
 };
 
-/** The compiler and the test runner of this project; the user's would be other copies of them. */
-export const tsc = join(top, "node_modules/.bin/tsc");
-export const vitest = join(top, "node_modules/vitest/vitest.mjs");
+/** This repository's compiler and test runner stand in for the user's. */
+export const tsc = join(root, "node_modules/.bin/tsc");
+export const vitest = join(root, "node_modules/vitest/vitest.mjs");

@@ -1,7 +1,7 @@
-import { textOf } from "../architecture/walk.ts";
+import { readProjectFile } from "../architecture/project-files.ts";
 
 const table: Record<string, Record<string, string[]>> = JSON.parse(
-  textOf("impl/legacy/paths.json"),
+  readProjectFile("impl/legacy/paths.json"),
 );
 
 /** Each deep import path of an earlier release, with the names that it exported. */

@@ -1,8 +1,8 @@
-// Compiles what the manual shows, and a spec that is published, with the oldest TypeScript that the install page names.
+// Compiles the manual's examples and a published spec with the oldest supported TypeScript.
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { blocksOf, textOf } from "../docs/pages.ts";
-import { installed, run } from "./install.ts";
+import { installPackage, run } from "./install.ts";
 import { publishedSpec, userOfSpec } from "./published-spec.ts";
 
 const PAGE = "docs/tutorials/install.md";
@@ -12,9 +12,9 @@ if (oldest === undefined)
   throw new Error(`${PAGE} does not say which TypeScript is the oldest that works`);
 
 /** Type errors within packages that only examples use. `skipLibCheck` would hide those of our own declarations, too. */
-const OF_OTHERS = /^node_modules\/(@electric-sql|@?redis)\/\S+ error TS[2-9]/;
+const THIRD_PARTY_ERROR = /^node_modules\/(@electric-sql|@?redis)\/\S+ error TS[2-9]/;
 
-const { folder, project } = installed();
+const { folder, project } = installPackage();
 try {
   const needed = [`typescript@${oldest}`, "@types/node@20", "@electric-sql/pglite", "redis"];
   const install = run(
@@ -41,7 +41,7 @@ try {
   writeFileSync(join(project, "user.ts"), userOfSpec);
   const compile = (...args: readonly string[]) =>
     run(project, process.execPath, tsc, ...options, ...args);
-  const ran = [
+  const results = [
     compile("--declaration", "--outDir", "published", "source/lock.ts"),
     compile(
       "--noEmit",
@@ -53,9 +53,9 @@ try {
   const { version } = JSON.parse(
     readFileSync(join(project, "node_modules/typescript/package.json"), "utf8"),
   );
-  const errors = ran
+  const errors = results
     .flatMap(({ status, output }) => (status === 0 ? [] : output.trim().split(/\n(?=\S)/)))
-    .filter((error) => !OF_OTHERS.test(error));
+    .filter((error) => !THIRD_PARTY_ERROR.test(error));
   console.log(errors.length === 0 ? `TypeScript ${version} compiles them.` : errors.join("\n"));
   process.exitCode = errors.length === 0 ? 0 : 1;
 } finally {

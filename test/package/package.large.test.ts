@@ -1,3 +1,4 @@
+// Packs the package, installs it into an empty project, and uses it as a user would.
 import {
   existsSync,
   mkdirSync,
@@ -12,31 +13,36 @@ import { dirname, join, resolve } from "node:path";
 import { publint } from "publint";
 import { formatMessage } from "publint/utils";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type Installed, installed, run, tsc, vitest } from "./install.ts";
+import { type Installation, installPackage, run, tsc, vitest } from "./install.ts";
 import { legacyRows } from "./legacy-table.ts";
 import { publishedSpec, userOfSpec } from "./published-spec.ts";
 import { brokenSpec, misspeltSpec, mySpec, script, testFile, tsconfig } from "./user-project.ts";
 
-let at: Installed;
-const write = (file: string, text: string) => writeFileSync(join(at.project, file), text);
+let installation: Installation;
+const write = (file: string, text: string) => writeFileSync(join(installation.project, file), text);
 
 beforeAll(() => {
-  at = installed();
+  installation = installPackage();
   write("tsconfig.json", tsconfig);
   write("my-spec.ts", mySpec);
 });
 
-afterAll(() => rmSync(at.folder, { recursive: true, force: true }));
+afterAll(() => rmSync(installation.folder, { recursive: true, force: true }));
 
-test("the package holds what is built, the sources of the specs, and nothing else", async () => {
-  const files = (readdirSync(at.package, { recursive: true }) as string[]).filter(
-    (file) => !file.startsWith("node_modules") && statSync(join(at.package, file)).isFile(),
+test("the package contains only the build and the sources of the specs", async () => {
+  const files = (readdirSync(installation.package, { recursive: true }) as string[]).filter(
+    (file) =>
+      !file.startsWith("node_modules") && statSync(join(installation.package, file)).isFile(),
   );
   expect(files).toContain(join("dist", "checker", "cli", "main.js"));
   expect(files).toContain(join("specs", "commit", "two-phase-commit.ts"));
   const published = /^(dist.(?!test)|specs.*\.ts$|package\.json$|README\.md$|LICENSE$)/;
   expect(files.filter((file) => !published.test(file))).toEqual([]);
-  const { messages, pkg } = await publint({ pkgDir: at.package, pack: false, strict: true });
+  const { messages, pkg } = await publint({
+    pkgDir: installation.package,
+    pack: false,
+    strict: true,
+  });
   // The `browser` field is deliberate. The `browser` condition that publint suggests would also
   // apply to Jest with jsdom, which runs in Node and would lose workers and source lines.
   expect(
@@ -46,7 +52,7 @@ test("the package holds what is built, the sources of the specs, and nothing els
 });
 
 test("the source maps of the specs lead to the sources in the package", () => {
-  const built = join(at.package, "dist", "specs");
+  const built = join(installation.package, "dist", "specs");
   const maps = (readdirSync(built, { recursive: true }) as string[]).filter((file) =>
     file.endsWith(".js.map"),
   );
@@ -57,32 +63,32 @@ test("the source maps of the specs lead to the sources in the package", () => {
   }
 });
 
-test("the line that a counterexample of the catalogue names can be opened", () => {
-  const mistake = "the TM commits when some RM has prepared";
+test("a counterexample of the catalogue points to a line in the installed package", () => {
+  const mutant = "the TM commits when some RM has prepared";
   const check = [
     "quorate",
     "check",
     "two-phase-commit/2",
     "--mutant",
-    mistake,
+    mutant,
     "--property",
     "consistent",
   ];
-  const { output } = run(at.project, "npx", ...check);
+  const { output } = run(installation.project, "npx", ...check);
   const [, file, line] = /^ *at (.*):(\d+)$/m.exec(output) ?? [];
   expect(file, output).toBe(
     join("node_modules", "quorate", "specs", "commit", "two-phase-commit.ts"),
   );
-  expect(readFileSync(join(at.project, file), "utf8").split("\n")[Number(line) - 1]).toContain(
-    "consistent:",
-  );
+  expect(
+    readFileSync(join(installation.project, file), "utf8").split("\n")[Number(line) - 1],
+  ).toContain("consistent:");
 });
 
 test("a spec written against the declarations type-checks", () => {
-  expect(run(at.project, tsc)).toEqual({ status: 0, output: "" });
+  expect(run(installation.project, tsc)).toEqual({ status: 0, output: "" });
 });
 
-test("a package can publish a spec, and whoever uses it has its types", () => {
+test("a package can publish a spec with declarations that keep its types", () => {
   write("lock.ts", publishedSpec);
   const options = "--ignoreConfig --strict --module nodenext --target es2022 --types null".split(
     " ",
@@ -95,23 +101,23 @@ test("a package can publish a spec, and whoever uses it has its types", () => {
     "published",
     "lock.ts",
   ];
-  expect(run(at.project, tsc, ...publish)).toEqual({ status: 0, output: "" });
-  rmSync(join(at.project, "lock.ts"));
-  const declared = readFileSync(join(at.project, "published/lock.d.ts"), "utf8");
+  expect(run(installation.project, tsc, ...publish)).toEqual({ status: 0, output: "" });
+  rmSync(join(installation.project, "lock.ts"));
+  const declared = readFileSync(join(installation.project, "published/lock.d.ts"), "utf8");
   expect([...new Set(declared.match(/import\(".*?"\)/g))]).toEqual(['import("quorate")']);
   write("user.ts", userOfSpec);
-  expect(run(at.project, tsc, ...options, "--noEmit", "user.ts")).toEqual({
+  expect(run(installation.project, tsc, ...options, "--noEmit", "user.ts")).toEqual({
     status: 0,
     output: "",
   });
-  rmSync(join(at.project, "user.ts"));
+  rmSync(join(installation.project, "user.ts"));
 });
 
 test("a misspelt value is an error at its token", () => {
   write("misspelt.ts", misspeltSpec);
   const line = misspeltSpec.split("\n").findIndex((text) => text.includes(`"holdin"`)) + 1;
-  const { status, output } = run(at.project, tsc);
-  rmSync(join(at.project, "misspelt.ts"));
+  const { status, output } = run(installation.project, tsc);
+  rmSync(join(installation.project, "misspelt.ts"));
   expect(status).not.toBe(0);
   expect(output).toContain(`misspelt.ts(${line},`);
   expect(
@@ -122,28 +128,40 @@ test("a misspelt value is an error at its token", () => {
   ).toHaveLength(1);
 });
 
-test("the command checks a file of TypeScript", () => {
-  const { status, output } = run(at.project, "npx", "quorate", "check", "./my-spec.ts");
+test("quorate check verifies a TypeScript file", () => {
+  const { status, output } = run(installation.project, "npx", "quorate", "check", "./my-spec.ts");
   expect(output).toMatch(/^verified lock\/two states=3 generated=5 depth=2 seconds=/m);
   expect(status).toBe(0);
 });
 
-test("a broken spec is shown with the steps that break it, and where the property stands", () => {
+test("quorate check prints a counterexample and the line of the violated property", () => {
   write("broken-spec.ts", brokenSpec);
   const line = brokenSpec.split("\n").findIndex((text) => text.includes("exclusive:")) + 1;
-  const { status, output } = run(at.project, "npx", "quorate", "check", "./broken-spec.ts");
+  const { status, output } = run(
+    installation.project,
+    "npx",
+    "quorate",
+    "check",
+    "./broken-spec.ts",
+  );
   expect(output).toMatch(/^violated lock\/two /m);
   expect(output).toContain("client[client1].state: idle -> holding");
   expect(output).toContain(`broken-spec.ts:${line}`);
   expect(status).toBe(1);
 });
 
-test("a project that does not say it is of modules is served too", () => {
+test("quorate check works in a CommonJS project", () => {
   write(
     "package.json",
     JSON.stringify({ name: "project", private: true, dependencies: { quorate: "*" } }),
   );
-  const { status, output } = run(at.project, "npx", "quorate", "check", "./my-spec.ts#two");
+  const { status, output } = run(
+    installation.project,
+    "npx",
+    "quorate",
+    "check",
+    "./my-spec.ts#two",
+  );
   write(
     "package.json",
     JSON.stringify({
@@ -158,43 +176,60 @@ test("a project that does not say it is of modules is served too", () => {
 });
 
 // Each of these gives a test file a global object of its own.
-test.each(["vmThreads", "vmForks", "jest"])("the library checks in the realm of %s", (runner) => {
-  write("realm.test.js", testFile);
-  const command = runner === "jest" ? jest() : [vitest, "run", "--globals", "--pool", runner];
-  const { status, output } = run(at.project, process.execPath, ...command);
-  expect(status, output).toBe(0);
-});
+test.each(["check works under %s", "vmForks", "jest"])(
+  "the library checks in the realm of %s",
+  (runner) => {
+    write("realm.test.js", testFile);
+    const command =
+      runner === "jest" ? installJest() : [vitest, "run", "--globals", "--pool", runner];
+    const { status, output } = run(installation.project, process.execPath, ...command);
+    expect(status, output).toBe(0);
+  },
+);
 
-const jest = (): string[] => {
-  run(at.project, "npm", "install", "--prefer-offline", "--no-audit", "--no-fund", "jest");
-  return ["--experimental-vm-modules", join(at.project, "node_modules", "jest", "bin", "jest.js")];
+const installJest = (): string[] => {
+  run(
+    installation.project,
+    "npm",
+    "install",
+    "--prefer-offline",
+    "--no-audit",
+    "--no-fund",
+    "jest",
+  );
+  return [
+    "--experimental-vm-modules",
+    join(installation.project, "node_modules", "jest", "bin", "jest.js"),
+  ];
 };
 
-test("the library checks from a script", () => {
+test("check works in a JavaScript script", () => {
   write("script.mjs", script);
-  const { status, output } = run(at.project, process.execPath, "script.mjs");
+  const { status, output } = run(installation.project, process.execPath, "script.mjs");
   expect(status, output).toBe(0);
   expect(JSON.parse(output)).toEqual({
     verdict: "verified",
     states: 2,
     generated: 3,
     depth: 2,
-    faces: ["function", true, 288],
+    otherEntries: ["function", true, 288],
   });
 });
 
 test.each(["module", "commonjs"])(
-  "what init writes into a package of the type %s compiles, and its tests pass",
+  "the files that init writes into a %s package compile, and their tests pass",
   (type) => {
-    const project = join(at.project, type);
+    const project = join(installation.project, type);
     mkdirSync(project);
     writeFileSync(
       join(project, "package.json"),
       JSON.stringify({ type, devDependencies: { vitest: "*" } }),
     );
-    const link = join(at.project, "node_modules/vitest");
+    const link = join(installation.project, "node_modules/vitest");
     if (!existsSync(link)) symlinkSync(dirname(vitest), link, "dir");
-    expect(run(project, join(at.project, "node_modules/.bin/quorate"), "init").status).toBe(0);
+    expect(
+      run(project, join(installation.project, "node_modules/.bin/quorate"), "init").status,
+    ).toBe(0);
     expect(run(project, tsc, "--project", "specs")).toEqual({ status: 0, output: "" });
     const { status, output } = run(project, process.execPath, vitest, "run");
     expect(status, output).toBe(0);
@@ -202,9 +237,9 @@ test.each(["module", "commonjs"])(
 );
 
 test("the package unpacks to less than 15 MB", () => {
-  const sizes = (readdirSync(at.package, { recursive: true }) as string[])
+  const sizes = (readdirSync(installation.package, { recursive: true }) as string[])
     .filter((file) => !file.startsWith("node_modules"))
-    .map((file) => statSync(join(at.package, file)))
+    .map((file) => statSync(join(installation.package, file)))
     .filter((stat) => stat.isFile());
   expect(sizes.reduce((sum, { size }) => sum + size, 0)).toBeLessThan(15_000_000);
 });
@@ -227,7 +262,10 @@ test("every value of an earlier release can be imported from its path", () => {
       for (const { name, isType } of names) if (!isType && !(name in module)) console.log(path, name);
     }`,
   );
-  expect(run(at.project, process.execPath, "legacy.mjs")).toEqual({ status: 0, output: "" });
+  expect(run(installation.project, process.execPath, "legacy.mjs")).toEqual({
+    status: 0,
+    output: "",
+  });
 });
 
 test("every name of an earlier release compiles", () => {
@@ -238,10 +276,14 @@ test("every name of an earlier release compiles", () => {
   write("legacy.mts", lines.join("\n"));
   // The types of queries refer to this optional peer dependency.
   const pglite = "node_modules/@electric-sql";
-  symlinkSync(resolve(import.meta.dirname, "../..", pglite), join(at.project, pglite), "dir");
+  symlinkSync(
+    resolve(import.meta.dirname, "../..", pglite),
+    join(installation.project, pglite),
+    "dir",
+  );
   // A name that a forwarding module cannot find is an error in that module's declarations, so these must not be skipped.
-  const { output } = run(at.project, tsc, ...withNodeTypes, "--noEmit", "legacy.mts");
-  rmSync(join(at.project, "legacy.mts"));
+  const { output } = run(installation.project, tsc, ...withNodeTypes, "--noEmit", "legacy.mts");
+  rmSync(join(installation.project, "legacy.mts"));
   const errors = output.split("\n").filter((line) => line.includes("error TS"));
   // PGlite's own declarations need the types of Emscripten.
   expect(errors.filter((line) => !line.includes(pglite))).toEqual([]);
@@ -254,8 +296,10 @@ test("an old path gives the same class as the entry, and a new module is private
     import { RequestFailed as Old } from "quorate/impl/runtime/tcp/request-failed";
     console.log(RequestFailed === Old, await import("quorate/impl/entries/clocks").catch(({ code }) => code));`,
   );
-  expect(existsSync(join(at.package, "dist/impl/entries/clocks.js"))).toBe(true);
-  expect(run(at.project, process.execPath, "paths.mjs").output).toBe("true ERR_MODULE_NOT_FOUND\n");
+  expect(existsSync(join(installation.package, "dist/impl/entries/clocks.js"))).toBe(true);
+  expect(run(installation.project, process.execPath, "paths.mjs").output).toBe(
+    "true ERR_MODULE_NOT_FOUND\n",
+  );
 });
 
 test("a package can publish a service, though its inferred types come from modules that are private", () => {
@@ -269,7 +313,7 @@ test("a package can publish a service, though its inferred types come from modul
     export const two = instance(twoPhaseCommit, { resourceManagers: 2 });`,
   );
   const result = run(
-    at.project,
+    installation.project,
     tsc,
     ...withNodeTypes,
     "--skipLibCheck",
@@ -278,9 +322,9 @@ test("a package can publish a service, though its inferred types come from modul
     "service",
     "service.mts",
   );
-  rmSync(join(at.project, "service.mts"));
+  rmSync(join(installation.project, "service.mts"));
   expect(result).toEqual({ status: 0, output: "" });
-  expect(readFileSync(join(at.project, "service/service.d.mts"), "utf8")).not.toContain(
+  expect(readFileSync(join(installation.project, "service/service.d.mts"), "utf8")).not.toContain(
     "node_modules",
   );
 });

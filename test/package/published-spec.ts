@@ -1,6 +1,6 @@
-// A package that publishes a spec with its declarations, and somebody who uses it.
+// The sources of a package that publishes a spec with declarations, and of a program that uses it.
 
-/** Whatever the language has a type for is in it, so that the declarations must name them all. */
+/** This spec uses every type of the language, so that its declarations must name them all. */
 export const publishedSpec = `import {
   boolean, crashes, duplicates, eventually, forEach, ghost, ids, implies, instance, leadsTo, listOf, loses, majorities, mapOf,
   mutant, oneOf, optional, ordered, orderedIds, range, record, refinement, sentMessages, setOf, spec, subsets, tuple, unordered,
@@ -72,7 +72,7 @@ export const lose = loses(network);
 export const asked = network.any("Ask");
 `;
 
-/** Written against the declarations alone. Inference must have survived them. */
+/** This program sees only the declarations, which must preserve the inferred types. */
 export const userOfSpec = `import { instance, type Read } from "quorate";
 import { lock, two } from "./published/lock.js";
 
@@ -81,8 +81,8 @@ type State = Read<typeof two.spec.state>;
 const [first] = two.spec.state.client.keys.values;
 export const holds = (s: State): boolean => s.client[first].holds;
 export const level = (s: State): "low" | "high" => s.pair[1];
-// @ts-expect-error a word that there is not
+// @ts-expect-error an unknown value
 export const isMiddle = (s: State) => s.pair[1] === "middle";
-// @ts-expect-error a property that there is not
+// @ts-expect-error an unknown property
 instance(lock, { clients: 3 }, { expect: { breaks: "exclusiv" } });
 `;

@@ -1,7 +1,7 @@
-// What somebody who has installed the package writes, against its public exports alone.
+// The files of a user's project, which import only the package's public exports.
 
 /** A lock that one client holds at a time: three states with two clients, and five generated. */
-const lockFrom = (
+const buildLockSource = (
   guard: string,
 ) => `import { ids, instance, mapOf, oneOf, record, spec } from "quorate";
 
@@ -35,16 +35,19 @@ export const lock = (constants: { clients: number }) => {
 export const two = instance(lock, { clients: 2 }, { name: "two", expect: { states: 3, generated: 5, depth: 2 } });
 `;
 
-const careful = `s.client[client].state === "idle" && Client.every((other) => s.client[other].state === "idle")`;
-const careless = `s.client[client].state === "idle"`;
+const correctGuard = `s.client[client].state === "idle" && Client.every((other) => s.client[other].state === "idle")`;
+const faultyGuard = `s.client[client].state === "idle"`;
 
-export const mySpec = lockFrom(careful);
+export const mySpec = buildLockSource(correctGuard);
 /** Both clients take the lock. */
-export const brokenSpec = lockFrom(careless);
-/** A value that the schema does not have: inference must have survived the declarations. */
-export const misspeltSpec = lockFrom(careful).replace(`state = "holding"`, `state = "holdin"`);
+export const brokenSpec = buildLockSource(faultyGuard);
+/** Assigns a value outside its type, which the published declarations must reject. */
+export const misspeltSpec = buildLockSource(correctGuard).replace(
+  `state = "holding"`,
+  `state = "holdin"`,
+);
 
-/** The library, from JavaScript. */
+/** Uses the library from JavaScript. */
 export const script = `import { check, instance, oneOf, record, spec } from "quorate";
 import * as language from "quorate/language";
 import { catalogue } from "quorate/specs";
@@ -67,8 +70,8 @@ const light = () =>
 
 const { verdict, states, generated, depth } = await check(instance(light, {}));
 const ready = await check(instance(twoPhaseCommit, { resourceManagers: 3 }));
-const faces = [typeof language.spec, catalogue.some(({ protocol }) => protocol === "two-phase-commit"), ready.states];
-console.log(JSON.stringify({ verdict, states, generated, depth, faces }));
+const otherEntries = [typeof language.spec, catalogue.some(({ protocol }) => protocol === "two-phase-commit"), ready.states];
+console.log(JSON.stringify({ verdict, states, generated, depth, otherEntries }));
 `;
 
 /** A test for runners that have `test` and `expect` as globals. */
@@ -81,7 +84,7 @@ test("a check", async () => {
 }, 60_000);
 `;
 
-/** The libraries of the shipped declarations are checked too: a user may well not skip them. */
+/** `skipLibCheck` is off, so that the package's own declarations are checked too. */
 export const tsconfig = JSON.stringify({
   compilerOptions: {
     strict: true,

@@ -1,19 +1,20 @@
 // Installs the lowest version that each peer dependency's range admits, and runs the feature that needs it.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { built, top } from "../build.setup.ts";
 import { realServer, startRealServer } from "../impl/services/key-value/redis/real-server.ts";
 import { run } from "../package/install.ts";
 import { mySpec } from "../package/user-project.ts";
+import { temporaryFolder } from "../support/temporary-folder.ts";
 
 const { scripts, devDependencies, ...manifest } = JSON.parse(
   readFileSync(join(top, "package.json"), "utf8"),
 );
-const folder = mkdtempSync(join(tmpdir(), "quorate-peers-"));
+const folder = temporaryFolder("suite");
 const project = join(folder, "project");
 const main = join(project, "node_modules/quorate", manifest.bin.quorate);
 
@@ -52,7 +53,6 @@ beforeAll(() => {
   );
   writeFileSync(join(project, "lock.ts"), mySpec);
 });
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 test("PGlite runs a query with each strategy", () => {
   writeFileSync(
@@ -123,9 +123,8 @@ test("Lua runs a script in the fake Redis", () => {
   expect(succeed(process.execPath, "script.js").trim()).toBe("verified 3");
 });
 
-test("BullMQ, ioredis and DuckDB check a spec on a cluster", async ({ skip }) => {
-  if (realServer === undefined)
-    return skip("there is no redis-server or valkey-server on the PATH");
+test("BullMQ, ioredis and DuckDB check a spec on a cluster", async () => {
+  if (realServer === undefined) throw new Error("Install redis-server to run this test.");
   const redis = await startRealServer(realServer);
   const flags = [
     "--cluster",

@@ -1,5 +1,5 @@
-// etcd with its defaults: writes are on disk at a majority, and reads are linearizable. Its own client asks it, since a slower one would
-// take the cores from it.
+// Runs etcd with its defaults: writes are durable on a majority, and reads are linearizable. The
+// load comes from its own Go client, because a slower client would compete with it for the cores.
 import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -14,11 +14,15 @@ const CLIENT = "go.etcd.io/etcd/client/v3@v3.6.15";
 export const etcdVersion = (): string | undefined =>
   /Version: (\S+)/.exec(spawnSync("etcd", ["--version"], { encoding: "utf8" }).stdout ?? "")?.[1];
 
-/** Compiles the client; nothing where Go is missing, or cannot get the module. */
-export const etcdClient = (folder: string): string | undefined =>
+/** Compiles the client. Returns undefined if Go is missing or cannot get the module. */
+export const buildEtcdClient = (folder: string): string | undefined =>
   buildGoProgram(join(import.meta.dirname, "etcd-load.go"), CLIENT, folder);
 
-export const etcd = async (client: string, nodes: number, folder: string): Promise<Service> => {
+export const startEtcd = async (
+  client: string,
+  nodes: number,
+  folder: string,
+): Promise<Service> => {
   const urls = () =>
     Promise.all(
       Array.from({ length: nodes }, async () => `http://${formatAddress(await findFreeAddress())}`),
@@ -49,20 +53,20 @@ export const etcd = async (client: string, nodes: number, folder: string): Promi
         return Number(new RegExp(`^${name} (\\S+)`, "m").exec(text)?.[1]);
       }),
     );
-  const bear: Service["bear"] = async (load) => {
-    const asked = JSON.stringify({
+  const runLoad: Service["runLoad"] = async (load) => {
+    const request = JSON.stringify({
       ...load,
       keys: KEYS,
       value: VALUE,
       endpoints: load.at.map((i) => endpoints[i]),
     });
     return JSON.parse(
-      (await promisify(execFile)(client, [asked], { maxBuffer: 2 ** 28 })).stdout,
+      (await promisify(execFile)(client, [request], { maxBuffer: 2 ** 28 })).stdout,
     ) as Timings;
   };
   try {
     // The client waits until each node answers.
-    await bear({ operation: "get", inFlight: 0, seconds: 0, at: [...endpoints.keys()] });
+    await runLoad({ operation: "get", inFlight: 0, seconds: 0, at: [...endpoints.keys()] });
   } catch (error) {
     await stop();
     throw error;
@@ -74,7 +78,7 @@ export const etcd = async (client: string, nodes: number, folder: string): Promi
       return leader < 0 ? undefined : leader;
     },
     syncs: async () => sum(await metric("etcd_disk_wal_fsync_duration_seconds_count")),
-    bear,
+    runLoad,
     stop,
   };
 };

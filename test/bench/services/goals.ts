@@ -1,31 +1,36 @@
-// Raft against etcd. The speed of a machine changes by the minute, so both clusters stay up and bear the load in turns.
-import { type Measured, measure } from "./measure.ts";
+// Compares Raft with etcd. A machine's speed varies, so both clusters stay up and take the load
+// alternately.
+import { type Measurement, measure } from "./measure.ts";
 import { type Service, sum } from "./service.ts";
 
-/** Puts in flight. */
-export const COMPARED: readonly number[] = [64, 512];
+/** The numbers of concurrent puts at which the two are compared. */
+export const COMPARED_IN_FLIGHT: readonly number[] = [64, 512];
 const TURNS = 8;
 
-const puts = async (service: Service, inFlight: number, seconds: number): Promise<Measured> =>
+const measurePuts = async (
+  service: Service,
+  inFlight: number,
+  seconds: number,
+): Promise<Measurement> =>
   measure(service, { operation: "put", inFlight, seconds, at: [(await service.leader()) ?? 0] });
 
-const mean = (all: readonly Measured[], figure: "rate" | "cpu" | "syncs"): number =>
+const mean = (all: readonly Measurement[], figure: "rate" | "cpu" | "syncs"): number =>
   sum(all.map((one) => one[figure])) / all.length;
 
 const verdict = (holds: boolean): string => (holds ? "met" : "MISSED");
 
-/** Both are warmed up. */
-export const goalLines = async (
+/** Both services must already be warmed up. */
+export const measureGoals = async (
   raft: Service,
   etcd: Service | undefined,
   seconds: number,
 ): Promise<string[]> => {
   const lines: string[] = [];
-  for (const inFlight of COMPARED) {
-    const [ours, theirs]: Measured[][] = [[], []];
+  for (const inFlight of COMPARED_IN_FLIGHT) {
+    const [ours, theirs]: Measurement[][] = [[], []];
     for (let turn = 0; turn < TURNS; turn++) {
-      ours.push(await puts(raft, inFlight, seconds));
-      if (etcd) theirs.push(await puts(etcd, inFlight, seconds));
+      ours.push(await measurePuts(raft, inFlight, seconds));
+      if (etcd) theirs.push(await measurePuts(etcd, inFlight, seconds));
     }
     const about = `raft, 3 nodes, ${inFlight} in flight:`;
     const perSync = mean(ours, "rate") / mean(ours, "syncs");

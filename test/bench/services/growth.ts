@@ -6,8 +6,8 @@ import { formatAddress } from "../../../impl/runtime/tcp/address.ts";
 import { requestStatus } from "../../../impl/runtime/tcp/request-status.ts";
 import { kill, type Process } from "../../impl/processes/processes.ts";
 import { built } from "../built.ts";
-import { table } from "../table.ts";
-import { nodeOf } from "./ours.ts";
+import { formatTable } from "../table.ts";
+import { startNode } from "./quorate.ts";
 
 const { raft, connect, keyValue } =
   await built<typeof import("../../../impl/entries/raft.ts")>("entries/raft.js");
@@ -38,10 +38,10 @@ const PAUSE_PROBE = `import { readFileSync } from "node:fs";
     }, 5).unref();
   });`;
 
-const startProbedNode = async (...args: Parameters<typeof nodeOf>): Promise<Process> => {
+const startProbedNode = async (...args: Parameters<typeof startNode>): Promise<Process> => {
   const before = process.env.NODE_OPTIONS ?? "";
   process.env.NODE_OPTIONS = `${before} --import=data:text/javascript,${encodeURIComponent(PAUSE_PROBE)}`;
-  const node = nodeOf(...args);
+  const node = startNode(...args);
   process.env.NODE_OPTIONS = before;
   return node;
 };
@@ -119,6 +119,6 @@ export const benchGrowth = async (only: string, createFolder: () => string): Pro
   for (const name of Object.keys(SIZES) as (keyof typeof SIZES)[]) {
     if (!`services/growth/${name}`.includes(only)) continue;
     process.stderr.write(`services/growth/${name} ...\n`);
-    console.log(`\n${table([HEADING, ...(await measureSize(name, createFolder()))])}`);
+    console.log(`\n${formatTable([HEADING, ...(await measureSize(name, createFolder()))])}`);
   }
 };

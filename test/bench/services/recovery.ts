@@ -1,9 +1,9 @@
-// How long five nodes take to answer a put, from the moment at which a majority could.
+// Measures how long five nodes take to answer a put once a majority is available again.
 import { setTimeout as sleep } from "node:timers/promises";
 import { findFreeAddress } from "../../../checker/testing/protocol/free-address.ts";
 import { cuttable } from "../../impl/processes/cuttable.ts";
 import { kill } from "../../impl/processes/processes.ts";
-import { clientOf, leaderAmong, nodeOf } from "./ours.ts";
+import { connectors, findLeader, startNode } from "./quorate.ts";
 import { VALUE } from "./service.ts";
 
 /** Twice the default election timeout, which is drawn from 150 to 300 ms. */
@@ -14,7 +14,7 @@ const OUTAGE_MS = 2_500;
 /** A log that is nearly empty would hide work that grows with it. */
 const PUTS_BEFORE = 30_000;
 
-export const recoveryLines = async (
+export const measureRecovery = async (
   name: string,
   folder: string,
   runs: number,
@@ -23,17 +23,18 @@ export const recoveryLines = async (
   const links = await Promise.all(addresses.map(cuttable));
   const peersOf = (i: number) => links.map(({ at }, other) => (other === i ? addresses[i] : at));
   const nodes = await Promise.all(
-    addresses.map((_, i) => nodeOf(name, peersOf(i), i, folder, "--initialise")),
+    addresses.map((_, i) => startNode(name, peersOf(i), i, folder, "--initialise")),
   );
-  const restart = async (i: number) => void (nodes[i] = await nodeOf(name, peersOf(i), i, folder));
-  const client = clientOf[name](addresses);
+  const restart = async (i: number) =>
+    void (nodes[i] = await startNode(name, peersOf(i), i, folder));
+  const client = connectors[name](addresses);
   const put = async (): Promise<number> => {
     const begin = performance.now();
     await client.put({ key: "k", value: VALUE });
     return performance.now() - begin;
   };
 
-  /** Each is given three nodes, the leader first. */
+  /** Each fault gets three nodes, with the leader first, and returns the time of the next put. */
   const faults: Record<string, (majority: readonly number[]) => Promise<number>> = {
     "the leader is killed": async ([leader]) => {
       await kill(nodes[leader]);
@@ -71,17 +72,17 @@ export const recoveryLines = async (
   try {
     for (let done = 0; done < PUTS_BEFORE; done += 500)
       await Promise.all(Array.from({ length: 500 }, put));
-    for (const [what, suffer] of Object.entries(faults)) {
+    for (const [fault, inject] of Object.entries(faults)) {
       const times: number[] = [];
       while (times.length < runs) {
         await put();
-        const leader = await leaderAmong(addresses);
+        const leader = await findLeader(addresses);
         if (leader !== undefined)
-          times.push(Math.round(await suffer([0, 1, 2].map((i) => (leader + i) % nodes.length))));
+          times.push(Math.round(await inject([0, 1, 2].map((i) => (leader + i) % nodes.length))));
       }
       const verdict = Math.max(...times) <= GOAL_MS ? "met" : "MISSED";
       lines.push(
-        `${name}, 5 nodes, ${what}: a put after ${times.join(", ")} ms; at most ${GOAL_MS}: ${verdict}`,
+        `${name}, 5 nodes, ${fault}: a put after ${times.join(", ")} ms; at most ${GOAL_MS}: ${verdict}`,
       );
     }
   } finally {

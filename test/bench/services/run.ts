@@ -1,35 +1,35 @@
-// Puts and gets of services that run as processes with their logs on disk, beside the disk alone and beside etcd.
+// Measures puts and gets on real processes with logs on disk, and compares them with etcd.
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
-import { machine } from "../baseline.ts";
-import { table } from "../table.ts";
-import { etcd, etcdClient, etcdVersion } from "./etcd.ts";
-import { COMPARED, goalLines } from "./goals.ts";
+import { describeMachine } from "../baseline.ts";
+import { formatTable } from "../table.ts";
+import { buildEtcdClient, etcdVersion, startEtcd } from "./etcd.ts";
+import { COMPARED_IN_FLIGHT, measureGoals } from "./goals.ts";
 import { benchGrowth } from "./growth.ts";
-import { type Measured, measure, syncsOfDisk } from "./measure.ts";
-import { clientOf, ours } from "./ours.ts";
-import { recoveryLines } from "./recovery.ts";
+import { type Measurement, measure, measureDiskSyncs } from "./measure.ts";
+import { connectors, startService } from "./quorate.ts";
+import { measureRecovery } from "./recovery.ts";
 import { KEYS, type Load, type Service, VALUE } from "./service.ts";
 
 const IN_FLIGHT = [1, 16, 64, 512, 1_000];
 const WARM_UP_SECONDS = 3;
 
-interface Row extends Measured, Pick<Load, "operation" | "inFlight"> {
+interface Row extends Measurement, Pick<Load, "operation" | "inFlight"> {
   readonly name: string;
   readonly nodes: number;
-  readonly asked: "leader" | "all";
+  readonly sentTo: "leader" | "all";
 }
 
-/** Those of which `services/NAME/NODES` contains the text. etcd comes with Raft. */
-const chosenBy = (only: string): (readonly [name: string, nodes: number])[] =>
+/** Selects the services whose `services/NAME/NODES` contains the text. Raft also selects etcd. */
+const selectServices = (only: string): (readonly [name: string, nodes: number])[] =>
   [3, 1].flatMap((nodes) =>
-    Object.keys(clientOf)
+    Object.keys(connectors)
       .filter((name) => `services/${name}/${nodes}`.includes(only))
       .map((name) => [name, nodes] as const),
   );
 
-const rowsOf = async (name: string, service: Service, seconds: number): Promise<Row[]> => {
+const measureService = async (name: string, service: Service, seconds: number): Promise<Row[]> => {
   const all = [...service.processes.keys()];
   const row = async (
     operation: Load["operation"],
@@ -47,7 +47,7 @@ const rowsOf = async (name: string, service: Service, seconds: number): Promise<
     return {
       name,
       nodes: all.length,
-      asked: leader === undefined ? "all" : "leader",
+      sentTo: leader === undefined ? "all" : "leader",
       operation,
       inFlight,
       ...measured,
@@ -58,8 +58,8 @@ const rowsOf = async (name: string, service: Service, seconds: number): Promise<
   const rows: Row[] = [];
   for (const operation of ["put", "get"] as const)
     for (const inFlight of IN_FLIGHT) rows.push(await row(operation, inFlight, seconds));
-  if (all.length > 1 && rows[0].asked === "leader")
-    for (const inFlight of COMPARED) rows.push(await row("put", inFlight, seconds, true));
+  if (all.length > 1 && rows[0].sentTo === "leader")
+    for (const inFlight of COMPARED_IN_FLIGHT) rows.push(await row("put", inFlight, seconds, true));
   return rows;
 };
 
@@ -77,10 +77,10 @@ const HEADING = [
   "failed",
 ];
 
-const lineOf = ({
+const formatRow = ({
   name,
   nodes,
-  asked,
+  sentTo,
   operation,
   inFlight,
   rate,
@@ -93,7 +93,7 @@ const lineOf = ({
   [
     name,
     nodes,
-    asked,
+    sentTo,
     operation,
     inFlight,
     rate.toFixed(0),
@@ -105,37 +105,37 @@ const lineOf = ({
   ].map(String);
 
 const benchLoad = async (only: string, seconds: number, folder: string): Promise<void> => {
-  const chosen = chosenBy(only);
+  const chosen = selectServices(only);
   if (chosen.length === 0) return;
   const version = chosen.some(([name]) => name === "raft") ? etcdVersion() : undefined;
-  const client = version && etcdClient(folder);
-  const disk = syncsOfDisk(folder);
+  const client = version && buildEtcdClient(folder);
+  const disk = measureDiskSyncs(folder);
   const rows: Row[] = [];
   const goals: string[] = [];
   for (const [name, nodes] of chosen) {
     process.stderr.write(`services/${name}/${nodes} ...\n`);
     const data = () => mkdtempSync(join(folder, "data-"));
-    const service = await ours(name, nodes, data());
+    const service = await startService(name, nodes, data());
     let peer: Service | undefined;
     try {
-      rows.push(...(await rowsOf(name, service, seconds)));
+      rows.push(...(await measureService(name, service, seconds)));
       if (name !== "raft") continue;
-      peer = client ? await etcd(client, nodes, data()) : undefined;
-      if (peer) rows.push(...(await rowsOf("etcd", peer, seconds)));
+      peer = client ? await startEtcd(client, nodes, data()) : undefined;
+      if (peer) rows.push(...(await measureService("etcd", peer, seconds)));
       else process.stderr.write("etcd is left out: it needs etcd and go\n");
-      if (nodes > 1) goals.push(...(await goalLines(service, peer, seconds)));
+      if (nodes > 1) goals.push(...(await measureGoals(service, peer, seconds)));
     } finally {
       await Promise.all([service.stop(), peer?.stop()]);
     }
   }
   console.log(
-    `\n${machine().cpu}, ${availableParallelism()} cores, Node ${machine().node}${client ? `, etcd ${version}` : ""}`,
+    `\n${describeMachine().cpu}, ${availableParallelism()} cores, Node ${describeMachine().node}${client ? `, etcd ${version}` : ""}`,
   );
   console.log(
     `${KEYS} keys, values of ${VALUE.length} bytes; CPU an operation and fsyncs are sums over all nodes`,
   );
-  console.log(`the disk alone: ${disk} fsyncs a second before, ${syncsOfDisk(folder)} after`);
-  console.log(`\n${table([HEADING, ...rows.map(lineOf)])}\n`);
+  console.log(`the disk alone: ${disk} fsyncs a second before, ${measureDiskSyncs(folder)} after`);
+  console.log(`\n${formatTable([HEADING, ...rows.map(formatRow)])}\n`);
   for (const goal of goals) console.log(goal);
 };
 
@@ -146,7 +146,7 @@ export const benchServices = async (only: string, seconds: number): Promise<void
     for (const name of ["raft", "multi-paxos"].filter((name) =>
       `services/recovery/${name}`.includes(only),
     ))
-      for (const line of await recoveryLines(name, mkdtempSync(join(folder, "data-")), 2))
+      for (const line of await measureRecovery(name, mkdtempSync(join(folder, "data-")), 2))
         console.log(line);
     await benchGrowth(only, () => mkdtempSync(join(folder, "data-")));
   } finally {

@@ -1,4 +1,4 @@
-// What the benchmark needs of a running service, ours or not.
+// The interface through which the benchmark drives Quorate's services and etcd.
 import type { Process } from "../../impl/processes/processes.ts";
 
 /** Operations go through these keys in turn. */
@@ -9,7 +9,7 @@ export interface Load {
   readonly operation: "put" | "get";
   readonly inFlight: number;
   readonly seconds: number;
-  /** The nodes that are asked, by number. A key always goes to the same one. */
+  /** The indexes of the nodes that get requests. A key always goes to the same node. */
   readonly at: readonly number[];
 }
 
@@ -25,7 +25,7 @@ export interface Service {
   leader(): Promise<number | undefined>;
   /** Calls of fdatasync so far, over all nodes. */
   syncs(): Promise<number>;
-  bear(load: Load): Promise<Timings>;
+  runLoad(load: Load): Promise<Timings>;
   stop(): Promise<void>;
 }
 

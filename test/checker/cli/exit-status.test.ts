@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { getCheckExitStatus } from "../../../checker/cli/check-command.ts";
 import type { Result, Verdict } from "../../../checker/result.ts";
-import { incomplete, miscounted, verified } from "../report/results.ts";
+import { incomplete, miscounted, verified } from "../report/sample-results.ts";
 
 const resultWith = (verdict: Verdict, expected: Verdict = "verified"): Result => ({
   ...verified,

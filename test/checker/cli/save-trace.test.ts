@@ -8,7 +8,7 @@ import {
   saveTraces,
 } from "../../../checker/cli/traces/save-trace.ts";
 import { temporaryFolder } from "../../support/temporary-folder.ts";
-import { violated } from "../report/results.ts";
+import { violated } from "../report/sample-results.ts";
 import { good } from "./specs/counters.ts";
 
 const [trace] = violated.violations;

@@ -10,16 +10,15 @@ import { buildModel } from "../../../checker/model/definition/build-model.ts";
 import { createTransitionSystem } from "../../../checker/model/semantics/transition-system.ts";
 import { three } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { quorumRegister } from "../../../specs/replication/quorum-register.ts";
-import { isLarge } from "../../large.ts";
-import { light, repaired, seen } from "./light.ts";
-import { constants, mapping as ofStore, store } from "./quorum-store.ts";
+import { light, lightView, runWithRepair } from "./light.ts";
+import { constants, mapping as createStoreMapping, store } from "./quorum-store.ts";
 import { script } from "./script.ts";
 
 type TwoPhase = typeof three.spec;
 type Loose = Record<string, never>;
 
-/** The spec as an implementation of itself, its whole state in sight. */
-const itself = () => {
+/** Uses the spec as its own implementation, with the whole state observed. */
+const createSpecAsSystem = () => {
   const system = createTransitionSystem(buildModel(three, [])) as unknown as ConformSystem<
     Loose,
     { action: string; args: Loose }
@@ -35,8 +34,8 @@ const itself = () => {
   };
 };
 
-test("where the view is a full function, there is one candidate for each state", async () => {
-  const { system, mapping } = itself();
+test("a view of the whole state leaves one candidate for each state", async () => {
+  const { system, mapping } = createSpecAsSystem();
   const result = await conforms(three, system, mapping);
   expect(result).toMatchObject({
     verdict: "conforms",
@@ -61,19 +60,19 @@ test("where the view is a full function, there is one candidate for each state",
   ]);
 });
 
-test("limits, the clock and the signal leave no pass", async () => {
-  const { system, mapping } = itself();
-  const because = async (options: Parameters<typeof conforms>[3]) => {
+test("a state limit, a time limit or an abort makes the result inconclusive", async () => {
+  const { system, mapping } = createSpecAsSystem();
+  const runWith = async (options: Parameters<typeof conforms>[3]) => {
     const { verdict, because } = await conforms(three, system, mapping, options);
     return [verdict, because];
   };
-  expect(await because({ states: 100 })).toEqual(["inconclusive", "states"]);
-  expect(await because({ states: 288 })).toEqual(["conforms", undefined]);
-  expect(await because({ seconds: 0 })).toEqual(["inconclusive", "time"]);
-  expect(await because({ signal: AbortSignal.abort() })).toEqual(["inconclusive", "interrupted"]);
+  expect(await runWith({ states: 100 })).toEqual(["inconclusive", "states"]);
+  expect(await runWith({ states: 288 })).toEqual(["conforms", undefined]);
+  expect(await runWith({ seconds: 0 })).toEqual(["inconclusive", "time"]);
+  expect(await runWith({ signal: AbortSignal.abort() })).toEqual(["inconclusive", "interrupted"]);
 });
 
-test("of what only ever stutters nothing was checked", async () => {
+test("a system that only stutters is inconclusive", async () => {
   const unseen = { rm: unobserved, tm: unobserved, messages: unobserved } as const;
   const { system, mapping } = script<TwoPhase>(unseen, [
     { action: "idle", does: "stutter", view: unseen },
@@ -84,8 +83,8 @@ test("of what only ever stutters nothing was checked", async () => {
   });
 });
 
-test("states beyond a system's own bounds are held against the spec, counted, and not expanded", async () => {
-  const { system, mapping } = itself();
+test("states beyond a system's own bounds are checked and counted, but not expanded", async () => {
+  const { system, mapping } = createSpecAsSystem();
   const decided = (state: Loose) => (state.tm as { state: string }).state !== "init";
   const bounded = { ...system, beyond: (state: Loose) => (decided(state) ? "decided" : undefined) };
   const { verdict, cut, states } = await conforms(three, bounded, mapping);
@@ -94,18 +93,8 @@ test("states beyond a system's own bounds are held against the spec, counted, an
 
 const register = instance(quorumRegister, constants, { name: "two-writes" });
 
-test.runIf(isLarge)(
-  "an answer that the client may never hear leaves two candidates, until it returns",
-  async () => {
-    const result = await conforms(register, store(2), ofStore(register));
-    expect(result).toMatchObject({ verdict: "conforms", neverMatched: [], insensitive: [] });
-    expect(result.mostCandidates).toBeGreaterThan(8);
-    expect(result.actions.replicaAnswers.certain).toBe(0);
-  },
-);
-
 test("a client that does not wait for its quorum diverges when it returns", async () => {
-  const result = await conforms(register, store(1), ofStore(register));
+  const result = await conforms(register, store(1), createStoreMapping(register));
   expect(result.verdict).toBe("diverges");
   expect(result.divergence).toMatchObject({
     class: "guard-false",
@@ -122,8 +111,8 @@ test("a client that does not wait for its quorum diverges when it returns", asyn
   ]);
 });
 
-test("a hidden step that was possible only before it was needed is found", async () => {
-  const { system, mapping } = script<typeof light.spec>(seen("off"), repaired, {
+test("conforms finds a hidden step that happened several steps before its effect showed", async () => {
+  const { system, mapping } = script<typeof light.spec>(lightView("off"), runWithRepair, {
     hidden: ["fail"],
     maxHidden: 1,
   });
@@ -137,12 +126,12 @@ test("a hidden step that was possible only before it was needed is found", async
   });
 });
 
-test("a field of which nobody would notice a change is listed", async () => {
-  const looks = { light: unobserved, broken: "no", tries: 0 } as const;
-  const { system, mapping } = script<typeof light.spec>(looks, [
-    { action: "press", does: ["turnOn", "stutter"], view: looks },
-    // On or off: whichever had been seen, the spec would have followed.
-    { action: "press", does: ["turnOff", "turnOn"], view: { ...looks, light: "on" } },
+test("a field is reported as insensitive if changing its value causes no divergence", async () => {
+  const view = { light: unobserved, broken: "no", tries: 0 } as const;
+  const { system, mapping } = script<typeof light.spec>(view, [
+    { action: "press", does: ["turnOn", "stutter"], view: view },
+    // The spec can follow this step whether the light is on or off.
+    { action: "press", does: ["turnOff", "turnOn"], view: { ...view, light: "on" } },
   ]);
   const { verdict, sensitivity, insensitive } = await conforms(light, system, mapping);
   expect([verdict, insensitive]).toEqual(["conforms", ["light"]]);

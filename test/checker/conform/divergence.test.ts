@@ -1,3 +1,5 @@
+// One test for each class of divergence. Each compares its report with a file in
+// test/golden/conform/.
 import { expect, test } from "vitest";
 import {
   type AnySpec,
@@ -24,7 +26,7 @@ type TwoPhase = typeof two.spec;
 const [rm1, rm2] = two.spec.state.rm.keys.values;
 type Phase = "working" | "prepared" | "committed" | "aborted";
 
-const looks = (
+const createView = (
   one: Phase,
   other: Phase,
   tm: "init" | "committed" | "aborted" = "init",
@@ -33,68 +35,70 @@ const looks = (
   tm: { state: tm, prepared: unobserved },
   messages: unobserved,
 });
-const around = ({ spec, address }: Instance<AnySpec>) => ({
+const createContext = ({ spec, address }: Instance<AnySpec>) => ({
   ...EMPTY_CONFORMANCE_CONTEXT,
   spec,
   findOriginal: createOriginalTextFinder(address?.module),
 });
 
-/** The script against the spec, as its transcript; what it says of the divergence. */
-const diverging = async <D extends AnySpec>(
+/** Checks a scripted run, compares the report with its golden file, and returns the outcome. */
+const checkAgainstGolden = async <D extends AnySpec>(
   name: string,
   instance: Instance<D>,
-  played: ReturnType<typeof script<D>>,
+  scripted: ReturnType<typeof script<D>>,
   options: ConformOptions = {},
 ) => {
-  const result = await conforms(instance, played.system, played.mapping, options);
+  const result = await conforms(instance, scripted.system, scripted.mapping, options);
   expectGolden(
     `conform/${name}`,
-    `${formatConformResult({ ...result, seconds: 0 }, around(instance)).join("\n")}\n`,
+    `${formatConformResult({ ...result, seconds: 0 }, createContext(instance)).join("\n")}\n`,
   );
   return { verdict: result.verdict, class: result.divergence?.class };
 };
 
-const prepares = {
+const prepareStep = {
   action: "vote",
   args: { node: "b" },
   does: { action: "rmPrepare", args: { rm: rm2 } },
-  view: looks("working", "prepared"),
+  view: createView("working", "prepared"),
 } as const;
 
-test("guard-false: the action is refused, by a condition of its guard", async () => {
-  const { system, mapping } = script<TwoPhase>(looks("working", "working"), [
-    prepares,
+test("guard-false: a guard condition disables the mapped action", async () => {
+  const { system, mapping } = script<TwoPhase>(createView("working", "working"), [
+    prepareStep,
     {
       action: "count",
       does: { action: "tmReceivePrepared", args: { rm: rm2 } },
-      view: looks("working", "prepared"),
+      view: createView("working", "prepared"),
     },
     {
       action: "decide",
       args: { of: ["b"] },
       does: "tmCommit",
-      view: looks("working", "prepared", "committed"),
+      view: createView("working", "prepared", "committed"),
     },
   ]);
-  expect(await diverging("guard-false", two, { system, mapping })).toEqual({
+  expect(await checkAgainstGolden("guard-false", two, { system, mapping })).toEqual({
     verdict: "diverges",
     class: "guard-false",
   });
 });
 
-test("post-mismatch: the action comes out otherwise, and another would fit", async () => {
-  const played = script<TwoPhase>(looks("working", "working"), [
-    { ...prepares, does: { action: "rmPrepare", args: { rm: rm1 } } },
+test("post-mismatch: the mapped action leads to a different state", async () => {
+  const scripted = script<TwoPhase>(createView("working", "working"), [
+    { ...prepareStep, does: { action: "rmPrepare", args: { rm: rm1 } } },
   ]);
-  expect(await diverging("post-mismatch", two, played)).toEqual({
+  expect(await checkAgainstGolden("post-mismatch", two, scripted)).toEqual({
     verdict: "diverges",
     class: "post-mismatch",
   });
 });
 
-test("post-mismatch: a stutter must leave the state as it is", async () => {
-  const played = script<TwoPhase>(looks("working", "working"), [{ ...prepares, does: "stutter" }]);
-  expect(await diverging("stutter", two, played)).toEqual({
+test("post-mismatch: a stuttering step changes the state", async () => {
+  const scripted = script<TwoPhase>(createView("working", "working"), [
+    { ...prepareStep, does: "stutter" },
+  ]);
+  expect(await checkAgainstGolden("stutter", two, scripted)).toEqual({
     verdict: "diverges",
     class: "post-mismatch",
   });
@@ -106,23 +110,23 @@ test("no-action-enabled: the message was never sent", async () => {
     args: { acc: unobserved, m: { type: "1a", bal: 1 } },
   } as const;
   const silent = { acceptor: unobserved, messages: { size: 0 } } as const;
-  const played = script<typeof twoBallots.spec>(silent, [
+  const scripted = script<typeof twoBallots.spec>(silent, [
     { action: "promise", args: { bal: 1 }, does: promise, view: silent },
   ]);
-  expect(await diverging("no-action-enabled", twoBallots, played)).toEqual({
+  expect(await checkAgainstGolden("no-action-enabled", twoBallots, scripted)).toEqual({
     verdict: "diverges",
     class: "no-action-enabled",
   });
 });
 
-test("needs-more-hidden: one hidden step more would do", async () => {
+test("needs-more-hidden: the run needs one more hidden step than maxHidden allows", async () => {
   const hidden = { hidden: ["rmPrepare", "tmReceivePrepared"], maxHidden: 3 } as const;
   const unseen = {
     rm: unobserved,
     tm: { state: "init", prepared: unobserved },
     messages: unobserved,
   } as const;
-  const played = script<TwoPhase>(
+  const scripted = script<TwoPhase>(
     unseen,
     [
       {
@@ -133,48 +137,52 @@ test("needs-more-hidden: one hidden step more would do", async () => {
     ],
     hidden,
   );
-  expect(await diverging("needs-more-hidden", two, played)).toEqual({
+  expect(await checkAgainstGolden("needs-more-hidden", two, scripted)).toEqual({
     verdict: "diverges",
     class: "needs-more-hidden",
   });
-  const enough = { ...played.mapping, maxHidden: 4 };
-  expect(await conforms(two, played.system, enough)).toMatchObject({ verdict: "conforms" });
+  const enough = { ...scripted.mapping, maxHidden: 4 };
+  expect(await conforms(two, scripted.system, enough)).toMatchObject({ verdict: "conforms" });
 });
 
-test("initial-mismatch: the spec does not begin so", async () => {
+test("initial-mismatch: the first state is not an initial state of the spec", async () => {
   expect(
-    await diverging("initial-mismatch", two, script<TwoPhase>(looks("prepared", "working"), [])),
+    await checkAgainstGolden(
+      "initial-mismatch",
+      two,
+      script<TwoPhase>(createView("prepared", "working"), []),
+    ),
   ).toEqual({
     verdict: "diverges",
     class: "initial-mismatch",
   });
 });
 
-test("inconclusive: more candidates than are allowed are no pass", async () => {
+test("inconclusive: there are more candidate states than the limit allows", async () => {
   const unseen = { rm: unobserved, tm: unobserved, messages: unobserved } as const;
-  const played = script<TwoPhase>(unseen, [{ action: "vote", does: "rmPrepare", view: unseen }]);
-  expect(await diverging("inconclusive", two, played, { candidates: 1 })).toEqual({
+  const scripted = script<TwoPhase>(unseen, [{ action: "vote", does: "rmPrepare", view: unseen }]);
+  expect(await checkAgainstGolden("inconclusive", two, scripted, { candidates: 1 })).toEqual({
     verdict: "inconclusive",
     class: "inconclusive",
   });
-  expect(await conforms(two, played.system, played.mapping, { candidates: 2 })).toMatchObject({
+  expect(await conforms(two, scripted.system, scripted.mapping, { candidates: 2 })).toMatchObject({
     verdict: "conforms",
     mostCandidates: 2,
   });
 });
 
-test("invariant-violated: the spec follows, and is itself wrong", async () => {
-  const played = script<TwoPhase>(looks("working", "working"), [
-    prepares,
-    { action: "decide", does: "tmCommit", view: looks("working", "prepared", "committed") },
+test("invariant-violated: the spec allows the run, but the run violates its invariant", async () => {
+  const scripted = script<TwoPhase>(createView("working", "working"), [
+    prepareStep,
+    { action: "decide", does: "tmCommit", view: createView("working", "prepared", "committed") },
   ]);
-  expect(await diverging("invariant-violated", commitsUnasked, played)).toEqual({
+  expect(await checkAgainstGolden("invariant-violated", commitsUnasked, scripted)).toEqual({
     verdict: "diverges",
     class: "invariant-violated",
   });
 });
 
-test("pre-mismatch: it did not look so before", () => {
+test("pre-mismatch: the state observed before a step matches no candidate", () => {
   const matcher = new Matcher(two);
   matcher.start();
   expect(matcher.step({ does: "rmPrepare", after: { tm: { state: "init" } } }).verdict).toBe(
@@ -190,12 +198,12 @@ test("pre-mismatch: it did not look so before", () => {
   });
   expectGolden(
     "conform/pre-mismatch",
-    `${formatRunReport(two.target, matcher.report(), around(two)).join("\n")}\n`,
+    `${formatRunReport(two.target, matcher.report(), createContext(two)).join("\n")}\n`,
   );
 });
 
-test("threw: the implementation itself fails", async () => {
-  const { system, mapping } = script<TwoPhase>(looks("working", "working"), [prepares]);
+test("threw: the implementation throws an error", async () => {
+  const { system, mapping } = script<TwoPhase>(createView("working", "working"), [prepareStep]);
   const failing = {
     ...system,
     *successors(at: number) {
@@ -203,7 +211,7 @@ test("threw: the implementation itself fails", async () => {
       yield* system.successors(at);
     },
   };
-  expect(await diverging("threw", two, { system: failing, mapping })).toEqual({
+  expect(await checkAgainstGolden("threw", two, { system: failing, mapping })).toEqual({
     verdict: "diverges",
     class: "threw",
   });
@@ -236,7 +244,7 @@ test("a divergence is explained though other steps would lead beyond the spec's 
     { hours: 2 },
   );
   const enabled = [{ action: "tick" }, { action: "reset" }];
-  const post = {
+  const postMismatch = {
     verdict: "diverges",
     divergence: { class: "post-mismatch", closest: [{ enabled }] },
   };
@@ -244,11 +252,11 @@ test("a divergence is explained though other steps would lead beyond the spec's 
   matcher.start();
   for (const hour of [1, 2])
     expect(matcher.step({ does: "tick", after: { hour } }).verdict).toBe("conforms");
-  expect(matcher.step({ does: "reset", after: { hour: 2 } })).toMatchObject(post);
+  expect(matcher.step({ does: "reset", after: { hour: 2 } })).toMatchObject(postMismatch);
 
-  // One hidden step more than may be would be one too many.
+  // Here one more hidden tick, which the explanation tries, would leave the range.
   const hiding = new Matcher(hours, { hidden: ["tick"], maxHidden: 1 });
   hiding.start();
   expect(hiding.step({ does: "tick", after: { hour: 1 } }).verdict).toBe("conforms");
-  expect(hiding.step({ does: "reset", after: { hour: 2 } })).toMatchObject(post);
+  expect(hiding.step({ does: "reset", after: { hour: 2 } })).toMatchObject(postMismatch);
 });

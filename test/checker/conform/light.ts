@@ -1,6 +1,6 @@
 import { instance, oneOf, range, spec, unobserved } from "../../../checker/index.ts";
 
-/** A light that may fail unseen, as long as it is on. */
+/** A light that can break, without being observed, while it is on. */
 export const light = instance(
   (_: { tries: number }) =>
     spec({
@@ -37,15 +37,15 @@ export const light = instance(
   { tries: 2 },
 );
 
-/** Only whether it is on is seen. */
-export const seen = (light: "on" | "off") =>
+/** A view that shows only whether the light is on. */
+export const lightView = (light: "on" | "off") =>
   ({ light, broken: unobserved, tries: unobserved }) as const;
 
-/** A run in which it must have failed while it was on, though nothing tells of it until it is repaired. */
-export const repaired = [
-  { action: "press", does: "turnOn", view: seen("on") },
-  { action: "press", does: "turnOff", view: seen("off") },
-  { action: "wait", does: "stutter", view: seen("off") },
-  { action: "wait", does: "stutter", view: seen("off") },
-  { action: "service", does: "repair", view: seen("off") },
+/** In this run, only the repair at the end reveals that the light broke while it was on. */
+export const runWithRepair = [
+  { action: "press", does: "turnOn", view: lightView("on") },
+  { action: "press", does: "turnOff", view: lightView("off") },
+  { action: "wait", does: "stutter", view: lightView("off") },
+  { action: "wait", does: "stutter", view: lightView("off") },
+  { action: "service", does: "repair", view: lightView("off") },
 ] as const;

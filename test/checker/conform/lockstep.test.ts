@@ -11,7 +11,7 @@ import {
   spec,
   unobserved,
 } from "../../../specs/language/index.ts";
-import { isLarge } from "../../large.ts";
+import { isLarge, seedCount } from "../../large.ts";
 
 const queue = ({ capacity, values }: { capacity: number; values: number }) =>
   spec({
@@ -50,7 +50,7 @@ describe.each(["lockstep", "reference", undefined] as const)("with the engine %s
     return matcher.report(0).outcome;
   };
   const small = instance(queue, { capacity: 2, values: 9 });
-  const bound = (text: string) => ({
+  const boundReached = (text: string) => ({
     verdict: "inconclusive",
     divergence: { class: "bound-reached", bound: expect.stringContaining(text) },
   });
@@ -58,15 +58,17 @@ describe.each(["lockstep", "reference", undefined] as const)("with the engine %s
   test("a full list, a large argument, within and allow make a run inconclusive", () => {
     const two = [{ does: put(1) }, { does: put(2) }];
     expect(follow(small, ...two).verdict).toBe("conforms");
-    expect(follow(small, ...two, { does: put(3) })).toMatchObject(bound("a list of 3"));
-    expect(follow(small, { does: put(10) })).toMatchObject(bound("argument value of put is 10"));
+    expect(follow(small, ...two, { does: put(3) })).toMatchObject(boundReached("a list of 3"));
+    expect(follow(small, { does: put(10) })).toMatchObject(
+      boundReached("argument value of put is 10"),
+    );
     const constants = { capacity: 2, values: 9 };
     const within = instance(queue, constants, { within: { short: (s) => s.items.length < 2 } });
-    expect(follow(within, ...two)).toMatchObject(bound("put(value=2) is cut by short"));
+    expect(follow(within, ...two)).toMatchObject(boundReached("put(value=2) is cut by short"));
     const allow = instance(queue, constants, {
       allow: { fromEmpty: (before) => before.items.length === 0 },
     });
-    expect(follow(allow, ...two)).toMatchObject(bound("put(value=2) is cut by fromEmpty"));
+    expect(follow(allow, ...two)).toMatchObject(boundReached("put(value=2) is cut by fromEmpty"));
   });
 
   test("an argument that no instance has is a divergence", () => {
@@ -88,14 +90,14 @@ test("both engines give the same outcome, also if some steps leave a choice", ()
       );
       for (const matcher of matchers) matcher.start();
       const items: number[] = [];
-      for (const [kind, mistake, value] of choices) {
-        const before = { items: mistake === 0 ? [9] : [...items] };
+      for (const [kind, fault, value] of choices) {
+        const before = { items: fault === 0 ? [9] : [...items] };
         const isTake = kind < 4 && items.length > 0;
-        const named = isTake ? take(mistake === 1 ? 9 : items[0]) : put(value);
+        const named = isTake ? take(fault === 1 ? 9 : items[0]) : put(value);
         if (isTake) items.shift();
         else items.push(value);
-        const does = mistake >= 55 ? unobserved : named;
-        const after = { items: mistake === 2 ? [9] : [...items] };
+        const does = fault >= 55 ? unobserved : named;
+        const after = { items: fault === 2 ? [9] : [...items] };
         const outcomes = matchers.map((matcher) => {
           try {
             const outcome = matcher.step({ does, before, after });
@@ -112,7 +114,7 @@ test("both engines give the same outcome, also if some steps leave a choice", ()
       }
       expect(matchers[0].report(0).actions).toEqual(matchers[1].report(0).actions);
     }),
-    { numRuns: isLarge ? 5_000 : 200 },
+    { numRuns: isLarge ? seedCount(5_000) : 200 },
   );
   expect([...classes].sort()).toEqual([
     "bound-reached",
@@ -123,7 +125,7 @@ test("both engines give the same outcome, also if some steps leave a choice", ()
   ]);
 });
 
-test("both engines show allow the same states, and cut the same step", () => {
+test("both engines pass the same states to allow, and cut the same step", () => {
   const runs = (["lockstep", "reference"] as const).map((engine) => {
     const seen: string[] = [];
     const short = (before: Read<Queue["state"]>, after: typeof before) => {
@@ -154,23 +156,23 @@ test("an observation of a large map reads only the entries that it gives", () =>
     });
   const matcher = new Matcher(instance(table, {}), { engine: "lockstep" });
   matcher.start();
-  const asked = new Set<PropertyKey>();
+  const readKeys = new Set<PropertyKey>();
   const step = (key: number, entries: Record<number, number>) => {
     const cell = new Proxy(entries, {
       getOwnPropertyDescriptor: (target, name) => {
-        asked.add(name);
+        readKeys.add(name);
         return Reflect.getOwnPropertyDescriptor(target, name);
       },
     });
     return matcher.step({ does: { action: "set", args: { key } }, after: { cell } }).verdict;
   };
   expect([step(7, { 7: 1 }), step(8, { 9: 1 })]).toEqual(["conforms", "diverges"]);
-  expect([...asked]).toEqual(["7", "9"]);
+  expect([...readKeys]).toEqual(["7", "9"]);
 });
 
 const large = instance(queue, { capacity: 50_000, values: 50_000 });
 
-test("a long run changes to lockstep by itself, and a late mistake is found at its step", () => {
+test("a long run switches to lockstep automatically, and a late divergence is found at its step", () => {
   const matcher = new Matcher(large, { window: 2 });
   matcher.start();
   for (let value = 10; value < 610; value++) {
@@ -221,10 +223,10 @@ describe("an incremental mapping", () => {
     bounds: ["room"],
   };
   const follow = (steps: [Step["action"], number, size: number][], changes = {}) => {
-    const watched = watchConformance(large, { ...mapping, ...changes });
-    watched.start({ size: 0 });
-    for (const [action, value, size] of steps) watched.step({ action, args: { value } }, { size });
-    return watched.report();
+    const watcher = watchConformance(large, { ...mapping, ...changes });
+    watcher.start({ size: 0 });
+    for (const [action, value, size] of steps) watcher.step({ action, args: { value } }, { size });
+    return watcher.report();
   };
 
   test("names the rule that failed, or the fields that differ", () => {
@@ -248,7 +250,7 @@ describe("an incremental mapping", () => {
     ).toContain("size: observed 0, but the spec has 1");
   });
 
-  test("is inconclusive at a condition that it calls a bound, or if it never names an action", () => {
+  test("is inconclusive if a condition in its bounds is false, or if it never names an action", () => {
     const pair: [Step["action"], number, number][] = [
       ["push", 1, 1],
       ["pop", 1, 0],
@@ -268,7 +270,7 @@ describe("an incremental mapping", () => {
     [{ compare: () => {} }, "Return a list of differences"],
     [{ bounds: ["rom"] }, "did you mean room?"],
     [{ view: () => ({}) }, "has both view and compare"],
-  ])("rejects the mistake %#", (changes, message) => {
+  ])("is rejected if it is invalid (case %#)", (changes, message) => {
     expect(() => follow([["push", 1, 1]], changes)).toThrow(message);
   });
 });

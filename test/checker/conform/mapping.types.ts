@@ -1,5 +1,5 @@
-// What a mapping is checked against: the spec's variables, fields, values, actions and arguments, and the system's states and
-// steps. Each mistake is one of those that a change of the spec, or of the implementation, would leave behind.
+// The compiler must reject a mapping that no longer fits its spec or its implementation. `npm run
+// typecheck` checks this file.
 import {
   conforms,
   type Driver,
@@ -21,7 +21,7 @@ interface State {
   readonly phases: readonly ("working" | "prepared" | "committed" | "aborted")[];
   readonly decision: "init" | "committed" | "aborted";
 }
-/** Each step has arguments of its own, and may carry more. */
+/** Each step has its own arguments, and may have further fields. */
 type Step =
   | { readonly action: "vote"; readonly args: { readonly node: number }; readonly effects: readonly string[] }
   | { readonly action: "decide"; readonly args: { readonly commit: boolean } };
@@ -34,8 +34,8 @@ declare const system: {
 const RM = two.spec.state.rm.keys;
 const rm1 = RM.values[0];
 
-// The whole of it: nothing needs an annotation.
-const whole: Mapping<TwoPhase, State, Step> = {
+// A correct mapping, whose callbacks need no annotations.
+const correct: Mapping<TwoPhase, State, Step> = {
   view: (s) => ({
     rm: (rm) => ({ state: s.phases[RM.values.indexOf(expectType<Id<"rm">>()(rm))] }),
     tm: { state: s.decision, prepared: unobserved },
@@ -54,69 +54,69 @@ const whole: Mapping<TwoPhase, State, Step> = {
   hidden: ["tmReceivePrepared"],
   maxHidden: 1,
 };
-void conforms(two, system, whole);
-watchConformance(two, whole).step({ action: "decide", args: { commit: true } }, { phases: [], decision: "init" });
+void conforms(two, system, correct);
+watchConformance(two, correct).step({ action: "decide", args: { commit: true } }, { phases: [], decision: "init" });
 
-// A mapping that asks for less serves a system that has more; a system whose steps are of one type serves as well.
+// A system may have more state than the mapping reads, and one type for all of its steps.
 declare const richer: TransitionSystem<State & { readonly clock: number }, { readonly node: number }>;
 void conforms(two, richer, {
   view: () => ({ rm: unobserved, tm: unobserved, messages: [] }),
   actions: { any: ({ node }) => (node > 0 ? "tmAbort" : "stutter") },
 });
 
-const { view, actions } = whole;
-type Broken = Mapping<TwoPhase, State, Step>;
-const elsewhere = { rm: unobserved, messages: unobserved } as const;
+const { view, actions } = correct;
+type Valid = Mapping<TwoPhase, State, Step>;
+const others = { rm: unobserved, messages: unobserved } as const;
 
 // Views.
 
-// @ts-expect-error a variable of another name
-({ ...whole, view: (_: State) => ({ rms: unobserved, tm: unobserved, messages: unobserved }) }) satisfies Broken;
-// @ts-expect-error a variable that is not there any more, or a new one: it must be said of each
-({ ...whole, view: (_: State) => ({ tm: unobserved, messages: unobserved }) }) satisfies Broken;
-// @ts-expect-error a field of another name
-({ actions, view: (s) => ({ rm: () => ({ stat: s.phases[0] }), tm: unobserved, messages: unobserved }) }) satisfies Broken;
-// @ts-expect-error a value of another name
-({ actions, view: () => ({ rm: () => ({ state: "perpared" }), tm: unobserved, messages: unobserved }) }) satisfies Broken;
+// @ts-expect-error a misspelled variable
+({ ...correct, view: (_: State) => ({ rms: unobserved, tm: unobserved, messages: unobserved }) }) satisfies Valid;
+// @ts-expect-error a missing variable
+({ ...correct, view: (_: State) => ({ tm: unobserved, messages: unobserved }) }) satisfies Valid;
+// @ts-expect-error a misspelled field
+({ actions, view: (s) => ({ rm: () => ({ stat: s.phases[0] }), tm: unobserved, messages: unobserved }) }) satisfies Valid;
+// @ts-expect-error a misspelled value
+({ actions, view: () => ({ rm: () => ({ state: "perpared" }), tm: unobserved, messages: unobserved }) }) satisfies Valid;
 // @ts-expect-error a value that the spec's variable cannot have
-({ actions, view: (s) => ({ ...elsewhere, tm: { state: s.phases[0], prepared: unobserved } }) }) satisfies Broken;
+({ actions, view: (s) => ({ ...others, tm: { state: s.phases[0], prepared: unobserved } }) }) satisfies Valid;
 // @ts-expect-error a value that may be missing
-({ actions, view: (s) => ({ ...elsewhere, tm: { state: s.phases.at(0) && "init", prepared: unobserved } }) }) satisfies Broken;
-// @ts-expect-error a message of another name
-({ actions, view: () => ({ rm: unobserved, tm: unobserved, messages: [{ type: "Vote" }] }) }) satisfies Broken;
+({ actions, view: (s) => ({ ...others, tm: { state: s.phases.at(0) && "init", prepared: unobserved } }) }) satisfies Valid;
+// @ts-expect-error an unknown message type
+({ actions, view: () => ({ rm: unobserved, tm: unobserved, messages: [{ type: "Vote" }] }) }) satisfies Valid;
 // @ts-expect-error a message that lacks a field
-({ actions, view: () => ({ rm: unobserved, tm: unobserved, messages: { has: [{ type: "Prepared" }] } }) }) satisfies Broken;
-// @ts-expect-error a number in the place of an id
-({ actions, view: () => ({ rm: unobserved, tm: { state: "init", prepared: [0] }, messages: unobserved }) }) satisfies Broken;
+({ actions, view: () => ({ rm: unobserved, tm: unobserved, messages: { has: [{ type: "Prepared" }] } }) }) satisfies Valid;
+// @ts-expect-error a number instead of an id
+({ actions, view: () => ({ rm: unobserved, tm: { state: "init", prepared: [0] }, messages: unobserved }) }) satisfies Valid;
 
 // Actions.
 
 // @ts-expect-error an action that was renamed in the spec
-({ view, actions: { ...actions, vote: () => ({ action: "rmVote", args: { rm: rm1 } }) } }) satisfies Broken;
+({ view, actions: { ...actions, vote: () => ({ action: "rmVote", args: { rm: rm1 } }) } }) satisfies Valid;
 // @ts-expect-error an action that was renamed, by its name alone
-({ view, actions: { ...actions, vote: () => "rmVote" } }) satisfies Broken;
+({ view, actions: { ...actions, vote: () => "rmVote" } }) satisfies Valid;
 // @ts-expect-error an argument that was renamed
-({ view, actions: { ...actions, vote: () => ({ action: "rmPrepare", args: { manager: rm1 } }) } }) satisfies Broken;
-// @ts-expect-error an argument that is not one of the domain
-({ view, actions: { ...actions, vote: () => ({ action: "rmPrepare", args: { rm: 1 } }) } }) satisfies Broken;
-// @ts-expect-error one of several that is misspelt
-({ view, actions: { ...actions, vote: () => ["stuter", "rmPrepare"] } }) satisfies Broken;
-// @ts-expect-error nothing is said
-({ view, actions: { ...actions, vote: () => undefined } }) satisfies Broken;
-// @ts-expect-error a hidden action that is not there
-({ view, actions, hidden: ["loses"] }) satisfies Broken;
+({ view, actions: { ...actions, vote: () => ({ action: "rmPrepare", args: { manager: rm1 } }) } }) satisfies Valid;
+// @ts-expect-error an argument outside its domain
+({ view, actions: { ...actions, vote: () => ({ action: "rmPrepare", args: { rm: 1 } }) } }) satisfies Valid;
+// @ts-expect-error a misspelled alternative
+({ view, actions: { ...actions, vote: () => ["stuter", "rmPrepare"] } }) satisfies Valid;
+// @ts-expect-error no action is returned
+({ view, actions: { ...actions, vote: () => undefined } }) satisfies Valid;
+// @ts-expect-error an unknown hidden action
+({ view, actions, hidden: ["loses"] }) satisfies Valid;
 // @ts-expect-error a step of the implementation that was forgotten
-({ view, actions: { vote: actions.vote } }) satisfies Broken;
+({ view, actions: { vote: actions.vote } }) satisfies Valid;
 // @ts-expect-error an argument that the implementation's step does not have
-({ view, actions: { ...actions, decide: ({ node }) => (node > 0 ? "tmCommit" : "tmAbort") } }) satisfies Broken;
+({ view, actions: { ...actions, decide: ({ node }) => (node > 0 ? "tmCommit" : "tmAbort") } }) satisfies Valid;
 // @ts-expect-error a system whose steps the mapping does not know
-void conforms(two, richer, whole);
+void conforms(two, richer, correct);
 
-// A system that names its steps is held to these names, and so is the mapping.
+// If a system declares the names of its steps, it and its mapping must use exactly those.
 
 type Named = { readonly action: "vote" | "decide"; readonly args: { readonly node: number } };
 declare const named: TransitionSystem<State, Named["args"], Named["action"]>;
-const unseen = { view: (): ReturnType<typeof view> => ({ ...elsewhere, tm: unobserved }) };
+const unseen = { view: (): ReturnType<typeof view> => ({ ...others, tm: unobserved }) };
 void conforms(two, named, {
   ...unseen,
   actions: { vote: ({ node }) => (node > 0 ? "rmPrepare" : "stutter"), decide: () => "tmAbort" },
@@ -132,7 +132,7 @@ void conforms(two, named, { ...unseen, actions: { vote: () => "rmPrepare", decid
   ? T
   : never;
 
-// Messages as arguments: the type and each field, or that it is not known.
+// A message argument needs its type and every field, though a field may be unobserved.
 
 ({ action: "phase1b", args: { acc: unobserved, m: { type: "1a", bal: unobserved } } }) satisfies Parameters<
   Matcher<typeof oneAcceptor.spec>["step"]
@@ -141,14 +141,14 @@ const paxos = new Matcher(oneAcceptor, { hidden: ["phase1a"] });
 // @ts-expect-error a message of another type
 paxos.step({ does: { action: "phase1b", args: { acc: unobserved, m: { type: "2a", bal: 0 } } } });
 
-// Observations are as partial as one likes, and no less exact.
+// An observation may omit anything, but what it contains is type-checked.
 
 const matcher = new Matcher(two);
 matcher.start({ tm: { state: "init" } });
 matcher.step({ does: "tmAbort", before: { rm: { [rm1]: { state: "working" } } }, after: { tm: { prepared: { has: [rm1] } } } });
-// @ts-expect-error a field of another name
+// @ts-expect-error a misspelled field
 matcher.step({ does: "tmAbort", after: { tm: { stat: "aborted" } } });
-// @ts-expect-error an action of another name
+// @ts-expect-error a misspelled action
 matcher.step({ does: ["tmAbort", "tmAbrot"] });
 expectType<{ readonly state: "init" | "committed" | "aborted" }["state"]>()(matcher.candidates[0].tm.state);
 
@@ -169,7 +169,7 @@ const driver: Driver<TwoPhase> = {
 };
 replayTours(tours(two), driver);
 const { tmAbort: _, ...fewer } = driver.actions;
-// @ts-expect-error an action that is not performed
+// @ts-expect-error a missing action
 replayTours(tours(two), { ...driver, actions: fewer });
 // @ts-expect-error an argument that the action does not have
 replayTours(tours(two), { ...driver, actions: { ...driver.actions, tmAbort: ({ rm }) => void rm } });

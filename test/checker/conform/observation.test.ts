@@ -75,17 +75,17 @@ const everything = () =>
     },
     actions: { nothing: { effect: () => undefined } },
   });
-const only = instance(everything, undefined as never);
-const tracker = new Tracker(only);
+const target = instance(everything, undefined as never);
+const tracker = new Tracker(target);
 const [{ state }] = tracker.states.initial();
-type View = Glimpse<(typeof only)["spec"]["state"]>;
-const look = (view: View) => tracker.internView(view, "the test");
+type View = Glimpse<(typeof target)["spec"]["state"]>;
+const intern = (view: View) => tracker.internView(view, "the test");
 
 const Ask = { type: "Ask", from: one, to: two } as const;
 const vote = (term: number) => ({ type: "Vote", from: one, to: two, term }) as const;
 
-describe("what is so, and what is not", () => {
-  const table: [what: string, is: View, isNot: View, differs?: string[]][] = [
+describe("a correct view matches the state, and an incorrect one does not, for", () => {
+  const table: [title: string, correct: View, incorrect: View, mismatchedPaths?: string[]][] = [
     [
       "a field of one process",
       { node: { [one]: { up: true } } },
@@ -93,7 +93,7 @@ describe("what is so, and what is not", () => {
       ["node[node1].up"],
     ],
     [
-      "a field of each",
+      "a field of every process",
       { node: (n) => ({ up: n === one }) },
       { node: () => ({ up: true }) },
       ["node[node2].up", "node[node3].up"],
@@ -109,7 +109,7 @@ describe("what is so, and what is not", () => {
       { node: { [one]: { log: [{ term: 2 }, { term: 1 }] } } },
     ],
     [
-      "its length",
+      "the length of a list",
       { node: { [one]: { log: { length: 2 } } } },
       { node: { [one]: { log: { length: 1 } } } },
       ["node[node1].log"],
@@ -120,13 +120,13 @@ describe("what is so, and what is not", () => {
       { node: () => ({ copy: { type: "None" } }) },
     ],
     [
-      "some of its fields",
+      "some fields of a tagged value",
       { node: () => ({ copy: { type: "Some", term: 2, by: unobserved } }) },
       { node: { [one]: { copy: { type: "Some", term: 1, by: unobserved } } } },
       ["node[node1].copy.term"],
     ],
     [
-      "a map by words",
+      "a map with string keys",
       { level: { low: two, high: null } },
       { level: { low: null } },
       ["level[low]"],
@@ -144,14 +144,14 @@ describe("what is so, and what is not", () => {
       ["pair"],
     ],
     [
-      "members of it",
+      "some members of a set",
       { pair: { has: [[one, true]], lacks: [[one, false]], size: 2 } },
       { pair: { has: [[one, false]] } },
     ],
-    ["what it lacks", { pair: { lacks: [] } }, { pair: { lacks: [[one, true]] } }],
+    ["values that a set lacks", { pair: { lacks: [] } }, { pair: { lacks: [[one, true]] } }],
     ["a bag with its copies", { bag: [Ask, Ask] }, { bag: [Ask] }, ["bag"]],
     [
-      "copies among others",
+      "the number of copies in a bag",
       { bag: { has: [Ask, Ask], size: 2 } },
       { bag: { has: [Ask, Ask, Ask] } },
     ],
@@ -174,23 +174,25 @@ describe("what is so, and what is not", () => {
       ["bag"],
     ],
     [
-      "a type that there is not",
+      "an unknown variant",
       {},
       { node: { [one]: { copy: { type: "Maybe" } as never } } },
       ["node[node1].copy.type"],
     ],
   ];
-  for (const [what, is, isNot, differs] of table) {
-    test(what, () => {
-      expect(matchesObservation(look(is), state)).toBe(true);
-      expect(matchesObservation(look(isNot), state)).toBe(false);
-      if (differs)
-        expect(listMismatches(look(isNot), state).map(({ part }) => part.path)).toEqual(differs);
+  for (const [title, correct, incorrect, mismatchedPaths] of table) {
+    test(title, () => {
+      expect(matchesObservation(intern(correct), state)).toBe(true);
+      expect(matchesObservation(intern(incorrect), state)).toBe(false);
+      if (mismatchedPaths)
+        expect(listMismatches(intern(incorrect), state).map(({ part }) => part.path)).toEqual(
+          mismatchedPaths,
+        );
     });
   }
 });
 
-test("parts of different variables are not taken for each other", () => {
+test("views of fields in different variables are kept apart", () => {
   const Flag = oneOf("no", "yes");
   const two = spec({
     name: "two",
@@ -199,18 +201,18 @@ test("parts of different variables are not taken for each other", () => {
     actions: { nothing: { guard: () => true, effect: () => {} } },
   });
   const tracker = new Tracker(instance(() => two, {}));
-  // The one says nothing of the first field, the other nothing of the first variable.
-  const looks = [{ first: { b: "yes" } }, { second: { c: "yes" } }].map((view) =>
-    tracker.internView(view, "a look"),
+  // One view skips the first field, and the other skips the first variable.
+  const views = [{ first: { b: "yes" } }, { second: { c: "yes" } }].map((view) =>
+    tracker.internView(view, "the test"),
   );
-  expect(looks.map(({ leaves }) => leaves.map(({ part }) => part.path))).toEqual([
+  expect(views.map(({ leaves }) => leaves.map(({ part }) => part.path))).toEqual([
     ["first.b"],
     ["second.c"],
   ]);
 });
 
-test("what tells the same is the same", () => {
-  const same = (a: View, b: View) => look(a) === look(b);
+test("views are interned as one object exactly if they observe the same values", () => {
+  const same = (a: View, b: View) => intern(a) === intern(b);
   expect(
     same(
       {
@@ -248,18 +250,18 @@ test("what tells the same is the same", () => {
     { node: { [one]: { log: [] } } },
     { node: { [one]: { log: { length: 0 } } } },
     { node: { [two]: { log: [] } } },
-    // What is told of a collection is not told of the one after it.
+    // An observation of one collection must not be attributed to the next.
     { bag: { has: [Ask] }, queue: {} },
     { bag: {}, queue: { has: [Ask] } },
     { bag: { has: [Ask], lacks: [vote(1)] }, queue: { size: 1 } },
     { bag: { has: [Ask] }, queue: { lacks: [vote(1)], size: 1 } },
   ];
-  expect(new Set(different.map(look)).size).toBe(different.length);
+  expect(new Set(different.map(intern)).size).toBe(different.length);
 });
 
-test("each part can be changed into something else that it can be", () => {
+test("perturbValue returns a different valid value for every type", () => {
   const fields = getVariableSchemas(tracker.model.variables);
-  const seen = look({
+  const observed = intern({
     node: (n) => ({
       up: n === one,
       log: [{ term: 1 }, { term: 2 }],
@@ -271,8 +273,10 @@ test("each part can be changed into something else that it can be", () => {
     bag: [Ask],
     queue: [vote(3)],
   });
-  expect(new Set(seen.leaves.map(({ part }) => part.at[0]))).toEqual(new Set(Object.keys(fields)));
-  for (const leaf of seen.leaves) {
+  expect(new Set(observed.leaves.map(({ part }) => part.at[0]))).toEqual(
+    new Set(Object.keys(fields)),
+  );
+  for (const leaf of observed.leaves) {
     for (let salt = 0; salt < 7; salt++) {
       const other = perturbValue(leaf.part.schema, leaf.value, salt);
       expect(other, leaf.part.path).toBeDefined();
@@ -286,9 +290,9 @@ test("each part can be changed into something else that it can be", () => {
   }
 });
 
-test("where there is nothing else, nothing is changed", () => {
-  const alone = oneOf("only") as unknown as Schema;
-  expect(perturbValue(alone, "only", 3)).toBe(undefined);
+test("perturbValue returns undefined for a type with only one value", () => {
+  const singleton = oneOf("only") as unknown as Schema;
+  expect(perturbValue(singleton, "only", 3)).toBe(undefined);
   expect(perturbValue(listOf(oneOf("only"), { atMost: 0 }) as unknown as Schema, [], 1)).toBe(
     undefined,
   );

@@ -1,5 +1,5 @@
-// A quorum register in which requests and answers are messages, where its spec has one step for both: what a client has heard
-// is known only when it returns.
+// A quorum register with separate request and response messages, where its spec has one step for
+// both. Which responses a client received is known only when it returns.
 import {
   type ConformSystem,
   type Instance,
@@ -10,12 +10,12 @@ import type { quorumRegister } from "../../../specs/replication/quorum-register.
 
 interface Copy {
   readonly counter: number;
-  /** The write that it is from. */
+  /** The write that produced this copy. */
   readonly op: number | undefined;
 }
 interface Operation {
   readonly phase: "waiting" | "asking" | "storing" | "done";
-  readonly heard: readonly number[];
+  readonly responders: readonly number[];
   readonly best: Copy;
 }
 interface Message {
@@ -34,7 +34,7 @@ interface Step {
   readonly args: { readonly op: number; readonly message?: Message };
 }
 
-/** Two writes, one after the other, and a read beside them. */
+/** Two sequential writes, and a concurrent read. */
 export const constants = {
   replicas: 3,
   write: 2,
@@ -44,13 +44,17 @@ export const constants = {
 } as const;
 const WRITES = [0, 1];
 const NOTHING: Copy = { counter: 0, op: undefined };
-const newer = (one: Copy, other: Copy) => one.counter > other.counter;
+const isNewer = (one: Copy, other: Copy) => one.counter > other.counter;
 
-/** `enough`: how many answers a client waits for, which must be as many as the spec says. */
-export const store = (enough: number): ConformSystem<State, Step> => ({
+/** A client waits for `quorum` responses. It conforms only if that is the spec's quorum. */
+export const store = (quorum: number): ConformSystem<State, Step> => ({
   initial: () => [
     {
-      operations: [0, 1, 2].map(() => ({ phase: "waiting" as const, heard: [], best: NOTHING })),
+      operations: [0, 1, 2].map(() => ({
+        phase: "waiting" as const,
+        responders: [],
+        best: NOTHING,
+      })),
       replicas: [0, 1, 2].map(() => NOTHING),
       network: [],
     },
@@ -62,27 +66,27 @@ export const store = (enough: number): ConformSystem<State, Step> => ({
     }),
   *successors(state) {
     for (const [op, { phase }] of state.operations.entries()) {
-      const first = op !== 1 || state.operations[0].phase === "done";
-      if (phase === "waiting" && first)
-        yield { action: "start", args: { op }, state: started(state, op) };
+      const mayStart = op !== 1 || state.operations[0].phase === "done";
+      if (phase === "waiting" && mayStart)
+        yield { action: "start", args: { op }, state: startOperation(state, op) };
     }
     for (const [i, message] of state.network.entries()) {
       const taken = { ...state, network: state.network.toSpliced(i, 1) };
       yield {
         action: "deliver",
         args: { op: message.op, message },
-        state: received(taken, message, enough),
+        state: receive(taken, message, quorum),
       };
     }
   },
 });
 
-const started = (state: State, op: number): State => {
+const startOperation = (state: State, op: number): State => {
   const copy = WRITES.includes(op) ? { counter: op + 1, op } : NOTHING;
   const type = WRITES.includes(op) ? "Store" : "Query";
   const operation = {
     phase: WRITES.includes(op) ? "storing" : "asking",
-    heard: [],
+    responders: [],
     best: copy,
   } as const;
   const sent = [0, 1, 2].map((r): Message => ({ type, op, r, copy }));
@@ -93,24 +97,30 @@ const started = (state: State, op: number): State => {
   };
 };
 
-const received = (state: State, { type, op, r, copy }: Message, enough: number): State => {
-  const send = (answer: Message["type"], with_: Copy) => [
+const receive = (state: State, { type, op, r, copy }: Message, quorum: number): State => {
+  const send = (answer: Message["type"], payload: Copy) => [
     ...state.network,
-    { type: answer, op, r, copy: with_ },
+    { type: answer, op, r, copy: payload },
   ];
   if (type === "Query") return { ...state, network: send("Value", state.replicas[r]) };
   if (type === "Store") {
-    const replicas = newer(copy, state.replicas[r]) ? state.replicas.with(r, copy) : state.replicas;
+    const replicas = isNewer(copy, state.replicas[r])
+      ? state.replicas.with(r, copy)
+      : state.replicas;
     return { ...state, replicas, network: send("Stored", copy) };
   }
   const operation = state.operations[op];
   if (operation.phase === "done") return state;
-  const heard = [...operation.heard, r].sort();
-  const best = newer(copy, operation.best) ? copy : operation.best;
-  const phase = heard.length >= enough ? "done" : operation.phase;
+  const responders = [...operation.responders, r].sort();
+  const best = isNewer(copy, operation.best) ? copy : operation.best;
+  const phase = responders.length >= quorum ? "done" : operation.phase;
   return {
     ...state,
-    operations: state.operations.with(op, { phase, heard: phase === "done" ? [] : heard, best }),
+    operations: state.operations.with(op, {
+      phase,
+      responders: phase === "done" ? [] : responders,
+      best,
+    }),
   };
 };
 
@@ -126,25 +136,29 @@ export const mapping = ({
       of: { values: readonly never[] };
     }
   ).of.values;
-  const copyOf = ({ counter, op }: Copy) =>
+  const toSpecCopy = ({ counter, op }: Copy) =>
     ({
       type: "Copy",
       counter,
       writer: op === undefined ? null : clients[0],
       value: op === undefined ? null : operations[op],
     }) as const;
-  const at = (state: State, op: (typeof operations)[number]) =>
+  const getOperation = (state: State, op: (typeof operations)[number]) =>
     state.operations[operations.indexOf(op)];
   return {
     view: (s) => ({
-      replica: (r) => ({ up: true, copy: copyOf(s.replicas[replicas.indexOf(r)]) }),
-      operation: (op) => ({ phase: at(s, op).phase, answered: unobserved, copy: unobserved }),
+      replica: (r) => ({ up: true, copy: toSpecCopy(s.replicas[replicas.indexOf(r)]) }),
+      operation: (op) => ({
+        phase: getOperation(s, op).phase,
+        answered: unobserved,
+        copy: unobserved,
+      }),
       messages: unobserved,
       history: {
         observed: (op) => ({
           client: unobserved,
           call: unobserved,
-          result: resultOf(operations, operations.indexOf(op), at(s, op)),
+          result: toSpecResult(operations, operations.indexOf(op), getOperation(s, op)),
           after: unobserved,
         }),
         written: unobserved,
@@ -161,7 +175,7 @@ export const mapping = ({
         if (type === "Query") return [{ action: "replicaAnswers", args }, "stutter"];
         const late = {
           action: "replicaStoresLate",
-          args: { r: replicas[r], m: copyOf(copy) },
+          args: { r: replicas[r], m: toSpecCopy(copy) },
         } as const;
         if (type === "Store") return [{ action: "replicaStores", args }, late, "stutter"];
         if (before.operations[op].phase === after.operations[op].phase) return "stutter";
@@ -174,7 +188,7 @@ export const mapping = ({
   };
 };
 
-const resultOf = <Op>(operations: readonly Op[], i: number, { phase, best }: Operation) => {
+const toSpecResult = <Op>(operations: readonly Op[], i: number, { phase, best }: Operation) => {
   if (phase !== "done") return { type: "None" } as const;
   if (WRITES.includes(i)) return { type: "Written" } as const;
   return { type: "Value", value: best.op === undefined ? null : operations[best.op] } as const;

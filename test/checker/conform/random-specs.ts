@@ -1,4 +1,4 @@
-// Small specs and implementations by chance, as tables: what follows from each state under each action.
+// Generates small random specs and implementations as transition tables.
 import fc from "fast-check";
 import {
   type ConformSystem,
@@ -10,20 +10,20 @@ import {
   unobserved,
 } from "../../../checker/index.ts";
 
-/** By action, by state: where it leads, and what colour each state is. */
+/** The colour of each state, and its successors as `actions[action][state]`. */
 export interface Tables {
   readonly colours: readonly number[];
   readonly actions: readonly (readonly (readonly number[])[])[];
 }
-export type WayHint = "stutter" | "anything" | readonly number[];
-/** An edge of an implementation, and the ways in which the spec may follow it, each some of its actions in order. */
+export type TableHint = "stutter" | "anything" | readonly number[];
+/** A step of an implementation, with the alternative sequences of spec actions that it maps to. */
 export interface ImplEdge {
   readonly to: number;
-  readonly ways: readonly WayHint[];
+  readonly hints: readonly TableHint[];
 }
 export interface Case {
   readonly spec: Tables;
-  /** By state: its colour, or that it cannot be seen. */
+  /** The colour of each state of the implementation, or undefined if it is unobserved. */
   readonly colours: readonly (number | undefined)[];
   readonly edges: readonly (readonly ImplEdge[])[];
   readonly hidden: readonly number[];
@@ -33,8 +33,8 @@ export interface Case {
 const COLOURS = ["red", "green", "blue"] as const;
 const NAMES = ["a", "b", "c"] as const;
 
-/** A spec whose actions go where its tables say; only the colour of its states is seen. */
-const tabled = ({ size, tables }: { size: number; tables: string }) => {
+/** Builds a spec from transition tables. Only the colour of a state is observed. */
+const tableSpec = ({ size, tables }: { size: number; tables: string }) => {
   const { colours, actions } = JSON.parse(tables) as Tables;
   const To = range(0, size - 1);
   const action = (i: number) => ({
@@ -58,11 +58,11 @@ const tabled = ({ size, tables }: { size: number; tables: string }) => {
     actions: { a: action(0), b: action(1), c: action(2) },
   });
 };
-type Tabled = ReturnType<typeof tabled>;
+type TableSpec = ReturnType<typeof tableSpec>;
 
-export const instanceOf = ({ spec: tables }: Case) =>
+export const buildInstance = ({ spec: tables }: Case) =>
   instance(
-    tabled,
+    tableSpec,
     { size: tables.colours.length, tables: JSON.stringify(tables) },
     { name: "random" },
   );
@@ -72,7 +72,7 @@ interface Edge {
   readonly args: ImplEdge;
 }
 
-export const systemOf = ({ edges }: Case): ConformSystem<number, Edge> => ({
+export const buildSystem = ({ edges }: Case): ConformSystem<number, Edge> => ({
   initial: () => [0],
   key: String,
   *successors(state) {
@@ -80,16 +80,20 @@ export const systemOf = ({ edges }: Case): ConformSystem<number, Edge> => ({
   },
 });
 
-export const mappingOf = ({ colours, hidden, maxHidden }: Case): Mapping<Tabled, number, Edge> => ({
+export const buildMapping = ({
+  colours,
+  hidden,
+  maxHidden,
+}: Case): Mapping<TableSpec, number, Edge> => ({
   view: (state) => ({
     at: unobserved,
     colour: colours[state] === undefined ? unobserved : COLOURS[colours[state]],
   }),
   actions: {
-    edge: ({ ways }) =>
-      ways.map((way) => {
-        if (way === "anything") return unobserved;
-        return way === "stutter" ? "stutter" : { inOrder: way.map((action) => NAMES[action]) };
+    edge: ({ hints }) =>
+      hints.map((hint) => {
+        if (hint === "anything") return unobserved;
+        return hint === "stutter" ? "stutter" : { inOrder: hint.map((action) => NAMES[action]) };
       }),
   },
   hidden: hidden.map((action) => NAMES[action]),
@@ -103,14 +107,14 @@ export const cases: fc.Arbitrary<Case> = fc
   .chain(({ size, states }) => {
     const targets = fc.uniqueArray(below(size), { maxLength: 3 });
     const colour = below(2);
-    const way = fc.oneof(
-      { weight: 1, arbitrary: fc.constant<WayHint>("stutter") },
-      { weight: 1, arbitrary: fc.constant<WayHint>("anything") },
+    const hint = fc.oneof(
+      { weight: 1, arbitrary: fc.constant<TableHint>("stutter") },
+      { weight: 1, arbitrary: fc.constant<TableHint>("anything") },
       { weight: 4, arbitrary: fc.array(below(3), { minLength: 1, maxLength: 2 }) },
     );
     const edge = fc.record({
       to: below(states),
-      ways: fc.array(way, { minLength: 1, maxLength: 2, size: "-1" }),
+      hints: fc.array(hint, { minLength: 1, maxLength: 2, size: "-1" }),
     });
     return fc.record({
       spec: fc.record({

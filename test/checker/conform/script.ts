@@ -1,29 +1,29 @@
-// Implementations of a single run, written down: how it looks, and what the mapping says was done.
+// Builds an implementation that has a single run, from its views and its mapped actions.
 import type { AnySpec, ConformSystem, Mapping, View } from "../../../checker/index.ts";
 import type { ActionsOf } from "../../../specs/language/instance.ts";
 import type { HiddenSteps, Hints } from "../../../specs/language/mapping.ts";
 
-interface Played<D extends AnySpec> {
-  /** What the implementation calls it. */
+interface ScriptedStep<D extends AnySpec> {
+  /** The name of the step in the implementation. */
   readonly action: string;
   readonly args?: object;
   readonly does: Hints<ActionsOf<D>>;
   readonly view: View<D["state"]>;
 }
 
-interface Happened {
+interface SystemStep {
   readonly action: string;
   readonly args: object;
 }
 
-/** A system that plays these steps, one after the other, and its mapping. */
+/** Returns a system that takes these steps in order, and its mapping. */
 export const script = <D extends AnySpec>(
   first: View<D["state"]>,
-  steps: readonly Played<D>[],
+  steps: readonly ScriptedStep<D>[],
   hidden: HiddenSteps<D> = {},
 ): {
-  readonly system: ConformSystem<number, Happened>;
-  readonly mapping: Mapping<D, number, Happened>;
+  readonly system: ConformSystem<number, SystemStep>;
+  readonly mapping: Mapping<D, number, SystemStep>;
 } => ({
   system: {
     initial: () => [0],

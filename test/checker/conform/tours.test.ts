@@ -9,12 +9,12 @@ import { expectGolden } from "../../golden.ts";
 
 type TwoPhase = typeof two.spec;
 
-test("every step of the instance is in some test", () => {
-  for (const [some, states, edges] of [
+test("the tours cover every edge of the state graph", () => {
+  for (const [target, states, edges] of [
     [two, 56, 153],
     [three, 288, 1_145],
   ] as const) {
-    const planned = tours(some);
+    const planned = tours(target);
     expect([planned.states, planned.edges]).toEqual([states, edges]);
     const taken = new Set<string>();
     for (const { initial, steps } of planned.tests) {
@@ -30,13 +30,13 @@ test("every step of the instance is in some test", () => {
   }
 });
 
-test("the same instance has the same tests", () => {
-  const named = () =>
+test("tours are deterministic", () => {
+  const listSteps = () =>
     tours(three).tests.map(({ steps }) => steps.map(({ name, args }) => [name, args]));
-  expect(named()).toEqual(named());
+  expect(listSteps()).toEqual(listSteps());
 });
 
-test("several initial states, and the instance's bounds", () => {
+test("tours start from every initial state within the instance's bounds", () => {
   const replicas = { replicas: 2, write: 1, read: 1, tolerated: 1, clients: [["write"]] } as const;
   const all = tours(instance(quorumRegister, replicas));
   expect(new Set(all.tests.map(({ initial }) => initial)).size).toBe(4);
@@ -49,11 +49,11 @@ test("several initial states, and the instance's bounds", () => {
   expect(up.edges).toBeLessThan(all.edges);
 });
 
-test("too many states are refused, not cut", () => {
+test("tours throws if the instance exceeds the state limit", () => {
   expect(() => tours(three, { states: 100 })).toThrow("more than 100 states");
 });
 
-/** Two-phase commit with variables of its own, which a test leads along. */
+/** The state of a small implementation of two-phase commit, which the tours drive. */
 class Cluster {
   phase: ("working" | "prepared" | "committed" | "aborted")[] = [];
   decision: "init" | "committed" | "aborted" = "init";
@@ -61,13 +61,13 @@ class Cluster {
   outcome: "Commit" | "Abort" | undefined;
 }
 interface Bug {
-  readonly forgets?: boolean;
+  readonly ignoresCommit?: boolean;
   readonly neverAborts?: boolean;
 }
 
-const driver = ({ forgets, neverAborts }: Bug = {}): Driver<TwoPhase> => {
+const createDriver = ({ ignoresCommit, neverAborts }: Bug = {}): Driver<TwoPhase> => {
   const RM = two.spec.state.rm.keys;
-  const at = (rm: (typeof RM.values)[number]) => RM.values.indexOf(rm);
+  const indexOf = (rm: (typeof RM.values)[number]) => RM.values.indexOf(rm);
   let cluster = new Cluster();
   return {
     start: () => {
@@ -76,13 +76,13 @@ const driver = ({ forgets, neverAborts }: Bug = {}): Driver<TwoPhase> => {
     },
     actions: {
       rmPrepare: ({ rm }) => {
-        cluster.phase[at(rm)] = "prepared";
+        cluster.phase[indexOf(rm)] = "prepared";
       },
       rmChooseToAbort: ({ rm }) => {
-        cluster.phase[at(rm)] = "aborted";
+        cluster.phase[indexOf(rm)] = "aborted";
       },
       tmReceivePrepared: ({ rm }) => {
-        cluster.votes = [...new Set([...cluster.votes, at(rm)])];
+        cluster.votes = [...new Set([...cluster.votes, indexOf(rm)])];
       },
       tmCommit: () => {
         cluster.decision = "committed";
@@ -95,17 +95,17 @@ const driver = ({ forgets, neverAborts }: Bug = {}): Driver<TwoPhase> => {
             cluster.outcome = "Abort";
           },
       rmReceiveCommit: ({ rm }) => {
-        // The bug: whoever is the second to hear of it does nothing.
-        if (forgets && cluster.phase.includes("committed")) return;
-        cluster.phase[at(rm)] = "committed";
+        // The bug: the second participant ignores the commit.
+        if (ignoresCommit && cluster.phase.includes("committed")) return;
+        cluster.phase[indexOf(rm)] = "committed";
       },
       rmReceiveAbort: ({ rm }) => {
         if (cluster.outcome !== "Abort") return "not offered";
-        cluster.phase[at(rm)] = "aborted";
+        cluster.phase[indexOf(rm)] = "aborted";
       },
     },
     view: () => ({
-      rm: (rm) => ({ state: cluster.phase[at(rm)] }),
+      rm: (rm) => ({ state: cluster.phase[indexOf(rm)] }),
       tm: { state: cluster.decision, prepared: cluster.votes.map((i) => RM.values[i]) },
       messages: {
         has: cluster.outcome ? [{ type: cluster.outcome }] : [],
@@ -115,8 +115,8 @@ const driver = ({ forgets, neverAborts }: Bug = {}): Driver<TwoPhase> => {
   };
 };
 
-test("an implementation that does as the spec says is led along every step", () => {
-  const result = replayTours(tours(two), driver());
+test("a correct implementation conforms on every edge", () => {
+  const result = replayTours(tours(two), createDriver());
   expect(result).toMatchObject({
     verdict: "conforms",
     edges: 153,
@@ -127,8 +127,8 @@ test("an implementation that does as the spec says is led along every step", () 
   });
 });
 
-test("what is not offered is counted by action and reason, and so is what lies behind it alone", () => {
-  const result = replayTours(tours(two), driver({ neverAborts: true }));
+test("edges that the driver does not offer, and those reachable only through them, are counted", () => {
+  const result = replayTours(tours(two), createDriver({ neverAborts: true }));
   expect(result).toMatchObject({
     verdict: "conforms",
     neverOffered: ["tmAbort", "rmReceiveAbort"],
@@ -144,31 +144,31 @@ test("what is not offered is counted by action and reason, and so is what lies b
   );
 });
 
-test("of what offers nothing, nothing is said", () => {
-  const mute = { ...driver(), start: () => "not offered" as const };
-  expect(replayTours(tours(two), mute)).toMatchObject({
+test("a driver that offers no initial state is inconclusive", () => {
+  const neverStarts = { ...createDriver(), start: () => "not offered" as const };
+  expect(replayTours(tours(two), neverStarts)).toMatchObject({
     verdict: "inconclusive",
     replayed: 0,
     tests: 0,
   });
 });
 
-test("a step that comes out otherwise is a divergence", () => {
-  const result = replayTours(tours(two), driver({ forgets: true }));
+test("a step that leads to a different state is a divergence", () => {
+  const result = replayTours(tours(two), createDriver({ ignoresCommit: true }));
   expect(result).toMatchObject({
     verdict: "diverges",
     divergence: { differences: [{ observed: "prepared", spec: "committed" }] },
   });
-  const around = { ...EMPTY_CONFORMANCE_CONTEXT, spec: two.spec };
+  const context = { ...EMPTY_CONFORMANCE_CONTEXT, spec: two.spec };
   expectGolden(
     "conform/tours-bug",
-    `${formatToursResult({ ...result, seconds: 0 }, around).join("\n")}\n`,
+    `${formatToursResult({ ...result, seconds: 0 }, context).join("\n")}\n`,
   );
 });
 
-test("a driver that lacks an action is refused", () => {
-  const { tmAbort: _, ...actions } = driver().actions;
-  const incomplete = { ...driver(), actions } as unknown as Driver<TwoPhase>;
+test("a driver that lacks an action is rejected", () => {
+  const { tmAbort: _, ...actions } = createDriver().actions;
+  const incomplete = { ...createDriver(), actions } as unknown as Driver<TwoPhase>;
   expect(() => replayTours(tours(two), incomplete)).toThrow(
     'the driver of two-phase-commit/2 has no action "tmAbort"; the actions are',
   );

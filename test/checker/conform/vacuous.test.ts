@@ -30,7 +30,7 @@ const lamp = instance(
   {},
 );
 // It rejects, so that a promise that is merely dropped fails the test run as an unhandled rejection.
-const late = async () => {
+const asyncCallback = async () => {
   throw new Error("too late");
 };
 const REJECTED = /returned (a promise|an async iterator), but it must be synchronous/;
@@ -48,10 +48,10 @@ describe("replayTours", () => {
   test("passes a correct driver", () => expect(replayWith({}).verdict).toBe("conforms"));
   test.each(
     Object.entries({
-      start: { start: late },
-      "an action": { actions: { flip: late } },
-      view: { view: late },
-      "a part of the view": { view: () => ({ bulb: late() }) },
+      start: { start: asyncCallback },
+      "an action": { actions: { flip: asyncCallback } },
+      view: { view: asyncCallback },
+      "a part of the view": { view: () => ({ bulb: asyncCallback() }) },
     }),
   )("rejects a promise from %s", (_, changes) =>
     expect(() => replayWith(changes)).toThrow(REJECTED),
@@ -74,14 +74,14 @@ const system = {
 const mapping = { view: (on: number) => ({ bulb: { on } }), actions: { press: () => "flip" } };
 const blind = { view: () => ({}), actions: { press: () => unobserved } };
 const ASYNC_SYSTEMS = {
-  initial: { initial: late },
-  "an initial state": { initial: () => [late()] },
-  successors: { successors: late },
+  initial: { initial: asyncCallback },
+  "an initial state": { initial: () => [asyncCallback()] },
+  successors: { successors: asyncCallback },
   "a generator of successors": { successors: async function* () {} },
-  key: { key: late },
+  key: { key: asyncCallback },
 };
 
-test.each(Object.entries({ ...ASYNC_SYSTEMS, beyond: { beyond: late } }))(
+test.each(Object.entries({ ...ASYNC_SYSTEMS, beyond: { beyond: asyncCallback } }))(
   "conforms rejects a promise from %s",
   (_, changes) =>
     expect(conforms(lamp, { ...system, ...changes } as never, mapping as never)).rejects.toThrow(
@@ -92,38 +92,40 @@ test.each(Object.entries({ ...ASYNC_SYSTEMS, beyond: { beyond: late } }))(
 test.each(
   Object.entries({
     ...ASYNC_SYSTEMS,
-    wrongState: { wrongState: late },
-    wrongStep: { wrongStep: late },
+    wrongState: { wrongState: asyncCallback },
+    wrongStep: { wrongStep: asyncCallback },
   }),
-)("explore rejects a promise from %s", (_, changes) =>
+)("exploreSystem rejects a promise from %s", (_, changes) =>
   expect(() => exploreSystem({ ...system, ...changes } as never, changes as never)).toThrow(
     REJECTED,
   ),
 );
 
-const watchOneStep = (given: object) => {
-  const watched = watchConformance(lamp, given as never);
-  watched.start(0);
-  watched.step({ action: "press", args: {} }, 1);
-  return watched.report();
+const watchOneStep = (usedMapping: object) => {
+  const watcher = watchConformance(lamp, usedMapping as never);
+  watcher.start(0);
+  watcher.step({ action: "press", args: {} }, 1);
+  return watcher.report();
 };
 
-test.each(Object.entries({ view: { view: late }, "an action": { actions: { press: late } } }))(
-  "a mapping whose %s returns a promise is rejected",
-  async (_, changes) => {
-    await expect(conforms(lamp, system, { ...mapping, ...changes } as never)).rejects.toThrow(
-      REJECTED,
-    );
-    expect(() => watchOneStep({ ...mapping, ...changes })).toThrow(REJECTED);
-  },
-);
+test.each(
+  Object.entries({
+    view: { view: asyncCallback },
+    "an action": { actions: { press: asyncCallback } },
+  }),
+)("a mapping whose %s returns a promise is rejected", async (_, changes) => {
+  await expect(conforms(lamp, system, { ...mapping, ...changes } as never)).rejects.toThrow(
+    REJECTED,
+  );
+  expect(() => watchOneStep({ ...mapping, ...changes })).toThrow(REJECTED);
+});
 
 test("a Matcher rejects promises", () => {
-  expect(() => new Matcher(lamp).start(late() as never)).toThrow(REJECTED);
+  expect(() => new Matcher(lamp).start(asyncCallback() as never)).toThrow(REJECTED);
   const matcher = new Matcher(lamp);
   matcher.start();
-  expect(() => matcher.step(late() as never)).toThrow(REJECTED);
-  expect(() => matcher.step({ does: "flip", after: late() as never })).toThrow(REJECTED);
+  expect(() => matcher.step(asyncCallback() as never)).toThrow(REJECTED);
+  expect(() => matcher.step({ does: "flip", after: asyncCallback() as never })).toThrow(REJECTED);
 });
 
 test("a mapping that shows nothing does not pass, and one that shows only actions or only state does", async () => {

@@ -14,17 +14,17 @@ import { EMPTY_CONFORMANCE_CONTEXT } from "../../../checker/report/context.ts";
 import { two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { expectGolden } from "../../golden.ts";
 import { lock, mapping, server } from "./example/lock.ts";
-import { light, repaired, seen } from "./light.ts";
+import { light, lightView, runWithRepair } from "./light.ts";
 
 const three = instance(lock, { clients: 3 });
-const around = { ...EMPTY_CONFORMANCE_CONTEXT, spec: three.spec };
+const context = { ...EMPTY_CONFORMANCE_CONTEXT, spec: three.spec };
 
-/** A run by chance of so many steps, told to a watch; the same seed, the same run. */
+/** Passes a random run of the lock server to a watcher. The seed is fixed. */
 const run = (steps: number, { bug = false, window = 50 } = {}) => {
   const system = server(3, bug);
-  const watched = watchConformance(three, mapping(three), { window });
+  const watcher = watchConformance(three, mapping(three), { window });
   let [state] = system.initial();
-  let outcome = watched.start(state);
+  let outcome = watcher.start(state);
   let seed = 7;
   let taken = 0;
   for (; taken < steps && outcome.verdict === "conforms"; taken++) {
@@ -32,20 +32,20 @@ const run = (steps: number, { bug = false, window = 50 } = {}) => {
     seed = (seed * 1_103_515_245 + 12_345) % 2 ** 31;
     const step = choices[Math.floor((seed / 2 ** 31) * choices.length)];
     state = step.state;
-    outcome = watched.step(step, state);
+    outcome = watcher.step(step, state);
   }
-  return { watched, outcome, taken };
+  return { watcher, outcome, taken };
 };
 
-test("a long run conforms, and says what it was held against", () => {
-  const { watched, taken } = run(20_000);
-  const report = watched.report();
+test("a long correct run conforms, and the report has its coverage", () => {
+  const { watcher, taken } = run(20_000);
+  const report = watcher.report();
   expect([report.outcome.verdict, report.steps, taken]).toEqual(["conforms", 20_000, 20_000]);
   expect(report).toMatchObject({ neverMatched: [], insensitive: [], specStates: 20 });
 });
 
-test("a divergence is told at once, with the last steps before it", () => {
-  const { watched, outcome, taken } = run(20_000, { bug: true, window: 3 });
+test("a divergence is reported immediately, with the last steps before it", () => {
+  const { watcher, outcome, taken } = run(20_000, { bug: true, window: 3 });
   expect(outcome).toMatchObject({ verdict: "diverges", divergence: { class: "guard-false" } });
   if (outcome.verdict === "conforms") return;
   const { omitted, run: kept } = outcome.divergence;
@@ -54,14 +54,14 @@ test("a divergence is told at once, with the last steps before it", () => {
   expect(kept.length).toBeLessThan(6);
   expectGolden(
     "conform/watch-bug",
-    `${formatRunReport(three.target, watched.report(), around).join("\n")}\n`,
+    `${formatRunReport(three.target, watcher.report(), context).join("\n")}\n`,
   );
-  // And it stays so.
+  // Later steps do not change the outcome.
   const [state] = server(3).initial();
-  expect(watched.step({ action: "ask", args: { type: "Ask", client: 0 } }, state)).toBe(outcome);
+  expect(watcher.step({ action: "ask", args: { type: "Ask", client: 0 } }, state)).toBe(outcome);
 });
 
-/** Two hands of a clock, of which one is seen. */
+/** A clock with two hands, of which only one is observed. */
 const clock = instance(
   ({ hours }: { hours: number }) =>
     spec({
@@ -81,27 +81,27 @@ const clock = instance(
   { hours: 400 },
 );
 
-test("what is not needed any more is forgotten, and the run goes on", () => {
+test("the follower evicts old states without losing track of the run", () => {
   const tracker = new Tracker(clock);
   const follower = new RunFollower(tracker, 5, 300);
-  const looks = (seen: number, unseen?: number) =>
+  const createView = (seen: number, unseen?: number) =>
     tracker.internView(unseen === undefined ? { seen } : { seen, unseen }, "the test");
   const step = (seen: number, unseen?: number) => {
     const does = tracker.parseHints("tick", "the test");
     return follower.follow({
       action: "tick",
       args: {},
-      observed: tracker.internStep(does, EMPTY_VIEW, looks(seen, unseen)),
+      observed: tracker.internStep(does, EMPTY_VIEW, createView(seen, unseen)),
     });
   };
-  follower.begin(looks(0));
-  let most = 0;
+  follower.begin(createView(0));
+  let peakSize = 0;
   for (let i = 1; i < 390; i++) {
-    // Now and then the other hand is seen, too: it can have moved by any number up to ten.
+    // The other hand is observed every ten steps, which narrows the candidates again.
     expect(step(i, i % 10 === 0 ? i / 2 : undefined).verdict).toBe("conforms");
-    most = Math.max(most, tracker.size);
+    peakSize = Math.max(peakSize, tracker.size);
   }
-  expect(most).toBeLessThan(330);
+  expect(peakSize).toBeLessThan(330);
   expect(tracker.states.visitedCount).toBeGreaterThan(1_000);
   expect(follower.candidates).toHaveLength(10);
   const outcome = step(7);
@@ -114,17 +114,19 @@ test("what is not needed any more is forgotten, and the run goes on", () => {
   expect(outcome.divergence.start).toEqual({ seen: outcome.divergence.omitted });
 });
 
-test("a hidden step that was possible only before it was needed is looked for in the window", () => {
-  const followed = (options: MatcherOptions<typeof light.spec>) => {
+test("an earlier hidden step is found only within the window, unless eager is set", () => {
+  const listVerdicts = (options: MatcherOptions<typeof light.spec>) => {
     const matcher = new Matcher(light, { hidden: ["fail"], maxHidden: 1, ...options });
-    matcher.start(seen("off"));
-    const verdicts = repaired.map(({ does, view }) => matcher.step({ does, after: view }).verdict);
+    matcher.start(lightView("off"));
+    const verdicts = runWithRepair.map(
+      ({ does, view }) => matcher.step({ does, after: view }).verdict,
+    );
     const report = matcher.report();
     const lines = formatRunReport(light.target, report, {
       ...EMPTY_CONFORMANCE_CONTEXT,
       spec: light.spec,
     });
-    // Whether the window is the reason is told.
+    // The report must say when the window may be the cause.
     expect(lines.some((line) => line.includes("with eager: true or a larger window"))).toBe(
       report.outcome.verdict === "diverges" && report.outcome.divergence.narrowed === true,
     );
@@ -132,15 +134,15 @@ test("a hidden step that was possible only before it was needed is looked for in
       ? [...verdicts.slice(0, -1), "narrowed"]
       : verdicts;
   };
-  const fits = repaired.map(() => "conforms");
-  const doesNot = [...fits.slice(1), "diverges"];
-  expect(followed({})).toEqual(fits);
-  expect(followed({ window: 1 })).toEqual([...fits.slice(1), "narrowed"]);
-  expect(followed({ window: 1, eager: true })).toEqual(fits);
-  expect(followed({ hidden: [] })).toEqual(doesNot);
+  const allConform = runWithRepair.map(() => "conforms");
+  const lastDiverges = [...allConform.slice(1), "diverges"];
+  expect(listVerdicts({})).toEqual(allConform);
+  expect(listVerdicts({ window: 1 })).toEqual([...allConform.slice(1), "narrowed"]);
+  expect(listVerdicts({ window: 1, eager: true })).toEqual(allConform);
+  expect(listVerdicts({ hidden: [] })).toEqual(lastDiverges);
 });
 
-test("where a hidden step that is looked for in the window breaks a promise, the step is told that broke it", () => {
+test("an invariant that an earlier hidden step breaks is reported at the step where it failed", () => {
   const leaky = instance(
     (_: { hours: number }) =>
       spec({
@@ -180,7 +182,7 @@ test("where a hidden step that is looked for in the window breaks a promise, the
   });
 });
 
-test("observations: any of several actions, with some of their arguments, before and after", () => {
+test("partial observations of actions, arguments and states narrow the candidates", () => {
   const [rm1, rm2] = two.spec.state.rm.keys.values;
   const matcher = new Matcher(two);
   const sizes: number[] = [];

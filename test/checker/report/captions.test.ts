@@ -21,9 +21,9 @@ import {
 } from "../../../specs/language/index.ts";
 import { withActions, withProcesses } from "./lost-update.ts";
 
-const loadPage = async (of: Instance<AnySpec>) => {
-  const [trace] = (await check(of)).violations;
-  const page = renderTracePage(trace, of, NO_SOURCES, "replay");
+const loadPage = async (target: Instance<AnySpec>) => {
+  const [trace] = (await check(target)).violations;
+  const page = renderTracePage(trace, target, NO_SOURCES, "replay");
   const data = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
   return { data, states: trace.steps.map(({ state }) => state) };
 };
@@ -31,9 +31,9 @@ const loadPage = async (of: Instance<AnySpec>) => {
 describe.each([
   ["actions", withActions],
   ["processes", withProcesses],
-] as const)("a lost update with %s", (_, of) => {
+] as const)("a lost update with %s", (_, target) => {
   test("has a column for each shared variable, with its value where it changes", async () => {
-    const { data, states } = await loadPage(of);
+    const { data, states } = await loadPage(target);
     expect(buildColumns(data, states)).toEqual([
       { name: "audit.writes", cells: [["0"], [], [], ["1"], ["2"]], reads: ["2"] },
       { name: "balance", cells: [["0"], [], [], ["1"], []], reads: ["1"] },
@@ -45,7 +45,7 @@ describe.each([
   });
 
   test("labels a dot with the step taken and its data, and not with the next step", async () => {
-    const { data, states } = await loadPage(of);
+    const { data, states } = await loadPage(target);
     expect(describeStep(data, states, 1, "client1")).toMatchObject({
       action: "read",
       args: [],
@@ -78,7 +78,7 @@ test("a map shows the entries that changed, and a large set the members", () => 
   ]);
 });
 
-test("a text that is cut short says so", () => {
+test("wrapLines ends a truncated text with an ellipsis", () => {
   expect(wrapLines(["one two three four"], 8, 2)).toEqual(["one two", " three …"]);
 });
 

@@ -2,14 +2,14 @@ import { expect, test } from "vitest";
 import { chooseColors, NO_COLORS } from "../../../checker/report/colors.ts";
 import { formatProgress } from "../../../checker/report/progress-text.ts";
 
-test("only a terminal that has not declined them sees colours", () => {
+test("colors are used only on a terminal, and not with NO_COLOR or TERM=dumb", () => {
   expect(chooseColors({ isTTY: true }, {}).good("verified")).toBe("\u001b[32mverified\u001b[39m");
   expect(chooseColors({}, { CI: "1", FORCE_COLOR: "1" })).toBe(NO_COLORS);
   expect(chooseColors({ isTTY: true }, { NO_COLOR: "1" })).toBe(NO_COLORS);
   expect(chooseColors({ isTTY: true }, { TERM: "dumb" })).toBe(NO_COLORS);
 });
 
-test("progress fits the terminal", () => {
+test("the progress line abbreviates its counts, and is cut to the terminal's width", () => {
   const progress = {
     states: 1_234_567,
     generated: 9_000_000,

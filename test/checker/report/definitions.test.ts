@@ -1,9 +1,9 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import { createDefinitionFinder } from "../../../checker/report/source/definitions.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 
 const SPEC = `import { ids } from "quorate";
 // agreement: of something else, and only in a comment
@@ -30,25 +30,24 @@ export const vote = () => spec({
 });
 `;
 
-describe("a property is found where it is written", () => {
-  let house: string;
+describe("the definition finder", () => {
+  let root: string;
   const write = (file: string, text: string) => {
-    mkdirSync(dirname(join(house, file)), { recursive: true });
-    writeFileSync(join(house, file), text);
-    return pathToFileURL(join(house, file)).href;
+    mkdirSync(dirname(join(root, file)), { recursive: true });
+    writeFileSync(join(root, file), text);
+    return pathToFileURL(join(root, file)).href;
   };
   beforeEach(() => {
-    house = mkdtempSync(join(tmpdir(), "quorate-source-"));
+    root = temporaryFolder();
     write("specs/vote.ts", SPEC);
   });
-  afterEach(() => rmSync(house, { recursive: true }));
 
-  test("in what the instances' module imports, as an entry of its section, with the comment above it", () => {
+  test("finds a property in an imported file, with its line and its comment", () => {
     const module = write(
       "specs/vote.instances.ts",
       `import { vote } from "./vote.ts";\nexport const agreement = "no property";\n`,
     );
-    const found = createDefinitionFinder(module, { name: "vote" }, house)("agreement");
+    const found = createDefinitionFinder(module, { name: "vote" }, root)("agreement");
     const line = SPEC.split("\n").findIndex((text) => text.includes("agreement: (s)")) + 1;
     expect(found?.at).toBe(`specs/vote.ts:${line}`);
     expect(found?.says).toBe("At most one value is chosen.");
@@ -62,16 +61,16 @@ describe("a property is found where it is written", () => {
     ]);
   });
 
-  test("whatever its name, and though it is only named", () => {
-    const find = createDefinitionFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
+  test("finds a quoted key and a shorthand property", () => {
+    const find = createDefinitionFinder(write("specs/vote.ts", SPEC), { name: "vote" }, root);
     expect(find("of words")?.text).toBe(
       `"of words": implies((s) => s.a, (s) => (s.b || s.c) && s.d)`,
     );
     expect(find("validity")?.text).toBe("validity");
   });
 
-  test("with predicates as they were before they were compiled", () => {
-    const find = createDefinitionFinder(write("specs/vote.ts", SPEC), { name: "vote" }, house);
+  test("recovers the source text of a compiled predicate", () => {
+    const find = createDefinitionFinder(write("specs/vote.ts", SPEC), { name: "vote" }, root);
     expect(
       find("agreement")?.original("value=>Ballot.some(ballot=>chosen(s,{value,ballot}))"),
     ).toBe("Ballot.some((ballot) => chosen(s, { value, ballot }))");
@@ -79,32 +78,32 @@ describe("a property is found where it is written", () => {
     expect(find("of words")?.original("s=>somethingElse")).toBeUndefined();
   });
 
-  test("also where the source says what is not null, of which nothing runs", () => {
+  test("recovers a predicate with non-null assertions, which the compiler removes", () => {
     const source =
       "const seen = (s) =>\n  Op.every((op) => !s.done || written(s, op.at(0)!.value!));\n";
     const find = createDefinitionFinder(
       write("specs/vote.ts", `${SPEC}${source}`),
       { name: "vote" },
-      house,
+      root,
     );
     expect(find("agreement")?.original("op=>!s.done||written(s,op.at(0).value)")).toBe(
       "!s.done || written(s, op.at(0)!.value!)",
     );
   });
 
-  test("in the source that a built module carries in its map", () => {
+  test("reads the source of a built module from its source map", () => {
     const module = write("dist/specs/vote.js", "export const vote = 1;\n");
     const map = { sources: ["../../specs/vote.ts"], sourcesContent: [SPEC] };
     write("dist/specs/vote.js.map", JSON.stringify(map));
-    rmSync(join(house, "specs/vote.ts"));
+    rmSync(join(root, "specs/vote.ts"));
     const instances = write("dist/specs/vote.instances.js", `import { vote } from "./vote.js";\n`);
-    expect(createDefinitionFinder(instances, { name: "vote" }, house)("chosen")?.at).toMatch(
+    expect(createDefinitionFinder(instances, { name: "vote" }, root)("chosen")?.at).toMatch(
       /^specs\/vote\.ts:\d+$/,
     );
     expect(readFileSync(new URL(module), "utf8")).not.toContain("chosen");
   });
 
-  test("first in the file that names the spec", () => {
+  test("prefers the file that declares the spec", () => {
     write(
       "specs/other.ts",
       `export const other = spec({ name: "other", invariants: {\n agreement: () => false } });\n`,
@@ -113,44 +112,44 @@ describe("a property is found where it is written", () => {
       "specs/all.ts",
       `import "./x.ts";\nimport { other } from "./other.ts";\nimport { vote } from "./vote.ts";\n`,
     );
-    expect(createDefinitionFinder(module, { name: "vote" }, house)("agreement")?.at).toContain(
+    expect(createDefinitionFinder(module, { name: "vote" }, root)("agreement")?.at).toContain(
       "vote.ts",
     );
-    expect(createDefinitionFinder(module, { name: "other" }, house)("agreement")?.at).toContain(
+    expect(createDefinitionFinder(module, { name: "other" }, root)("agreement")?.at).toContain(
       "other.ts:2",
     );
   });
 
-  test("and not in a mutant that changes it", () => {
+  test("ignores a mutant's version of an action", () => {
     const text = `import { vote } from "./vote.ts";\nmutant(one, "odd", { actions: { agreement: { effect: odd } } });\n`;
     const find = createDefinitionFinder(
       write("specs/mutants.ts", text),
       { name: "renamed" },
-      house,
+      root,
       ["actions"],
     );
     expect(find("agreement")?.at).toBe("specs/vote.ts:6");
   });
 
-  test("or not at all, and never with an exception", () => {
+  test("returns undefined for an unknown name, a missing file or a syntax error", () => {
     const module = write("specs/vote.ts", SPEC);
-    expect(createDefinitionFinder(module, { name: "vote" }, house)("nonsense")).toBeUndefined();
-    expect(createDefinitionFinder(undefined, { name: "vote" }, house)("agreement")).toBeUndefined();
+    expect(createDefinitionFinder(module, { name: "vote" }, root)("nonsense")).toBeUndefined();
+    expect(createDefinitionFinder(undefined, { name: "vote" }, root)("agreement")).toBeUndefined();
     expect(
-      createDefinitionFinder("file:///no/such/file.ts", { name: "vote" }, house)("agreement"),
+      createDefinitionFinder("file:///no/such/file.ts", { name: "vote" }, root)("agreement"),
     ).toBeUndefined();
     expect(
-      createDefinitionFinder("data:text/javascript,1", { name: "vote" }, house)("agreement"),
+      createDefinitionFinder("data:text/javascript,1", { name: "vote" }, root)("agreement"),
     ).toBeUndefined();
     expect(
       createDefinitionFinder(
         write("broken.ts", "invariants: { agreement: ((("),
         { name: "vote" },
-        house,
+        root,
       )("agreement")?.text,
     ).toBeUndefined();
     expect(
-      createDefinitionFinder(write("dir.ts/x", ""), { name: "a(b" }, house)("agree(ment"),
+      createDefinitionFinder(write("dir.ts/x", ""), { name: "a(b" }, root)("agree(ment"),
     ).toBeUndefined();
   });
 });

@@ -10,17 +10,17 @@ import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instan
 import { instance } from "../../../specs/language/index.ts";
 import { sending } from "./sending.ts";
 
-/** What somebody may call his nodes. */
-const ODD = 'é"</script>\\n\u0007&amp;<b> ';
-const odd = instance(sending, { node: ODD, messages: 3 });
+/** A node name with characters that each format must escape. */
+const SPECIAL_NAME = 'é"</script>\\n\u0007&amp;<b> ';
+const special = instance(sending, { node: SPECIAL_NAME, messages: 3 });
 let run: Trace;
-let oddRun: Trace;
+let specialRun: Trace;
 beforeAll(async () => {
   run = (await check(commitsEarly, { properties: ["consistent"] })).violations[0];
-  oddRun = (await check(odd, { properties: ["allArrive"] })).violations[0];
+  specialRun = (await check(special, { properties: ["allArrive"] })).violations[0];
 });
 
-test("json says who acted, and what became of each message", () => {
+test("the JSON export has the actor of each step and the history of each message", () => {
   const { steps, messages, property } = JSON.parse(exportTrace("json", run, commitsEarly));
   expect(property).toBe("consistent");
   expect(steps[4]).toMatchObject({ action: "tmCommit", by: "tm", state: expect.any(Object) });
@@ -29,24 +29,24 @@ test("json says who acted, and what became of each message", () => {
   );
 });
 
-test("Graphviz draws the run, and names stay text", async () => {
+test("Graphviz renders the DOT export, with names escaped", async () => {
   const viz = await graphviz();
   const drawn = viz.renderJSON(exportTrace("dot", run, commitsEarly)) as {
     objects: object[];
     edges: object[];
   };
   expect([drawn.objects.length, drawn.edges.length]).toEqual([6, 5]);
-  const svg = viz.renderString(exportTrace("dot", oddRun, odd), { format: "svg" });
-  // Twice: the node's own sign is an entity in SVG, too.
+  const svg = viz.renderString(exportTrace("dot", specialRun, special), { format: "svg" });
+  // The name's own &amp; is escaped once more in SVG.
   expect(svg).toContain("&lt;/script&gt;\\n\\u0007&amp;amp;&lt;b&gt;");
 });
 
-test("ShiViz finds an event with a clock in each pair of lines, and each clock follows from those before", () => {
+test("the ShiViz export matches ShiViz's pattern, and has consistent vector clocks", () => {
   for (const text of [
     exportTrace("shiviz", run, commitsEarly),
-    exportTrace("shiviz", oddRun, odd),
+    exportTrace("shiviz", specialRun, special),
   ]) {
-    // The expression that its page offers at first.
+    // This is ShiViz's default pattern.
     const events = [...text.matchAll(/(?<event>.*)\n(?<host>\S*) (?<clock>{.*})/g)].map(
       ({ groups }) => groups!,
     );
@@ -67,14 +67,14 @@ test("ShiViz finds an event with a clock in each pair of lines, and each clock f
   );
 });
 
-test("a run in the Informal Trace Format can be read again, whatever its names", () => {
-  for (const [trace, of] of [
+test("the ITF export can be imported again, even with special characters in names", () => {
+  for (const [trace, target] of [
     [run, commitsEarly],
-    [oddRun, odd],
+    [specialRun, special],
   ] as const) {
     const { steps } = importItfRun(
-      JSON.parse(exportTrace("itf", trace, of)),
-      buildModel(of, undefined, false),
+      JSON.parse(exportTrace("itf", trace, target)),
+      buildModel(target, undefined, false),
     );
     expect(steps).toEqual(trace.steps);
   }
@@ -104,7 +104,7 @@ const states = [
   },
 ];
 
-test("a run that Apalache wrote is read: types in names, variants, and steps that change nothing", () => {
+test("an ITF trace in Apalache's style is imported, with typed names, variants and stuttering", () => {
   const { steps } = importItfRun({ states }, buildModel(two, undefined, false));
   expect(steps.map(({ action, args }) => [action, args])).toEqual([
     ["init", {}],
@@ -113,9 +113,9 @@ test("a run that Apalache wrote is read: types in names, variants, and steps tha
   ]);
 });
 
-test("a run that the spec does not take is refused at its state", () => {
-  const read = (given: readonly object[]) => () =>
-    importItfRun({ states: given as never }, buildModel(two, undefined, false));
+test("an ITF trace that the spec does not allow is rejected with the index of the state", () => {
+  const read = (itfStates: readonly object[]) => () =>
+    importItfRun({ states: itfStates as never }, buildModel(two, undefined, false));
   expect(read([states[1]])).toThrow("state 0 is not an initial state of two-phase-commit/2.");
   expect(read([states[0], states[3]])).toThrow(
     "no step of two-phase-commit/2 leads from state 0 to state 1.",
@@ -128,11 +128,11 @@ test("a run that the spec does not take is refused at its state", () => {
   );
 });
 
-test("a TLA+ module holds the run as a behaviour", () => {
+test("the TLA+ export is a module with escaped ASCII strings", () => {
   expect(exportTrace("tla", run, commitsEarly)).toMatch(
     /^.*\n---- MODULE two_phase_commit_2 ----\n[\s\S]*\n====\n$/,
   );
-  const text = exportTrace("tla", oddRun, odd);
+  const text = exportTrace("tla", specialRun, special);
   // Strings are ASCII, in which only quotes and backslashes are escaped.
   expect(text).toMatch(/^[\n -~]*$/);
   expect(text).toContain(
@@ -140,13 +140,13 @@ test("a TLA+ module holds the run as a behaviour", () => {
   );
 });
 
-test("a printed run moves no cursor and colours nothing, whatever the names", async () => {
-  const of = instance(
+test("resultText escapes terminal control characters in names", async () => {
+  const target = instance(
     sending,
     { node: "\u001b[31mred\r\n\u202eodd", messages: 2 },
     { name: "\u001b[2Jname" },
   );
-  const text = resultText(await check(of, { properties: ["allArrive"] }));
+  const text = resultText(await check(target, { properties: ["allArrive"] }));
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what must not be there.
   expect(text).not.toMatch(/[\u0000-\u0009\u000b-\u001f\u202e]/);
   expect(text).toContain("\\u001b[31mred\\r\\n\\u202eodd1");

@@ -25,13 +25,13 @@ const killed: MutantResult = {
   states: 120,
   seconds: 0.04,
 };
-const { foundAfter: _, ...unseen } = {
+const { foundAfter: _, ...withoutTrace } = {
   ...killed,
   also: { expected: [], found: [] },
   mutant: "sends nothing",
 };
 const survived: MutantResult = {
-  ...unseen,
+  ...withoutTrace,
   verdict: "verified",
   killed: false,
   asPromised: false,
@@ -40,7 +40,10 @@ const survived: MutantResult = {
 
 const cases: [MutantStatus, MutantResult][] = [
   ["killed", killed],
-  ["killed", { ...unseen, target: "relay/12", breaks: "everyoneMet", verdict: "unwitnessed" }],
+  [
+    "killed",
+    { ...withoutTrace, target: "relay/12", breaks: "everyoneMet", verdict: "unwitnessed" },
+  ],
   ["survived", survived],
   [
     "differs",
@@ -76,7 +79,7 @@ const cases: [MutantStatus, MutantResult][] = [
   ["error", { ...survived, base: "error", message: "the base instance is not verified: error" }],
 ];
 
-test("a row for each, and below it what is not as promised", () => {
+test("the mutant report has a row for each mutant, and explains unexpected results", () => {
   const results = cases.map(([, result]) => result);
   const columns = measureColumns(results);
   const lines = [
@@ -86,7 +89,8 @@ test("a row for each, and below it what is not as promised", () => {
   expectGolden("report/mutants", `${lines.join("\n")}\n`);
 });
 
-describe("what became of it", () => {
-  for (const [i, [fate, result]] of cases.entries())
-    test(`${i + 1}: ${fate}`, () => expect(getMutantStatus(result)).toBe(fate));
+describe("getMutantStatus", () => {
+  for (const [i, [status, result]] of cases.entries())
+    test(`classifies case ${i + 1} as ${status}`, () =>
+      expect(getMutantStatus(result)).toBe(status));
 });

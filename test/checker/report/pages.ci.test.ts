@@ -41,12 +41,12 @@ const savePage = (name: string, text: string): string => {
 
 const MARKUP_NAME = '</script><img src=x onerror="alert(1)">\u0007\u202eשלום é ';
 const withMarkup = instance(sending, { node: MARKUP_NAME, messages: 2 });
-const findTrace = async (of: Instance<AnySpec>, property: string): Promise<Trace> =>
-  (await check(of, { properties: [property] })).violations[0];
+const findTrace = async (target: Instance<AnySpec>, property: string): Promise<Trace> =>
+  (await check(target, { properties: [property] })).violations[0];
 
 /** Chooses steps by a fixed rule, so that the trace is the same each time. */
-const buildLongTrace = (of: Instance<AnySpec>, steps: number): Trace => {
-  const walker = new Walker(buildModel(of, undefined, false), 0);
+const buildLongTrace = (target: Instance<AnySpec>, steps: number): Trace => {
+  const walker = new Walker(buildModel(target, undefined, false), 0);
   for (let i = 0; i < steps; i++) {
     const { possible } = walker.choices();
     walker.choose(possible[(i * 7919) % possible.length]);
@@ -129,12 +129,12 @@ describe("in Chromium", () => {
   });
 
   test("a run of 700 steps and 9 processes is drawn whole", async () => {
-    const of = instance(ring, { nodes: 9 });
+    const target = instance(ring, { nodes: 9 });
     const { page, problems } = await openPage(
       browser,
       savePage(
         "long.html",
-        renderTracePage(buildLongTrace(of, 700), of, NO_SOURCES, "quorate replay"),
+        renderTracePage(buildLongTrace(target, 700), target, NO_SOURCES, "quorate replay"),
       ),
     );
     expect(await page.locator("li[role=option]").count()).toBe(701);

@@ -16,7 +16,7 @@ import {
   unordered,
 } from "../../../specs/language/index.ts";
 
-/** What is wanted: one owner at a time. */
+/** The abstract spec: there is one owner at a time. */
 export const ownership = (constants: { nodes: number }) => {
   const Node = ids("node", constants.nodes);
   return spec({

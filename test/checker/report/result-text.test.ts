@@ -8,75 +8,75 @@ import { formatBriefResult, formatResult } from "../../../checker/report/result-
 import { createDefinitionFinder } from "../../../checker/report/source/definitions.ts";
 import { expectGolden } from "../../golden.ts";
 import { two } from "./relay.ts";
-import * as results from "./results.ts";
+import * as results from "./sample-results.ts";
 
-const top = fileURLToPath(new URL("../../../", import.meta.url));
+const root = fileURLToPath(new URL("../../../", import.meta.url));
 
-const around: ReportContext = {
+const context: ReportContext = {
   colors: NO_COLORS,
   spec: two.spec,
-  findDefinition: createDefinitionFinder(two.address?.module, two.spec, top),
+  findDefinition: createDefinitionFinder(two.address?.module, two.spec, root),
   getReplayCommand: () => "quorate replay .quorate/relay-2.trace.json",
 };
 
-describe("a result reads as its transcript", () => {
+describe("formatResult matches the golden file", () => {
   for (const [name, result] of Object.entries(results)) {
     test(name, () =>
-      expectGolden(`report/${name}`, `${formatResult(result, around).join("\n")}\n`),
+      expectGolden(`report/${name}`, `${formatResult(result, context).join("\n")}\n`),
     );
   }
 });
 
-test("nothing but the result is needed", () => {
+test("formatResult works without the spec", () => {
   expectGolden(
     "report/violated-without-spec",
     `${formatResult(results.violated, EMPTY_CONTEXT).join("\n")}\n`,
   );
 });
 
-test("what is recorded as broken is told in brief, without its run", () => {
-  expect(formatBriefResult(results.violatedAsRecorded, around)).toEqual([
+test("formatBriefResult omits the trace of an expected violation", () => {
+  expect(formatBriefResult(results.violatedAsRecorded, context)).toEqual([
     "relay/2",
     "  property  oneOwner",
     "  expected  violated; quorate check relay/2 shows the trace",
     formatLastLine(results.violatedAsRecorded, NO_COLORS),
   ]);
-  expect(formatBriefResult(results.verified, around)).toEqual(
-    formatResult(results.verified, around),
+  expect(formatBriefResult(results.verified, context)).toEqual(
+    formatResult(results.verified, context),
   );
 });
 
-test("a spec that promises nothing, or in which nothing must happen, is green with a word about it", () => {
+test("the report warns about a spec without properties or witnesses", () => {
   const { deadlock } = results.verified.properties;
   const bare = { ...results.verified, properties: { deadlock } };
-  const { invariants: _i, witnesses: _w, refines: _r, ...promisesNothing } = two.spec;
-  expect(formatResult(bare, { ...around, spec: promisesNothing }).slice(1, -1)).toEqual([
+  const { invariants: _i, witnesses: _w, refines: _r, ...withoutProperties } = two.spec;
+  expect(formatResult(bare, { ...context, spec: withoutProperties }).slice(1, -1)).toEqual([
     "  holds        no deadlock",
     "  no property  only deadlock freedom was checked; add an invariant",
     "  no witness   name a state to reach under `witnesses`, or a spec that does nothing also passes",
   ]);
 });
 
-test("of a deadlock it is told what the environment still can", () => {
+test("the report of a deadlock lists the environment actions that are still enabled", () => {
   const [trace] = results.deadlocked.violations;
   const environment = [{ action: "restart", args: { process: "node1" } }];
   const stuck = {
     ...results.deadlocked,
     violations: [{ ...trace, why: { because: [], environment } }],
   };
-  expect(formatResult(stuck, around)).toContain(
+  expect(formatResult(stuck, context)).toContain(
     "    only environment actions are enabled: restart(node1)",
   );
 });
 
 describe("the last line", () => {
-  test("greps as the contract has it", () => {
+  test("has the documented format", () => {
     expect(formatLastLine(results.verified, NO_COLORS)).toBe(
       "verified relay/2 states=288 generated=1146 depth=11 seconds=0.1",
     );
   });
 
-  test("says what was cut, and what was expected, after the counts", () => {
+  test("appends the number of cuts and the expected result", () => {
     const both = {
       ...results.violated,
       cut: { term: 2, log: 3 },
@@ -87,9 +87,9 @@ describe("the last line", () => {
     );
   });
 
-  test("is the last, whatever the verdict", () => {
+  test("ends the report for every verdict", () => {
     for (const result of Object.values(results))
-      expect(formatResult(result, around).at(-1)).toBe(formatLastLine(result, NO_COLORS));
+      expect(formatResult(result, context).at(-1)).toBe(formatLastLine(result, NO_COLORS));
   });
 
   const marked = {
@@ -98,7 +98,7 @@ describe("the last line", () => {
     bad: (text: string) => `!${text}`,
     unsure: (text: string) => `?${text}`,
   };
-  test("colours the verdict alone, by whether it is as recorded", () => {
+  test("colors the verdict by whether it was expected", () => {
     const colours = Object.fromEntries(
       Object.entries(results).map(([name, result]) => [
         name,
@@ -120,7 +120,7 @@ describe("the last line", () => {
   });
 });
 
-describe("a line of JSON", () => {
+describe("the JSON result", () => {
   const FIELDS = [
     "schema",
     "verdict",
@@ -144,21 +144,21 @@ describe("a line of JSON", () => {
     "mismatches",
   ];
 
-  test("has exactly the fields of the contract", () => {
+  test("has exactly the documented fields", () => {
     expect(Object.keys(JSON.parse(formatResultJson(results.verified)))).toEqual([
       ...FIELDS,
       ...MORE,
     ]);
-    const rare = {
+    const withOptionalFields = {
       ...results.verified,
       stateHash: "0f",
       mutant: "it jumps",
       stoppedBy: "time",
     } as const;
-    expect(JSON.parse(formatResultJson(rare))).toEqual(rare);
+    expect(JSON.parse(formatResultJson(withOptionalFields))).toEqual(withOptionalFields);
   });
 
-  test("is one line, and says counts that differ", () => {
+  test("is one line, and reports unexpected counts in its message", () => {
     const line = formatResultJson({ ...results.miscounted, message: "two\nlines" });
     expect(line).not.toContain("\n");
     expect(JSON.parse(line).message).toBe("two\nlines; expected states=289, found 288");

@@ -12,7 +12,7 @@ test("the graph of a small instance has every state and every step", async () =>
   const { states, generated, properties } = await check(two);
   expect(graph.states).toHaveLength(states);
   expect(graph.states.flatMap(({ steps }) => steps)).toHaveLength(generated - 1);
-  // The way that the states remember is a shortest one.
+  // Following the predecessors gives a shortest path.
   const depthOf = (at: number): number =>
     graph.states[at].before === undefined ? 1 : 1 + depthOf(graph.states[at].before!);
   const reached = graph.states.findIndex(({ witnesses }) => witnesses.includes("everyoneCommits"));
@@ -24,10 +24,10 @@ test("the graph of a small instance has every state and every step", async () =>
   expect(lines.every(({ points }) => points.length >= 2)).toBe(true);
 });
 
-test("a page of results says what was exercised, and names stay text", async () => {
-  const odd = instance(sending, { node: "</script><b>", messages: 1 });
+test("the results page has the coverage of each action, and escapes names", async () => {
+  const withMarkup = instance(sending, { node: "</script><b>", messages: 1 });
   const found = await Promise.all(
-    [two, odd].map(async (of) => ({ instance: of, result: await check(of) })),
+    [two, withMarkup].map(async (target) => ({ instance: target, result: await check(target) })),
   );
   const page = renderResultsPage(found, process.cwd());
   expect(page).not.toContain("<b>");

@@ -8,7 +8,7 @@ import {
   unordered,
 } from "../../../specs/language/index.ts";
 
-/** Nodes that pass messages round, and lose some: a spec whose runs can be as long as anybody likes. */
+/** Nodes that pass messages around a lossy ring. Its runs can be of any length. */
 export const ring = ({ nodes }: { nodes: number }) => {
   const Node = ids("node", nodes);
   const next = new Map(Node.values.map((node, i) => [node, Node.values[(i + 1) % nodes]]));

@@ -1,4 +1,4 @@
-// Messages from one node to another, of which one is received, one is lost, and the others stay on their way.
+// A spec whose counterexample has one received message, one lost one, and the rest in flight.
 import {
   ids,
   loses,

@@ -6,7 +6,7 @@ import { instance } from "../../../specs/language/index.ts";
 import { nine } from "../testing/lamp.ts";
 import { sending } from "./sending.ts";
 
-test("a run is drawn with who acted, and what was sent and received", async () => {
+test("a sequence diagram shows the actor of each step and the messages between them", async () => {
   const [run] = (await check(commitsEarly, { properties: ["consistent"] })).violations;
   expect(formatSequenceDiagram(run, commitsEarly)).toBe(`sequenceDiagram
   participant p0 as rm1
@@ -23,17 +23,17 @@ test("a run is drawn with who acted, and what was sent and received", async () =
 `);
 });
 
-test("a message that is lost or not received is drawn as such, and names stay text", async () => {
-  const of = instance(sending, { node: "end;#<b>", messages: 3 });
-  const [run] = (await check(of, { properties: ["allArrive"] })).violations;
-  const text = formatSequenceDiagram(run, of);
+test("a sequence diagram marks lost and undelivered messages, and escapes names", async () => {
+  const target = instance(sending, { node: "end;#<b>", messages: 3 });
+  const [run] = (await check(target, { properties: ["allArrive"] })).violations;
+  const text = formatSequenceDiagram(run, target);
   expect(text).toContain("participant p0 as end#59;#35;#60;b#62;1\n");
   expect(text.match(/^ {2}p0->>p1: /gm)).toHaveLength(1);
   expect(text.match(/^ {2}p0-xp1: .*\(lost\)$/gm)).toHaveLength(1);
   expect(text.match(/^ {2}p0--\)p1: .*\(not received\)$/gm)).toHaveLength(1);
 });
 
-test("a spec without processes is one participant", async () => {
+test("a spec without processes is drawn as one participant", async () => {
   const [run] = (await check(nine)).violations;
   expect(formatSequenceDiagram(run, nine)).toMatch(
     /^sequenceDiagram\n {2}participant p0 as lamp\n {2}Note over p0: 1 up\(\)\n/,

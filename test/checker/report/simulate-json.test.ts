@@ -3,22 +3,22 @@ import { formatSimulationJson } from "../../../checker/report/json-output.ts";
 import { simulate } from "../../../checker/simulate/simulate.ts";
 import { good } from "../cli/specs/counters.ts";
 
-test("one line, which says all", async () => {
-  const shown = await simulate(good, { seed: 1, run: 1, depth: 3 });
-  const { result, line } = formatSimulationJson(shown);
-  expect(result).toBe(shown);
-  expect(JSON.parse(line)).toEqual(shown);
+test("formatSimulationJson serializes the whole result", async () => {
+  const simulated = await simulate(good, { seed: 1, run: 1, depth: 3 });
+  const { result, line } = formatSimulationJson(simulated);
+  expect(result).toBe(simulated);
+  expect(JSON.parse(line)).toEqual(simulated);
 });
 
-test("of a run that no line of JSON can hold, that it is too long, and what to do", async () => {
-  const shown = await simulate(good, { seed: 1, run: 1, depth: 3 });
-  // As JSON.stringify ends where a text would be longer than the engine's longest.
+test("formatSimulationJson reports an error with advice if the run is too long to serialize", async () => {
+  const simulated = await simulate(good, { seed: 1, run: 1, depth: 3 });
+  // JSON.stringify throws this when its output exceeds the maximum length of a string.
   const toJSON = () => {
     throw new RangeError("Invalid string length");
   };
   const { result, line } = formatSimulationJson({
-    ...shown,
-    shown: { ...shown.shown!, toJSON } as never,
+    ...simulated,
+    shown: { ...simulated.shown!, toJSON } as never,
   });
   expect(result.verdict).toBe("error");
   expect(JSON.parse(line)).toMatchObject({

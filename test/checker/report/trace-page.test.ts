@@ -12,8 +12,8 @@ import { type AnySpec, type Instance, instance } from "../../../specs/language/i
 import { sticks } from "../testing/lamp.ts";
 import { sending } from "./sending.ts";
 
-const storyOf = (trace: Trace, of: Instance<AnySpec>): TraceEvents => {
-  const model = buildModel(of, undefined, false);
+const analyzeTrace = (trace: Trace, target: Instance<AnySpec>): TraceEvents => {
+  const model = buildModel(target, undefined, false);
   return new TraceEvents(
     model,
     findProcesses(trace.steps[0].state, getVariableShapes(model)),
@@ -21,13 +21,13 @@ const storyOf = (trace: Trace, of: Instance<AnySpec>): TraceEvents => {
   );
 };
 
-const runOf = async (of: Instance<AnySpec>, property: string): Promise<Trace> =>
-  (await check(of, { properties: [property] })).violations[0];
+const findTrace = async (target: Instance<AnySpec>, property: string): Promise<Trace> =>
+  (await check(target, { properties: [property] })).violations[0];
 
-test("who acted, and who sent and received what, is found in a run without addresses", async () => {
-  const story = storyOf(await runOf(commitsEarly, "consistent"), commitsEarly);
-  expect(story.steps.map(({ by }) => by)).toEqual([undefined, "rm1", "rm2", "tm", "tm", "rm1"]);
-  expect(story.messages).toEqual([
+test("TraceEvents infers actors, senders and receivers for messages without addresses", async () => {
+  const events = analyzeTrace(await findTrace(commitsEarly, "consistent"), commitsEarly);
+  expect(events.steps.map(({ by }) => by)).toEqual([undefined, "rm1", "rm2", "tm", "tm", "rm1"]);
+  expect(events.messages).toEqual([
     {
       value: { type: "Prepared", rm: "rm1" },
       in: "messages",
@@ -47,9 +47,9 @@ test("who acted, and who sent and received what, is found in a run without addre
   ]);
 });
 
-test("a message that is lost is told from one that is received", async () => {
-  const of = instance(sending, { node: "</script><b>", messages: 2 });
-  const { messages, steps } = storyOf(await runOf(of, "allArrive"), of);
+test("TraceEvents distinguishes a lost message from a received one", async () => {
+  const target = instance(sending, { node: "</script><b>", messages: 2 });
+  const { messages, steps } = analyzeTrace(await findTrace(target, "allArrive"), target);
   expect(messages.map(({ lost, received }) => [lost !== undefined, received.length])).toEqual(
     expect.arrayContaining([
       [true, 0],
@@ -59,16 +59,21 @@ test("a message that is lost is told from one that is received", async () => {
   expect(steps.filter(({ fault }) => fault === "loses")).toHaveLength(1);
 });
 
-test("names stay text, and the page loads nothing", async () => {
-  const of = instance(sending, { node: "</script><b>", messages: 2 });
-  const page = renderTracePage(await runOf(of, "allArrive"), of, NO_SOURCES, "quorate check <it>");
+test("the trace page escapes names, and loads no other resource", async () => {
+  const target = instance(sending, { node: "</script><b>", messages: 2 });
+  const page = renderTracePage(
+    await findTrace(target, "allArrive"),
+    target,
+    NO_SOURCES,
+    "quorate check <it>",
+  );
   expect(page.match(/<\/script>/g)).toHaveLength(2);
   expect(page).not.toContain("<b>");
   expect(page).toContain("default-src 'none'");
   expect(page.match(/(src|href)="/g)).toBeNull();
 });
 
-test("the source stands beside the run, with what refuses each action in a deadlock", async () => {
+test("the page of a deadlock has the source of the actions and the guards that disable them", async () => {
   const [trace] = (await check(sticks)).violations;
   const page = renderTracePage(trace, sticks, createPageSources(sticks, process.cwd()), "again");
   const { facts } = JSON.parse(/id="data">(.*?)<\/script>/s.exec(page)![1]);
@@ -84,7 +89,7 @@ test("the source stands beside the run, with what refuses each action in a deadl
   );
 });
 
-test("the text says what a step received, unless the action names it", async () => {
+test("resultText shows a received message that is not an argument of the action", async () => {
   const text = resultText(await check(commitsEarly, { properties: ["consistent"] }));
   expect(text).toContain(
     "  5  rmReceiveCommit(rm1)\n       received Commit from tm, sent in step 4\n       rm[rm1].state",

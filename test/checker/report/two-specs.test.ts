@@ -8,24 +8,24 @@ const base = { state: { x: range(0, 9) }, init: { x: 9 }, actions: { stay: { eff
 
 const first = spec({ name: "first", ...base, invariants: { low: (s) => s.x < 1 } });
 const second = spec({ name: "second", ...base, invariants: { low: (s) => s.x < 2 } });
-const namesake = spec({ name: "second", ...base, invariants: { low: (s) => s.x < 3 } });
+const sameName = spec({ name: "second", ...base, invariants: { low: (s) => s.x < 3 } });
 const computed = spec({
   name: ["com", "puted"].join(""),
   ...base,
   invariants: { low: (s) => s.x < 4 },
 });
-const heir = spec({ name: "heir", ...base, invariants: { ...second.invariants } });
+const inheriting = spec({ name: "heir", ...base, invariants: { ...second.invariants } });
 const shared = { low: (s: { readonly x: number }) => s.x < 5 };
 const spreading = spec({ name: "spreading", ...base, invariants: { ...shared } });
 
 test.for<[string, AnySpec, number]>([
   ["the first spec", first, 1],
   ["a later spec", second, 2],
-  ["a spec with the name of an earlier one", namesake, 3],
+  ["a spec with the name of an earlier one", sameName, 3],
   ["a spec with a computed name", computed, 4],
-  ["a spec that inherits it", heir, 2],
+  ["a spec that inherits it", inheriting, 2],
   ["a spec that takes it from a plain object", spreading, 5],
-])("the property of %s", async ([, checked, limit]) => {
+])("the report quotes the right property for %s", async ([, checked, limit]) => {
   const text = resultText(await check(instance(() => checked, {})));
   expect(text.match(/\(s\) => s\.x < \d/g)).toEqual([`(s) => s.x < ${limit}`]);
 });

@@ -79,7 +79,7 @@ test("fast-check shrinks a failure to a short run, and shows what differs", asyn
   expect(String(errorInstance)).toContain("balance: observed 1, but the spec has 0");
 });
 
-test("a step that is not offered, or an empty view, is no pass", async () => {
+test("driveTrace rejects a step that is not offered, and a view that observes nothing", async () => {
   const [trace] = fc.sample(traces(small), 1);
   const driver = createDriver(false);
   await expect(

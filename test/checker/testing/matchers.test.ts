@@ -4,7 +4,7 @@ import { assertHolds } from "../../../checker/testing/assertions.ts";
 import { commitsEarly, two } from "../../../specs/commit/two-phase-commit.instances.ts";
 import { nine, sticks, three } from "./lamp.ts";
 
-test("expect says of an instance whether it holds, and what it breaks", async () => {
+test("toHold and toBreak pass on the expected verdict, and otherwise fail with the report", async () => {
   await expect(two).toHold();
   await expect(three).not.toBreak("low");
   await expect(commitsEarly).toBreak("consistent");
@@ -17,7 +17,7 @@ test("expect says of an instance whether it holds, and what it breaks", async ()
   );
 });
 
-test("what was not decided is neither", async () => {
+test("an incomplete check or an unknown property fails a matcher, even with .not", async () => {
   for (const stopped of [expect(two).toHold({ states: 3 }), expect(two).not.toHold({ states: 3 })])
     await expect(stopped).rejects.toThrow(/^incomplete two-phase-commit\/2 /m);
   // @ts-expect-error: the spec has no such property.
@@ -26,7 +26,7 @@ test("what was not decided is neither", async () => {
   );
 });
 
-test("a failure stands at the line of the property", async () => {
+test("the stack of a failed assertHolds starts at the line of the property", async () => {
   const { stack } = await assertHolds(nine).then(
     () => new Error(),
     (error: Error) => error,

@@ -16,7 +16,7 @@ const run = {
   steps: [["rmChooseToAbort", { rm: "rm1" }], ["tmCommit"], ["rmReceiveCommit", { rm: "rm2" }]],
 } as const satisfies WrittenRun<typeof two.spec>;
 
-test("a run that a mistake allows is avoided without it", () => {
+test("assertBreaks passes only for the mutant, and assertAvoids only for the correct spec", () => {
   assertAvoids(two, run);
   assertBreaks(commitsUnasked, run);
   expect(() => assertAvoids(commitsUnasked, run)).toThrow(
@@ -30,7 +30,7 @@ test("a run that a mistake allows is avoided without it", () => {
   );
 });
 
-test("a renamed action does not pass for one that is refused", () => {
+test("assertAvoids rejects an unknown action instead of treating it as disabled", () => {
   // @ts-expect-error: the spec has no such action.
   expect(() => assertAvoids(two, { property: "consistent", steps: [["tmComit"]] })).toThrow(
     "did you mean tmCommit?",
@@ -39,16 +39,18 @@ test("a renamed action does not pass for one that is refused", () => {
 
 test.each([
   ["into a deadlock", sticks, "deadlock"],
-  ["that goes on for ever", instance(mutex, { processes: 2 }), "someoneEnters"],
-])("a run %s is taken, too", async (_, of, property) => {
-  const [trace] = (await check(of, { properties: [property] })).violations;
+  ["that loops forever", instance(mutex, { processes: 2 }), "someoneEnters"],
+])("assertBreaks accepts a run %s", async (_, target, property) => {
+  const [trace] = (await check(target, { properties: [property] })).violations;
   const steps = trace.steps.slice(1).map(({ action, args }) => [action, args] as const);
   const broken = { property, steps, ...(trace.loop !== undefined && { loop: trace.loop }) };
-  assertBreaks(of as Instance<AnySpec>, broken as never);
-  expect(() => assertBreaks(of as Instance<AnySpec>, { ...broken, steps: [] } as never)).toThrow();
+  assertBreaks(target as Instance<AnySpec>, broken as never);
+  expect(() =>
+    assertBreaks(target as Instance<AnySpec>, { ...broken, steps: [] } as never),
+  ).toThrow();
 });
 
-test("a saved run becomes a test file", async () => {
+test("formatTestFile turns a trace into a test file", async () => {
   const [trace] = (await check(commitsUnasked, { properties: ["consistent"] })).violations;
   expect(
     formatTestFile(

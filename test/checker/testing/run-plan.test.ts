@@ -17,9 +17,9 @@ test("a divergence is shrunk, names its rule, and is replayed from its code", as
   expect(verdict).toBe("diverges");
   expect(failed?.size.steps).toBeLessThan(failed?.shrunkFrom?.steps ?? 0);
   expect(failed?.size.faults).toBe(0);
-  const again = await runPlan(votesTwice, { replay: failed?.replay ?? "" });
-  expect(again.failed?.divergence).toEqual(failed?.divergence);
-  expect(planText(again)).toContain("is disabled: hasNotVoted");
+  const replayed = await runPlan(votesTwice, { replay: failed?.replay ?? "" });
+  expect(replayed.failed?.divergence).toEqual(failed?.divergence);
+  expect(planText(replayed)).toContain("is disabled: hasNotVoted");
   expect((await runPlan(right, { replay: failed?.replay ?? "" })).verdict).toBe("conforms");
 });
 

@@ -1,26 +1,18 @@
-// The test runners themselves, in a project that has Quorate installed.
+// Runs Vitest, Jest and node:test in a project that has Quorate installed.
+
 import { spawnSync } from "node:child_process";
-import {
-  copyFileSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
-import { tmpdir } from "node:os";
+import { copyFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, test } from "vitest";
 import { packageDist } from "../../package/dist.ts";
+import { temporaryFolder } from "../../support/temporary-folder.ts";
 import { ROOT } from "../cli/spawn-cli.ts";
 
-const cwd = mkdtempSync(join(tmpdir(), "quorate-runners-"));
+const cwd = temporaryFolder("suite");
 const command = join(cwd, "node_modules/quorate/dist/checker/cli/main.js");
-afterAll(() => rmSync(cwd, { recursive: true }));
 
 const run = (args: readonly string[], env = {}) => {
-  const around = {
+  const environment = {
     ...process.env,
     VITEST: undefined,
     NODE_TEST_CONTEXT: undefined,
@@ -29,7 +21,7 @@ const run = (args: readonly string[], env = {}) => {
   };
   const { status, stdout, stderr } = spawnSync(process.execPath, args, {
     cwd,
-    env: around,
+    env: environment,
     encoding: "utf8",
   });
   return { status, text: `${stdout}${stderr}` };
@@ -60,7 +52,7 @@ test("vitest shows a broken property at its line", () => {
   expect(text).toMatch(/❯ low lamp\.ts:12:5\n/);
 }, 120_000);
 
-test("jest takes the plain functions and the matchers", () => {
+test("Jest works with the assertions and the matchers", () => {
   writeFileSync(
     join(cwd, "commit.spec.js"),
     `import { assertHolds, assertKilled, specMatchers } from "quorate";
@@ -108,9 +100,9 @@ test.each([
       join(cwd, "lamp.ts"),
       lamp.replace("low: (s) => s.n <= 3", "low: (s) => s.n <= 9"),
     );
-    const mended = run(runnerArgs);
+    const fixed = run(runnerArgs);
     writeFileSync(join(cwd, "lamp.ts"), lamp);
-    expect(mended.status, mended.text).toBe(0);
+    expect(fixed.status, fixed.text).toBe(0);
   },
   120_000,
 );

@@ -7,12 +7,12 @@ import * as lamp from "./lamp.ts";
 
 const { harmless, nine, three, two, five, sticks } = lamp;
 
-// Registered here, as a user does it: these run, and pass.
+// These calls register real tests, as in a user's file.
 testSpecs({ two, five, sticks });
 testSpecs(Promise.resolve({ three }), { each: "property" });
 
-/** Runs the tests of a module, and says what became of each. */
-const outcomes = async (
+/** Runs the tests of a module, and returns "passes" or the error message for each. */
+const runSpecTests = async (
   module: object,
   options?: SpecTestOptions,
 ): Promise<Record<string, string>> => {
@@ -27,7 +27,7 @@ const outcomes = async (
 };
 
 test("each instance and each mutant is a test", async () => {
-  expect(await outcomes(lamp, { each: "instance" })).toEqual({
+  expect(await runSpecTests(lamp, { each: "instance" })).toEqual({
     "lamp/2 has the expected result": "passes",
     "lamp/3 has the expected result": "passes",
     "lamp/5 has the expected result": "passes",
@@ -38,8 +38,8 @@ test("each instance and each mutant is a test", async () => {
   });
 });
 
-test("each property is a test, and fails with a run of its own", async () => {
-  const all = await outcomes({ two, nine }, { all: true });
+test("each property is a test, and fails with its own counterexample", async () => {
+  const all = await runSpecTests({ two, nine }, { all: true });
   expect(all).toEqual({
     "lamp/2 low": "passes",
     "lamp/2 lower": "passes",
@@ -59,7 +59,7 @@ test("each property is a test, and fails with a run of its own", async () => {
   });
 });
 
-test("a test that takes too long says so", async () => {
+test("a test that exceeds its time limit fails with a message that names the limit", async () => {
   const big = () =>
     spec({
       name: "big",
@@ -71,7 +71,7 @@ test("a test that takes too long says so", async () => {
       },
       invariants: { small: (s) => s.a <= 3000 },
     });
-  const all = await outcomes({ big: instance(big, {}) }, { seconds: 0.01 });
+  const all = await runSpecTests({ big: instance(big, {}) }, { seconds: 0.01 });
   expect(all["big/only has the expected result"]).toMatch(
     /^big\/only: no result within 0.01 s\.[\s\S]*^incomplete big\/only /m,
   );
@@ -82,7 +82,7 @@ test.each([
   ["./lamp.ts", {}, "takes a module, not its path"],
   [{ two }, { seconds: 0 }, "seconds is 0; it must be above 0"],
   [{ two }, { each: "state" }, 'each is "state"; it must be "instance" or "property"'],
-])("bad input %# is refused", (module, options, message) => {
+])("buildSpecTests rejects invalid input (case %#)", (module, options, message) => {
   expect(() => buildSpecTests(module as object, options as SpecTestOptions)).toThrow(message);
 });
 

@@ -9,8 +9,8 @@ import { searchWithReference } from "../search-with-reference.ts";
 
 const states = (...numbers: readonly number[]) => numbers.map((n) => ({ n }));
 
-describe("a run of states", () => {
-  test("is retraced by the first steps in declared order", () => {
+describe("reconstructing a run from its states", () => {
+  test("chooses the first matching action in declaration order", () => {
     const { initial, steps } = reconstructRun(buildModel(counting(6)), states(0, 2, 1, 2));
     expect(initial).toEqual({ n: 0 });
     expect(steps.map(({ action, args, after }) => [action.name, args, after])).toEqual([
@@ -20,32 +20,32 @@ describe("a run of states", () => {
     ]);
   });
 
-  test("is retraced by steps that are allowed", () => {
-    const twice = () => ({
+  test("chooses an action that the bounds allow, or one that violates the given step property", () => {
+    const withDuplicateAction = () => ({
       ...counter({ most: 6 }),
       actions: { ...counter({ most: 6 }).actions, leap: counter({ most: 6 }).actions.up },
     });
-    const of = (allow: (name: string) => boolean) =>
+    const buildWith = (allow: (name: string) => boolean) =>
       buildModel(
         instance(
-          twice as typeof counter,
+          withDuplicateAction as typeof counter,
           { most: 6 },
           { allow: (_b, _a, { name }) => allow(name) },
         ),
       );
-    const first = (model: ReturnType<typeof of>, violated?: string) =>
+    const firstAction = (model: ReturnType<typeof buildWith>, violated?: string) =>
       reconstructRun(model, states(0, 1), violated).steps[0].action.name;
-    expect(first(of(() => true))).toBe("up");
-    expect(first(of((name) => name !== "up"))).toBe("leap");
+    expect(firstAction(buildWith(() => true))).toBe("up");
+    expect(firstAction(buildWith((name) => name !== "up"))).toBe("leap");
     expect(
-      first(
-        of(() => true),
+      firstAction(
+        buildWith(() => true),
         "upwards",
       ),
     ).toBe("leap");
   });
 
-  test("that no action takes is an error of ours", () => {
+  test("throws an internal error if the states are not a run of the spec", () => {
     expect(() => reconstructRun(buildModel(counting(6)), states(0, 3))).toThrow(
       "internal error in counter/6: no action connects two states of a run that was found.",
     );
@@ -54,29 +54,33 @@ describe("a run of states", () => {
     );
   });
 
-  test("that ends in no violation is no counterexample", () => {
-    const of = (kind: "invariant" | "step", property: string) => () =>
+  test("reports a nondeterministic property if the run does not end in a violation", () => {
+    const build = (kind: "invariant" | "step", property: string) => () =>
       buildTrace(buildModel(counting(6)), states(0, 1), { verdict: "violated", kind, property });
-    expect(of("step", "slow")).toThrow(
+    expect(build("step", "slow")).toThrow(
       "counter: slow returned both true and false for the same values at the end of a run.",
     );
-    expect(of("invariant", "small")).toThrow(
+    expect(build("invariant", "small")).toThrow(
       "counter: small returned both true and false for the same values",
     );
   });
 });
 
-describe("a trace", () => {
+describe("buildTrace", () => {
   const trace = (property: string, kind: "invariant" | "step" | "deadlock", most = 6) => {
-    const of = counting(most);
-    return buildTrace(buildModel(of, [property]), searchWithReference(of, [property]).runs[0], {
-      verdict: "violated",
-      kind,
-      property,
-    });
+    const target = counting(most);
+    return buildTrace(
+      buildModel(target, [property]),
+      searchWithReference(target, [property]).runs[0],
+      {
+        verdict: "violated",
+        kind,
+        property,
+      },
+    );
   };
 
-  test("is what a finding goes to show, as JSON", () => {
+  test("returns the steps and the explanation of a violation as JSON", () => {
     expect(trace("small", "invariant")).toEqual({
       schema: 1,
       target: "counter/6",
@@ -97,7 +101,7 @@ describe("a trace", () => {
     });
   });
 
-  test("of a step's property ends in the step that violates it", () => {
+  test("ends with the violating step, or in the deadlocked state", () => {
     expect(trace("upwards", "step").steps.map(({ action }) => action)).toEqual([
       "init",
       "up",
@@ -108,7 +112,7 @@ describe("a trace", () => {
       "up",
       "up",
     ]);
-    // What the environment can still do is no step of the protocol.
+    // An enabled environment action does not prevent a deadlock.
     expect(trace("deadlock", "deadlock", 3).why).toEqual({
       because: [],
       environment: [{ action: "down", args: {} }],
@@ -116,15 +120,15 @@ describe("a trace", () => {
     });
   });
 
-  test("says which module its instance is of, and which mistake", () => {
-    const of = {
+  test("records the module and the mutant of its instance", () => {
+    const target = {
       ...counting(6),
       address: { module: "file:///specs/counter.ts" },
       mutant: "it jumps",
     };
-    const [initial] = createTransitionSystem(buildModel(of)).initial();
+    const [initial] = createTransitionSystem(buildModel(target)).initial();
     expect(
-      buildTrace(buildModel(of), [initial], { verdict: "error", error: "it went wrong" }),
+      buildTrace(buildModel(target), [initial], { verdict: "error", error: "it went wrong" }),
     ).toMatchObject({
       module: "file:///specs/counter.ts",
       mutant: "it jumps",

@@ -51,10 +51,10 @@ const locked = () => {
 };
 
 test.each(["compiled", "reference"] as const)(
-  "a deadlock says what refuses each action, by the %s engine",
+  "the %s engine explains a deadlock by the condition that disables each action",
   async (engine) => {
-    const one = instance(locked, {});
-    const result = await check(one, { engine });
+    const target = instance(locked, {});
+    const result = await check(target, { engine });
     expect(result.violations[0].why).toEqual({
       because: [],
       environment: [{ action: "crash", args: { n: "node1" } }],
@@ -70,7 +70,7 @@ test.each(["compiled", "reference"] as const)(
         { action: "receive", choices: 0 },
       ],
     });
-    const lines = resultText(result, one).split("\n");
+    const lines = resultText(result, target).split("\n");
     const at = lines.indexOf("    each action is disabled by");
     expect(lines.slice(at - 1, at + 5)).toEqual([
       "    only environment actions are enabled: crash(node1)",

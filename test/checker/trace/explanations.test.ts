@@ -6,13 +6,13 @@ import { explain, ids, instance, listOf, spec } from "../../../specs/language/in
 
 const Node = ids("node", 2);
 
-test("a property that a helper explains says so below because", async () => {
-  let asked = 0;
+test("the text that a helper passes to explain appears in the report", async () => {
+  let calls = 0;
   const isFirst = (joined: readonly (typeof Node.values)[number][]) => {
     const stranger = joined.find((n) => n !== Node.values[0]);
     if (stranger !== undefined) {
       explain(() => {
-        asked++;
+        calls++;
         return `${Node.nameOf(stranger)} joined\nwithout leave`;
       });
     }
@@ -39,11 +39,11 @@ test("a property that a helper explains says so below because", async () => {
   const result = await check(joining, { keepGoing: true });
   expect(result.violations[0].why?.explanations).toEqual(["node2 joined\nwithout leave"]);
   expect(resultText(result)).toContain("    because\n      node2 joined\n      without leave\n");
-  // Not once while states were searched.
-  expect(asked).toBe(1);
+  // The callback ran for the report only, and never during the search.
+  expect(calls).toBe(1);
 });
 
-test("reasons are told once, without those that were given while one was found", () => {
+test("collectExplanations drops duplicates and nested explanations", () => {
   const holds = () => {
     explain(() => {
       explain(() => "inner");
@@ -56,7 +56,7 @@ test("reasons are told once, without those that were given while one was found",
   expect(collectExplanations(holds)).toEqual(["outer", "second"]);
 });
 
-test("a reason that cannot be given says why", () => {
+test("collectExplanations reports an error that a callback throws", () => {
   const explaining = () =>
     explain(() => {
       throw new TypeError("no such key");

@@ -1,4 +1,4 @@
-// Which part of a property is false, and for which values.
+// A report shows which subexpression of a property is false, and for which values.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
@@ -37,24 +37,25 @@ const parts = (constants: { readonly nodes: number }) => {
       },
     },
     invariants: {
-      sane: (s) => {
+      withHelper: (s) => {
         const ok = (n: (typeof Node.values)[number]) => !s.node[n].leader || s.node[n].votes.has(n);
         return Node.every(
           (n) => ok(n) && Node.every((m) => m === n || !s.node[m].leader || !s.node[n].leader),
         );
       },
-      flat: (s) =>
+      quantified: (s) =>
         Node.every(
           (n) =>
             s.node[n].term <= 2 &&
             (!s.node[n].leader || s.node[n].votes.has(n)) &&
             s.node[n].votes.size <= constants.nodes,
         ),
-      conj: (s) =>
+      conjunction: (s) =>
         !(s.node[Node.values[0]].leader && s.node[Node.values[1]].leader) &&
         s.node[Node.values[0]].term < constants.nodes,
-      whole: (s) => s.node[Node.values[0]].term < 1,
-      first: (s) => s.node[Node.values[0]].votes.size < 3 && s.node[Node.values[0]].term < 2,
+      comparison: (s) => s.node[Node.values[0]].term < 1,
+      firstConjunct: (s) =>
+        s.node[Node.values[0]].votes.size < 3 && s.node[Node.values[0]].term < 2,
     },
     terminal: () => true,
   });
@@ -63,14 +64,14 @@ const three = instance(parts, { nodes: 3 });
 
 test.each([
   [
-    "sane",
+    "withHelper",
     [
       "n = node1 fails ok(n)",
       "s.node[node1].leader is true, s.node[node1].votes is {node2, node3}",
     ],
   ],
   [
-    "flat",
+    "quantified",
     [
       "n = node1 fails !s.node[n].leader || s.node[n].votes.has(n)",
       "  where s.node[n].leader is true, s.node[n].votes is {node2, node3}",
@@ -78,24 +79,24 @@ test.each([
     ],
   ],
   [
-    "conj",
+    "conjunction",
     [
       "!(s.node[Node.values[0]].leader && s.node[Node.values[1]].leader) is false",
       "  where s.node[Node.values[0]].leader is true, s.node[Node.values[1]].leader is true",
       "s.node[node1].leader is true, s.node[node2].leader is true",
     ],
   ],
-  ["whole", ["s.node[Node.values[0]].term is 1", "s.node[node1].term is 1"]],
+  ["comparison", ["s.node[Node.values[0]].term is 1", "s.node[node1].term is 1"]],
   [
-    "first",
+    "firstConjunct",
     [
       "s.node[Node.values[0]].votes.size < 3 is false",
       "  where s.node[Node.values[0]].votes is {node1, node2, node3}",
       "s.node[node1].votes is {node1, node2, node3}",
     ],
   ],
-])("of %s", async (property, because) => {
+])("the report shows the false subexpression of the invariant %s", async (property, because) => {
   const text = resultText(await check(three, { properties: [property] }));
-  const [, told] = /^ {4}because\n((?: {6}.*\n)+)/m.exec(text) ?? [];
-  expect(told?.trimEnd().split("\n")).toEqual(because.map((line) => `      ${line}`));
+  const [, explanation] = /^ {4}because\n((?: {6}.*\n)+)/m.exec(text) ?? [];
+  expect(explanation?.trimEnd().split("\n")).toEqual(because.map((line) => `      ${line}`));
 });

@@ -24,11 +24,11 @@ import { formatAction } from "../../../checker/report/value-text.ts";
 import { type Itf, importItfRun } from "../../../checker/trace/itf-import.ts";
 import { decodeItfValue } from "../../../checker/trace/itf-values.ts";
 
-const read = (itf: Itf, of: Instance<AnySpec>) =>
-  importItfRun(itf, buildModel(of, undefined, false), formatAction);
+const read = (itf: Itf, target: Instance<AnySpec>) =>
+  importItfRun(itf, buildModel(target, undefined, false), formatAction);
 const Node = ids("n", 2);
 
-describe("a loop", () => {
+describe("the loop of an ITF trace", () => {
   const ring = (goal: number) =>
     instance(
       () =>
@@ -47,7 +47,7 @@ describe("a loop", () => {
         }),
       {},
     );
-  const statesOf = (...steps: [x: number, node?: string][]) =>
+  const buildStates = (...steps: [x: number, node?: string][]) =>
     steps.map(([x, n]) => ({ x, ...(n && { "#meta": { action: formatAction("turn", { n }) } }) }));
 
   test("survives export and import, with the arguments that make it fair", async () => {
@@ -65,13 +65,13 @@ describe("a loop", () => {
   });
 
   test("is closed if its last step is implicit, and skips stuttering", () => {
-    const trace = read({ states: statesOf([0], [0], [1, "n1"], [2, "n2"]), loop: 2 }, ring(3));
+    const trace = read({ states: buildStates([0], [0], [1, "n1"], [2, "n2"]), loop: 2 }, ring(3));
     expect(trace.steps.map(({ state }) => state.x)).toEqual([0, 1, 2, 1]);
     expect(trace).toMatchObject({ verdict: "violated", kind: "liveness", loop: 1 });
   });
 
-  test("that is unfair breaks nothing", () =>
-    expect(read({ states: statesOf([0], [1]), loop: 1 }, ring(3))).toMatchObject({
+  test("is not a violation if it is unfair", () =>
+    expect(read({ states: buildStates([0], [1]), loop: 1 }, ring(3))).toMatchObject({
       verdict: "incomplete",
       loop: 1,
     }));
@@ -80,8 +80,8 @@ describe("a loop", () => {
     [0, "no step of ring/only leads from state 2 to state 0."],
     [3, "loop is 3, but it must be the index of a state, from 0 to 2."],
     ["1", 'loop is "1"'],
-  ])("to %j is refused", (loop, message) =>
-    expect(() => read({ states: statesOf([0], [1], [2]), loop }, ring(3))).toThrow(message),
+  ])("is rejected if it returns to %j", (loop, message) =>
+    expect(() => read({ states: buildStates([0], [1], [2]), loop }, ring(3))).toThrow(message),
   );
 });
 
@@ -99,14 +99,14 @@ describe("variables of instantiated modules", () => {
       }),
     {},
   );
-  test("are found by their last name", () => {
+  test("are found by the last part of their name", () => {
     const states = [
       { "main::flag::up": false },
       { "main::flag::up": true, "mbt::actionTaken": "flag::force" },
     ];
     expect(read({ states }, flag).steps.map(({ action }) => action)).toEqual(["init", "force"]);
   });
-  test("are not guessed", () =>
+  test("are rejected if that name is ambiguous", () =>
     expect(() => read({ states: [{ "a::up": false, "b::up": false }] }, flag)).toThrow(
       "could be a::up or b::up",
     ));

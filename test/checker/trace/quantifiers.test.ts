@@ -35,34 +35,34 @@ const sample = () =>
     init: { role: "idle", votes: [], sent: [] },
     actions: { stay: { params: { term: range(0, 3) }, effect: () => undefined } },
   });
-const valueOf = createDomainValueEncoder(buildModel(instance(sample, {})));
-const because = (predicate: () => unknown) =>
-  explainQuantifiers(predicate, valueOf).map(({ quantifier, over, result, values }) => [
+const encodeValue = createDomainValueEncoder(buildModel(instance(sample, {})));
+const explain = (predicate: () => unknown) =>
+  explainQuantifiers(predicate, encodeValue).map(({ quantifier, over, result, values }) => [
     quantifier,
     over,
     result,
     values,
   ]);
 
-describe("the quantifiers that decided a predicate", () => {
-  test("are told with their values as JSON", () => {
+describe("explainQuantifiers", () => {
+  test("reports each quantifier with the values that decided it", () => {
     expect(
-      because(() => P.some((p) => String(p) === "1") && P.every((p) => String(p) !== "2")),
+      explain(() => P.some((p) => String(p) === "1") && P.every((p) => String(p) !== "2")),
     ).toEqual([
       ["some", "p", true, ["p2"]],
       ["every", "p", false, ["p3"]],
     ]);
-    expect(because(() => P.some(() => false))).toEqual([["some", "p", false, []]]);
-    expect(because(() => P.filter((p) => String(p) !== "0").length === 1)).toEqual([
+    expect(explain(() => P.some(() => false))).toEqual([["some", "p", false, []]]);
+    expect(explain(() => P.filter((p) => String(p) !== "0").length === 1)).toEqual([
       ["filter", "p", 2, ["p2", "p3"]],
     ]);
-    expect(because(() => range(0, 3).count((n) => n > 1) === 0)).toEqual([
+    expect(explain(() => range(0, 3).count((n) => n > 1) === 0)).toEqual([
       ["count", "range(0, 3)", 2, [2, 3]],
     ]);
   });
 
-  test("stand before those within, which are told for the deciding value alone", () => {
-    const found = because(() =>
+  test("reports an outer quantifier first, and an inner one only for the deciding value", () => {
+    const found = explain(() =>
       P.every((p) => P.every((q) => String(p) !== "1" || String(q) !== "2")),
     );
     expect(found).toEqual([
@@ -71,10 +71,10 @@ describe("the quantifiers that decided a predicate", () => {
     ]);
   });
 
-  test("are found within helpers, too", () => {
-    const isQuorum = (of: (p: (typeof P.values)[number]) => boolean) =>
-      P.count((p) => of(p)) * 2 > P.size;
-    const found = because(() =>
+  test("finds quantifiers inside helper functions", () => {
+    const isQuorum = (isMember: (p: (typeof P.values)[number]) => boolean) =>
+      P.count((p) => isMember(p)) * 2 > P.size;
+    const found = explain(() =>
       P.some((leader) => isQuorum((p) => String(p) >= String(leader)) && String(leader) === "1"),
     );
     expect(found).toEqual([
@@ -83,34 +83,34 @@ describe("the quantifiers that decided a predicate", () => {
     ]);
   });
 
-  test("name quorums, members of sets and messages as the domains do that they are of", () => {
+  test("formats quorums, set members and messages with the names of their ids", () => {
     const set = createPlainSet(asSchema(votes) as SetSchema, [{ p: 1, term: 2 }]);
     const messages = createPlainSent(
       asSchema(sent) as NetworkSchema,
       [{ type: "Vote", p: 2 }],
       "sent",
     );
-    expect(because(() => Quorum.some((quorum) => quorum.length === 3))).toEqual([
+    expect(explain(() => Quorum.some((quorum) => quorum.length === 3))).toEqual([
       ["some", "majorities(p)", true, [["p1", "p2", "p3"]]],
     ]);
-    expect(because(() => set.some((vote) => vote.term > 1))).toEqual([
+    expect(explain(() => set.some((vote) => vote.term > 1))).toEqual([
       ["some", "setOf(record)", true, [{ p: "p2", term: 2 }]],
     ]);
-    expect(because(() => messages.every((m) => m.p === 0))).toEqual([
+    expect(explain(() => messages.every((m) => m.p === 0))).toEqual([
       ["every", "sent", false, [{ type: "Vote", p: "p3" }]],
     ]);
   });
 
-  test("are given in their own words, in one line", () => {
-    const [first] = explainQuantifiers(() => P.every((p) => String(p) === "0"), valueOf);
+  test("quotes the predicate on one line", () => {
+    const [first] = explainQuantifiers(() => P.every((p) => String(p) === "0"), encodeValue);
     expect(first.predicate).toMatch(/^\(?p\)? => String\(p\) === "0"$/);
   });
 
-  test("are told as far as they went when the predicate fails", () => {
+  test("reports the quantifiers that finished before the predicate threw", () => {
     const failing = () => {
       P.some(() => true);
       throw new Error("too far");
     };
-    expect(because(failing)).toEqual([["some", "p", true, ["p1"]]]);
+    expect(explain(failing)).toEqual([["some", "p", true, ["p1"]]]);
   });
 });

@@ -61,7 +61,7 @@ const explain = async (property: string) => {
   return { because: because.replace(/^ {6}/gm, "").trimEnd(), why: result.violations[0].why };
 };
 
-test("because shows the plain values next to a quantifier", async () => {
+test("an explanation shows the values that were read inside and outside a quantifier", async () => {
   const { because, why } = await explain("credited");
   expect(because).toContain("s.balance is 0, s.keys[event1] is true, s.keys[event2] is false");
   expect(why?.reads).toEqual([
@@ -82,7 +82,7 @@ test.each([
   ["premise", "s.seen is {event1}"],
   ["whole", "s.row[event1].version is 1, s.row[event2].version is 0"],
   ["frozen", "before.seen is {}, after.seen is {event1}"],
-])("because shows what %s read, and nothing else", async (property, expected) => {
+])("the explanation of %s shows only the values that it read", async (property, expected) => {
   const { because } = await explain(property);
   expect(because).toContain(expected);
   expect(because).not.toMatch(/unread|keys/);

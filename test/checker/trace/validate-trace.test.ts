@@ -1,4 +1,4 @@
-// A trace from a file may be cut short or edited by hand: whatever it has become, it can be read and printed, or is refused in words.
+// A trace file may be truncated or edited. It must then either replay or give a clear error.
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
@@ -11,29 +11,31 @@ import * as twoPhaseCommit from "../../../specs/commit/two-phase-commit.instance
 import type { AnySpec, Instance } from "../../../specs/language/index.ts";
 import { counting } from "../counter.ts";
 
-const found = async (of: Instance<AnySpec>): Promise<readonly [Instance<AnySpec>, Trace]> => {
-  const { violations } = await check(of);
-  return [of, JSON.parse(JSON.stringify(violations[0]))];
+const findTrace = async (
+  target: Instance<AnySpec>,
+): Promise<readonly [Instance<AnySpec>, Trace]> => {
+  const { violations } = await check(target);
+  return [target, JSON.parse(JSON.stringify(violations[0]))];
 };
 const traces = await Promise.all([
-  found(twoPhaseCommit.commitsEarly),
-  found(counting(6)),
-  found(counting(3, { outOfReach: ["three"] })),
-  found(counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) })),
+  findTrace(twoPhaseCommit.commitsEarly),
+  findTrace(counting(6)),
+  findTrace(counting(3, { outOfReach: ["three"] })),
+  findTrace(counting(6, { within: (s) => (s.n === 3 ? (undefined as never) : true) })),
 ]);
 
-describe("a trace as it was saved", () => {
-  test.for(traces.map(([of, trace]) => [of.target, of, trace] as const))(
-    "of %s",
-    ([, of, trace]) => {
+describe("an unchanged trace", () => {
+  test.for(traces.map(([target, trace]) => [target.target, target, trace] as const))(
+    "of %s is valid and replays",
+    ([, target, trace]) => {
       expect(findFormatError(trace)).toBeUndefined();
-      expect(replay(trace, of)).toMatchObject({ confirmed: true });
+      expect(replay(trace, target)).toMatchObject({ confirmed: true });
     },
   );
 });
 
-describe("a trace that was changed", () => {
-  const [[of, trace]] = traces;
+describe("an edited trace", () => {
+  const [[target, trace]] = traces;
   const step = trace.steps[1];
   test.for<[string, object, { message: string; step?: number }]>([
     [
@@ -42,23 +44,19 @@ describe("a trace that was changed", () => {
       { message: "the trace's field target is missing or invalid." },
     ],
     [
-      "a kind that there is not",
+      "an unknown kind",
       { kind: "sort" },
       { message: "the trace's field kind is missing or invalid." },
     ],
     [
-      "reasons that are none",
+      "an invalid explanation",
       { why: { because: [null] } },
       { message: "the trace's field why is missing or invalid." },
     ],
     ["no steps", { steps: [] }, { message: "the trace has no steps." }],
+    ["no init step", { steps: [step] }, { message: "the first step must be init.", step: 0 }],
     [
-      "a beginning that is none",
-      { steps: [step] },
-      { message: "the first step must be init.", step: 0 },
-    ],
-    [
-      "a round back to nowhere",
+      "an invalid loop index",
       { loop: "length" },
       { message: "the trace's loop must be the index of one of its steps." },
     ],
@@ -69,23 +67,26 @@ describe("a trace that was changed", () => {
         { message: "a step must have the fields action, args and state.", step: 1 },
       ],
     ),
-  ])("%s", ([, change, wrong]) => {
+  ])("is rejected if it has %s", ([, change, expected]) => {
     const changed = { ...trace, ...change } as Trace;
-    expect(findFormatError(changed)).toEqual(wrong);
-    const { confirmed, message } = replay(changed, of);
+    expect(findFormatError(changed)).toEqual(expected);
+    const { confirmed, message } = replay(changed, target);
     expect({ confirmed, message }).toEqual({
       confirmed: false,
-      message: wrong.step === undefined ? wrong.message : `step ${wrong.step}: ${wrong.message}`,
+      message:
+        expected.step === undefined
+          ? expected.message
+          : `step ${expected.step}: ${expected.message}`,
     });
   });
 
-  test("anywhere, and to anything", () => {
-    const around = {
+  test("never causes an internal error, whichever value is replaced", () => {
+    const context = {
       colors: { good: String, bad: String, unsure: String },
       findDefinition: () => undefined,
       getReplayCommand: () => undefined,
     };
-    const odd = fc.constantFrom<Untyped>(
+    const replacements = fc.constantFrom<Untyped>(
       undefined,
       null,
       0,
@@ -103,17 +104,18 @@ describe("a trace that was changed", () => {
       fc.property(
         fc.nat(traces.length - 1),
         fc.array(fc.nat(50), { maxLength: 6 }),
-        odd,
+        replacements,
         (which, path, value) => {
-          const [of, saved] = traces[which];
-          const changed = edited(saved, path, value);
-          const result = replay(changed, of);
+          const [target, saved] = traces[which];
+          const changed = replaceAt(saved, path, value);
+          const result = replay(changed, target);
           expect(result.message).not.toMatch(
             /Cannot|not a function|not iterable|is not an(?! initial state)/,
           );
           if (findFormatError(changed) === undefined)
             expect(
-              formatReplayResult(changed, result, { ...around, spec: of.spec } as Untyped).length,
+              formatReplayResult(changed, result, { ...context, spec: target.spec } as Untyped)
+                .length,
             ).toBeGreaterThan(2);
         },
       ),
@@ -122,13 +124,17 @@ describe("a trace that was changed", () => {
   });
 });
 
-/** The value with another in the place to which the path leads. */
-const edited = (value: Untyped, [at, ...rest]: readonly number[], instead: Untyped): Untyped => {
-  if (at === undefined || typeof value !== "object" || value === null) return instead;
+/** Returns a copy in which the value at the path is replaced. Each number selects a key. */
+const replaceAt = (
+  value: Untyped,
+  [at, ...rest]: readonly number[],
+  replacement: Untyped,
+): Untyped => {
+  if (at === undefined || typeof value !== "object" || value === null) return replacement;
   const keys = Object.keys(value);
-  if (keys.length === 0) return instead;
+  if (keys.length === 0) return replacement;
   const copy = structuredClone(value);
   const key = keys[at % keys.length];
-  copy[key] = edited(value[key], rest, instead);
+  copy[key] = replaceAt(value[key], rest, replacement);
   return copy;
 };

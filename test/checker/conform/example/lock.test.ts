@@ -7,7 +7,7 @@ import { expectGolden } from "../../../golden.ts";
 import { lock, mapping, server } from "./lock.ts";
 
 const three = instancesOf(new URL("lock.ts", import.meta.url).href)(lock, { clients: 3 });
-const around = {
+const context = {
   ...EMPTY_CONFORMANCE_CONTEXT,
   spec: three.spec,
   findOriginal: createOriginalTextFinder(three.address?.module),
@@ -17,12 +17,12 @@ for (const [name, bug] of [
   ["lock", false],
   ["lock-bug", true],
 ] as const) {
-  test(`${name} reads as its transcript`, async () => {
+  test(`the report for ${name} matches its golden file`, async () => {
     const result = await conforms(three, server(3, bug), mapping(three));
     expect(result.verdict).toBe(bug ? "diverges" : "conforms");
     expectGolden(
       `conform/${name}`,
-      `${formatConformResult({ ...result, seconds: 0 }, around).join("\n")}\n`,
+      `${formatConformResult({ ...result, seconds: 0 }, context).join("\n")}\n`,
     );
   });
 }
@@ -33,8 +33,8 @@ test("the server conforms for other numbers of clients", async () => {
     [2, 36],
     [4, 992],
   ]) {
-    const some = instancesOf(undefined)(lock, { clients });
-    const result = await conforms(some, server(clients), mapping(some));
+    const target = instancesOf(undefined)(lock, { clients });
+    const result = await conforms(target, server(clients), mapping(target));
     expect(result).toMatchObject({
       verdict: "conforms",
       states,

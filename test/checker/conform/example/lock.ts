@@ -1,8 +1,9 @@
-// A protocol of one's own, held to a spec: what a lock promises, a server that keeps it, and how the one is seen in the other.
+// An example of conformance checking: the spec of a lock, a lock server, and the mapping between
+// them.
 import type { TransitionSystem } from "../../../../checker/index.ts";
 import { type Instance, ids, type Mapping, mapOf, oneOf, spec } from "../../../../checker/index.ts";
 
-/** Whoever asked may get the lock, one at a time. */
+/** Any waiting client may get the lock, one at a time. */
 export const lock = (constants: { clients: number }) => {
   const Client = ids("client", constants.clients);
   return spec({
@@ -41,13 +42,16 @@ export const lock = (constants: { clients: number }) => {
 type Message = { readonly type: "Ask" | "Grant" | "Release"; readonly client: number };
 interface State {
   readonly clients: readonly ("idle" | "waiting" | "holding")[];
-  /** The server's: whom it has granted the lock, and who is next. */
+  /** The client to which the server has granted the lock. */
   readonly granted: number | undefined;
   readonly queue: readonly number[];
   readonly network: readonly Message[];
 }
 
-/** The implementation: clients and a server that talk over a network which reorders. With the bug it forgets to look. */
+/**
+ * Clients and a server on a network that reorders. With `bug`, the server grants a lock that is
+ * already held.
+ */
 export const server = (clients: number, bug = false): TransitionSystem<State, Message> => ({
   initial: () => [
     { clients: Array(clients).fill("idle"), granted: undefined, queue: [], network: [] },
@@ -57,12 +61,12 @@ export const server = (clients: number, bug = false): TransitionSystem<State, Me
   *successors(state) {
     for (const [client, phase] of state.clients.entries()) {
       const send = (type: Message["type"]) => [...state.network, { type, client }];
-      const as = (now: State["clients"][number]) => state.clients.with(client, now);
+      const withPhase = (now: State["clients"][number]) => state.clients.with(client, now);
       const step = (action: string, type: Message["type"], now: State["clients"][number]) => {
         return {
           action,
           args: { type, client },
-          state: { ...state, clients: as(now), network: send(type) },
+          state: { ...state, clients: withPhase(now), network: send(type) },
         };
       };
       if (phase === "idle") yield step("ask", "Ask", "waiting");
@@ -72,13 +76,13 @@ export const server = (clients: number, bug = false): TransitionSystem<State, Me
       yield {
         action: "deliver",
         args: message,
-        state: received({ ...state, network: state.network.toSpliced(i, 1) }, message, bug),
+        state: receive({ ...state, network: state.network.toSpliced(i, 1) }, message, bug),
       };
     }
   },
 });
 
-const received = (state: State, { type, client }: Message, bug: boolean): State => {
+const receive = (state: State, { type, client }: Message, bug: boolean): State => {
   if (type === "Grant") return { ...state, clients: state.clients.with(client, "holding") };
   const queue = type === "Ask" ? [...state.queue, client] : state.queue;
   const granted = type === "Release" ? undefined : state.granted;
@@ -94,7 +98,7 @@ const received = (state: State, { type, client }: Message, bug: boolean): State 
 
 type Lock = ReturnType<typeof lock>;
 
-/** How the server is seen by the spec: its states, and which of its steps is which action. */
+/** Maps the implementation's states and steps to those of the spec. */
 export const mapping = ({
   spec: { state },
 }: Instance<Lock>): Mapping<Lock, State, { action: string; args: Message }> => {

@@ -1,15 +1,16 @@
 // Both traces were recorded from etcd's raft v3.7.0, built with the tag with_tla. The nodes ran in
 // one process, over a network that reorders and loses messages. In the second trace, nodes also
 // join, leave and crash, sometimes before their last writes reach the disk.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { checkEtcdFile } from "../../../../checker/conform/logs/etcd-raft.ts";
 import type { EtcdEvent, EtcdMessage } from "../../../../checker/conform/logs/etcd-trace.ts";
 import { raftDisk } from "../../../../specs/consensus/raft-disk.ts";
 import { isLarge } from "../../../large.ts";
 import { expectCoverage } from "../../../spec-coverage.ts";
+import { temporaryFolder } from "../../../support/temporary-folder.ts";
 
 const readTrace = (name: string): readonly EtcdEvent[] =>
   readFileSync(new URL(name, import.meta.url), "utf8")
@@ -17,11 +18,10 @@ const readTrace = (name: string): readonly EtcdEvent[] =>
     .split("\n")
     .map((line) => JSON.parse(line).event);
 
-const fixed = readTrace("etcd-raft.ndjson");
-const changing = readTrace("etcd-raft-membership.ndjson");
+const fixedMembership = readTrace("etcd-raft.ndjson");
+const changingMembership = readTrace("etcd-raft-membership.ndjson");
 
-const folder = mkdtempSync(join(tmpdir(), "quorate-etcd-"));
-afterAll(() => rmSync(folder, { recursive: true }));
+const folder = temporaryFolder("suite");
 
 const check = (events: readonly object[]) => {
   const lines = events.map((event) => JSON.stringify({ tag: "trace", event }));
@@ -32,22 +32,22 @@ const check = (events: readonly object[]) => {
 const follow = async (events: readonly object[]) => (await check(events)).result;
 
 const findEvent = (name: string, from = 0) =>
-  changing.findIndex((event, at) => at >= from && event.name === name);
+  changingMembership.findIndex((event, at) => at >= from && event.name === name);
 
 test("etcd follows the spec through two elections and many lost messages", async () => {
-  expect(await follow(fixed)).toMatchObject({
+  expect(await follow(fixedMembership)).toMatchObject({
     verdict: "conforms",
     target: "raft/etcd-3",
-    steps: fixed.length,
+    steps: fixedMembership.length,
     actions: { becomeLeader: { matched: 2 } },
   });
 });
 
 test("etcd follows the spec through membership changes and crashes", async () => {
-  const { instance, result } = await check(changing);
+  const { instance, result } = await check(changingMembership);
   expect(result).toMatchObject({
     verdict: "conforms",
-    steps: changing.length,
+    steps: changingMembership.length,
     actions: {
       becomeLeader: { matched: 3 },
       changeVoters: { matched: 4 },
@@ -81,11 +81,11 @@ test("a changed term, vote or commit index is found at its line", {
   const restarting = new Set<string>();
   const missed: string[] = [];
   let count = 0;
-  for (const [at, event] of changing.entries()) {
+  for (const [at, event] of changingMembership.entries()) {
     if (event.name === "InitState" && event.log > 0) restarting.add(event.nid);
     for (const [field, change] of listAlterations(event, restarting.has(event.nid))) {
       if (count++ % (isLarge ? 5 : 211) !== 0) continue;
-      const result = await follow(changing.with(at, { ...event, ...change }));
+      const result = await follow(changingMembership.with(at, { ...event, ...change }));
       if (result.verdict !== "diverges" || result.at?.line !== at + 1)
         missed.push(`${field} in line ${at + 1}`);
     }
@@ -97,9 +97,9 @@ test("a changed term, vote or commit index is found at its line", {
 
 test("a message that nobody sent is found where it is received", async () => {
   const received = findEvent("ReceiveRequestVoteRequest");
-  const message = JSON.stringify(changing[received].msg);
-  const sent = changing.findIndex(({ msg }) => JSON.stringify(msg) === message);
-  expect(await follow(changing.toSpliced(sent, 1))).toMatchObject({
+  const message = JSON.stringify(changingMembership[received].msg);
+  const sent = changingMembership.findIndex(({ msg }) => JSON.stringify(msg) === message);
+  expect(await follow(changingMembership.toSpliced(sent, 1))).toMatchObject({
     verdict: "diverges",
     at: { line: received },
   });
@@ -110,36 +110,36 @@ const failedCondition = (condition: string) => ({
   closest: [{ attempts: [{ outcome: { refusals: [{ condition }] } }] }],
 });
 
-test("the spec refuses a leader without a majority", async () => {
+test("a leader without a majority diverges from the spec", async () => {
   const at = findEvent("BecomeCandidate");
-  const elected = { ...changing[at], name: "BecomeLeader", role: "StateLeader" };
-  expect(await follow(changing.toSpliced(at + 1, 0, elected))).toMatchObject({
+  const elected = { ...changingMembership[at], name: "BecomeLeader", role: "StateLeader" };
+  expect(await follow(changingMembership.toSpliced(at + 1, 0, elected))).toMatchObject({
     at: { line: at + 2 },
     divergence: failedCondition("elected"),
   });
 });
 
-test("the spec refuses a second membership change before the first is applied", async () => {
+test("a second membership change before the first is applied diverges from the spec", async () => {
   const at = findEvent("ChangeConf");
   const second = {
-    ...changing[at],
+    ...changingMembership[at],
     prop: { cc: { changes: [{ nid: "1", action: "RemoveServer" }] } },
   };
-  expect(await follow(changing.toSpliced(at, 0, second))).toMatchObject({
+  expect(await follow(changingMembership.toSpliced(at, 0, second))).toMatchObject({
     divergence: failedCondition("noPendingChange"),
   });
 });
 
 test("a node that forgets a vote that it has sent is found when it restarts", async () => {
   const at = findEvent("BecomeLeader");
-  const voter = (changing[at - 1].msg as EtcdMessage).from;
-  const last = changing.slice(0, at).findLast(({ nid }) => nid === voter) as EtcdEvent;
+  const voter = (changingMembership[at - 1].msg as EtcdMessage).from;
+  const last = changingMembership.slice(0, at).findLast(({ nid }) => nid === voter) as EtcdEvent;
   const blank = { ...last, msg: undefined, conf: [[], []] };
   const restart = [
     { ...blank, name: "InitState", state: { term: 0, vote: "0", commit: 0 } },
     { ...blank, name: "BecomeFollower", state: { ...last.state, vote: "0" } },
   ];
-  expect(await follow([...changing.slice(0, at), ...restart])).toMatchObject({
+  expect(await follow([...changingMembership.slice(0, at), ...restart])).toMatchObject({
     at: { line: at + 2 },
     divergence: {
       closest: [{ attempts: [{ outcome: { differences: [{ path: "state.vote" }] } }] }],
@@ -147,10 +147,13 @@ test("a node that forgets a vote that it has sent is found when it restarts", as
   });
 });
 
-test("the result is inconclusive from a snapshot on", async () => {
+test("the result is inconclusive once a snapshot is sent", async () => {
   const at = findEvent("SendAppendEntriesRequest");
-  const snapshot = { ...changing[at], msg: { ...changing[at].msg, type: "MsgSnap" } };
-  expect(await follow(changing.with(at, snapshot as EtcdEvent))).toMatchObject({
+  const snapshot = {
+    ...changingMembership[at],
+    msg: { ...changingMembership[at].msg, type: "MsgSnap" },
+  };
+  expect(await follow(changingMembership.with(at, snapshot as EtcdEvent))).toMatchObject({
     verdict: "inconclusive",
     steps: at,
     because: expect.stringContaining(`trace:${at + 1}: a snapshot is sent`),
@@ -158,13 +161,15 @@ test("the result is inconclusive from a snapshot on", async () => {
 });
 
 test("a trace that ends before the first election does not pass", async () => {
-  const bootstrap = changing.slice(0, findEvent("BecomeCandidate"));
+  const bootstrap = changingMembership.slice(0, findEvent("BecomeCandidate"));
   expect(await follow(bootstrap)).toMatchObject({ verdict: "inconclusive" });
 });
 
 test("a malformed event, or a trace without its start, is an error", async () => {
-  await expect(follow([{ ...changing[0], conf: [] }])).rejects.toThrow(
+  await expect(follow([{ ...changingMembership[0], conf: [] }])).rejects.toThrow(
     "trace:1: expected a trace event of etcd's raft, but the field conf is missing or invalid",
   );
-  await expect(follow(changing.slice(100))).rejects.toThrow("from the cluster's bootstrap");
+  await expect(follow(changingMembership.slice(100))).rejects.toThrow(
+    "from the cluster's bootstrap",
+  );
 });

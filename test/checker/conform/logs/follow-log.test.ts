@@ -14,26 +14,26 @@ import {
   spec,
 } from "../../../../specs/language/index.ts";
 import { seededRandom } from "../../../support/seeded-random.ts";
-import { inBatches, logged, randomRun } from "./logs.ts";
+import { inBatches, randomRun, toLogEntries } from "./logs.ts";
 
 const three = instance(twoPhaseCommit, { resourceManagers: 3 });
 
-test("what a run of the spec logs is followed, whatever it leaves out", async () => {
+test("the log of a run of the spec conforms, whichever fields it omits", async () => {
   for (let seed = 0; seed < 20; seed++) {
     const random = seededRandom(seed);
     const events = randomRun(three, 30, random).map(({ does, args, after = {} }): LogEvent => {
-      const some = Object.fromEntries(Object.entries(after).filter(() => random(2) === 0));
+      const observed = Object.fromEntries(Object.entries(after).filter(() => random(2) === 0));
       return {
         ...(random(4) === 0 ? {} : { does, ...(random(2) === 0 ? { args } : {}) }),
-        after: some,
+        after: observed,
       } as LogEvent;
     });
-    const result = await followLog(three, inBatches(logged(events)), {});
+    const result = await followLog(three, inBatches(toLogEntries(events)), {});
     expect(result, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
   }
 });
 
-test("one event less, or another value, is found at its line", async () => {
+test("a missing event or a changed value is reported at its line", async () => {
   const events = [
     { does: "rmPrepare", args: { rm: "rm1" } },
     { does: "rmPrepare", args: { rm: "rm2" } },
@@ -41,9 +41,10 @@ test("one event less, or another value, is found at its line", async () => {
     ...["rm1", "rm2", "rm3"].map((rm) => ({ does: "tmReceivePrepared", args: { rm } })),
     { does: "tmCommit", after: { tm: { state: "committed" } } },
   ] satisfies LogEvent[];
-  const of = (changed: readonly LogEvent[]) => followLog(three, inBatches(logged(changed)), {});
-  expect(await of(events)).toMatchObject({ verdict: "conforms", steps: 7 });
-  expect(await of(events.toSpliced(4, 1))).toMatchObject({
+  const follow = (changed: readonly LogEvent[]) =>
+    followLog(three, inBatches(toLogEntries(changed)), {});
+  expect(await follow(events)).toMatchObject({ verdict: "conforms", steps: 7 });
+  expect(await follow(events.toSpliced(4, 1))).toMatchObject({
     verdict: "diverges",
     steps: 5,
     at: { file: "run.ndjson", line: 6 },
@@ -53,50 +54,50 @@ test("one event less, or another value, is found at its line", async () => {
     },
   });
   expect(
-    await of(events.with(6, { does: "tmCommit", after: { tm: { state: "aborted" } } })),
+    await follow(events.with(6, { does: "tmCommit", after: { tm: { state: "aborted" } } })),
   ).toMatchObject({
     verdict: "diverges",
     divergence: { class: "post-mismatch" },
   });
-  expect(await of([{ does: "stutter" }])).toMatchObject({ verdict: "inconclusive" });
+  expect(await follow([{ does: "stutter" }])).toMatchObject({ verdict: "inconclusive" });
 });
 
-/** Which process a step of the spec belongs to, as its own log would have it. */
-const nodeOf = ({ does, args = {} }: LogEvent): string => {
+/** Returns the node that would log this event. */
+const getNode = ({ does, args = {} }: LogEvent): string => {
   if (String(does).startsWith("tm")) return "tm";
   return String(args.rm);
 };
-/** Only what the node knows of itself. */
-const locally = (event: LogEvent): LogEvent => {
-  const node = nodeOf(event);
+/** Restricts an event to the state of the node that logs it. */
+const toLocalEvent = (event: LogEvent): LogEvent => {
+  const node = getNode(event);
   const { rm, tm } = event.after as { rm: Record<string, never>; tm: never };
   return { ...event, node, after: node === "tm" ? { tm } : { rm: { [node]: rm[node] } } };
 };
 
-test("logs of several nodes are followed in any order that fits", async () => {
+test("the logs of several nodes conform if some interleaving of them does", async () => {
   for (let seed = 0; seed < 20; seed++) {
-    const events = randomRun(three, 40, seededRandom(seed)).map(locally);
+    const events = randomRun(three, 40, seededRandom(seed)).map(toLocalEvent);
     const files = ["rm3", "tm", "rm1", "rm2"].map((node) =>
       events.filter((event) => event.node === node),
     );
     const all = await followInterleavedLogs(
       three,
-      combineFiles(files.map((own, i) => inBatches(logged(own, `${i}`)))),
+      combineFiles(files.map((own, i) => inBatches(toLogEntries(own, `${i}`)))),
       {},
     );
     expect(all, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
-    // In one file, each node's lines late by another time.
+    // Now all events are in one file, with a different delay for each node.
     const late = events.map((event, i) => ({
       event,
       at: i + { tm: 0, rm1: 9, rm2: 4, rm3: 14 }[event.node as "tm"],
     }));
     const mixed = late.sort((one, other) => one.at - other.at).map(({ event }) => event);
-    const one = await followInterleavedLogs(three, splitByNode(inBatches(logged(mixed))), {});
+    const one = await followInterleavedLogs(three, splitByNode(inBatches(toLogEntries(mixed))), {});
     expect(one, `seed ${seed}`).toMatchObject({ verdict: "conforms", steps: events.length });
   }
 });
 
-test("what is missing in one log is blamed, and what waits for it is named", async () => {
+test("an event missing from one log is reported with the lines that wait for it in the others", async () => {
   const rm = (name: string): LogEvent[] => [
     { does: "rmPrepare", args: { rm: name } },
     { does: "rmReceiveCommit", args: { rm: name } },
@@ -105,17 +106,17 @@ test("what is missing in one log is blamed, and what waits for it is named", asy
     ...names.map((name) => ({ does: "tmReceivePrepared", args: { rm: name } })),
     { does: "tmCommit" },
   ];
-  const of = (...logs: LogEvent[][]) =>
+  const follow = (...logs: LogEvent[][]) =>
     followInterleavedLogs(
       three,
-      combineFiles(logs.map((log, i) => inBatches(logged(log, `${i}.ndjson`)))),
+      combineFiles(logs.map((log, i) => inBatches(toLogEntries(log, `${i}.ndjson`)))),
       {},
     );
-  expect(await of(tm("rm1", "rm2", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
+  expect(await follow(tm("rm1", "rm2", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
     verdict: "conforms",
     steps: 10,
   });
-  expect(await of(tm("rm1", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
+  expect(await follow(tm("rm1", "rm3"), rm("rm1"), rm("rm2"), rm("rm3"))).toMatchObject({
     verdict: "diverges",
     steps: 5,
     at: { file: "0.ndjson", line: 3 },
@@ -127,7 +128,7 @@ test("what is missing in one log is blamed, and what waits for it is named", asy
   });
 });
 
-/** Nodes that wake and sleep as they like, and write one after the other, with a lock. It never ends. */
+/** Nodes that wake, sleep and take a lock. Its runs can be of any length. */
 const writers = instance(
   (constants: { nodes: number }) => {
     const Node = ids("node", constants.nodes);
@@ -163,18 +164,18 @@ const writers = instance(
   { nodes: 4 },
 );
 
-test("long logs are followed in memory that does not grow, and a mistake far on is found", async () => {
+test("logs of 10,000 events conform, and a missing event near their end is found", async () => {
   const events = randomRun(writers, 10_000, seededRandom(1)).map(
     (event): LogEvent => ({ does: event.does as string, args: event.args ?? {} }),
   );
-  const alone = await followLog(writers, inBatches(logged(events), 500), {});
-  expect(alone).toMatchObject({ verdict: "conforms", steps: 10_000 });
+  const singleLog = await followLog(writers, inBatches(toLogEntries(events), 500), {});
+  expect(singleLog).toMatchObject({ verdict: "conforms", steps: 10_000 });
 
   const files = (all: readonly LogEvent[]) =>
     combineFiles(
       ["node1", "node2", "node3", "node4"].map((node) =>
         inBatches(
-          logged(
+          toLogEntries(
             all.filter(({ args }) => args?.n === node),
             node,
           ),
@@ -186,7 +187,7 @@ test("long logs are followed in memory that does not grow, and a mistake far on 
     steps: 10_000,
   });
 
-  // Somebody forgets to unlock.
+  // Remove one unlock.
   const at = events.findIndex(({ does }, i) => i > 8_000 && does === "unlock");
   const node = events[at].args?.n;
   const next = events.slice(at).findIndex(({ does }) => does === "lock");

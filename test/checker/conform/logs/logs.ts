@@ -1,4 +1,4 @@
-// Logs of random runs of a spec, as a program that keeps to it would write them.
+// Generates the logs that a correct implementation of a spec would write.
 import type { LogEntry, LogEvent } from "../../../../checker/conform/logs/read-log.ts";
 import { buildModel } from "../../../../checker/model/definition/build-model.ts";
 import { argumentsToJson, stateToJson } from "../../../../checker/model/semantics/json.ts";
@@ -11,7 +11,7 @@ import { buildState } from "../../../../checker/model/state/build-state.ts";
 import type { Json } from "../../../../checker/result.ts";
 import type { AnySpec, Instance } from "../../../../specs/language/index.ts";
 
-/** So many steps of a run, each with the whole state after it. */
+/** Returns the events of a random run, each with the whole state after it. */
 export const randomRun = (
   instance: Instance<AnySpec>,
   steps: number,
@@ -38,7 +38,7 @@ export const randomRun = (
   return events;
 };
 
-export const logged = (events: readonly LogEvent[], file = "run.ndjson"): LogEntry[] =>
+export const toLogEntries = (events: readonly LogEvent[], file = "run.ndjson"): LogEntry[] =>
   events.map((event, i) => ({ event, file, line: i + 1, text: JSON.stringify(event) }));
 
 export async function* inBatches(

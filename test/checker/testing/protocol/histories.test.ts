@@ -19,30 +19,32 @@ const model: Model<number, Call> = {
 };
 
 /** Tries every order. */
-const isLinearizable = (left: readonly ClientOperation[], state: number): boolean =>
-  left.every(({ result }) => result === undefined) ||
-  left.some((next) => {
+const isLinearizable = (remaining: readonly ClientOperation[], state: number): boolean =>
+  remaining.every(({ result }) => result === undefined) ||
+  remaining.some((next) => {
     const { state: after, result } = model.apply(state, next.call as Call);
     const fits =
       next.result === undefined || JSON.stringify(next.result) === JSON.stringify(result);
-    const rest = left.filter((one) => one !== next);
+    const rest = remaining.filter((one) => one !== next);
     return fits && !rest.some(({ id }) => next.after.has(id)) && isLinearizable(rest, after);
   });
 
-test("a history with unanswered requests is judged as by trying every order", () => {
+test("findHistoryViolation agrees with brute force on histories with unanswered requests", () => {
   const operation = fc.record({
     call: fc.record({ type: fc.constantFrom("add", "set", "get"), n: fc.nat(2) }),
     answer: fc.option(fc.nat(2), { nil: undefined, freq: 2 }),
-    lasts: fc.nat(3),
+    duration: fc.nat(3),
   });
   const verdicts = new Set<boolean>();
   const property = fc.property(fc.array(operation, { maxLength: 7 }), (operations) => {
     const history = operations.map(({ call, answer }, i) => ({
-      ...{ id: `${i}`, client: `${i}`, call },
+      id: `${i}`,
+      client: `${i}`,
+      call,
       result: answer === undefined ? undefined : { type: "was", n: answer },
       after: new Set(
         operations.flatMap((one, j) =>
-          one.answer !== undefined && j + one.lasts < i ? [`${j}`] : [],
+          one.answer !== undefined && j + one.duration < i ? [`${j}`] : [],
         ),
       ),
     }));
@@ -55,10 +57,10 @@ test("a history with unanswered requests is judged as by trying every order", ()
 });
 
 test.for([
-  ["hide each other", (i: number) => ({ type: "set", n: i + 1 })],
+  ["overwrite each other", (i: number) => ({ type: "set", n: i + 1 })],
   ["are equal", () => ({ type: "add", n: 1 })],
-] as const)("unanswered writes that %s are not tried in every combination", ([, callOf]) => {
-  const writes = Array.from({ length: 40 }, (_, i) => ({ call: callOf(i), result: undefined }));
+] as const)("unanswered writes that %s are not tried in every combination", ([, createCall]) => {
+  const writes = Array.from({ length: 40 }, (_, i) => ({ call: createCall(i), result: undefined }));
   const read = { call: { type: "get", n: 0 }, result: { type: "was", n: 99 } };
   const history = [...writes, read].map((one, i) => ({
     id: `${i}`,

@@ -1,4 +1,4 @@
-// A table must fail where it claims something that is not so.
+// The tests of a conformance table must fail if the protocol or the table is wrong.
 import { expect, test } from "vitest";
 import type { AnyTable } from "../../../../checker/testing/protocol/rows.ts";
 import { buildTableTests } from "../../../../checker/testing/protocol/table-tests.ts";
@@ -7,7 +7,6 @@ import { mutate } from "../../../../impl/kit/protocol.ts";
 import { casPaxos as spec } from "../../../../specs/consensus/cas-paxos.ts";
 import { casPaxos } from "../../../impl/consensus/cas-paxos.mutants.ts";
 import { register } from "../../../impl/kit/register.ts";
-import { isLarge } from "../../../large.ts";
 
 const put = { type: "put", key: "k", value: "x" };
 const one = {
@@ -27,8 +26,10 @@ const table = {
 const silent = { receive: { Accepted: () => {} } };
 const early = { early: ["Accepted"] } as const;
 
-const following = (row: object) => ({
-  ...{ model: undefined, explored: {}, toured: {} },
+const withFollowedRow = (row: object) => ({
+  model: undefined,
+  explored: {},
+  toured: {},
   followed: {
     one: { nodes: 2, constants: one.constants, clients: [[["a", put]]], takes: ["finish"], ...row },
   },
@@ -40,10 +41,12 @@ const run = async (changes: object): Promise<string[]> => {
   return tests.map(({ name }) => name);
 };
 
-test("a protocol that never answers does nothing wrong, so only a tour finds it", async () => {
+test("a mutant that never replies violates no safety property, so only a tour finds it", async () => {
   expect(await run({ mutants: { silent: { mistake: silent, foundBy: ["toured"] } } })).toEqual([
-    ...["explored: one", "toured: one"],
-    ...["explored misses the mistake: silent", "toured finds the mistake: silent"],
+    "explored: one",
+    "toured: one",
+    "explored misses the mistake: silent",
+    "toured finds the mistake: silent",
   ]);
 });
 
@@ -60,7 +63,7 @@ test.each([
     "isClusterCommand returned a promise",
     { model: { ...register, isClusterCommand: async () => false } },
   ],
-  ["allows returned a promise", following({ allows: async () => true })],
+  ["allows returned a promise", withFollowedRow({ allows: async () => true })],
   [
     "the script returned a promise",
     {
@@ -69,7 +72,10 @@ test.each([
       scripted: { one: { nodes: 2, requests: [], script: async () => {} } },
     },
   ],
-  ["no run named an action", following({ clients: [], takes: [], walks: 1, allows: () => false })],
+  [
+    "no run named an action",
+    withFollowedRow({ clients: [], takes: [], walks: 1, allows: () => false }),
+  ],
   ["but the row says 1", { explored: { one: { ...one, states: 1 } } }],
   ["but the row says [1,2]", { toured: { one: { ...one, steps: [1, 2] } } }],
   [
@@ -85,23 +91,25 @@ test.each([
     { mutants: { early: { mistake: early, foundBy: "simulated" } } },
   ],
   ["needs `spec` and `mapping`", { spec: undefined }],
-  ["diverges", { ...following({}), protocol: mutate(casPaxos, early) }],
-  ["diverges", { ...following({ walks: 20 }), protocol: mutate(casPaxos, early) }],
-  ["never happen: finish", { ...following({}), protocol: mutate(casPaxos, silent) }],
-  ["never happen: finish", following({ walks: 1, allows: () => false })],
+  ["diverges", { ...withFollowedRow({}), protocol: mutate(casPaxos, early) }],
+  ["diverges", { ...withFollowedRow({ walks: 20 }), protocol: mutate(casPaxos, early) }],
+  ["never happen: finish", { ...withFollowedRow({}), protocol: mutate(casPaxos, silent) }],
+  ["never happen: finish", withFollowedRow({ walks: 1, allows: () => false })],
   [
     "followed does not find the mistake",
-    { ...following({}), mutants: { silent: { mistake: silent, foundBy: "followed" } } },
+    { ...withFollowedRow({}), mutants: { silent: { mistake: silent, foundBy: "followed" } } },
   ],
-  ['has no action "finsh"', following({ takes: ["finsh"] })],
-  ["walks: expected a whole number", following({ walks: 0 })],
+  ['has no action "finsh"', withFollowedRow({ takes: ["finsh"] })],
+  ["walks: expected a whole number", withFollowedRow({ walks: 0 })],
   ["has no `model`", { model: undefined }],
   ["has no row", { explored: {}, toured: {} }],
   ["toured", { tourd: {} }],
   ["a row has 1 to 6 nodes", { explored: { one: { ...one, nodes: 7 } } }],
-])("fails with %j", (message, changes) => expect(run(changes)).rejects.toThrow(message));
+])("a faulty table fails with %j", (message, changes) =>
+  expect(run(changes)).rejects.toThrow(message),
+);
 
-test.runIf(isLarge)("processes that cannot start find no mutant", async () => {
+test("a mutant does not count as found if its processes cannot start", async () => {
   const module = "impl/consensus/cas-paxos.ts";
   const more = {
     processes: { module, nodes: 1, next: () => put },

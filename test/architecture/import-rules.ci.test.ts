@@ -1,13 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { arrows } from "./arrows.ts";
-import { survey } from "./cruise.ts";
+import { beforeEach, describe, expect, test } from "vitest";
+import { temporaryFolder } from "../support/temporary-folder.ts";
+import { analyzeImports } from "./analyze-imports.ts";
 import { findFolderCycles } from "./folder-cycles.ts";
-import { top } from "./walk.ts";
+import { importRules } from "./import-rules.ts";
+import { ROOT } from "./project-files.ts";
 
-const project = survey(top);
+const project = analyzeImports(ROOT);
 
 test("every import follows the rules", async () => {
   const { modules, violations } = await project;
@@ -25,13 +25,14 @@ test("a cycle of folders is found although the files have none", () => {
   const down = { from: "a/top/one.ts", to: "a/middle.ts" };
   const further = { from: "a/middle.ts", to: "a/bottom/deep/two.ts" };
   const up = { from: "a/bottom/three.ts", to: "a/top/four.ts" };
-  const inside = { from: "a/top/one.ts", to: "a/top/four.ts" };
-  expect(findFolderCycles([down, further, inside])).toEqual([]);
-  expect(findFolderCycles([down, further, up, inside])).toEqual([down, further, up]);
+  const internal = { from: "a/top/one.ts", to: "a/top/four.ts" };
+  expect(findFolderCycles([down, further, internal])).toEqual([]);
+  expect(findFolderCycles([down, further, up, internal])).toEqual([down, further, up]);
 });
 
-// A rule that never bites is no rule: each is shown one import that it forbids, in a house of its own.
-const broken: Record<string, [from: string, to: string, text?: string]> = {
+// An import that each rule forbids. It is tried in a temporary project, to show that the rule can
+// fail.
+const forbiddenImports: Record<string, [from: string, to: string, text?: string]> = {
   "the-language-stands-alone": ["specs/language/type.ts", "specs/commit/commit.ts"],
   "specs-know-only-specs": ["specs/commit/commit.ts", "checker/check/check.ts"],
   "the-checker-knows-only-the-language": ["checker/check/check.ts", "specs/commit/commit.ts"],
@@ -58,12 +59,12 @@ const broken: Record<string, [from: string, to: string, text?: string]> = {
   "no-cycles": ["checker/check/check.ts", "checker/check/check.ts"],
 };
 
-describe("each rule bites", () => {
-  let house: string;
+describe("in a project with one import", () => {
+  let root: string;
 
   beforeEach(() => {
-    house = mkdtempSync(join(tmpdir(), "quorate-arrows-"));
-    symlinkSync(join(top, "node_modules"), join(house, "node_modules"), "dir");
+    root = temporaryFolder();
+    symlinkSync(join(ROOT, "node_modules"), join(root, "node_modules"), "dir");
     write(
       "package.json",
       JSON.stringify({
@@ -74,35 +75,35 @@ describe("each rule bites", () => {
     );
   });
 
-  afterEach(() => rmSync(house, { recursive: true }));
-
   const write = (file: string, text: string) => {
-    mkdirSync(join(house, dirname(file)), { recursive: true });
-    writeFileSync(join(house, file), text);
+    mkdirSync(join(root, dirname(file)), { recursive: true });
+    writeFileSync(join(root, file), text);
   };
 
-  test("every rule has its broken house", () => {
-    expect(Object.keys(broken).sort()).toEqual(arrows.map(({ name }) => name).sort());
+  test("every rule has an example that it forbids", () => {
+    expect(Object.keys(forbiddenImports).sort()).toEqual(
+      importRules.map(({ name }) => name).sort(),
+    );
   });
 
-  for (const [rule, [from, to]] of Object.entries(broken)) {
-    test(rule, async () => {
-      const inside = to.endsWith(".ts") && !to.startsWith(".");
+  for (const [rule, [from, to]] of Object.entries(forbiddenImports)) {
+    test(`the rule ${rule} reports its example`, async () => {
+      const internal = to.endsWith(".ts") && !to.startsWith(".");
       const up = "../".repeat(from.split("/").length - 1);
-      if (inside) write(to, "export type Thing = number;\n");
-      write(from, `export type { Thing } from "${inside ? up + to : to}";\n`);
-      const { modules, violations } = await survey(house);
+      if (internal) write(to, "export type Thing = number;\n");
+      write(from, `export type { Thing } from "${internal ? up + to : to}";\n`);
+      const { modules, violations } = await analyzeImports(root);
       expect(modules).toBeGreaterThan(0);
       expect(violations.map((violation) => violation.split(":")[0])).toContain(rule);
     });
   }
 
-  test("a mapping may know the spec", async () => {
+  test("a mapping may import a spec", async () => {
     write("specs/commit/commit.ts", "export type Thing = number;\n");
     write(
       "impl/commit/two-phase/mapping.ts",
       `export type { Thing } from "../../../specs/commit/commit.ts";\n`,
     );
-    expect(await survey(house)).toMatchObject({ modules: 2, violations: [] });
+    expect(await analyzeImports(root)).toMatchObject({ modules: 2, violations: [] });
   });
 });

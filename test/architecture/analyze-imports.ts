@@ -1,11 +1,11 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { cruise, type ICruiseResult } from "dependency-cruiser";
-import { arrows } from "./arrows.ts";
 import type { Import } from "./folder-cycles.ts";
+import { importRules } from "./import-rules.ts";
 
-export interface Survey {
-  /** Modules of ours that were read. None means that the parser is missing, and that silence says nothing. */
+export interface ImportAnalysis {
+  /** The number of project modules that were read. Zero means that the parser is missing. */
   readonly modules: number;
   /** `rule: from -> to`. */
   readonly violations: readonly string[];
@@ -13,13 +13,15 @@ export interface Survey {
   readonly imports: readonly Import[];
 }
 
-/** Follows every import of the house at `top`, those of types alone included. */
-export const survey = async (top: string): Promise<Survey> => {
-  const wings = ["specs", "checker", "impl", "test"].filter((wing) => existsSync(join(top, wing)));
-  const { output } = await cruise(wings, {
-    baseDir: top,
+/** Checks every import of the project at `root`, including type-only imports. */
+export const analyzeImports = async (root: string): Promise<ImportAnalysis> => {
+  const folders = ["specs", "checker", "impl", "test"].filter((folder) =>
+    existsSync(join(root, folder)),
+  );
+  const { output } = await cruise(folders, {
+    baseDir: root,
     validate: true,
-    ruleSet: { forbidden: arrows },
+    ruleSet: { forbidden: importRules },
     parser: "swc",
     tsPreCompilationDeps: true,
     doNotFollow: { path: "node_modules" },
@@ -29,15 +31,15 @@ export const survey = async (top: string): Promise<Survey> => {
     },
   });
   const { modules, summary } = output as ICruiseResult;
-  const isOurs = (file: string) => wings.some((wing) => file.startsWith(`${wing}/`));
-  const ours = modules.filter(({ source }) => isOurs(source));
+  const isProjectFile = (file: string) => folders.some((folder) => file.startsWith(`${folder}/`));
+  const projectModules = modules.filter(({ source }) => isProjectFile(source));
   return {
-    modules: ours.length,
-    imports: ours
+    modules: projectModules.length,
+    imports: projectModules
       .flatMap(({ source, dependencies }) =>
         dependencies.map(({ resolved }) => ({ from: source, to: resolved })),
       )
-      .filter(({ to }) => isOurs(to)),
+      .filter(({ to }) => isProjectFile(to)),
     violations: summary.violations.map(({ rule, from, to }) => `${rule.name}: ${from} -> ${to}`),
   };
 };

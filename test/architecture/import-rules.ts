@@ -14,7 +14,7 @@ const nodeOnly = "^checker/(engines/compiled/threads/workers|conform/logs)/";
 /** Libraries that web pages may load. */
 const libraries =
   "^impl/(clocks/|entries/crdt|replication/(crdts/|operational-transform)|partitioning/(hash|consistent-hashing)\\.ts)";
-const ours = "^(specs|checker|impl|test)/";
+const projectFiles = "^(specs|checker|impl|test)/";
 const mapping = "^impl/.*(^|[/.])mapping\\.ts$";
 
 type Rule = IRegularForbiddenRuleType | IReachabilityForbiddenRuleType;
@@ -26,22 +26,22 @@ const forbid = (name: string, from: Rule["from"], to: Rule["to"]): IForbiddenRul
   to,
 });
 
-export const arrows: IForbiddenRuleType[] = [
+export const importRules: IForbiddenRuleType[] = [
   forbid(
     "the-language-stands-alone",
     { path: "^specs/language/" },
-    { path: ours, pathNot: "^specs/language/" },
+    { path: projectFiles, pathNot: "^specs/language/" },
   ),
-  forbid("specs-know-only-specs", { path: "^specs/" }, { path: ours, pathNot: "^specs/" }),
+  forbid("specs-know-only-specs", { path: "^specs/" }, { path: projectFiles, pathNot: "^specs/" }),
   forbid(
     "the-checker-knows-only-the-language",
     { path: "^checker/", pathNot: "^checker/(cli|testing/protocol)/" },
-    { path: ours, pathNot: "^(checker|specs/language)/" },
+    { path: projectFiles, pathNot: "^(checker|specs/language)/" },
   ),
   forbid(
     "the-command-line-knows-the-catalogue-and-implementations",
     { path: "^checker/cli/" },
-    { path: ours, pathNot: "^(checker/|specs/language/|specs/index\\.ts$|impl/)" },
+    { path: projectFiles, pathNot: "^(checker/|specs/language/|specs/index\\.ts$|impl/)" },
   ),
   forbid(
     "the-checker-does-not-know-its-command-line",
@@ -51,7 +51,7 @@ export const arrows: IForbiddenRuleType[] = [
   forbid(
     "tests-of-the-kit-know-no-protocol",
     { path: "^checker/testing/protocol/" },
-    { path: ours, pathNot: "^(checker|specs/language|impl/(kit|runtime))/" },
+    { path: projectFiles, pathNot: "^(checker|specs/language|impl/(kit|runtime))/" },
   ),
   forbid("implementations-know-no-checker", { path: "^impl/" }, { path: "^checker/" }),
   forbid(

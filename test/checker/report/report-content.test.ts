@@ -1,4 +1,4 @@
-// What a report says, and what it leaves out.
+// Checks that reports of real searches state what is known, and nothing more.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { replay } from "../../../checker/check/replay.ts";
@@ -37,7 +37,7 @@ const counting = (constants: { readonly to: number; readonly by?: number }) =>
   });
 const safety = ["fits", "small", "smaller", "seven", "nine"];
 
-test("each property has its verdict where the search went on after a violation", async () => {
+test("with keepGoing, the report has a verdict for every property", async () => {
   const eight = instance(counting, { to: 8 });
   const text = resultText(await check(eight, { keepGoing: true, properties: safety }));
   expect(text).toContain(
@@ -48,13 +48,13 @@ test("each property has its verdict where the search went on after a violation",
       "  never reached  nine",
     ].join("\n"),
   );
-  // Where it did not, nothing is known of the others.
+  // Without keepGoing, the other properties are undecided.
   expect(resultText(await check(eight, { properties: safety }))).not.toMatch(
     / {2}(holds|reached|never reached) /,
   );
 });
 
-test("a spec with liveness does say that something must happen", async () => {
+test("a spec with a liveness property gets no warning about missing witnesses", async () => {
   const text = resultText(await check(instance(counting, { to: 9 }), { properties: ["ends"] }));
   expect(text).toMatch(/^ {2}holds +ends$/m);
   expect(text).not.toContain(
@@ -62,7 +62,7 @@ test("a spec with liveness does say that something must happen", async () => {
   );
 });
 
-test("a run that is refuted does not go on for ever", async () => {
+test("the report of a failed replay does not claim that the trace loops forever", async () => {
   const four = { name: "four" };
   const { violations } = await check(instance(counting, { to: 4 }, four), { properties: ["ends"] });
   const changed = instance(counting, { to: 4, by: 2 }, four);
@@ -75,7 +75,7 @@ test("a run that is refuted does not go on for ever", async () => {
   expect(lines).not.toContain("forever");
 });
 
-test("a set inside an element is named by its field", async () => {
+test("the error for a set inside a list element names the field", async () => {
   const Node = ids("node", 2);
   const configs = () =>
     spec({

@@ -1,4 +1,4 @@
-// A report shows the source as its author wrote it, though what runs has been through a compiler.
+// A report quotes the source as it was written, although the running code has been compiled.
 import { expect, test } from "vitest";
 import { check } from "../../../checker/check/check.ts";
 import { resultText } from "../../../checker/report/result-text.ts";
@@ -24,14 +24,14 @@ const lights = (constants: { readonly nodes: number }) => {
   });
 };
 
-test("in a program, with file and line, without being given the instance", async () => {
+test("resultText quotes the source with its file and line, given only the result", async () => {
   const text = resultText(
     await check(instance(lights, { nodes: 2 }), { keepGoing: true, all: true }),
   );
   expect(text).toContain('one: (s) => Node.count((n) => s.light[n] === "grün") <= 1');
   expect(text).toContain('2 of node satisfy s.light[n] === "grün": node1, node2');
   expect(text).toContain('go       s.light[n] !== "grün" (for 2 choices of arguments)');
-  expect(text).toMatch(/at test\/checker\/report\/as-written\.test\.ts:23$/m);
+  expect(text).toMatch(/at test\/checker\/report\/original-text\.test\.ts:23$/m);
 });
 
 test.each([
@@ -41,17 +41,25 @@ test.each([
     `(s) => s.word === "grün 😀"`,
     `s.word === "grün 😀"`,
   ],
-  ["separators", "s=>s.n<1000&&s.n>0", "(s) => s.n < 1_000 && s.n > 0", "s.n < 1_000 && s.n > 0"],
   [
-    "new names",
+    "digit separators",
+    "s=>s.n<1000&&s.n>0",
+    "(s) => s.n < 1_000 && s.n > 0",
+    "s.n < 1_000 && s.n > 0",
+  ],
+  [
+    "parameter names",
     "(s,{n:n2})=>s.node[n2].x<3",
     "({ n }) => (s, { n }) => s.node[n].x < 3",
     "s.node[n].x < 3",
   ],
-])("%s are undone", (_what, runs, written, body) => {
-  expect(findOriginalText(runs, `const one = ${written};`)).toBe(body);
-});
+])(
+  "findOriginalText finds code although the compiler changed its %s",
+  (_what, compiled, written, body) => {
+    expect(findOriginalText(compiled, `const one = ${written};`)).toBe(body);
+  },
+);
 
-test("where there is no source, escapes are letters all the same", () => {
+test("decodeEscapes restores letters, and leaves control characters escaped", () => {
   expect(decodeEscapes(String.raw`"gr\xFCn", "\u0007"`)).toBe(String.raw`"grün", "\u0007"`);
 });

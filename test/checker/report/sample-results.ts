@@ -1,4 +1,4 @@
-// Results as a check would find them, written by hand: what is rendered is tested apart from what finds it.
+// Fixed results, so that formatting can be tested without running a check.
 import type { Json, Result, Trace, TraceStep } from "../../../checker/result.ts";
 import { two } from "./relay.ts";
 
@@ -70,7 +70,7 @@ const base: Result = {
   mismatches: [],
 };
 
-const { strength: _ofGreenRuns, ...red } = base;
+const { strength: _strength, ...failedBase } = base;
 
 const trace = (more: Partial<Trace>): Trace => ({
   schema: 1,
@@ -83,7 +83,7 @@ const trace = (more: Partial<Trace>): Trace => ({
 
 export const verified = base;
 
-/** Green, and saying little. */
+/** A verified result whose search exercised little of the spec. */
 export const hollow: Result = {
   ...base,
   cut: { term: 12, "log is short": 1 },
@@ -119,7 +119,7 @@ const oneOwner = trace({
 });
 
 export const violated: Result = {
-  ...red,
+  ...failedBase,
   verdict: "violated",
   properties: {
     ...base.properties,
@@ -136,7 +136,7 @@ export const violatedAsRecorded: Result = {
 };
 
 export const refinementViolated: Result = {
-  ...red,
+  ...failedBase,
   verdict: "violated",
   properties: {
     ...base.properties,
@@ -159,7 +159,7 @@ export const refinementViolated: Result = {
 };
 
 export const deadlocked: Result = {
-  ...red,
+  ...failedBase,
   verdict: "deadlocked",
   properties: {
     ...base.properties,
@@ -197,7 +197,7 @@ export const incomplete: Result = {
 };
 
 export const erroneous: Result = {
-  ...red,
+  ...failedBase,
   verdict: "error",
   message:
     "relay.offer(from=node1, to=node2): network holds 3 messages, and atMost is 3.\nRaise atMost, or bound the network in within.",

@@ -40,9 +40,9 @@ const server = (more: { readonly [name: string]: Json }) => ({
   ...more,
 });
 
-describe("only what changed, by its path", () => {
+describe("formatStateChanges prints", () => {
   const cases: [string, keyof typeof fields, Json, Json, string[]][] = [
-    ["nothing", "role", { node1: "idle" }, { node1: "idle" }, []],
+    ["nothing for equal states", "role", { node1: "idle" }, { node1: "idle" }, []],
     [
       "a map by key",
       "role",
@@ -51,7 +51,7 @@ describe("only what changed, by its path", () => {
       ["role[node2]: idle -> owner"],
     ],
     [
-      "a record by field, as deep as it goes",
+      "a nested record by field",
       "server",
       { node1: server({}), node2: server({}) },
       {
@@ -86,13 +86,19 @@ describe("only what changed, by its path", () => {
       ["quorum: [node1] -> [node1, node2]"],
     ],
     [
-      "a variant as one",
+      "a variant as one value",
       "mode",
       { type: "Waiting" },
       { type: "Leading", term: 3, over: "ring1" },
       ["mode: Waiting -> Leading(term=3, over=ring1)"],
     ],
-    ["a tuple as one", "pair", ["node1", 0], ["node1", 1], ["pair: (node1, 0) -> (node1, 1)"]],
+    [
+      "a tuple as one value",
+      "pair",
+      ["node1", 0],
+      ["node1", 1],
+      ["pair: (node1, 0) -> (node1, 1)"],
+    ],
     [
       "a network by its messages",
       "messages",
@@ -101,7 +107,7 @@ describe("only what changed, by its path", () => {
       ["messages: + Commit", "messages: + Vote(node=node1, quorum=[node2])"],
     ],
     [
-      "a message that is there twice",
+      "a second copy of a message",
       "messages",
       [{ type: "Commit" }],
       [{ type: "Commit" }, { type: "Commit" }],
@@ -124,15 +130,15 @@ describe("only what changed, by its path", () => {
     ]);
   });
 
-  test("a variable that only one of them has", () => {
+  test("a variable that is absent from one state", () => {
     expect(formatStateChanges({}, { mode: { type: "Waiting" } }, fields)).toEqual([
       "mode: absent -> Waiting",
     ]);
   });
 });
 
-describe("a whole state", () => {
-  test("says once what all have in common", () => {
+describe("formatState", () => {
+  test("prints a map once if all keys have the same value", () => {
     const same = { node1: server({}), node2: server({}) };
     expect(formatState({ role: { node1: "idle", node2: "idle" }, server: same }, fields)).toEqual([
       "role[each]: idle",
@@ -140,7 +146,7 @@ describe("a whole state", () => {
     ]);
   });
 
-  test("and apart what they have not", () => {
+  test("prints each key of a map whose values differ", () => {
     expect(
       formatState(
         {
@@ -157,7 +163,7 @@ describe("a whole state", () => {
   });
 });
 
-test("an action with its arguments", () => {
+test("formatAction prints the arguments, and names them if there are several", () => {
   expect(formatAction("tick", {})).toBe("tick()");
   expect(formatAction("rmPrepare", { rm: "rm1" })).toBe("rmPrepare(rm1)");
   expect(formatAction("phase1b", { acc: "a1", m: { type: "1a", bal: 0 } })).toBe(

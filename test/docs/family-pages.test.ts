@@ -1,4 +1,5 @@
-// docs/explanation/families/ leaves out no protocol, names instances that exist, and says how each protocol runs. `npm run docs` writes the latter.
+// Checks docs/explanation/families/ against the catalogue. `npm run docs` writes the last column of
+// its tables.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -11,7 +12,7 @@ const protocols = catalogue.filter(({ family }) => family !== "lessons");
 const PAGES = [...new Set(protocols.map(({ family }) => `docs/explanation/families/${family}.md`))];
 const text = PAGES.map(textOf).join("\n");
 
-test("every protocol has its place", () => {
+test("the family pages link to every protocol", () => {
   expect(
     protocols
       .map(({ protocol }) => protocol)
@@ -19,7 +20,7 @@ test("every protocol has its place", () => {
   ).toEqual([]);
 });
 
-test("every instance that breaks a promise does", async () => {
+test("every instance that the family pages cite is expected to have a counterexample", async () => {
   const broken = await Promise.all(
     protocols.map(async ({ load }) =>
       [...classifyExports(await load()).instances.values()]
@@ -32,8 +33,8 @@ test("every instance that breaks a promise does", async () => {
   expect(named.filter((target) => !broken.flat().includes(target))).toEqual([]);
 });
 
-/** A row that begins with protocols ends with what runs of them. */
-const withRuns = (line: string): string => {
+/** Fills the last cell of a table row with the implementations of the protocols in its first. */
+const fillImplementations = (line: string): string => {
   const [, protocolCell = ""] = /^\| (\[[^|]*) \|/.exec(line) ?? [];
   const named = [...protocolCell.matchAll(/\[([^\]]+)\]/g)].flatMap(([, protocol]) =>
     listImplementations(protocol),
@@ -43,8 +44,8 @@ const withRuns = (line: string): string => {
   return protocolCell === "" ? line : line.replace(/\|[^|]*\|$/, () => `| ${runs} |`);
 };
 
-test.each(PAGES)("the last column of %s says how the protocols run", (page) => {
-  const made = textOf(page).split("\n").map(withRuns).join("\n");
-  if (process.env.UPDATE_GOLDEN) writeFileSync(join(TOP, page), made);
-  else expect(textOf(page)).toBe(made);
+test.each(PAGES)("the last column of %s lists the implementations", (page) => {
+  const generated = textOf(page).split("\n").map(fillImplementations).join("\n");
+  if (process.env.UPDATE_GOLDEN) writeFileSync(join(TOP, page), generated);
+  else expect(textOf(page)).toBe(generated);
 });

@@ -28,7 +28,7 @@ interface Client {
   close(): Promise<void>;
 }
 
-export const clientOf: Readonly<Record<string, (at: readonly Address[]) => Client>> = {
+export const connectors: Readonly<Record<string, (at: readonly Address[]) => Client>> = {
   raft: (at) => connect(raft(keyValue), { at }),
   "multi-paxos": (at) => connect(multiPaxos(keyValue), { at }),
   "cas-paxos": (at) => connect(casPaxos, { at }),
@@ -37,8 +37,8 @@ export const clientOf: Readonly<Record<string, (at: readonly Address[]) => Clien
 
 const main = join(import.meta.dirname, "../../../dist/checker/cli/main.js");
 
-/** Node number `i` of those at these addresses, once it is ready. It ends with this process at the latest. */
-export const nodeOf = async (
+/** Starts node `i` and waits until it is ready. It is killed when this process exits. */
+export const startNode = async (
   name: string,
   at: readonly Address[],
   i: number,
@@ -65,29 +65,33 @@ export const nodeOf = async (
   return node;
 };
 
-export const leaderAmong = async (addresses: readonly Address[]): Promise<number | undefined> => {
+export const findLeader = async (addresses: readonly Address[]): Promise<number | undefined> => {
   const all = await Promise.all(addresses.map((address) => requestStatus(address)));
   const leader = all.findIndex(({ role }) => role === "leader");
   return leader < 0 ? undefined : leader;
 };
 
-export const ours = async (name: string, nodes: number, folder: string): Promise<Service> => {
+export const startService = async (
+  name: string,
+  nodes: number,
+  folder: string,
+): Promise<Service> => {
   const addresses = await Promise.all(Array.from({ length: nodes }, findFreeAddress));
   const processes = await Promise.all(
-    addresses.map((_, i) => nodeOf(name, addresses, i, folder, "--initialise")),
+    addresses.map((_, i) => startNode(name, addresses, i, folder, "--initialise")),
   );
-  const clients = addresses.map((address) => clientOf[name]([address]));
+  const clients = addresses.map((address) => connectors[name]([address]));
   await Promise.all(clients.map((client, i) => client.get({ key: `k${i}` })));
   return {
     processes,
-    leader: () => leaderAmong(addresses),
+    leader: () => findLeader(addresses),
     syncs: async () =>
       sum(
         await Promise.all(
           addresses.map(async (address) => (await requestStatus(address)).log.syncs ?? Number.NaN),
         ),
       ),
-    bear: (load) => timingsOf(clients, load),
+    runLoad: (load) => timeOperations(clients, load),
     stop: async () => {
       await Promise.all(clients.map((client) => client.close()));
       await Promise.all(processes.map(kill));
@@ -95,16 +99,16 @@ export const ours = async (name: string, nodes: number, folder: string): Promise
   };
 };
 
-const timingsOf = async (
+const timeOperations = async (
   clients: readonly Client[],
   { operation, inFlight, seconds, at }: Load,
 ): Promise<Timings> => {
   const begin = performance.now();
   const times: number[] = [];
-  let asked = 0;
+  let requests = 0;
   const work = async (): Promise<void> => {
     for (let sent = performance.now(); sent - begin < seconds * 1_000; sent = performance.now()) {
-      const number = asked++ % KEYS;
+      const number = requests++ % KEYS;
       const client = clients[at[number % at.length]];
       const key = `k${number}`;
       try {
@@ -113,10 +117,10 @@ const timingsOf = async (
           : client.get({ key }));
         if (type === "value" || type === "written") times.push(performance.now() - sent);
       } catch {
-        // It has no time, so it counts as failed.
+        // An operation without a recorded time counts as failed.
       }
     }
   };
   await Promise.all(Array.from({ length: inFlight }, work));
-  return { times, failed: asked - times.length, seconds: (performance.now() - begin) / 1_000 };
+  return { times, failed: requests - times.length, seconds: (performance.now() - begin) / 1_000 };
 };

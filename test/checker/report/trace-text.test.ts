@@ -13,7 +13,7 @@ import {
   spec,
 } from "../../../specs/language/index.ts";
 
-const long = (constants: { readonly top: number }) => {
+const long = (constants: { readonly length: number }) => {
   const Node = ids("node", 2);
   return spec({
     name: "long",
@@ -32,35 +32,37 @@ const long = (constants: { readonly top: number }) => {
         },
       },
     },
-    invariants: { small: (s) => s.x < constants.top },
+    invariants: { small: (s) => s.x < constants.length },
   });
 };
-const runOf = async (top: number, hidden: readonly string[] = []) => {
-  const of = instance(long, { top });
-  const { violations } = await check(of);
-  return formatCounterexample(violations[0], { ...EMPTY_CONTEXT, spec: of.spec, hidden }).join(
+const formatTrace = async (length: number, hidden: readonly string[] = []) => {
+  const target = instance(long, { length });
+  const { violations } = await check(target);
+  return formatCounterexample(violations[0], { ...EMPTY_CONTEXT, spec: target.spec, hidden }).join(
     "\n",
   );
 };
 
-test("a long run ends with the whole state", async () => {
+test("only a long trace ends with its full final state", async () => {
   const end = `  final state
        x: 12
        node[each]: turn=0 log=[0, 1, 2]`;
-  expect((await runOf(12)).endsWith(end)).toBe(true);
-  expect(await runOf(3)).not.toContain("final state");
+  expect((await formatTrace(12)).endsWith(end)).toBe(true);
+  expect(await formatTrace(3)).not.toContain("final state");
 });
 
-test("variables and fields can be left out", async () => {
-  const without = await runOf(12, ["node.log"]);
+test("--hide omits variables and fields from a trace", async () => {
+  const without = await formatTrace(12, ["node.log"]);
   expect(without).not.toContain("log");
   expect(without).toContain("node[node1].turn: 0 -> 1");
-  expect(await runOf(12, ["node"])).not.toContain("node");
-  expect(await runOf(12, ["x", "node.turn"])).toContain("node[node1].log: [0, 1, 2] -> [2, 1, 0]");
+  expect(await formatTrace(12, ["node"])).not.toContain("node");
+  expect(await formatTrace(12, ["x", "node.turn"])).toContain(
+    "node[node1].log: [0, 1, 2] -> [2, 1, 0]",
+  );
 });
 
-test("a misspelt one is refused", () => {
-  expect(() => validateHiddenVariables(long({ top: 1 }), ["x", "nod.log"])).toThrow(
+test("--hide rejects a misspelled variable", () => {
+  expect(() => validateHiddenVariables(long({ length: 1 }), ["x", "nod.log"])).toThrow(
     '--hide: unknown variable "nod" of long; did you mean node? The variables are x, node.',
   );
 });

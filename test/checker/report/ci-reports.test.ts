@@ -13,15 +13,15 @@ import { formatSarifReport } from "../../../checker/report/ci/sarif.ts";
 import type { CheckOptions } from "../../../checker/result.ts";
 import { five, nine, three } from "../testing/lamp.ts";
 
-const top = fileURLToPath(new URL("../../../", import.meta.url));
+const root = fileURLToPath(new URL("../../../", import.meta.url));
 const lamp = "test/checker/testing/lamp.ts";
 
 const reportOn = async (instance: typeof nine, options?: CheckOptions) => {
   const result = await check(instance, options);
-  return { result, findings: collectFindings(result, instance, top), instance };
+  return { result, findings: collectFindings(result, instance, root), instance };
 };
 
-const odd: CiFinding = {
+const specialCharacters: CiFinding = {
   target: "odd/1,2",
   rule: "a:b",
   isProperty: true,
@@ -32,12 +32,12 @@ const odd: CiFinding = {
   at: { file: "my specs/a,b#1.ts", line: 7 },
 };
 
-test("what is as recorded is no finding", async () => {
+test("an expected result produces no finding", async () => {
   expect((await reportOn(three)).findings).toEqual([]);
   expect((await reportOn(five)).findings).toEqual([]);
 });
 
-test("an annotation stands at the line of the property", async () => {
+test("a GitHub annotation points at the line of the property", async () => {
   const { findings } = await reportOn(nine);
   const [line, ...more] = formatGithubAnnotations(findings);
   expect(more).toEqual([]);
@@ -46,7 +46,7 @@ test("an annotation stands at the line of the property", async () => {
   );
 });
 
-test("every property that is broken is a finding, and so is an early end", async () => {
+test("each violated property is a finding, and so is an incomplete search", async () => {
   const all = await reportOn(nine, { keepGoing: true });
   expect(all.findings.map(({ rule, type }) => [rule, type])).toEqual([
     ["low", "violated"],
@@ -58,12 +58,12 @@ test("every property that is broken is a finding, and so is an early end", async
   ]);
 });
 
-test("text stays text in an annotation, and more than GitHub shows are named in the last", () => {
-  expect(formatGithubAnnotations([odd])).toEqual([
+test("GitHub annotations escape their text, and the tenth lists all further findings", () => {
+  expect(formatGithubAnnotations([specialCharacters])).toEqual([
     '::error file=my specs/a%2Cb#1.ts,line=7,title=odd/1%2C2%3A a%3Ab::says 100%25 <b> & "so"%0D%0A::error::\u0000\u{1F600}',
   ]);
   const many = formatGithubAnnotations(
-    Array.from({ length: 12 }, (_, i) => ({ ...odd, rule: `p${i}` })),
+    Array.from({ length: 12 }, (_, i) => ({ ...specialCharacters, rule: `p${i}` })),
   );
   expect(many).toHaveLength(10);
   expect(many[9]).toBe("::error title=3 more::odd/1,2: p9%0Aodd/1,2: p10%0Aodd/1,2: p11");
@@ -78,14 +78,18 @@ test("a JUnit report has a case for each property", async () => {
   );
   const { result } = await reportOn(three);
   const properties = { "a:b": { kind: "invariant", verdict: "violated" } } as const;
-  expect(formatJunitReport([{ result: { ...result, properties }, findings: [odd] }])).toContain(
+  expect(
+    formatJunitReport([{ result: { ...result, properties }, findings: [specialCharacters] }]),
+  ).toContain(
     'message="says 100% &#60;b&#62; &#38; &#34;so&#34;&#13;&#10;::error::\u{FFFD}\u{1F600}"',
   );
 });
 
 test("a SARIF log has the counterexample as its code flow", async () => {
   const { findings } = await reportOn(nine);
-  const { version, runs } = JSON.parse(formatSarifReport([...findings, odd], "1.2.3"));
+  const { version, runs } = JSON.parse(
+    formatSarifReport([...findings, specialCharacters], "1.2.3"),
+  );
   expect(version).toBe("2.1.0");
   const [{ tool, results }] = runs;
   expect(tool.driver.rules.map(({ id }: { id: string }) => id)).toEqual(["lamp/low", "odd/a:b"]);
@@ -101,7 +105,7 @@ test("a SARIF log has the counterexample as its code flow", async () => {
   );
 });
 
-test("the page of a job has a table, and each counterexample with its diagram", async () => {
+test("the job summary has a table, and each counterexample with its diagram", async () => {
   const text = formatJobSummary([await reportOn(three), await reportOn(nine)]);
   expect(text).toMatch(/^### quorate check: 1 of 2 as recorded\n/);
   expect(text).toContain(
@@ -112,26 +116,26 @@ test("the page of a job has a table, and each counterexample with its diagram", 
     `<summary>lamp/9&#58; low is violated after 4 actions</summary>\n\n${lamp}&#58;12\n`,
   );
   const named = await reportOn(three);
-  const strange = formatJobSummary([
-    { ...named, result: { ...named.result, target: "a|b`<i>*" }, findings: [odd] },
+  const withMarkup = formatJobSummary([
+    { ...named, result: { ...named.result, target: "a|b`<i>*" }, findings: [specialCharacters] },
   ]);
-  expect(strange).toContain("| a&#124;b&#96;&#60;i&#62;&#42; |");
-  expect(strange).not.toContain("<b>");
+  expect(withMarkup).toContain("| a&#124;b&#96;&#60;i&#62;&#42; |");
+  expect(withMarkup).not.toContain("<b>");
 });
 
-// The files that these formats are defined by: Microsoft's package has the one, and Jenkins's xunit plugin made the other.
-test("the documents are valid by their schemas", async () => {
+// The SARIF schema is from Microsoft's package, and the JUnit schema from Jenkins's xunit plugin.
+test("the SARIF and JUnit reports are valid according to their schemas", async () => {
   const reports = [
     await reportOn(nine, { keepGoing: true }),
     await reportOn(three, { states: 2 }),
     await reportOn(five),
   ];
-  const findings = [...reports.flatMap((one) => one.findings), odd];
+  const findings = [...reports.flatMap((one) => one.findings), specialCharacters];
 
   const file = createRequire(import.meta.url).resolve(
     "@microsoft/jest-sarif/lib/schemas/sarif-2.1.0-rtm.5.json",
   );
-  // Written for draft 4, of which it uses nothing that has changed since.
+  // The schema declares draft 4, but uses nothing that later drafts changed.
   const { $schema: _, id: __, ...schema } = JSON.parse(readFileSync(file, "utf8"));
   const validate = new Ajv({ strict: false, validateFormats: false, unicodeRegExp: false }).compile(
     schema,
@@ -143,17 +147,24 @@ test("the documents are valid by their schemas", async () => {
   expect(validate({ version: "2.1.0", runs: [{}] })).toBe(false);
 
   const properties = { "a:b": { kind: "invariant", verdict: "violated" } } as const;
-  const strange = { result: { ...reports[0].result, properties }, findings: [odd] };
+  const withMarkup = {
+    result: { ...reports[0].result, properties },
+    findings: [specialCharacters],
+  };
   const xsd = readFileSync(new URL("schemas/junit-10.xsd", import.meta.url), "utf8");
-  const validated = (contents: string) =>
+  const validateJunit = (contents: string) =>
     validateXML({ xml: { fileName: "junit.xml", contents }, schema: xsd });
-  expect((await validated(formatJunitReport([...reports, strange]))).errors).toEqual([]);
-  expect((await validated("<testsuites><other/></testsuites>")).valid).toBe(false);
+  expect((await validateJunit(formatJunitReport([...reports, withMarkup]))).errors).toEqual([]);
+  expect((await validateJunit("<testsuites><other/></testsuites>")).valid).toBe(false);
 });
 
 test("every SARIF result has a location, and braces in messages are doubled", () => {
-  const { at: _, ...unplaced } = { ...odd, message: "seen is {0}", steps: [{ text: "add({1})" }] };
-  const [result] = JSON.parse(formatSarifReport([unplaced], "1.2.3")).runs[0].results;
+  const { at: _, ...withoutLocation } = {
+    ...specialCharacters,
+    message: "seen is {0}",
+    steps: [{ text: "add({1})" }],
+  };
+  const [result] = JSON.parse(formatSarifReport([withoutLocation], "1.2.3")).runs[0].results;
   const location = {
     physicalLocation: { artifactLocation: { uri: "package.json" }, region: { startLine: 1 } },
   };

@@ -1,0 +1,56 @@
+// A reader should find a whole protocol in one spec file.
+import { posix } from "node:path";
+import { expect, test } from "vitest";
+import { listProjectFiles, readProjectFile } from "./project-files.ts";
+
+const specs = listProjectFiles().filter((file) => /^specs\/.*\.ts$/.test(file));
+const sourceFiles = specs.filter((file) => !/\.(instances|mutants)\.ts$/.test(file));
+
+/** Protocols that are too large for one file. */
+const MULTI_FILE_SPECS =
+  /\/(raft\/|raft-stable\/|two-phase-commit-recovery\/|quorum-register[.-]|version\.ts)/;
+const LIBRARIES = /^specs\/(language\/|histories\/|compat\/|index\.ts)/;
+const checkedFiles = sourceFiles.filter(
+  (file) => !MULTI_FILE_SPECS.test(file) && !LIBRARIES.test(file),
+);
+
+const declaresSpec = (file: string) => /\b(spec|program|stateBased)\(/.test(readProjectFile(file));
+const specFiles = checkedFiles.filter(declaresSpec);
+const helpers = checkedFiles.filter(
+  (file) => !declaresSpec(file) && !specs.includes(file.replace(/\.ts$/, ".instances.ts")),
+);
+
+const listImports = (file: string) =>
+  [...readProjectFile(file).matchAll(/from "(\.[^"]+)"/g)].map(([, path]) =>
+    posix.join(posix.dirname(file), path),
+  );
+
+test("each spec file names its source and its simplifications", () => {
+  expect(specFiles.length).toBeGreaterThan(50);
+  expect(
+    specFiles.filter((file) => !/ \* Source:[\s\S]* \* Simplified:/.test(readProjectFile(file))),
+  ).toEqual([]);
+});
+
+test("each helper file is shared by two specs, except those that compute data placement", () => {
+  const imported = specFiles.flatMap((file) => [...new Set(listImports(file))]);
+  const unshared = helpers.filter(
+    (helper) => imported.filter((file) => file === helper).length < 2,
+  );
+  expect(unshared.sort()).toEqual([
+    "specs/partitioning/fragments.ts",
+    "specs/partitioning/hash.ts",
+    "specs/partitioning/join-strategies.ts",
+    "specs/partitioning/ranges.ts",
+    "specs/partitioning/ring.ts",
+    "specs/partitioning/run-join.ts",
+    "specs/partitioning/slots.ts",
+    "specs/partitioning/table-key.ts",
+    "specs/storage/raid-layout.ts",
+  ]);
+});
+
+test("no spec imports the legacy exports in specs/compat", () => {
+  const isLegacy = (file: string) => file.startsWith("specs/compat/");
+  expect(specs.filter((file) => !isLegacy(file) && listImports(file).some(isLegacy))).toEqual([]);
+});
