@@ -91,6 +91,9 @@ export class ValueHasher {
       throw new UnhashableError(variable ?? "state outside the spec");
     const prototype = Object.getPrototypeOf(value);
     yield ["[[Prototype]]", prototype];
+    // An interned record is only its fields, however the language stores them.
+    if (this.#builtIns.get(prototype)?.startsWith("record ") && Object.isFrozen(value))
+      return yield* Object.entries(value);
     if (typeof value === "function") yield* this.#functionEntries(value, variable);
     else if (types.isTypedArray(value)) return yield* listTypedArrayEntries(value);
     else if (types.isRegExp(value)) yield ["[[Pattern]]", String(value)];

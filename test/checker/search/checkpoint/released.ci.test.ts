@@ -38,6 +38,7 @@ test.for([
   ["two-phase-commit/3", 288],
   ["paxos/3-2-2", 300],
   ["raft/3-2-1-1-crashes", 300],
+  ["linear-hashing/eight-buckets", 300],
   ["./relay.mjs", 108],
   ["./shop.mjs#door", 30],
 ] as const)("a released checkpoint of %s resumes", async ([target, states]) => {
