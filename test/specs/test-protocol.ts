@@ -7,7 +7,7 @@ import { check } from "../../checker/check/check.ts";
 import { checkMutant } from "../../checker/check/mutants.ts";
 import { FAILING_VERDICTS } from "../../checker/check/verdict.ts";
 import type { Result } from "../../checker/result.ts";
-import { isLarge } from "../large.ts";
+import { isLarge, seedCount } from "../large.ts";
 import { type AnyInstance, type AnyMutant, protocolOf } from "./protocol-of.ts";
 
 /** Instances with more transitions are not checked. */
@@ -20,8 +20,8 @@ const TRANSITION_BUDGET = isLarge ? Number.POSITIVE_INFINITY : 12_000;
 const MAX_MUTANTS = isLarge ? Number.POSITIVE_INFINITY : 3;
 /** Even a tiny instance takes 0.2 s, because each check starts by comparing the engines. */
 const MAX_INSTANCES = isLarge ? Number.POSITIVE_INFINITY : 3;
-/** Instances up to this size are also counted by the reference engine. */
-const MAX_REFERENCE_STATES = isLarge ? 50_000 : 300;
+/** Instances up to this size are also counted by the reference engine. `SEED_FACTOR` raises it. */
+const MAX_REFERENCE_STATES = isLarge ? seedCount(2_000) : 300;
 
 const costOf = ({ options }: AnyInstance): number => options.expect?.generated ?? 0;
 
