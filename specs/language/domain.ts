@@ -173,6 +173,8 @@ export const optional: {
 } = <V>(of: ValueType<V>): any => {
   const title = `optional(${formatTypeName(of)})`;
   const values = listValuesOf(of, title);
+  // A second null would give one value two encodings.
+  if (values.includes(null as V)) return of;
   const nameOf = (of as Partial<Domain<V>>).nameOf ?? JSON.stringify;
   return createDomain<V | null, object>("optional", title, [null, ...values], {
     of,
@@ -229,7 +231,7 @@ const createIdFormatter = (name: string) => (id: symbol) => `${name}${Number(id 
 
 /**
  * A domain of `size` interchangeable identifiers: `ids("node", 3)` has node1, node2 and node3. Only compare them with `===` and
- * use them as keys. (`console.log` shows them as numbers from 0.)
+ * use them as keys. They are numbers from 0 at run time, so `if (s.owner)` is an error: write `s.owner !== null`.
  */
 export const ids = <const Name extends string>(name: Name, size: number): Domain<Id<Name>> =>
   createDomain("ids", name, createIdValues(name, size) as unknown as Id<Name>[], {

@@ -1,6 +1,7 @@
 // Keeps one object for each immutable value, so that ===, includes, indexOf, Set and Map compare such values by content.
 import { suggestion } from "./nearest.ts";
 import { PredicateError } from "./predicate.ts";
+import { defineReadOnlyFields } from "./rejected-write.ts";
 import { createStrictPrototype, declareFields } from "./strict.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -50,6 +51,8 @@ export const isInterned = (value: unknown): boolean => table.ids.has(value as ob
 
 const getPartKey = (part: unknown): string => {
   if (typeof part === "string") return JSON.stringify(part);
+  // The checker puts 0n in place of an id to find truth tests. It must not be taken for that id.
+  if (typeof part === "bigint") return `${part}n`;
   return typeof part === "object" && part !== null ? `#${table.ids.get(part)}` : String(part);
 };
 
@@ -67,6 +70,8 @@ const register = <T extends object>(key: string, value: T): T => {
 export const adoptAsInterned = (object: object, interned: object): object => {
   // This fails if the spec has frozen the object. Reading an unknown field of it then gives undefined instead of an error.
   Reflect.setPrototypeOf(object, Object.getPrototypeOf(interned));
+  if (!Array.isArray(object) && Object.isExtensible(object))
+    defineReadOnlyFields(object, Object.keys(object), Object.values(object));
   if (!isInterned(object)) table.ids.set(object, table.nextId++);
   return Object.freeze(object);
 };
@@ -116,8 +121,13 @@ export const createRecordInterner = (
     const existing = table.values.get(key)?.deref();
     if (existing) return existing;
     const record = Object.create(shape.prototype);
-    if (tag !== undefined) record.type = tag;
-    for (let i = 0; i < names.length; i++) record[names[i]] = values[i];
+    if (tag === undefined) {
+      // It may be the value of an optional record, whose edits the checker has to see.
+      defineReadOnlyFields(record, names, values);
+    } else {
+      record.type = tag;
+      for (let i = 0; i < names.length; i++) record[names[i]] = values[i];
+    }
     return register(key, record);
   };
 };

@@ -1,5 +1,7 @@
 // Strict prototypes, which make it an error to read a member that does not exist. In a spec, `undefined` from a misspelled
 // field would silently make a comparison false.
+import { makePrintable } from "./inspect.ts";
+import { rejectWrite } from "./rejected-write.ts";
 
 /** Libraries probe any object for these names when they await, print or compare it. Reading them must not throw. */
 const PROBED_NAMES = new Set(["then", "toJSON", "inspect", "asymmetricMatch", "nodeType", "tagName"]);
@@ -18,11 +20,15 @@ export const createStrictPrototype = (base: object, onUnknown: (name: string, re
       typeof name === "symbol" || name in target || isProbedName(name)
         ? Reflect.get(target, name, receiver)
         : onUnknown(name, receiver),
+    set: (target, name, value, receiver) =>
+      Reflect.set(target, name, value, receiver) ||
+      rejectWrite(new TypeError(`Cannot add property ${String(name)}, object is not extensible`)),
   });
   const prototype = Object.create(
     fallback,
     Object.fromEntries(IMMER_SYMBOLS.map((name) => [name, { value: Reflect.get(base, name) }])),
   );
+  makePrintable(prototype);
   return Array.isArray(base) ? prototype : Object.defineProperty(prototype, Symbol.toPrimitive, { value: toText });
 };
 

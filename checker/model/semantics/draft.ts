@@ -4,6 +4,8 @@
 // replaced and put back, which the compiled engine rejects. It also returns undefined for unknown
 // fields, and returns drafts of immutable values, which would break `===`.
 
+import { createProxyTarget } from "../../../specs/language/inspect.ts";
+import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { isProbedName } from "../../../specs/language/strict.ts";
 import { formatScalar, formatSchema } from "../schema/format.ts";
@@ -20,6 +22,7 @@ import { normalize } from "../schema/values.ts";
 import { getVariableSchemas, type Variables } from "../schema/variables.ts";
 import { MAP_METHODS } from "../state/map-methods.ts";
 import { describeUnknownField, describeUnknownKey, StateReadError } from "../state/read-errors.ts";
+import { copyElements, copyOnStore, DRAFT_ARRAYS } from "./checked-writes.ts";
 
 export const SEARCH_METHODS: ReadonlySet<PropertyKey> = new Set([
   "includes",
@@ -58,8 +61,9 @@ export const withInternedElements = <T extends object>(container: T, element: Sc
       return (sought: unknown, ...rest: unknown[]) =>
         value.call(proxy, normalize(element, sought), ...rest);
     },
-    set: (target, name, value) => Reflect.set(target, name, value),
+    set: (target, name, value) => Reflect.set(target, name, copyOnStore(element, value)),
   }) as T;
+  DRAFT_ARRAYS.add(proxy);
   targets.set(proxy, container);
   proxies.set(container, proxy);
   return proxy;
@@ -215,7 +219,7 @@ export class DraftGuard {
     if (cached) return cached;
     // The target is an empty object. The runtime checks each result against the target, which would
     // be slow on a draft.
-    const proxy: Untyped = new Proxy(Array.isArray(draft) ? [] : {}, {
+    const proxy: Untyped = new Proxy(createProxyTarget(draft), {
       get: (_, name) => {
         // Immer's copy of an array does not keep the prototype that has these methods.
         if (part.schema.kind === "map" && Object.hasOwn(MAP_METHODS, name) && !part.at(name))
@@ -228,13 +232,14 @@ export class DraftGuard {
       },
       set: (_, name, value) => {
         if (isUnknown(draft, part, name))
-          throw createUnknownMemberError(part.schema, part.path, name);
+          rejectWrite(createUnknownMemberError(part.schema, part.path, name));
         const edited = part.editedAt(name);
         this.#replaced ??= edited;
-        if (edited && isRecord(edited.schema)) throw createRecordAssignedError(edited.path);
-        const inner = part.schema.kind === "map" ? undefined : part.at(name);
+        if (edited && isRecord(edited.schema)) rejectWrite(createRecordAssignedError(edited.path));
+        const inner = part.at(name);
         if (inner !== undefined && isImmutable(inner.schema))
-          return Reflect.set(draft, name, normalize(inner.schema, value));
+          return Reflect.set(draft, name, copyOnStore(inner.schema, value));
+        if (inner !== undefined && !edited) copyElements(inner.schema, value);
         return Reflect.set(draft, name, this.#drafts.get(value) ?? unwrapElements(value));
       },
       has: (_, name) => Reflect.has(draft, name),
@@ -252,6 +257,7 @@ export class DraftGuard {
     });
     this.#proxies.set(draft, proxy);
     this.#drafts.set(proxy, draft);
+    if (part.schema.kind === "map") DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
 
@@ -262,8 +268,7 @@ export class DraftGuard {
   #expose(value: object, part: DraftPath): unknown {
     const { schema } = part;
     if (part.hasNamedParts) return this.wrap(value, part);
-    if (schema.kind === "list")
-      return hasObjectValues(schema.of) ? withInternedElements(value, schema.of) : value;
+    if (schema.kind === "list") return withInternedElements(value, schema.of);
     return isImmutable(schema) ? normalize(schema, value) : value;
   }
 

@@ -6,6 +6,7 @@
 // write (write-log.ts), and the written values are validated when the effect has returned.
 
 import { equal } from "../../../specs/language/equal.ts";
+import { rejectWrite } from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import { callSpec, tryPredicate } from "../call-spec.ts";
 import type { Arguments, Model, ModelAction } from "../definition/model.ts";
@@ -22,6 +23,7 @@ import { getVariableSchemas } from "../schema/variables.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { toPlainCollection, toTreeCollection } from "../state/tree-collections.ts";
 import { TreeContents } from "../state/tree-contents.ts";
+import { callEffect, copyElements, copyOnStore, DRAFT_ARRAYS } from "./checked-writes.ts";
 import {
   createRecordAssignedError,
   createReplacedError,
@@ -101,7 +103,8 @@ export class InPlaceState {
     const attempt = (effect: ModelAction["effect"]) => {
       this.#log.undo();
       this.#checks = [];
-      const returned = effect(
+      const returned = callEffect(
+        effect,
         action.upon === undefined ? this.#root : this.#root[action.upon],
         args,
       );
@@ -164,6 +167,7 @@ export class InPlaceState {
         : this.#handleParts(schema as RecordSchema | MapSchema, place);
     const proxy = new Proxy(place.container, handler);
     this.#containers.set(proxy, place.container);
+    if (!isRecord(schema)) DRAFT_ARRAYS.add(proxy);
     return proxy;
   }
 
@@ -173,21 +177,22 @@ export class InPlaceState {
     const set = (container: Untyped, key: string | symbol, value: Untyped): boolean => {
       const name = String(key);
       const part = findPart(schema, name);
-      if (part === undefined) throw createUnknownMemberError(schema, path, name);
+      if (part === undefined) return rejectWrite(createUnknownMemberError(schema, path, name));
       const getPath = () => formatPartPath(schema, path, name);
-      if (isRecord(part)) throw createRecordAssignedError(getPath());
-      if (isEditedInPlace(part)) throw createReplacedError(getPath(), part.kind);
+      if (isRecord(part)) rejectWrite(createRecordAssignedError(getPath()));
+      if (isEditedInPlace(part)) rejectWrite(createReplacedError(getPath(), part.kind));
       this.#log.remember(place, name);
       const before = container[name];
       if (this.#containers.has(value)) {
         if (this.#containers.get(value) === before) return true;
-        if (!isImmutable(part)) throw createAliasError(getPath());
+        if (!isImmutable(part)) rejectWrite(createAliasError(getPath()));
       }
       if (isImmutable(part) && typeof value !== "object" && isValueOf(part, value)) {
         container[name] = value;
         return true;
       }
-      container[name] = isImmutable(part) ? normalize(part, value) : value;
+      copyElements(part, value);
+      container[name] = isImmutable(part) ? copyOnStore(part, value) : value;
       this.#checkAfterEffect(place, () => {
         container[name] = validateAssignment(part, NEVER_ASSIGNED, container[name], getPath());
       });
@@ -253,7 +258,7 @@ export class InPlaceState {
         remember("length");
         if (name === "length") for (let i = value; i < length; i++) remember(i);
         else remember(name);
-        list[name] = name === "length" ? value : normalize(schema.of, value);
+        list[name] = name === "length" ? value : copyOnStore(schema.of, value);
         if (name !== "length" && !isValueOf(schema.of, list[name])) checkLater(list, Number(name));
         const mayHaveHoles = list.length > length + (name === "length" ? 0 : 1);
         if (mayHaveHoles) for (let i = length; i < list.length; i++) checkLater(list, i);

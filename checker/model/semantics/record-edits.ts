@@ -1,14 +1,24 @@
 // Lets an effect assign a plain record as a whole, and edit a field of an optional record.
 //
 // No engine stores records in a way that allows either: a plain record is only its fields, and an
-// optional one is an immutable value, so that `===` can compare it. Both writes therefore throw a
-// TypeError. The engine then undoes the effect and calls `retryWithRecordEdits`, which runs it
-// again behind proxies that translate these writes into the other kind.
+// optional one is an immutable value, so that `===` can compare it. Both writes therefore reach a
+// setter that rejects them, and `callEffect` throws a TypeError. The engine then undoes the effect
+// and calls `retryWithRecordEdits`, which runs it again behind proxies that translate these writes
+// into the other kind.
+
+import { createProxyTarget } from "../../../specs/language/inspect.ts";
+import {
+  createReadOnlyError,
+  REJECTED_WRITE,
+  rejectWrite,
+} from "../../../specs/language/rejected-write.ts";
 import { SpecError } from "../../../specs/language/spec-error.ts";
 import type { ModelAction } from "../definition/model.ts";
 import { formatUnknown } from "../schema/format.ts";
-import type { RecordSchema, Schema, Untyped } from "../schema/schema.ts";
-import { createUnknownMemberError, type DraftPath, isRecord } from "./draft.ts";
+import type { ListSchema, RecordSchema, Schema, Untyped } from "../schema/schema.ts";
+import { normalize } from "../schema/values.ts";
+import { copyOnStore, DRAFT_ARRAYS, noteStored } from "./checked-writes.ts";
+import { createUnknownMemberError, type DraftPath, isImmutable, isRecord } from "./draft.ts";
 
 type Effect = ModelAction["effect"];
 
@@ -24,8 +34,8 @@ export const retryWithRecordEdits = <T>(
   attempt: (effect: Effect) => T,
 ): T => {
   if (!(error instanceof TypeError)) throw error;
-  const run = (editable: ReadonlySet<DraftPath>): Run<T> => {
-    const editor = new RecordEditor(editable);
+  const run = (editable: ReadonlySet<DraftPath>, ignoredEdits?: number): Run<T> => {
+    const editor = new RecordEditor(editable, ignoredEdits);
     try {
       return { editor, result: attempt(editor.wrap(effect, root)) };
     } catch (thrown) {
@@ -41,8 +51,18 @@ export const retryWithRecordEdits = <T>(
       throw last.thrown instanceof TypeError && !last.editor.hasWritten ? error : last.thrown;
     last = next;
   }
-  return last.result;
+  const { editable, editCount } = last.editor;
+  if (editable.size === 0) return last.result;
+  // If edits are ignored, only `===` can tell the copies from the records that they stand for.
+  if (run(new Set(), editCount).editor.accesses !== run(editable, editCount).editor.accesses)
+    throw createIdentityError([...editable]);
+  return attempt(new RecordEditor(editable).wrap(effect, root));
 };
+
+const createIdentityError = (records: readonly DraftPath[]): SpecError =>
+  new SpecError(
+    `the effect modifies an immutable value, depending on the identity of ${records.map(({ path }) => path).join(" or ")}. In an effect that edits an optional record, compare it with equal(a, b).`,
+  );
 
 type Run<T> = { readonly editor: RecordEditor } & (
   | { readonly result: T }
@@ -64,12 +84,10 @@ const runFurther = <T>(
       comparedByIdentity ??= candidate;
   }
   if (comparedByIdentity === undefined) return undefined;
-  throw new SpecError(
-    `the effect modifies an immutable value, depending on the identity of ${comparedByIdentity.path}. In an effect that edits an optional record, compare it with equal(a, b).`,
-  );
+  throw createIdentityError([comparedByIdentity]);
 };
 
-/** What an effect holds of a record, a map or a set. */
+/** What an effect holds of a part that is edited in place. */
 interface Handle {
   readonly part: DraftPath;
   /** The engine's own draft of the part. */
@@ -91,16 +109,21 @@ class RecordEditor {
   readonly editable: ReadonlySet<DraftPath>;
   /** The other optional records that it has read, with the latest one last. */
   readonly readAsImmutable = new Set<DraftPath>();
-  /** The parts that the effect has read or written so far, as text. It identifies the path taken. */
+  /** What the effect has read and written, up to a rejected write. It identifies the path taken. */
   accesses = "";
   /** For each edited record, the value of `accesses` at its first edit. */
   readonly accessesBeforeEdit = new Map<DraftPath, string>();
+  /** The number of assignments to fields of optional records. */
+  editCount = 0;
+  /** If defined, this many edits do nothing, and the next one ends the effect. */
+  readonly #ignoredEdits: number | undefined;
   #hasAssigned = false;
   readonly #handles = new Map<unknown, Handle>();
   readonly #copies = new Set<unknown>();
 
-  constructor(editable: ReadonlySet<DraftPath>) {
+  constructor(editable: ReadonlySet<DraftPath>, ignoredEdits?: number) {
     this.editable = editable;
+    this.#ignoredEdits = ignoredEdits;
   }
 
   /** Whether the effect has made a write that needs this class. */
@@ -111,29 +134,61 @@ class RecordEditor {
   wrap(effect: Effect, root: DraftPath): Effect {
     return (draft, args) => {
       const handle = this.#createHandle(draft, root);
-      const returned = effect(handle.proxy, args);
-      this.#writeBack(handle);
-      return returned;
+      if (this.#ignoredEdits !== undefined) REJECTED_WRITE.onIgnored = this.#ignoreEdit;
+      try {
+        const returned = effect(handle.proxy, args);
+        this.#writeBack(handle);
+        return returned;
+      } finally {
+        REJECTED_WRITE.onIgnored = undefined;
+      }
     };
+  }
+
+  readonly #ignoreEdit = (field: string, value: unknown): void => {
+    // A loop may be waiting for the edit.
+    if (++this.editCount > (this.#ignoredEdits as number)) rejectWrite(createReadOnlyError(field));
+    this.#log(`${field}=${this.#describe(value)}`);
+  };
+
+  #log(access: string): void {
+    if (REJECTED_WRITE.error === undefined) this.accesses += `${access};`;
+  }
+
+  /** Describes a written value without reading the state. */
+  #describe(value: Untyped): string {
+    if (typeof value === "function") return "function";
+    if (typeof value !== "object" || value === null) return String(value);
+    const handle = this.#handles.get(value);
+    if (handle !== undefined) return handle.part.path;
+    const parts = value instanceof Set ? [...value] : value;
+    const names = Object.keys(parts).sort();
+    return `{${names.map((name) => `${name}:${this.#describe(parts[name])}`)}}`;
   }
 
   #createHandle(draft: Untyped, part: DraftPath): Handle {
     const requireValid = () => {
       if (handle.replacedWith === undefined) return;
       const { path } = handle.replacedWith;
-      throw new SpecError(
-        `the effect uses the old ${part.path} after it assigned ${path}. Records are edited in place, so read what you need before the assignment, or copy it: { ...record }.`,
+      rejectWrite(
+        new SpecError(
+          `the effect uses the old ${part.path} after it assigned ${path}. Records are edited in place, so read what you need before the assignment, or copy it: { ...record }.`,
+        ),
       );
     };
     const get = (name: string | symbol) => {
       requireValid();
       return this.#read(handle, name);
     };
-    const proxy = new Proxy(Array.isArray(draft) ? [] : {}, {
+    const proxy = new Proxy(createProxyTarget(draft), {
       get: (_, name) => get(name),
       set: (_, name, value) => {
         requireValid();
-        this.#write(handle, String(name), value);
+        try {
+          this.#write(handle, String(name), value);
+        } catch (error) {
+          rejectWrite(error as Error);
+        }
         return true;
       },
       has: (_, name) => name in draft,
@@ -150,6 +205,7 @@ class RecordEditor {
     });
     const handle: Handle = { part, draft, proxy, children: new Map(), copies: new Map() };
     this.#handles.set(proxy, handle);
+    if (Array.isArray(draft)) DRAFT_ARRAYS.add(proxy);
     return handle;
   }
 
@@ -157,12 +213,16 @@ class RecordEditor {
     const inner = part.at(name);
     if (inner === undefined || typeof name === "symbol") {
       const member = draft[name];
-      return part.schema.kind === "set" && typeof member === "function"
-        ? member.bind(draft)
-        : member;
+      if (typeof member !== "function") return member;
+      this.#log(`${part.path}.${String(name)}`);
+      if (part.schema.kind !== "set" && part.schema.kind !== "network") return member;
+      return (...args: unknown[]) => {
+        this.#log(this.#describe(args));
+        return member.apply(draft, args);
+      };
     }
-    this.accesses += `${inner.path};`;
-    if (inner.hasNamedParts || inner.schema.kind === "set") {
+    this.#log(inner.path);
+    if (!isImmutable(inner.schema)) {
       if (!children.has(name)) children.set(name, this.#createHandle(draft[name], inner));
       return children.get(name)?.proxy;
     }
@@ -171,6 +231,7 @@ class RecordEditor {
     const record = inner.schema.kind === "optional" && findRecordSchema(inner.schema);
     if (!record || value === null) return value;
     if (!this.editable.has(inner)) {
+      if (REJECTED_WRITE.error !== undefined) return value;
       this.readAsImmutable.delete(inner);
       this.readAsImmutable.add(inner);
       return value;
@@ -180,21 +241,32 @@ class RecordEditor {
   }
 
   #createCopy(schema: RecordSchema, value: Untyped, part: DraftPath, path: string): object {
-    const fields = Object.create(Object.getPrototypeOf(value));
+    const fields = Object.create(Object.getPrototypeOf(normalize(schema, value)));
     const store = (name: string, field: Untyped) => {
+      if (Object.hasOwn(fields, name) && fields[name] === field) return;
       const record = typeof field === "object" && field && findRecordSchema(schema.fields[name]);
-      fields[name] = record ? this.#createCopy(record, field, part, `${path}.${name}`) : field;
+      fields[name] = record
+        ? this.#createCopy(record, field, part, `${path}.${name}`)
+        : normalize(schema.fields[name], field);
     };
     for (const name of Object.keys(schema.fields)) store(name, value[name]);
     const copy = new Proxy(fields, {
       set: (_, name, field) => {
+        // The effect has caught the error for another write, so it may be on the wrong path.
+        if (REJECTED_WRITE.error !== undefined) return true;
+        if (this.#ignoredEdits !== undefined) {
+          this.#ignoreEdit(String(name), field);
+          return true;
+        }
+        this.editCount++;
         if (!this.accessesBeforeEdit.has(part)) this.accessesBeforeEdit.set(part, this.accesses);
         if (!Object.hasOwn(schema.fields, name))
-          throw createUnknownMemberError(schema, path, String(name));
+          rejectWrite(createUnknownMemberError(schema, path, String(name)));
+        noteStored(field);
         store(String(name), field);
         return true;
       },
-      deleteProperty: () => false,
+      deleteProperty: (_, name) => rejectWrite(createReadOnlyError(name)),
     });
     this.#copies.add(copy);
     return copy;
@@ -206,21 +278,33 @@ class RecordEditor {
     return Object.fromEntries(Object.keys(value).map((name) => [name, this.#toValue(value[name])]));
   }
 
+  #copy(schema: Schema, value: unknown): unknown {
+    return this.#toValue(copyOnStore(schema, value));
+  }
+
   #write(handle: Handle, name: string, value: unknown): void {
     const { part, draft, children, copies } = handle;
     const inner = part.at(name);
-    this.accesses += `${inner?.path}=;`;
+    this.#log(`${part.path}.${name}=${this.#describe(value)}`);
     if (inner !== undefined && isRecord(inner.schema)) {
       this.#hasAssigned = true;
       // Everything is read first, because the value may hold parts of the record that it replaces.
       this.#store(handle, name, this.#capture(handle, name, value), inner);
+      noteStored(value);
       return;
     }
     const source = this.#handles.get(value);
-    if (source !== undefined && source === children.get(name) && inner?.schema.kind === "map")
+    if (
+      source !== undefined &&
+      source === children.get(name) &&
+      ["map", "list"].includes(source.part.schema.kind)
+    )
       return;
     if (copies.has(name) && copies.get(name) === value) return;
-    draft[name] = source?.draft ?? this.#toValue(value);
+    // A record is copied through its handle, which has the edits of its optional fields.
+    const isCopied = inner === undefined || isImmutable(inner.schema);
+    const schema = inner?.schema ?? (part.schema as ListSchema).of;
+    draft[name] = isCopied && schema ? this.#copy(schema, value) : (source?.draft ?? value);
     children.delete(name);
     copies.delete(name);
   }
@@ -229,14 +313,18 @@ class RecordEditor {
   #capture(parent: Handle, name: string, value: Untyped): unknown {
     const { schema, path, hasNamedParts } = parent.part.at(name) as DraftPath;
     const isContainer = hasNamedParts || ["set", "list", "network"].includes(schema.kind);
-    if (!isContainer) return this.#toValue(value);
+    if (!isContainer) {
+      const isSameCopy = parent.copies.has(name) && parent.copies.get(name) === value;
+      return isSameCopy ? UNCHANGED : this.#copy(schema, value);
+    }
     if (value === this.#read(parent, name)) return UNCHANGED;
     const isObject = typeof value === "object" && value !== null;
     if (schema.kind === "network" || !isObject || !(hasNamedParts || Symbol.iterator in value))
       throw new SpecError(
         `${path} is a ${schema.kind}, and cannot be set to ${formatUnknown(value)}.`,
       );
-    if (!hasNamedParts) return Array.from(value, (item) => this.#toValue(item));
+    if (!hasNamedParts)
+      return Array.from(value, (item) => this.#copy((schema as ListSchema).of, item));
     const handle = parent.children.get(name) as Handle;
     const names = Object.keys(handle.draft);
     const unknown = Object.keys(value).find((key) => !names.includes(key));
@@ -254,8 +342,9 @@ class RecordEditor {
   #store(parent: Handle, name: string, captured: Untyped, assigned: DraftPath): void {
     if (captured === UNCHANGED) return;
     const handle = parent.children.get(name);
-    if (handle === undefined) {
+    if (handle === undefined || handle.part.schema.kind === "list") {
       parent.draft[name] = captured;
+      parent.children.delete(name);
       parent.copies.delete(name);
       return;
     }
@@ -265,6 +354,7 @@ class RecordEditor {
     handle.replacedWith = assigned;
     const fresh = this.#createHandle(handle.draft, handle.part);
     for (const [key, unchanged] of handle.children) fresh.children.set(key, unchanged);
+    for (const [key, unchanged] of handle.copies) fresh.copies.set(key, unchanged);
     parent.children.set(name, fresh);
   }
 

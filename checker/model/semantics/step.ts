@@ -26,6 +26,7 @@ import { formatSchema, formatUnknown, formatValue } from "../schema/format.ts";
 import type { Untyped } from "../schema/schema.ts";
 import type { PlainState } from "../state/plain-state.ts";
 import { getStateKey } from "../state/state-key.ts";
+import { callEffect } from "./checked-writes.ts";
 import { DraftGuard, getDraftPath } from "./draft.ts";
 import { validateNextState } from "./next-state.ts";
 import { retryWithRecordEdits } from "./record-edits.ts";
@@ -132,7 +133,11 @@ const runOnDraft = (
   const draftGuard = new DraftGuard();
   const after = produce(state, (draft: Untyped) => {
     const input = draftGuard.wrap(draft, getDraftPath(model.variables));
-    returned = action.effect(action.upon === undefined ? input : input[action.upon], args);
+    returned = callEffect(
+      action.effect,
+      action.upon === undefined ? input : input[action.upon],
+      args,
+    );
   });
   if (returned !== undefined) rejectEffectResult(returned);
   const validated = validateNextState(model.variables, state, after);

@@ -5,6 +5,7 @@
 import { SpecError } from "../../../../specs/language/spec-error.ts";
 import type { Model, ModelAction } from "../../../model/definition/model.ts";
 import { checkIdentity, withView } from "../../../model/definition/rival-objects.ts";
+import { callEffect, LostEditError } from "../../../model/semantics/checked-writes.ts";
 import { getDraftPath } from "../../../model/semantics/draft.ts";
 import { retryWithRecordEdits } from "../../../model/semantics/record-edits.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
@@ -51,10 +52,9 @@ const withRecordEdits = (
       const root = getDraftPath(variables, action.upon);
       return retryWithRecordEdits(error, action.effect, root, attempt);
     } catch (thrown) {
-      // An uncatchable error counts whichever attempt it ended.
       if (UNCATCHABLE.error !== undefined) throw UNCATCHABLE.error;
       // The reference engine repeats a `SpecRuleError` and adds its location.
-      throw thrown !== error && thrown instanceof SpecError
+      throw thrown instanceof LostEditError || (thrown !== error && thrown instanceof SpecError)
         ? new SpecRuleError(thrown.message)
         : thrown;
     }
@@ -62,15 +62,18 @@ const withRecordEdits = (
   const effect: ModelAction["effect"] = (draft, args) => {
     for (let i = 0; i < words; i++) before[i] = CURRENT[i];
     const dropTracedChanges = store === tracingStore ? markTracedChanges() : undefined;
+    const earlierError = UNCATCHABLE.error;
     try {
-      return action.effect(draft, args);
+      return callEffect(action.effect, draft, args);
     } catch (error) {
       return retry(error, (editing) => {
         discardArrays();
         clearLosses();
         dropTracedChanges?.();
         CURRENT.set(before);
-        return editing(draft, args);
+        // What an effect did after it caught a rejected write does not count.
+        UNCATCHABLE.error = earlierError;
+        return callEffect(editing, draft, args);
       });
     }
   };

@@ -3,6 +3,7 @@
 import type { Arguments, Model, ModelAction } from "../../../model/definition/model.ts";
 import { checkIdentity, withView } from "../../../model/definition/rival-objects.ts";
 import type { Schema } from "../../../model/schema/schema.ts";
+import { callEffect } from "../../../model/semantics/checked-writes.ts";
 import { getDraftPath } from "../../../model/semantics/draft.ts";
 import { retryWithRecordEdits } from "../../../model/semantics/record-edits.ts";
 import { formatStep } from "../../../model/semantics/step.ts";
@@ -39,15 +40,17 @@ export class EffectRunner {
   /** Undoes an effect that throws, and runs it again in case it writes a record as a whole. */
   #withRecordEdits({ effect, upon }: ModelAction): ModelAction["effect"] {
     return (draft, args) => {
+      const earlierError = UNCATCHABLE.error;
       try {
-        return effect(draft, args);
+        return callEffect(effect, draft, args);
       } catch (error) {
         const root = getDraftPath(this.#model.variables, upon);
         return retryWithRecordEdits(error, effect, root, (editing) => {
           discardArrays();
           clearLosses();
           this.#state.explorer.takeWrites();
-          return editing(draft, args);
+          UNCATCHABLE.error = earlierError;
+          return callEffect(editing, draft, args);
         });
       }
     };

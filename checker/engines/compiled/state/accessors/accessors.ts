@@ -5,6 +5,8 @@
 // for effects. This file builds the tree of accessors from the layout, using one sibling file for
 // each kind of part. It also gives ghosts (history variables) stores that detect who reads them.
 
+import { INSPECT } from "../../../../../specs/language/inspect.ts";
+import { createReadOnlyError, rejectWrite } from "../../../../../specs/language/rejected-write.ts";
 import { isDense } from "../../../../model/schema/schema.ts";
 import { SpecRuleError, throwUncatchable } from "../encoding/errors.ts";
 import type { MapLayout, PartLayout, RecordLayout } from "../encoding/layout.ts";
@@ -63,9 +65,13 @@ const createRecordAccessors = (
   const members = part.fields.map((field, i) =>
     createMemberAccessors(part.names[i], field, store, ghosts),
   );
+  const viewTarget = createTarget();
+  // Printing the state in a guard must not read its ghosts.
+  if (store === hiddenGhostStore)
+    Object.defineProperty(viewTarget, INSPECT, { value: () => "[ghost]" });
   return {
     view: createRecordAccessor(
-      createTarget(),
+      viewTarget,
       members.map(({ view }) => view),
       store,
       false,
@@ -94,10 +100,10 @@ const createMemberAccessors = (
   const isMapOfLists =
     part.kind === "map" &&
     part.items.every((item) => item.kind === "array" && item.schema.kind === "list");
-  const assigned = isMapOfLists
-    ? { assign: (value: unknown) => assignLists(part, draft as Lists, value) }
-    : {};
-  return { view: { name, part: view }, draft: { name, part: draft, ...assigned } };
+  const assign = isMapOfLists
+    ? (value: unknown) => assignLists(part, draft as Lists, value)
+    : () => rejectWrite(createReadOnlyError(name));
+  return { view: { name, part: view }, draft: { name, part: draft, assign } };
 };
 
 type Lists = Record<string, unknown>;
@@ -124,6 +130,17 @@ const createKeyedAccessors = (
     makeStrictMap(keys, isDense(keys) ? [] : {}),
   );
 
+/** The entries have setters, so that assigning one is noticed outside strict mode too. */
+const createMapDraft = ({ keys }: MapLayout, drafts: readonly object[]): object => {
+  const map = isDense(keys) ? [] : {};
+  drafts.forEach((draft, i) => {
+    const name = String(keys.values[i]);
+    const set = () => rejectWrite(createReadOnlyError(name));
+    Object.defineProperty(map, name, { enumerable: true, get: () => draft, set });
+  });
+  return Object.freeze(makeStrictMap(keys, map));
+};
+
 const createPartAccessors = (
   part: Exclude<PartLayout, { kind: "value" | "array" }>,
   store: WordStore,
@@ -145,18 +162,15 @@ const createPartAccessors = (
       const items = (part.items as (typeof part)[]).map((item) =>
         createPartAccessors(item, store, ghosts),
       );
-      const buildMap = (accessors: readonly object[]) =>
-        Object.freeze(
-          makeStrictMap(
-            part.keys,
-            isDense(part.keys)
-              ? [...accessors]
-              : Object.fromEntries(accessors.map((accessor, i) => [names[i], accessor])),
-          ),
-        );
+      const views = isDense(part.keys)
+        ? items.map(({ view }) => view)
+        : Object.fromEntries(items.map(({ view }, i) => [names[i], view]));
       return {
-        view: buildMap(items.map(({ view }) => view)),
-        draft: buildMap(items.map(({ draft }) => draft)),
+        view: Object.freeze(makeStrictMap(part.keys, views)),
+        draft: createMapDraft(
+          part,
+          items.map(({ draft }) => draft),
+        ),
       };
     }
   }

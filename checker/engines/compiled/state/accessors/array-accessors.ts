@@ -1,6 +1,7 @@
 // The view and draft of a list, or of a map of immutable values. A view is a frozen array. A draft
 // is a real array, loaded when an effect first uses it and written back when the effect ends.
 import { isInterned } from "../../../../../specs/language/intern.ts";
+import { copyElements, DRAFT_ARRAYS } from "../../../../model/semantics/checked-writes.ts";
 import {
   hasObjectValues,
   unwrapElements,
@@ -50,6 +51,7 @@ const defineArrayClasses = (
   maxCached: number,
   loaded: LoadedArray[],
   owned: WeakSet<object>,
+  drafts: WeakSet<object>,
   RuleError: typeof SpecRuleError,
   isShareable: typeof isInterned,
 ) => {
@@ -100,6 +102,7 @@ const defineArrayClasses = (
       this.#own = codec.empty();
       this.#array = this.#own;
       owned.add(this.#own);
+      drafts.add(this.#own);
     }
     read(): ArrayValue {
       if (!this.#isLoaded) {
@@ -121,7 +124,9 @@ const defineArrayClasses = (
       this.#isLoaded = true;
       this.#release();
       this.#array = value;
-      if (!isShareable(value)) owned.add(value);
+      if (isShareable(value)) return;
+      owned.add(value);
+      drafts.add(value);
     }
     writeBack(): void {
       this.#isLoaded = false;
@@ -165,6 +170,7 @@ export const createArrayAccessors = (
     MAX_CACHED_ARRAYS,
     LOADED_ARRAYS,
     OWNED_ARRAYS,
+    DRAFT_ARRAYS,
     SpecRuleError,
     isInterned,
   );
@@ -178,7 +184,10 @@ export const createArrayAccessors = (
     view,
     draft: {
       read: () => withInternedElements(draft.read(), element),
-      assign: (value) => draft.assign(unwrapElements(value as ArrayValue)),
+      assign: (value) => {
+        copyElements(schema, value);
+        draft.assign(unwrapElements(value as ArrayValue));
+      },
     },
   };
 };

@@ -2,6 +2,8 @@
 //
 // The traced variants read an element only when the spec uses it, and write it only if it changed.
 // That keeps a memo independent of the other elements.
+
+import { makePrintable } from "../../../../../specs/language/inspect.ts";
 import { isDense, isScalar } from "../../../../model/schema/schema.ts";
 import { readFrom, writeTo } from "../encoding/bit-fields.ts";
 import { type Codec, isNarrow } from "../encoding/codec.ts";
@@ -106,7 +108,7 @@ export class TracedArrayView {
   }
   #createView(length: number): ArrayValue {
     const codec = this.#codec;
-    const array = codec.empty();
+    const array = makePrintable(codec.empty());
     for (let i = 0; i < length; i++) {
       // Decoding an element again would cost more than this look-up.
       const decoded = new Map<number, unknown>();
@@ -126,7 +128,7 @@ export class TracedArrayCodec extends ArrayCodec {
   readonly #indexByKey = new Map<PropertyKey, number>(
     this.part.items.map((_, i) => [String(this.keys?.[i] ?? i), i]),
   );
-  readonly #target = super.empty();
+  readonly #target = makePrintable(super.empty());
   readonly #proxy = new Proxy(this.#target, this.#traps());
   /** The length in the packed state, when the array was loaded. */
   #length = 0;

@@ -5,6 +5,35 @@ type Factory = (...args: any[]) => any;
 
 const products = new Map<string, unknown>();
 
+/** Development loaders wrap named functions in a call of `__name`. */
+const copyFunction = (factory: Factory): Factory =>
+  new Function("__name", `"use strict"; return (${factory.toString()});`)(
+    (named: unknown) => named,
+  );
+
+/** Uses the newest syntax that the factories do. */
+const sampleFactory = (): number => {
+  class Sample {
+    #value = 1;
+    read(): number {
+      return this.#read();
+    }
+    #read(): number {
+      return this.#value;
+    }
+  }
+  return new Sample().read();
+};
+
+/** False if a bundler has rewritten the factories to call helpers, which a copy cannot reach. */
+const CAN_COPY = ((): boolean => {
+  try {
+    return copyFunction(sampleFactory)() === 1;
+  } catch {
+    return false;
+  }
+})();
+
 /**
  * Calls a fresh copy of `factory` once for each key, and caches the result. V8 keeps type feedback
  * per function, so code shared by many specs would be slow for all of them. The copy is evaluated
@@ -17,11 +46,7 @@ export const specialize = <F extends Factory>(
 ): ReturnType<F> => {
   let product = products.get(key);
   if (product === undefined) {
-    // Development loaders wrap named functions in a call of `__name`.
-    const copy = new Function("__name", `"use strict"; return (${factory.toString()});`)(
-      (named: unknown) => named,
-    );
-    product = copy(...args);
+    product = (CAN_COPY ? copyFunction(factory) : factory)(...args);
     products.set(key, product);
   }
   return product as ReturnType<F>;
